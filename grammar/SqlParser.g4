@@ -5,7 +5,7 @@ parser grammar SqlParser;
 options { tokenVocab = SqlLexer; superClass = ParserBase; }
 
 import Keywords, Names, Types, Expressions, SqlJson, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
-       Sequence, Routine, Trigger, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
+       Sequence, Routine, Trigger, Policy, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
        Prepare, Cursor, Notify, Call, Unsupported;
 
 @parser::postinclude {
@@ -58,12 +58,12 @@ statement
 
 createStatement
     : K_CREATE ( createDatabase | createSchema | createTable | createIndex | createView | createMaterializedView
-               | createSequence | createRoutine | createTrigger | createType | createDomain | createRole
+               | createSequence | createRoutine | createTrigger | createPolicy | createType | createDomain | createRole
                | createExtension | unsupportedCreate )
     ;
 
 alterStatement
-    : K_ALTER ( alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterType
+    : K_ALTER ( alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterType
               | alterDomain | alterRole | alterGroup
               | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | unsupportedAlter )
     ;

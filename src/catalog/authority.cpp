@@ -9,6 +9,11 @@ bool Authority::is_superuser(Oid role) const {
     return found && found->superuser;
 }
 
+bool Authority::bypasses_row_security(Oid role) const {
+    const RoleDescriptor* found = catalog_.role(role);
+    return found && (found->superuser || found->bypass_row_security);
+}
+
 bool Authority::reaches(Oid role, Oid group, bool inheriting, int depth) const {
     if (role == group) return true;
     const RoleDescriptor* found = catalog_.role(role);

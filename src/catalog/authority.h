@@ -12,6 +12,7 @@ class Authority {
     Authority(const Catalog& catalog, Oid database) : catalog_(catalog), database_(database) {}
 
     bool is_superuser(Oid role) const;
+    bool bypasses_row_security(Oid role) const;
     /// Whether `role` may act as `group` without SET ROLE: it is it, or inherits it.
     bool acts_as(Oid role, Oid group) const;
     /// Whether `role` belongs to `group`, inheriting or not.

@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint8_t kFormat = 11, kOldestFormat = 3;
+constexpr std::uint8_t kFormat = 12, kOldestFormat = 3;
 /// Before it tables had no sharding.
 constexpr std::uint8_t kShardingFormat = 4;
 /// Before it all nodes had all tables.
@@ -25,6 +25,8 @@ constexpr std::uint8_t kDetailsFormat = 9;
 constexpr std::uint8_t kMaterializedViewsFormat = 10;
 /// Before it there were no triggers, functions or types of one's own.
 constexpr std::uint8_t kProgramsFormat = 11;
+/// Before it there was no row-level security.
+constexpr std::uint8_t kPoliciesFormat = 12;
 
 /// One list of fields serves both directions: `fields(archive, descriptor)` visits them in stored
 /// order.
@@ -218,6 +220,13 @@ void fields(A& a, D& d) {
     a(d.referenced_table), a(d.deferrable), a(d.deferred), a(d.comment);
 }
 
+template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, PolicyDescriptor>
+void fields(A& a, D& d) {
+    a(d.oid), a(d.name), a(d.command), a(d.permissive), a(d.roles), a(d.visible_sql);
+    a(d.writable_sql), a(d.depends_on), a(d.comment);
+}
+
 void head_fields(auto& a, auto& d) {
     a(d.oid), a(d.schema), a(d.name), a(d.owner), a(d.acl), a(d.comment);
 }
@@ -271,6 +280,8 @@ void fields(A& a, D& d) {
     a.since(kDetailsFormat, d.triggers_disabled);
     a.since(kMaterializedViewsFormat, d.populated);
     a.since(kProgramsFormat, d.triggers);
+    a.since(kPoliciesFormat, d.policies), a.since(kPoliciesFormat, d.row_security);
+    a.since(kPoliciesFormat, d.forces_row_security);
 }
 
 template <class T>
@@ -310,6 +321,8 @@ bool has_details(const RelationDescriptor& relation) {
            });
 }
 std::uint8_t format_of(const RelationDescriptor& relation) {
+    if (!relation.policies.empty() || relation.row_security || relation.forces_row_security)
+        return kPoliciesFormat;
     if (!relation.triggers.empty()) return kProgramsFormat;
     if (relation.kind == RelationKind::kMaterializedView) return kMaterializedViewsFormat;
     if (has_details(relation)) return kDetailsFormat;

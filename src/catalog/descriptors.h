@@ -167,11 +167,24 @@ struct TriggerDescriptor {
     std::string when_sql;
     std::vector<std::string> arguments;
     std::string old_table, new_table;  // REFERENCING
-    char enabled = 'O';                // pg_trigger.tgenabled: O origin, D disabled, R replica, A always
-    Oid constraint = kInvalidOid;      // of CREATE CONSTRAINT TRIGGER
+    char enabled = 'O';  // pg_trigger.tgenabled: O origin, D disabled, R replica, A always
+    Oid constraint = kInvalidOid;  // of CREATE CONSTRAINT TRIGGER
     Oid referenced_table = kInvalidOid;
     bool deferrable = false;
     bool deferred = false;
+    std::string comment;
+};
+
+/// Of row-level security: which rows some roles see, and which they may write.
+struct PolicyDescriptor {
+    Oid oid = kInvalidOid;
+    std::string name;
+    char command = '*';  // pg_policy.polcmd: r select, a insert, w update, d delete, * all
+    bool permissive = true;
+    std::vector<Oid> roles;    // empty: everybody
+    std::string visible_sql;   // USING
+    std::string writable_sql;  // WITH CHECK
+    std::vector<ObjectUse> depends_on;
     std::string comment;
 };
 
@@ -232,6 +245,9 @@ struct RelationDescriptor : ObjectHead {
     std::vector<IndexDescriptor> indexes;   // the primary key's index first
     std::vector<ConstraintDescriptor> constraints;
     std::vector<TriggerDescriptor> triggers;  // by name: the order in which they fire
+    std::vector<PolicyDescriptor> policies;   // by name
+    bool row_security = false;                // they count
+    bool forces_row_security = false;         // for the owner, too
     std::vector<std::string> options;         // WITH (...), "name=value"
     /// Key prefix of the rows. Rows lie under the primary key's columns at the time the table was
     /// made, else under a hidden ascending row id.

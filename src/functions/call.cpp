@@ -24,6 +24,9 @@ Result<std::unique_ptr<SetSource>> EvalContext::open_routine(const Routine&,
     return Error(SqlState::kFeatureNotSupported, "functions cannot be called here");
 }
 
+bool EvalContext::may_show(Oid, std::span<const std::int16_t>) {
+    return true;
+}
 Status EvalContext::check_domain(Oid, const Vector&, std::size_t) {
     return Error(SqlState::kFeatureNotSupported, "domains cannot be checked here");
 }

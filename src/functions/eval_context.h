@@ -66,6 +66,9 @@ class EvalContext {
     /// 23514, or 23502 for NULL, unless all of `count` values meet the domain's constraints.
     virtual Status check_domain(Oid domain, const Vector& values, std::size_t count);
 
+    /// Whether an error may tell the user what is in these columns of a table.
+    virtual bool may_show(Oid relation, std::span<const std::int16_t> columns);
+
     virtual Result<std::string> setting(std::string_view name, bool missing_ok) = 0;
     virtual Result<std::string> set_setting(std::string_view name, std::string_view value,
                                             bool is_local) = 0;

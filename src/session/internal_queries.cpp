@@ -51,8 +51,13 @@ Result<PreparedPtr> SessionImpl::internal_statement(std::string_view sql,
     if (auto found = internal_statements_.find(key); found != internal_statements_.end())
         return found->second;
     std::vector<RawStatement> statements = TRY(Parser().parse(sql));
-    PreparedPtr prepared = TRY(make_prepared(statements.front(), sql, std::move(types)));
-    prepared->internal = true;
+    auto prepared = std::make_shared<Prepared>();
+    prepared->raw = statements.front();
+    prepared->text = sql;
+    prepared->kind = statements.front().kind;
+    prepared->parameters = std::move(types);
+    prepared->is_query = prepared->internal = true;
+    TRY(plan_prepared(*prepared));
     constexpr std::size_t kMost = 256;
     if (internal_statements_.size() >= kMost) internal_statements_.clear();
     internal_statements_[key] = prepared;
@@ -138,9 +143,8 @@ Status SessionImpl::settle_deferred(bool all) {
     for (std::size_t i = 0; i < waiting_events.size(); ++i) {
         ForeignKeyEvent event = std::move(waiting_events[i]);
         const bool is_trigger = event.kind == ForeignKeyEvent::Kind::kTrigger;
-        const bool waits =
-            !all && (is_trigger ? is_deferred(trigger_of(*event.trigger))
-                                : is_deferred(event.use.constraint()));
+        const bool waits = !all && (is_trigger ? is_deferred(trigger_of(*event.trigger))
+                                               : is_deferred(event.use.constraint()));
         if (waits) {
             deferred_events_.push_back(std::move(event));
             continue;

@@ -42,6 +42,7 @@ struct Prepared {
     std::uint64_t catalog_version = 0;
     std::vector<Oid> search_path;
     Oid role = kInvalidOid;
+    bool row_security = true;  // as the setting was
 };
 
 using PreparedPtr = std::shared_ptr<Prepared>;

@@ -170,6 +170,7 @@ Status SessionImpl::plan_prepared(Prepared& prepared) {
     const SessionEval::Away away(eval_, *parts_.workers);
     BindEnvironment environment = bind_environment();
     environment.variables = prepared.variables;
+    environment.ignores_policies = prepared.internal;
     BoundStatement bound = TRY(bind_statement(*prepared.raw->statement, environment,
                                               prepared.parameters, prepared.more_parameters));
     if (prepared.wanted.oid != kInvalidOid) TRY(convert_result(bound, prepared.wanted, eval_));
@@ -187,6 +188,7 @@ Status SessionImpl::plan_prepared(Prepared& prepared) {
     prepared.catalog_version = own_catalog_changes_ ? 0 : catalog_->version();
     prepared.search_path = search_path_;
     prepared.role = role_;
+    prepared.row_security = hot_.row_security;
     return {};
 }
 
@@ -220,8 +222,8 @@ Status SessionImpl::prepare_to_run(Prepared& prepared) {
         const bool same_catalog = own_catalog_changes_ || prepared.catalog_version == 0
                                       ? prepared.catalog_number == catalog_->number()
                                       : prepared.catalog_version == catalog_->version();
-        bool stale =
-            !same_catalog || prepared.search_path != search_path_ || prepared.role != role_;
+        const bool stale = !same_catalog || prepared.search_path != search_path_ ||
+                           prepared.role != role_ || prepared.row_security != hot_.row_security;
         if (Status planned = stale ? plan_prepared(prepared) : Status(); !planned.ok()) {
             if (!catalog_was_behind()) return planned;
         } else {

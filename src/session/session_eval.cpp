@@ -232,6 +232,9 @@ Result<std::unique_ptr<SetSource>> SessionEval::open_routine(const Routine& rout
 Status SessionEval::check_domain(Oid domain, const Vector& values, std::size_t count) {
     return session_.routines().check_domain(domain, values, count);
 }
+bool SessionEval::may_show(Oid relation, std::span<const std::int16_t> columns) {
+    return session_.may_show(relation, columns);
+}
 
 Result<std::string> SessionEval::setting(std::string_view name, bool missing_ok) {
     const SettingSpec* spec = session_.settings().find(name);

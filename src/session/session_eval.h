@@ -59,6 +59,7 @@ class SessionEval final : public EvalContext {
     Result<std::unique_ptr<SetSource>> open_routine(const Routine& routine,
                                                     std::span<const Value> arguments) override;
     Status check_domain(Oid domain, const Vector& values, std::size_t count) override;
+    bool may_show(Oid relation, std::span<const std::int16_t> columns) override;
     Result<std::string> setting(std::string_view name, bool missing_ok) override;
     Result<std::string> set_setting(std::string_view name, std::string_view value,
                                     bool is_local) override;

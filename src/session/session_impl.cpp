@@ -102,6 +102,7 @@ void SessionImpl::refresh_hot_settings(const SettingSpec& spec, const std::strin
     if (spec.name == "read_from") hot_.reads_from_follower = value == "follower";
     if (spec.name == "temp_file_limit") temp_.set_limit(std::stoll(value));
     if (spec.name == "session_replication_role") hot_.keeps_foreign_keys = value != "replica";
+    if (spec.name == "row_security") hot_.row_security = value == "on";
     if (spec.name == "standard_conforming_strings") hot_.strings_have_escapes = value == "off";
     if (spec.name == "client_encoding") hot_.client_encoding = find_encoding(value);
     if (spec.name == "synchronous_commit") hot_.synchronous_commit = value != "off";

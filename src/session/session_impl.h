@@ -133,6 +133,7 @@ class SessionImpl final : public Session, public StatementContext, public Intern
     bool is_deferred(const ConstraintDescriptor& constraint) override;
     Result<bool> hold(ForeignKeyUse& use) override;
     Status claim(std::string_view key) override;
+    bool may_show(Oid relation, std::span<const std::int16_t> columns) override;
     std::vector<ForeignKeyEvent> take_events() override;
     void defer(ForeignKeyEvent event) override;
     Result<TriggerOutcome> fire(const TriggerCall& call) override;
@@ -330,6 +331,7 @@ class SessionImpl final : public Session, public StatementContext, public Intern
         bool parallel = true;
         bool reads_from_follower = false;
         bool keeps_foreign_keys = true;
+        bool row_security = true;
         bool strings_have_escapes = false;
         const Encoding* client_encoding = find_encoding("UTF8");
     } hot_;

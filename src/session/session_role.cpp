@@ -1,4 +1,4 @@
-#include "catalog/authority.h"
+#include "catalog/row_security.h"
 #include "session/session_impl.h"
 
 /// SET ROLE and SET SESSION AUTHORIZATION, and settings that not every role may see.
@@ -15,6 +15,17 @@ void SessionImpl::become(Oid role) {
 bool SessionImpl::may_see(const SettingSpec& spec) const {
     return !is_restricted(spec) ||
            Authority(*catalog_, database_).owns(role_, kReadAllSettingsRole);
+}
+
+bool SessionImpl::may_show(Oid relation, std::span<const std::int16_t> columns) {
+    const RelationPtr table = catalog_->relation(relation);
+    const Authority authority(*catalog_, database_);
+    if (!table) return true;
+    if (has_row_security(*table, role_, authority)) return false;
+    if (authority.on(role_, *table) & privilege::kSelect) return true;
+    return std::ranges::all_of(columns, [&](std::int16_t column) {
+        return column > 0 && (authority.on_column(role_, *table, column) & privilege::kSelect);
+    });
 }
 
 Result<std::string> SessionImpl::shown_setting(const SettingSpec& spec) const {

@@ -37,6 +37,17 @@ constexpr ViewSource kViews[] = {
      "c.relrowsecurity AS rowsecurity "
      "FROM pg_catalog.pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace WHERE "
      "c.relkind = 'r'"},
+    {"pg_catalog", "pg_policies",
+     "SELECT n.nspname AS schemaname, c.relname AS tablename, p.polname AS policyname, "
+     "CASE WHEN p.polpermissive THEN 'PERMISSIVE' ELSE 'RESTRICTIVE' END AS permissive, "
+     "CASE WHEN p.polroles = '{0}' THEN '{public}'::name[] ELSE ARRAY(SELECT a.rolname FROM "
+     "pg_catalog.pg_authid a WHERE a.oid = ANY (p.polroles) ORDER BY a.rolname) END AS roles, "
+     "CASE p.polcmd WHEN 'r' THEN 'SELECT' WHEN 'a' THEN 'INSERT' WHEN 'w' THEN 'UPDATE' "
+     "WHEN 'd' THEN 'DELETE' ELSE 'ALL' END AS cmd, "
+     "pg_get_expr(p.polqual, p.polrelid) AS qual, "
+     "pg_get_expr(p.polwithcheck, p.polrelid) AS with_check "
+     "FROM pg_catalog.pg_policy p JOIN pg_catalog.pg_class c ON c.oid = p.polrelid "
+     "JOIN pg_catalog.pg_namespace n ON n.oid = c.relnamespace"},
     {"pg_catalog", "pg_views",
      "SELECT n.nspname AS schemaname, c.relname AS viewname, pg_get_userbyid(c.relowner) AS "
      "viewowner, "

@@ -65,13 +65,19 @@ struct Check {
         return TRY(queries.run_internal(sql, event.key)) > 0;
     }
 
+    /// "(a, b)=(1, 2) ", or nothing where the user may not see it.
+    std::string shown_key(const RelationDescriptor& of,
+                          const std::vector<std::int16_t>& columns) const {
+        if (!queries.may_show(of.oid, columns)) return {};
+        return fmt::format("({})=({}) ", names_of(of, columns), texts_of(event.key, settings));
+    }
+
     Error missing() const {
         return error(SqlState::kForeignKeyViolation,
                      "insert or update on table \"{}\" violates foreign key constraint \"{}\"",
                      table.name, constraint.name)
-            .detail(fmt::format("Key ({})=({}) is not present in table \"{}\".",
-                                names_of(table, constraint.columns), texts_of(event.key, settings),
-                                referenced.name))
+            .detail(fmt::format("Key {}is not present in table \"{}\".",
+                                shown_key(table, constraint.columns), referenced.name))
             .table(use.table_schema, table.name)
             .constraint(constraint.name);
     }
@@ -80,9 +86,8 @@ struct Check {
                      "update or delete on table \"{}\" violates foreign key constraint \"{}\" on "
                      "table \"{}\"",
                      referenced.name, constraint.name, table.name)
-            .detail(fmt::format("Key ({})=({}) is still referenced from table \"{}\".",
-                                names_of(referenced, constraint.referenced_columns),
-                                texts_of(event.key, settings), table.name))
+            .detail(fmt::format("Key {}is still referenced from table \"{}\".",
+                                shown_key(referenced, constraint.referenced_columns), table.name))
             .table(use.table_schema, table.name)
             .constraint(constraint.name);
     }

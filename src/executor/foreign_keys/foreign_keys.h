@@ -55,6 +55,8 @@ class InternalQueries {
     /// Whether checks of this constraint wait for the end of the transaction.
     virtual bool is_deferred(const ConstraintDescriptor& constraint) = 0;
     virtual void defer(ForeignKeyEvent event) = 0;
+    /// Whether an error may tell the user what is in these columns of a table.
+    virtual bool may_show(Oid relation, std::span<const std::int16_t> columns) = 0;
     /// Calls the trigger's function if its WHEN holds.
     virtual Result<TriggerOutcome> fire(const TriggerCall& call) = 0;
     virtual bool is_deferred(const TriggerDescriptor& trigger) = 0;

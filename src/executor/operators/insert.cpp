@@ -75,7 +75,7 @@ class InsertOperator final : public Operator, ModifyBase {
     /// Row by row, since a row may collide with one before it in the same statement.
     Result<bool> insert_or_resolve(Chunk& rows, PushTarget& target) {
         const bool by_row = triggers_.fires_before(Change::kInsert);
-        if (!by_row) TRY(check_rows(rows));
+        if (!by_row) TRY(check_rows(Change::kInsert, rows));
         const bool locks_others = node_.conflict == ConflictClause::Action::kUpdate;
         writer_.lock_conflicts_ahead(rows, node_.arbiters,
                                      locks_others ? std::optional(conflict_lock_) : std::nullopt);

@@ -164,9 +164,13 @@ class MergeOperator final : public Operator, ModifyBase {
             clause.row_keys = chosen.columns[node_.mark.row_key_slot];
             clause.after = clause.before = old_rows_of(chosen, node_.mark, node_.row);
         }
+        const Triggers::Operation operation = operation_of(clause.kind);
+        const bool by_row = triggers_.fires_before(operation);
+        if (clause.changes_rows() && !by_row)
+            TRY(checks_.check(RowCheck::Kind::kPolicyOfOldRow, operation, clause.before));
         if (clause.kind == Kind::kDelete) return {};
         TRY(clause.evaluate(chosen));
-        if (!triggers_.fires_before(operation_of(clause.kind))) TRY(check_rows(clause.after));
+        if (!by_row) TRY(check_rows(operation, clause.after));
         if (clause.kind == Kind::kUpdate) lock_entries_ahead(clause.after, clause.row_keys);
         return {};
     }
@@ -237,7 +241,8 @@ class MergeOperator final : public Operator, ModifyBase {
 
     Status note_changes() {
         for (const auto& clause : clauses_) {
-            if (clause->rows.empty() || triggers_.fires_before(operation_of(clause->kind))) continue;
+            if (clause->rows.empty() || triggers_.fires_before(operation_of(clause->kind)))
+                continue;
             clause->total += clause->rows.size();
             context_.rows_affected += clause->rows.size();
             TRY(note(operation_of(clause->kind),

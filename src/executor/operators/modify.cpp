@@ -1,7 +1,6 @@
 #include "executor/operators/modify.h"
 
 #include "catalog/system_columns.h"
-#include "executor/rows/error_places.h"
 
 namespace aerolith {
 
@@ -11,23 +10,23 @@ ModifyBase::ModifyBase(const PhysicalModify& node, ExecContext& context)
       writer_(node.table, context),
       foreign_keys_(node, context),
       triggers_(node.table, node.row, context),
+      checks_(node, context),
       returning_(make_evaluators(node.returning, context)) {
     if (!node.system.empty()) writer_.record(written_);
     for (const auto& [position, value] : node.generated)
         generated_.push_back(make_evaluator(*value, context));
-    for (const PhysicalCheck& check : node.checks)
-        checks_.push_back(make_evaluator(*check.condition, context));
 }
 
 Result<bool> ModifyBase::admit(Triggers::Operation operation, const Chunk* before, Chunk* after) {
-    if (triggers_.fires_before(operation) &&
-        !TRY(triggers_.before_row(operation, before, after)))
+    if (before) TRY(checks_.check(RowCheck::Kind::kPolicyOfOldRow, operation, *before));
+    if (triggers_.fires_before(operation) && !TRY(triggers_.before_row(operation, before, after)))
         return false;
-    if (after) TRY(check_rows(*after));
+    if (after) TRY(check_rows(operation, *after));
     return true;
 }
 
 Status ModifyBase::note(Triggers::Operation operation, const Chunk* before, const Chunk* after) {
+    if (after) TRY(checks_.check(RowCheck::Kind::kViewOption, operation, *after));
     if (operation == Change::kInsert) TRY(foreign_keys_.inserted(*after));
     if (operation == Change::kUpdate) TRY(foreign_keys_.updated(*before, *after));
     if (operation == Change::kDelete) foreign_keys_.deleted(*before);
@@ -40,41 +39,12 @@ Status ModifyBase::run_between(Triggers::Operation operation, Operator& child, P
     return triggers_.after_statement(operation);
 }
 
-Status ModifyBase::check_rows(Chunk& rows) {
+Status ModifyBase::check_rows(Triggers::Operation operation, Chunk& rows) {
     for (std::size_t i = 0; i < generated_.size(); ++i)
         rows.columns[modify_.generated[i].first] = TRY(generated_[i]->evaluate(rows));
-    const RelationDescriptor& table = *modify_.table;
-    auto failing = [&](std::size_t row) {
-        return fmt::format("Failing row contains {}.",
-                           failing_row(rows, row, context_.eval.format()));
-    };
-    for (std::size_t i = 0; i < modify_.row.size(); ++i) {
-        const ColumnDescriptor& column = table.column(modify_.row[i]);
-        if (!column.not_null || !rows.columns[i].has_nulls()) continue;
-        for (std::size_t row = 0; row < rows.size; ++row) {
-            if (!rows.columns[i].is_null(row)) continue;
-            return error(SqlState::kNotNullViolation,
-                         "null value in column \"{}\" of relation \"{}\" violates not-null "
-                         "constraint",
-                         column.name, table.name)
-                .detail(failing(row))
-                .table(schema_of(table, context_.eval), table.name)
-                .column(column.name);
-        }
-    }
-    for (std::size_t i = 0; i < checks_.size(); ++i) {
-        Vector truth = TRY(checks_[i]->evaluate(rows));
-        for (std::size_t row = 0; row < rows.size; ++row) {
-            if (truth.is_null(row) || truth.at(row).as<bool>()) continue;
-            return error(SqlState::kCheckViolation,
-                         "new row for relation \"{}\" violates check constraint \"{}\"", table.name,
-                         modify_.checks[i].name)
-                .detail(failing(row))
-                .table(schema_of(table, context_.eval), table.name)
-                .constraint(modify_.checks[i].name);
-        }
-    }
-    return {};
+    TRY(checks_.check(RowCheck::Kind::kPolicy, operation, rows));
+    TRY(checks_.check_nulls(rows));
+    return checks_.check(RowCheck::Kind::kConstraint, operation, rows);
 }
 
 void ModifyBase::lock_entries_ahead(const Chunk& new_rows, const Vector& keys) {

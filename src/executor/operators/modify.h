@@ -3,6 +3,7 @@
 #include "executor/expression/evaluator.h"
 #include "executor/foreign_keys/foreign_key_events.h"
 #include "executor/operators/operator.h"
+#include "executor/operators/row_checks.h"
 #include "executor/rows/key_columns.h"
 #include "executor/rows/table_writer.h"
 #include "executor/triggers/row_triggers.h"
@@ -24,8 +25,8 @@ class ModifyBase {
     /// Runs the child between the triggers of the statement.
     Status run_between(Triggers::Operation operation, Operator& child, PushTarget& target);
 
-    /// Fills generated columns, and fails when a row breaks NOT NULL or a CHECK.
-    Status check_rows(Chunk& rows);
+    /// Fills generated columns, and fails when a row must not be written as it is.
+    Status check_rows(Triggers::Operation operation, Chunk& rows);
     /// Where another node decides about locks: asks together for those of the rows' index entries.
     void lock_entries_ahead(const Chunk& new_rows, const Vector& keys);
     /// REQUIRES: the row is locked FOR NO KEY UPDATE at least.
@@ -40,6 +41,7 @@ class ModifyBase {
     TableWriter writer_;
     ForeignKeyWatch foreign_keys_;
     Triggers triggers_;
+    const RowChecks checks_;
     std::int32_t deleter_ = 0;  // what xmax of a written row is
     const RowPace pace_{true, context_};
 
@@ -49,7 +51,6 @@ class ModifyBase {
 
     std::vector<WrittenRow> written_;  // as long as RETURNING wants system columns
     std::vector<EvaluatorPtr> generated_;
-    std::vector<EvaluatorPtr> checks_;
     std::vector<EvaluatorPtr> returning_;
 };
 

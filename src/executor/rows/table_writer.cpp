@@ -57,18 +57,26 @@ Error TableWriter::duplicate(const IndexDescriptor& index, const Chunk& rows, st
         names += format_->table().column(column.number).name;
         values += value_text(rows.columns[position], row, context_.eval.format());
     }
-    if (format_->table().excludes(index)) {
-        return error(SqlState::kExclusionViolation,
-                     "conflicting key value violates exclusion constraint \"{}\"", index.name)
-            .detail(fmt::format("Key ({0})=({1}) conflicts with existing key ({0})=({1}).", names,
-                                values))
-            .table(schema_of(format_->table(), context_.eval), format_->table().name)
-            .constraint(index.name);
-    }
-    return error(SqlState::kUniqueViolation,
-                 "duplicate key value violates unique constraint \"{}\"", index.name)
-        .detail(fmt::format("Key ({})=({}) already exists.", names, values))
-        .table(schema_of(format_->table(), context_.eval), format_->table().name)
+    const RelationDescriptor& table = format_->table();
+    std::vector<std::int16_t> columns;
+    for (const IndexColumn& column : index.columns) columns.push_back(column.number);
+    const bool shown = context_.eval.may_show(table.oid, columns);
+    const bool excludes = table.excludes(index);
+    Error failure =
+        excludes ? error(SqlState::kExclusionViolation,
+                         "conflicting key value violates exclusion constraint \"{}\"", index.name)
+                 : error(SqlState::kUniqueViolation,
+                         "duplicate key value violates unique constraint \"{}\"", index.name);
+    if (excludes)
+        failure = std::move(failure).detail(
+            shown ? fmt::format("Key ({0})=({1}) conflicts with existing key ({0})=({1}).", names,
+                                values)
+                  : "Key conflicts with existing key.");
+    else if (shown)
+        failure =
+            std::move(failure).detail(fmt::format("Key ({})=({}) already exists.", names, values));
+    return std::move(failure)
+        .table(schema_of(table, context_.eval), table.name)
         .constraint(index.name);
 }
 

@@ -59,8 +59,15 @@ Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {
     ColumnDescriptor* column = TRY(column_of(changed, command.name));
     std::int16_t number = column->number;
     TRY(drop_generated_from(command, *column));
+    DropPlan dependents(context_);
+    dependents.add_column(table_, number);
+    std::string what =
+        fmt::format("column {} of {}", quoted_name(column->name), dependents.describe(*table_));
+    TRY(dependents.settle(command.behavior == ast::DropBehavior::kCascade, what));
+    TRY(dependents.execute());
+    // Some of them were parts of the table.
+    table_ = context_.catalog().relation(table_->oid);
     changed = *table_;
-    column = TRY(column_of(changed, command.name));
     bool keys_rows = std::ranges::find(changed.key_columns, number) != changed.key_columns.end();
     std::vector<Oid> gone = TRY(indexes_reading(changed, number, context_));
     for (const IndexDescriptor& index : changed.indexes) {
@@ -72,17 +79,6 @@ Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {
     std::erase_if(changed.constraints, [&](const ConstraintDescriptor& constraint) {
         return (constraint.kind == 'c' || constraint.kind == 'f') &&
                std::ranges::find(constraint.columns, number) != constraint.columns.end();
-    });
-    DropPlan dependents(context_);
-    dependents.add_column(table_, number);
-    std::string what =
-        fmt::format("column {} of {}", quoted_name(column->name), dependents.describe(*table_));
-    TRY(dependents.settle(command.behavior == ast::DropBehavior::kCascade, what));
-    TRY(dependents.execute());
-    std::erase_if(changed.constraints, [&](const ConstraintDescriptor& constraint) {
-        const auto& columns = constraint.referenced_columns;
-        return constraint.kind == 'f' && constraint.referenced_table == changed.oid &&
-               std::ranges::find(columns, number) != columns.end();
     });
     mark_dropped(changed, number);
     if (keys_rows) {

@@ -141,6 +141,11 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
         case ast::AlterTableKind::kEnableTrigger:
         case ast::AlterTableKind::kDisableTrigger:
             return enable_triggers(command);
+        case ast::AlterTableKind::kEnableRowSecurity:
+        case ast::AlterTableKind::kDisableRowSecurity:
+        case ast::AlterTableKind::kForceRowSecurity:
+        case ast::AlterTableKind::kNoForceRowSecurity:
+            return set_row_security(command);
         default:
             break;
     }

@@ -72,6 +72,16 @@ Status TableAlteration::check_nothing_reads(const ColumnDescriptor& column) {
             .detail(fmt::format("rule _RETURN on {} depends on column \"{}\"",
                                 DropPlan(context_).describe(*view), column.name));
     }
+    for (const PolicyDescriptor& policy : table_->policies) {
+        if (std::ranges::find(policy.depends_on, ObjectUse{table_->oid, column.number}) ==
+            policy.depends_on.end())
+            continue;
+        return error(SqlState::kFeatureNotSupported,
+                     "cannot alter type of a column used in a policy definition")
+            .detail(fmt::format("policy {} on {} depends on column \"{}\"",
+                                quoted_name(policy.name), DropPlan(context_).describe(*table_),
+                                column.name));
+    }
     const std::vector<std::string> generated =
         TRY(generated_from(*table_, column.number, context_));
     if (generated.empty()) return {};

@@ -6,6 +6,7 @@
 #include "executor/statements/large_object.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
+#include "executor/statements/table_parts.h"
 
 namespace aerolith {
 namespace {
@@ -87,17 +88,6 @@ Status on_constraint(const ast::CommentStatement& statement, std::string text,
     return context.catalog_changed();
 }
 
-Status on_trigger(const ast::CommentStatement& statement, std::string text,
-                  StatementContext& context) {
-    const RelationPtr table = TRY(find_relation(statement.object.on, context));
-    TRY(require_owner(*table, context));
-    RelationDescriptor changed = *table;
-    TriggerDescriptor* trigger = TRY(find_trigger(changed, statement.object.name.base()));
-    trigger->comment = std::move(text);
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
-}
-
 Status on_named(const ast::CommentStatement& statement, std::string text,
                 StatementContext& context) {
     std::string_view name = statement.object.name.base();
@@ -160,7 +150,8 @@ Result<std::string> execute_comment(const ast::Statement& syntax, StatementConte
             TRY(on_named(statement, std::move(text), context));
             break;
         case ast::ObjectType::kTrigger:
-            TRY(on_trigger(statement, std::move(text), context));
+        case ast::ObjectType::kPolicy:
+            TRY(comment_on_table_part(statement, std::move(text), context));
             break;
         default: {
             if (!is_schema_object(statement.object_type))

@@ -6,6 +6,7 @@
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
+#include "executor/statements/table_parts.h"
 #include "planner/deparse/catalog_names.h"
 
 namespace aerolith {
@@ -142,24 +143,6 @@ Result<std::string> drop_objects(const ast::DropStatement& statement, StatementC
     return tag;
 }
 
-Result<std::string> drop_triggers(const ast::DropStatement& statement, StatementContext& context) {
-    const ast::ObjectReference& reference = statement.objects[0];
-    const RelationPtr table = TRY(find_relation(reference.on, context, true));
-    const std::string_view name = reference.name.base();
-    if (!table || std::ranges::find(table->triggers, name, &TriggerDescriptor::name) ==
-                      table->triggers.end())
-        return drop_absent(statement, statement.objects, context);
-    TRY(require_owner(*table, context));
-    TRY(context.transaction().lock_relation(table->oid, RelationLockMode::kAccessExclusive));
-    TRY(context.refresh_catalog());
-    RelationDescriptor changed = *TRY(find_relation(reference.on, context));
-    std::erase_if(changed.triggers,
-                  [&](const TriggerDescriptor& trigger) { return trigger.name == name; });
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
-    return std::string("DROP TRIGGER");
-}
-
 }  // namespace
 
 Result<std::string> execute_drop(const ast::Statement& syntax, StatementContext& context) {
@@ -179,7 +162,7 @@ Result<std::string> execute_drop(const ast::Statement& syntax, StatementContext&
         return std::string("DROP SCHEMA");
     }
     if (is_schema_object(statement.object_type)) return drop_objects(statement, context);
-    if (statement.object_type == ast::ObjectType::kTrigger) return drop_triggers(statement, context);
+    if (is_table_part(statement.object_type)) return drop_table_part(statement, context);
     return drop_absent(statement, statement.objects, context);
 }
 

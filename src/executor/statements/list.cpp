@@ -19,6 +19,7 @@ constexpr UtilityEntry kUtilities[] = {
     {ast::StatementKind::kCreateRoutine, execute_create_routine},
     {ast::StatementKind::kAlterRoutine, execute_alter_routine},
     {ast::StatementKind::kCreateTrigger, execute_create_trigger},
+    {ast::StatementKind::kPolicy, execute_policy},
     {ast::StatementKind::kCreateType, execute_create_type},
     {ast::StatementKind::kCreateDomain, execute_create_domain},
     {ast::StatementKind::kAlterType, execute_alter_type},

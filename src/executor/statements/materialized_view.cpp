@@ -66,6 +66,7 @@ Result<std::string> execute_refresh(const ast::Statement& syntax, StatementConte
     const auto& statement = syntax.as<ast::RefreshMaterializedViewStatement>();
     if (statement.concurrently) return not_supported("REFRESH MATERIALIZED VIEW CONCURRENTLY");
     const RelationPtr view = TRY(lock_view(statement.relation, context));
+    TRY(require_unused(*view, "REFRESH MATERIALIZED VIEW", context));
     drop_storage(*view, context);
     RelationDescriptor changed = *view;
     changed.populated = statement.with_data;

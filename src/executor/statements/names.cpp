@@ -113,14 +113,6 @@ Result<RelationPtr> lock_table(const ast::RelationName& name, RelationLockMode m
     return lock_found(table, name, mode, context, missing_ok);
 }
 
-Result<TriggerDescriptor*> find_trigger(RelationDescriptor& table, std::string_view name) {
-    const auto trigger = std::ranges::find(table.triggers, name, &TriggerDescriptor::name);
-    if (trigger == table.triggers.end())
-        return error(SqlState::kUndefinedObject, "trigger \"{}\" for table \"{}\" does not exist",
-                     name, table.name);
-    return &*trigger;
-}
-
 Status require_unused(const RelationDescriptor& table, std::string_view command,
                       StatementContext& context) {
     if (context.take_table(table.oid)) return {};

@@ -18,8 +18,6 @@ Result<Catalog::IndexPlace> find_index(const ast::RelationName& name, StatementC
 /// A relation that must be a table, locked; error 42809 otherwise.
 Result<RelationPtr> lock_table(const ast::RelationName& name, RelationLockMode mode,
                                StatementContext& context, bool missing_ok = false);
-/// A trigger of the table, to be changed in place; error 42704 without one.
-Result<TriggerDescriptor*> find_trigger(RelationDescriptor& table, std::string_view name);
 /// What an index can be made on: a table or a materialized view.
 Result<RelationPtr> lock_indexed(const ast::RelationName& name, RelationLockMode mode,
                                  StatementContext& context);

@@ -72,6 +72,7 @@ std::string alter_tag(ObjectType type) {
            : type == ObjectType::kType    ? "ALTER TYPE"
            : type == ObjectType::kDomain  ? "ALTER DOMAIN"
            : type == ObjectType::kTrigger ? "ALTER TRIGGER"
+           : type == ObjectType::kPolicy  ? "ALTER POLICY"
                                           : "ALTER FUNCTION";
 }
 

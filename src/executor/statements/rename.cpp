@@ -3,6 +3,7 @@
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
 #include "executor/statements/stored_expressions.h"
+#include "executor/statements/table_parts.h"
 #include "parser/ast/alter_object.h"
 
 namespace aerolith {
@@ -112,22 +113,6 @@ Result<RelationPtr> lock_owned(const ast::RelationName& name, bool if_exists,
     return find_relation(name, context);
 }
 
-Status rename_trigger(const ast::RenameStatement& statement, StatementContext& context) {
-    const RelationPtr table = TRY(find_relation(statement.object.on, context));
-    TRY(require_owner(*table, context));
-    RelationDescriptor changed = *table;
-    TriggerDescriptor* trigger = TRY(find_trigger(changed, statement.object.name.base()));
-    if (std::ranges::find(changed.triggers, statement.new_name, &TriggerDescriptor::name) !=
-        changed.triggers.end())
-        return error(SqlState::kDuplicateObject,
-                     "trigger \"{}\" for relation \"{}\" already exists", statement.new_name,
-                     table->name);
-    trigger->name = statement.new_name;
-    std::ranges::sort(changed.triggers, {}, &TriggerDescriptor::name);
-    TRY(context.store().put(changed));
-    return context.catalog_changed();
-}
-
 Status rename_schema(const ast::RenameStatement& statement, StatementContext& context) {
     const SchemaDescriptor* schema = context.catalog().find_schema(statement.object.name.base());
     if (!schema)
@@ -163,8 +148,8 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
         TRY(move_object(object, object.head.schema, statement.new_name, context));
         return alter_tag(statement.object_type);
     }
-    if (statement.object_type == ast::ObjectType::kTrigger) {
-        TRY(rename_trigger(statement, context));
+    if (is_table_part(statement.object_type)) {
+        TRY(rename_table_part(statement, context));
         return alter_tag(statement.object_type);
     }
     bool of_relation = statement.object_type == ast::ObjectType::kColumn ||

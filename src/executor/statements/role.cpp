@@ -5,6 +5,7 @@
 #include "executor/statements/handlers.h"
 #include "executor/statements/large_object.h"
 #include "executor/statements/names.h"
+#include "executor/statements/objects.h"
 #include "executor/statements/role_rights.h"
 #include "planner/deparse/catalog_names.h"
 #include "security/scram.h"
@@ -40,6 +41,11 @@ Result<std::vector<std::string>> objects_of(Oid role, StatementContext& context)
         add(oid, schema->owner, schema->acl, "schema " + quoted_name(schema->name));
     for (const auto& [oid, relation] : context.catalog().relations()) {
         add(oid, relation->owner, relation->acl, names.describe(*relation));
+        for (const PolicyDescriptor& policy : relation->policies)
+            if (std::ranges::find(policy.roles, role) != policy.roles.end())
+                found.emplace(policy.oid,
+                              fmt::format("target of policy {} on {}", quoted_name(policy.name),
+                                          names.describe(*relation)));
         for (const ColumnDescriptor& column : relation->columns) {
             if (mentions(column.acl))
                 found.emplace(
@@ -47,6 +53,12 @@ Result<std::vector<std::string>> objects_of(Oid role, StatementContext& context)
                                      names.describe(*relation)));
         }
     }
+    auto add_object = [&](const auto& descriptor) {
+        add(descriptor.oid, descriptor.owner, descriptor.acl,
+            object_of(descriptor, context).text());
+    };
+    for (const auto& [oid, routine] : context.catalog().routines()) add_object(routine->descriptor);
+    for (const auto& [oid, type] : context.catalog().types()) add_object(*type);
     TRY(LargeObjectStore(context).for_each([&](const LargeObjectDescriptor& object) -> Status {
         add(object.oid, object.owner, object.acl, fmt::format("large object {}", object.oid));
         return {};

@@ -49,7 +49,7 @@ class Reprinter {
     }
 
     /// What is over the table's own columns: checks, indexes on expressions, partial ones, generated
-    /// columns, conditions of triggers.
+    /// columns, policies, conditions of triggers.
     Result<bool> reprint_row(RelationDescriptor& relation) {
         const RelationPtr before = context_.catalog().relation(relation.oid);
         const PrintOptions options{names_, format_, false, &relation};
@@ -68,6 +68,10 @@ class Reprinter {
         for (ColumnDescriptor& column : relation.columns) {
             if (column.generated && !column.dropped)
                 TRY(put(column.default_sql, ExprPlace::kGenerated, column.type));
+        }
+        for (PolicyDescriptor& policy : relation.policies) {
+            TRY(put(policy.visible_sql, ExprPlace::kPolicy));
+            TRY(put(policy.writable_sql, ExprPlace::kPolicy));
         }
         for (TriggerDescriptor& trigger : relation.triggers) {
             if (trigger.when_sql.empty() || !mentions(trigger.when_sql)) continue;
@@ -155,6 +159,21 @@ std::string sequence_default(const RelationDescriptor& sequence, const Catalog& 
     std::string text = "nextval('";
     for (char c : name) text += c == '\'' ? "''" : std::string(1, c);
     return text + "'::regclass)";
+}
+
+Result<std::vector<ObjectUse>> uses_of_policy(const PolicyDescriptor& policy,
+                                              const RelationDescriptor& table,
+                                              StatementContext& context) {
+    BindEnvironment binding = context.bind_environment();
+    const CatalogNames names{context.catalog(), {}};
+    const FormatSettings format;
+    std::set<ObjectUse> uses;
+    for (const std::string& sql : {policy.visible_sql, policy.writable_sql})
+        if (!sql.empty())
+            uses.merge(
+                TRY(print_expression(sql, &table, ExprPlace::kPolicy, binding, {names, format}))
+                    .uses);
+    return std::vector<ObjectUse>(uses.begin(), uses.end());
 }
 
 std::vector<Oid> relations_in(const std::set<ObjectUse>& uses) {

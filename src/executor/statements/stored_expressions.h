@@ -16,6 +16,10 @@ Result<StoredSql> print_stored(const ast::SelectStatement& query, const Relation
                                StatementContext& context);
 /// nextval('schema.name'::regclass)
 std::string sequence_default(const RelationDescriptor& sequence, const Catalog& catalog);
+/// Columns of its table and other objects that a policy's conditions name.
+Result<std::vector<ObjectUse>> uses_of_policy(const PolicyDescriptor& policy,
+                                              const RelationDescriptor& table,
+                                              StatementContext& context);
 std::vector<Oid> relations_in(const std::set<ObjectUse>& uses);
 
 /// A table whose columns have other types now, with its checks, index expressions and generated

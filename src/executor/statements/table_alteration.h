@@ -51,7 +51,7 @@ class TableAlteration {
     static void mark_dropped(RelationDescriptor& table, std::int16_t number);
     Status remove_index(RelationDescriptor& table, Oid oid);
     Status alter_type(const ast::AlterTableCommand& command);
-    /// No view and no generated column.
+    /// No view, no policy and no generated column.
     Status check_nothing_reads(const ColumnDescriptor& column);
     Status forget_statistics(std::int16_t column);
     /// Whether a column's default is one for its new type.
@@ -90,6 +90,8 @@ class TableAlteration {
     Status set_storage(const ast::AlterTableCommand& command);
     Status set_compression(const ast::AlterTableCommand& command);
     Status enable_triggers(const ast::AlterTableCommand& command);
+    // policy.cpp
+    Status set_row_security(const ast::AlterTableCommand& command);
     /// The sequences of its columns go along.
     Status change_owner(const ast::AlterTableCommand& command);
 

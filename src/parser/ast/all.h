@@ -22,6 +22,7 @@
 #include "parser/ast/maintenance.h"
 #include "parser/ast/merge.h"
 #include "parser/ast/notify.h"
+#include "parser/ast/policy.h"
 #include "parser/ast/prepare.h"
 #include "parser/ast/role.h"
 #include "parser/ast/routine.h"

@@ -20,6 +20,8 @@ const ast::Statement* TreeBuilder::alter(Cursor c) {
             return alter_routine(body);
         case sql::RuleAlterTrigger:
             return alter_trigger(body);
+        case sql::RuleAlterPolicy:
+            return alter_policy(body);
         case sql::RuleAlterType:
             return alter_type(body, false);
         case sql::RuleAlterDomain:

@@ -25,6 +25,8 @@ const ast::Statement* TreeBuilder::create(Cursor c, int location) {
             return create_routine(body);
         case sql::RuleCreateTrigger:
             return create_trigger(body);
+        case sql::RuleCreatePolicy:
+            return create_policy(body);
         case sql::RuleCreateType:
             return create_type(body);
         case sql::RuleCreateDomain:

@@ -207,8 +207,7 @@ class TreeBuilder {
     const ast::Expr* json_made(Cursor& c, ast::FunctionCall* call);
     const ast::Expr* json_object(Cursor& c, int location);
     const ast::Expr* json_array(Cursor& c, int location);
-    const ast::Expr* json_array_of(const ast::SelectStatement* query, bool is_json,
-                                   int location);
+    const ast::Expr* json_array_of(const ast::SelectStatement* query, bool is_json, int location);
     const ast::Expr* json_aggregate(Cursor& c, bool object, int location);
     const ast::Expr* json_query(Cursor& c, std::uint32_t word, int location);
     ast::JsonBehavior json_behavior(Cursor c, bool& on_empty);
@@ -387,6 +386,11 @@ class TreeBuilder {
                                        Cursor& c, int location);
     const ast::Statement* create_trigger(Cursor c);
     const ast::Statement* alter_trigger(Cursor c);
+
+    // policies.cpp
+    const ast::Statement* create_policy(Cursor c);
+    const ast::Statement* alter_policy(Cursor c);
+    void policy_clauses(Cursor& c, ast::PolicyStatement& policy);
 
     // user_types.cpp
     const ast::Statement* create_type(Cursor c);

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/result.h"
 #include "parser/antlr/token.h"
 #include "parser/build/cursor.h"
 #include "parser/plpgsql/tree.h"

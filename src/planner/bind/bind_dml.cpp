@@ -54,7 +54,7 @@ Result<ExprPtr> Binder::bind_default(const ColumnDescriptor& column) {
 Result<ExprPtr> Binder::bind_table_expression(const ast::Expr& syntax,
                                               const RelationDescriptor* table,
                                               const std::vector<ScanColumn>& row, ExprPlace place) {
-    Scope scope;
+    Scope& scope = *scopes_.emplace_back(std::make_unique<Scope>());
     if (table) {
         ScopeTable entry;
         entry.alias = table->name;
@@ -75,6 +75,9 @@ Result<ExprPtr> Binder::bind_table_expression(const ast::Expr& syntax,
     if (place == ExprPlace::kCheck) return coercer_.coerce_to_boolean(std::move(bound), "CHECK");
     if (place == ExprPlace::kTriggerWhen)
         return coercer_.coerce_to_boolean(std::move(bound), "WHEN");
+    if (place == ExprPlace::kCopyWhere)
+        return coercer_.coerce_to_boolean(std::move(bound), "WHERE");
+    if (place == ExprPlace::kPolicy) return coercer_.coerce_to_boolean(std::move(bound), "POLICY");
     // The literal of a default or an argument takes the type it is assigned to.
     if (place == ExprPlace::kDefault || place == ExprPlace::kParameterValue) return bound;
     return coercer_.resolve_unknown(std::move(bound));
@@ -132,12 +135,12 @@ Status Binder::bind_checks(LogicalModify& modify) {
         Parser parser;
         std::shared_ptr<const ast::Expr> syntax =
             TRY(parser.parse_expression(constraint.check_sql));
-        modify.checks.push_back(
-            {constraint.name, TRY(bind_table_expression(*syntax, modify.table.get(), modify.row,
-                                                        ExprPlace::kCheck))});
+        modify.checks.push_back({RowCheck::Kind::kConstraint, constraint.name,
+                                 TRY(bind_table_expression(*syntax, modify.table.get(), modify.row,
+                                                           ExprPlace::kCheck))});
     }
     // PostgreSQL checks constraints in the order of their names.
-    std::ranges::sort(modify.checks, {}, &CheckConstraint::name);
+    std::ranges::sort(modify.checks, {}, &RowCheck::name);
     return {};
 }
 

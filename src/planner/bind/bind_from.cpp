@@ -190,11 +190,12 @@ Result<LogicalPtr> Binder::bind_relation_ref(const ast::RelationRef& ref, Scope&
     }
     if (relation->kind == RelationKind::kSequence) return bind_sequence_ref(*relation, ref, scope);
     use_table(relation, TableAccess::kRead);
-    if (relation->oid != changed_target_)
-        access(relation->oid, check_as_).needed |= privilege::kSelect;
-    changed_target_ = kInvalidOid;
+    const bool is_target = relation->oid == std::exchange(changed_target_, kInvalidOid);
+    if (!is_target) access(relation->oid, check_as_).needed |= privilege::kSelect;
+    LogicalPtr scan = scan_table(relation, alias, scope);
+    if (TRY(is_secured(*relation))) TRY(secure_scan(scan, scope.tables.back(), is_target));
     const SchemaDescriptor* schema = catalog.schema(relation->schema);
-    return finish(scan_table(relation, alias, scope), schema ? schema->name : std::string_view{});
+    return finish(std::move(scan), schema ? schema->name : std::string_view{});
 }
 
 Status Binder::check_views_allowed(const RelationDescriptor& view) {

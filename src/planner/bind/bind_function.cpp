@@ -47,6 +47,10 @@ std::string_view place_name(ExprPlace place) {
             return "MERGE WHEN conditions";
         case ExprPlace::kTriggerWhen:
             return "trigger WHEN conditions";
+        case ExprPlace::kCopyWhere:
+            return "COPY FROM WHERE conditions";
+        case ExprPlace::kPolicy:
+            return "policy expressions";
         case ExprPlace::kParameterValue:
             return "EXECUTE parameters";
         case ExprPlace::kHaving:
@@ -95,7 +99,7 @@ Result<ResolvedCall> Binder::resolve_call(const ast::ObjectName& name,
     if (!routine) return resolved;
     const FunctionDescriptor& function = routine->descriptor;
     const Authority authority(environment_.catalog, environment_.database_oid);
-    const Oid role = check_as_ != kInvalidOid ? check_as_ : environment_.role;
+    const Oid role = reader();
     const Acl acl = effective_acl(function.acl, AclKind::kFunction, function.owner);
     if (role != kInvalidOid &&
         !(authority.granted(role, acl, AclKind::kFunction) & privilege::kExecute)) {

@@ -187,6 +187,7 @@ Result<BoundStatement> Binder::bind_insert(const ast::InsertStatement& statement
     std::vector<std::int16_t> columns = TRY(insert_columns(table, statement.columns));
     access(table.oid, check_as_).needed |= privilege::kInsert;
     access(table.oid, check_as_).inserted.insert(columns.begin(), columns.end());
+    insert->given = columns;
     std::vector<ExprPtr> given;
     LogicalPtr source = std::make_unique<LogicalEmpty>();
     if (statement.source) source = TRY(insert_source(statement, table, columns, given));
@@ -228,6 +229,7 @@ Result<BoundStatement> Binder::bind_insert(const ast::InsertStatement& statement
         remember_source(column.id, table.oid, column.number);
     if (statement.on_conflict) TRY(bind_on_conflict(*statement.on_conflict, *insert));
     TRY(bind_returning(statement.returning, *insert, scope, bound));
+    TRY(secure_change(*insert, nullptr));
     bound.plan = std::move(insert);
     return bound;
 }
@@ -317,17 +319,47 @@ Status Binder::bind_on_conflict(const ast::OnConflict& syntax, LogicalInsert& in
             .hint("For example, ON CONFLICT (column_name).")
             .at(syntax.location);
     }
+    // Whether there is a conflict tells what is in these columns.
+    for (Oid arbiter : insert.conflict.arbiters)
+        for (const IndexColumn& column : table.find_index(arbiter)->columns)
+            if (column.number > 0) access(table.oid, check_as_).selected.insert(column.number);
     if (!syntax.do_update) return {};
     insert.conflict.excluded = row_columns(table);
+    for (const ScanColumn& column : insert.conflict.excluded)
+        remember_source(column.id, table.oid, column.number);
     Scope both;
     add_row_to_scope(insert.row, insert.alias, true, both);
     if (insert.alias == table.name) both.tables.back().schema = schema_name(table);
     add_row_to_scope(insert.conflict.excluded, "excluded", true, both);
     insert.conflict.assignments = TRY(bind_assignments(syntax.assignments, table, both));
+    for (const AssignmentTarget& target : insert.conflict.assignments)
+        access(table.oid, check_as_).updated.insert(target.number);
     if (syntax.where) {
         insert.conflict.where = TRY(coercer_.coerce_to_boolean(
             TRY(bind_expr(*syntax.where, both, ExprPlace::kWhere)), "WHERE"));
     }
+    return {};
+}
+
+/// COPY ... WHERE: over the rows as they would be stored, defaults included.
+Status Binder::keep_copied(const ast::Expr& where, LogicalInsert& insert) {
+    auto rows = std::make_unique<LogicalProject>();
+    std::vector<ScanColumn> columns;
+    for (AssignmentTarget& value : insert.values) {
+        const OutputColumn column =
+            new_output(insert.table->column(value.number).name, value.expr->type);
+        columns.push_back({value.number, column.id, column.name, column.type});
+        rows->items.push_back({column, std::move(value.expr)});
+        value.expr = make_column(column.id, column.type);
+    }
+    rows->children = std::move(insert.children);
+    auto filter = std::make_unique<LogicalFilter>();
+    split_conjunction(
+        TRY(bind_table_expression(where, insert.table.get(), columns, ExprPlace::kCopyWhere)),
+        filter->conditions);
+    filter->children.push_back(std::move(rows));
+    insert.children.clear();
+    insert.children.push_back(std::move(filter));
     return {};
 }
 
@@ -361,9 +393,12 @@ Result<LogicalPtr> Binder::bind_copy_insert(RelationPtr table,
     }
     insert->row = row_columns(*table);
     TRY(bind_checks(*insert));
-    LogicalPtr child = std::move(source);
-    if (where) return not_supported("COPY ... WHERE", where->location);
-    insert->children.push_back(std::move(child));
+    insert->children.push_back(std::move(source));
+    if (where) TRY(keep_copied(*where, *insert));
+    if (TRY(is_secured(*table)))
+        return Error(SqlState::kFeatureNotSupported,
+                     "COPY FROM not supported with row-level security")
+            .hint("Use INSERT statements instead.");
     return insert;
 }
 

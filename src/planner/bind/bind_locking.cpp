@@ -76,6 +76,7 @@ Status Binder::lock_table(const ast::LockingClause& clause, Scope& scope, std::s
     mark.wait = static_cast<LockWait>(clause.wait);
     use_table(mark.table, TableAccess::kLockRows);
     access(mark.table->oid, check_as_).needed |= privilege::kUpdate;
+    TRY(hide_rows(scope.tables[table], 'w'));
     // Several clauses on one table: the strongest lock, the least patient wait.
     for (RowMark& other : lock.marks) {
         if (other.alias != mark.alias) continue;

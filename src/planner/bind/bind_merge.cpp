@@ -84,6 +84,7 @@ Result<BoundStatement> Binder::bind_merge(const ast::MergeStatement& statement) 
     split_conjunction(std::move(condition), static_cast<LogicalJoin&>(*joined).conditions);
     for (const ExprPtr& each : static_cast<LogicalJoin&>(*joined).conditions)
         merge->recheck.push_back(each->clone());
+    TRY(secure_change(*merge, &target.tables.front()));
     merge->children.push_back(std::move(joined));
     BoundStatement bound;
     bound.plan = std::move(merge);

@@ -16,6 +16,7 @@ ExprPtr annotated(ExprKind kind, ExprPtr expr, std::string_view text) {
 
 void Binder::record_form() {
     recording_ = true;
+    ignores_policies_ = true;
     coercer_.keep_form();
 }
 

@@ -35,6 +35,10 @@ Result<ExprPtr> Binder::bind_sub_link(const ast::SubLink& link, const Scope& sco
         return error(SqlState::kFeatureNotSupported,
                      "cannot use subquery in trigger WHEN condition")
             .at(link.location);
+    if (place == ExprPlace::kCopyWhere)
+        return error(SqlState::kFeatureNotSupported,
+                     "cannot use subquery in COPY FROM WHERE condition")
+            .at(link.location);
     if (place == ExprPlace::kGenerated)
         return error(SqlState::kFeatureNotSupported,
                      "cannot use subquery in column generation expression")

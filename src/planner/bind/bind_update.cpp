@@ -151,8 +151,10 @@ Result<BoundStatement> Binder::bind_update(const ast::UpdateStatement& statement
                          TRY(bind_from_beside_target(statement.from, scope)));
     if (statement.where) plan = TRY(keep_where(*statement.where, std::move(plan), scope));
     update->assignments = TRY(bind_assignments(statement.assignments, table, scope));
-    for (const AssignmentTarget& target : update->assignments)
+    for (const AssignmentTarget& target : update->assignments) {
         access(table.oid, check_as_).updated.insert(target.number);
+        update->given.push_back(target.number);
+    }
     // Who changes a key takes the stronger lock, as in PostgreSQL.
     if (std::ranges::any_of(update->assignments, [&](const AssignmentTarget& assignment) {
             return is_key_column(table, assignment.number);
@@ -180,6 +182,7 @@ Result<BoundStatement> Binder::bind_update(const ast::UpdateStatement& statement
     update->children.push_back(std::move(plan));
     BoundStatement bound;
     TRY(bind_returning(statement.returning, *update, scope, bound));
+    TRY(secure_change(*update, &scope.tables.front()));
     bound.plan = std::move(update);
     return bound;
 }
@@ -208,6 +211,7 @@ Result<BoundStatement> Binder::bind_delete(const ast::DeleteStatement& statement
     BoundStatement bound;
     TRY(bind_returning(statement.returning, *erase, scope, bound));
     complete_mark(erase->mark, scope.tables.front());
+    TRY(secure_change(*erase, &scope.tables.front()));
     bound.plan = std::move(erase);
     return bound;
 }

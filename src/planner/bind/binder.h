@@ -41,6 +41,8 @@ struct BindEnvironment {
     Variables* variables = nullptr;
     /// Functions whose calls stand for the expression that is bound, the outermost first.
     std::vector<Oid> inlined = {};
+    /// Of what is only looked at, and of the checks of constraints, which have to see all rows.
+    bool ignores_policies = false;
 };
 
 /// A result column as RowDescription and CREATE TABLE AS need it.
@@ -108,6 +110,8 @@ enum class ExprPlace : std::uint8_t {
     kFilter,
     kMergeWhen,
     kTriggerWhen,
+    kPolicy,
+    kCopyWhere,
     kAggregateArgument,
     kParameterValue,
     kOther,
@@ -503,6 +507,23 @@ class Binder {
     Result<ExprPtr> bind_query_field(const ast::MultiAssign& multi, const ast::SubLink& link,
                                      const ColumnDescriptor& column, const Scope& scope);
 
+    Status keep_copied(const ast::Expr& where, LogicalInsert& insert);
+
+    // bind_policy.cpp
+    /// Whose rights count for what is bound now.
+    Oid reader() const { return check_as_ != kInvalidOid ? check_as_ : environment_.role; }
+    /// Whether row-level security decides which rows of the table the reader sees.
+    Result<bool> is_secured(const RelationDescriptor& table);
+    Result<ExprPtr> bind_policy(std::string_view sql, const RelationDescriptor& table,
+                                const std::vector<ScanColumn>& row);
+    Result<std::vector<RowCheck>> policy_checks(const RelationDescriptor& table, char command,
+                                                const std::vector<ScanColumn>& row, bool is_write);
+    Status hide_rows(const ScopeTable& table, char command);
+    /// Puts a barrier above the scan of the table that was added last.
+    Status secure_scan(LogicalPtr& scan, ScopeTable& table, bool is_target);
+    /// Of a change whose other parts are bound. `target`: where its rows come from; null: INSERT.
+    Status secure_change(LogicalModify& modify, const ScopeTable* target);
+
     // bind_merge.cpp
     Result<BoundStatement> bind_merge(const ast::MergeStatement& statement);
     Result<MergeAction> bind_merge_when(const ast::MergeWhen& when, const RelationDescriptor& table,
@@ -579,6 +600,9 @@ class Binder {
     SetCalls set_calls_;
     std::vector<std::pair<const Scope*, ExprPlace>> sub_links_;  // being bound, innermost last
     int view_depth_ = 0;
+    std::vector<Oid> secured_;  // tables whose policies are being bound, the innermost last
+
+    bool ignores_policies_ = environment_.ignores_policies;
     int aggregate_depth_ = 0;
     bool recording_ = false;
     QueryRecord* record_ = nullptr;  // of the query being bound

@@ -20,10 +20,11 @@ struct ScopeColumn {
 /// A range table entry: what `alias.column` may name.
 struct ScopeTable {
     std::string alias;
-    std::string schema;           // of an unaliased relation, for schema.table.column
-    RelationPtr relation;         // null unless a stored table
-    Oid source = kInvalidOid;     // of a stored or system table or view
-    LogicalScan* scan = nullptr;  // the scan that reads it; lives in the plan being built
+    std::string schema;                // of an unaliased relation, for schema.table.column
+    RelationPtr relation;              // null unless a stored table
+    Oid source = kInvalidOid;          // of a stored or system table or view
+    LogicalScan* scan = nullptr;       // the scan that reads it; lives in the plan being built
+    LogicalFilter* barrier = nullptr;  // above the scan, where row-level security hides rows
     std::vector<ScanColumn>* system = nullptr;  // where it reads system columns, likewise
     std::vector<ScopeColumn> columns;
     bool visible = true;               // false below an aliased join

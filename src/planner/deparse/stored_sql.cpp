@@ -5,6 +5,16 @@
 namespace aerolith {
 namespace {
 
+/// Relations with their columns, functions and types.
+void add_uses(const Binder& binder, const Deparser& deparser, StoredSql& stored) {
+    for (const RelationAccess& access : binder.accesses()) {
+        if (access.role != kInvalidOid) continue;
+        stored.uses.insert({access.relation, 0});
+        for (std::int16_t column : access.selected) stored.uses.insert({access.relation, column});
+    }
+    for (Oid object : deparser.named()) stored.uses.insert({object, 0});
+}
+
 std::vector<ScanColumn> row_of(const RelationDescriptor& table) {
     std::vector<ScanColumn> row;
     for (const ColumnDescriptor& column : table.columns) {
@@ -46,7 +56,7 @@ Result<StoredSql> print_expression(const ast::Expr& syntax, const RelationDescri
     Deparser deparser(options.names, options.format, options.pretty);
     if (table) deparser.name_row(options.shown_table ? *options.shown_table : *table);
     stored.text = deparser.print(*bound, false);
-    for (Oid relation : deparser.named()) stored.uses.insert({relation, 0});
+    add_uses(binder, deparser, stored);
     return stored;
 }
 
@@ -66,14 +76,9 @@ Result<StoredSql> print_query(const ast::SelectStatement& syntax,
     binder.record_form();
     BoundStatement bound = TRY(binder.bind(syntax));
     StoredSql stored;
-    for (const RelationAccess& access : binder.accesses()) {
-        if (access.role != kInvalidOid) continue;
-        stored.uses.insert({access.relation, 0});
-        for (std::int16_t column : access.selected) stored.uses.insert({access.relation, column});
-    }
     Deparser deparser(options.names, options.format, options.pretty);
     stored.text = deparser.print(*binder.recorded_query(), columns);
-    for (Oid relation : deparser.named()) stored.uses.insert({relation, 0});
+    add_uses(binder, deparser, stored);
     return stored;
 }
 

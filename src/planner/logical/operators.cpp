@@ -58,11 +58,11 @@ LogicalModify::LogicalModify(const LogicalModify& other)
       alias(other.alias),
       row(other.row),
       system(other.system),
+      given(other.given),
       generated(clone_all(other.generated)),
       references(other.references),
       referenced_by(other.referenced_by) {
-    for (const CheckConstraint& check : other.checks)
-        checks.push_back({check.name, check.condition->clone()});
+    for (const RowCheck& check : other.checks) checks.push_back(check.clone());
     returning.present = other.returning.present;
     for (const ProjectItem& item : other.returning.items)
         returning.items.push_back({item.column, item.expr->clone()});
@@ -210,7 +210,7 @@ class ExprVisitor {
         for (AssignmentTarget& target : targets) one(target.expr);
     }
     void modify(LogicalModify& op) {
-        for (CheckConstraint& check : op.checks) one(check.condition);
+        for (RowCheck& check : op.checks) one(check.condition);
         all(op.generated);
         all(op.returning.items);
     }

@@ -167,11 +167,13 @@ struct LogicalProject : LogicalOp {
 
 struct LogicalFilter : LogicalOp {
     LogicalFilter() : LogicalOp(LogicalKind::kFilter) {}
-    LogicalFilter(const LogicalFilter& other) : LogicalOp(other) {
+    LogicalFilter(const LogicalFilter& other) : LogicalOp(other), is_barrier(other.is_barrier) {
         for (const ExprPtr& condition : other.conditions) conditions.push_back(condition->clone());
     }
     LogicalPtr clone() const override { return std::make_unique<LogicalFilter>(*this); }
     std::vector<ExprPtr> conditions;  // all must hold
+    /// Of row-level security: nothing from above it may learn of the rows that it leaves out.
+    bool is_barrier = false;
 };
 
 struct LogicalJoin : LogicalOp {
@@ -307,9 +309,20 @@ struct LogicalLockRows : LogicalOp {
     std::vector<ExprPtr> recheck;
 };
 
-struct CheckConstraint {
-    std::string name;
+/// What a row has to meet to be written, or the one that is there to be changed.
+struct RowCheck {
+    enum class Kind : std::uint8_t {
+        kConstraint,
+        kPolicy,
+        kPolicyOfOldRow,  // the row as it is
+        kViewOption,      // WITH CHECK OPTION
+    };
+    Kind kind = Kind::kConstraint;
+    std::string name;  // of the constraint, policy or view; empty: of several policies
     ExprPtr condition;
+    std::uint8_t operations = 0xff;  // TriggerDescriptor's: those that it is for
+
+    RowCheck clone() const { return {kind, name, condition->clone(), operations}; }
 };
 
 struct AssignmentTarget {
@@ -343,7 +356,8 @@ struct LogicalModify : LogicalOp {
     /// The row being written, by attnum: checks, RETURNING and index expressions read these ids.
     std::vector<ScanColumn> row;
     std::vector<ScanColumn> system;  // system columns of the written row that RETURNING reads
-    std::vector<CheckConstraint> checks;
+    std::vector<RowCheck> checks;
+    std::vector<std::int16_t> given;           // columns whose values the statement has
     std::vector<AssignmentTarget> generated;   // columns computed from the rest of the row
     std::vector<ForeignKeyUse> references;     // foreign keys and deferrable keys of the table
     std::vector<ForeignKeyUse> referenced_by;  // those of other tables to it, and its own to itself

@@ -174,12 +174,14 @@ PhysicalPtr PhysicalBuilder::nested_loop(const LogicalJoin& op, Built left, cons
         }
         const LogicalOp* scan = &inner;
         std::vector<ExprPtr> conditions;
-        for (const ExprPtr& condition : pushed) conditions.push_back(condition->clone());
+
         if (scan->kind == LogicalKind::kFilter) {
             for (const ExprPtr& condition : static_cast<const LogicalFilter&>(*scan).conditions)
                 conditions.push_back(condition->clone());
             scan = &scan->child();
         }
+        // Behind the scan's own, which may hide rows from them.
+        for (const ExprPtr& condition : pushed) conditions.push_back(condition->clone());
         right = build_scan(static_cast<const LogicalScan&>(*scan), std::move(conditions), {}).node;
     });
     set_join_shape(*join, *left.node, *right, loop.kind);

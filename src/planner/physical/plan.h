@@ -285,11 +285,6 @@ struct PhysicalLockRows : PhysicalNode {
     std::vector<ExprPtr> recheck;
 };
 
-struct PhysicalCheck {
-    std::string name;
-    ExprPtr condition;
-};
-
 /// Shared by the four: new rows are chunks whose slot i is the i-th live column of the table;
 /// checks and RETURNING read such a chunk. For UPDATE and DELETE, RETURNING sees it followed by the
 /// child's slots.
@@ -299,7 +294,8 @@ struct PhysicalModify : PhysicalNode {
     std::string alias;
     std::vector<std::int16_t> row;     // attnum of each live column
     std::vector<std::int16_t> system;  // of system columns, which RETURNING sees behind them
-    std::vector<PhysicalCheck> checks;
+    std::vector<RowCheck> checks;
+    std::vector<std::int16_t> given;  // attnum of the columns that the statement names
     std::vector<std::pair<std::size_t, ExprPtr>>
         generated;  // position in `row`, value over the row's slots
     std::vector<ForeignKeyUse> references, referenced_by;

@@ -173,8 +173,10 @@ void push_free(LogicalPtr& op, Conditions conditions, int level) {
 void push(LogicalPtr& op, Conditions conditions, int level) {
     switch (op->kind) {
         case LogicalKind::kFilter: {
-            for (ExprPtr& condition : static_cast<LogicalFilter&>(*op).conditions)
-                conditions.push_back({std::move(condition), level});
+            // What a barrier hides is hidden from the query around it.
+            auto& filter = static_cast<LogicalFilter&>(*op);
+            for (ExprPtr& condition : filter.conditions)
+                conditions.push_back({std::move(condition), level + (filter.is_barrier ? 1 : 0)});
             LogicalPtr child = std::move(op->children.front());
             op = std::move(child);
             return push(op, std::move(conditions), level);

@@ -83,6 +83,7 @@ void unnest(LogicalPtr& op, RuleContext& context) {
     for (LogicalPtr& child : op->children) unnest(child, context);
     if (op->kind != LogicalKind::kFilter) return;
     auto& filter = static_cast<LogicalFilter&>(*op);
+    if (filter.is_barrier) return;
     std::vector<ExprPtr> kept;
     for (ExprPtr& condition : filter.conditions) {
         std::unique_ptr<LogicalJoin> join = join_for(*condition);

@@ -29,6 +29,8 @@ std::vector<CommentRow> comments_in(const Catalog& catalog, bool shared) {
             add(constraint.oid, kConstraintClass, 0, constraint.comment);
         for (const TriggerDescriptor& trigger : relation->triggers)
             add(trigger.oid, kTriggerClass, 0, trigger.comment);
+        for (const PolicyDescriptor& policy : relation->policies)
+            add(policy.oid, kPolicyClass, 0, policy.comment);
     }
     for (const auto& [oid, routine] : catalog.routines())
         add(oid, kFunctionClass, 0, routine->descriptor.comment);
@@ -44,7 +46,8 @@ Value find_comment(SessionImpl& session, const std::vector<Value>& arguments, bo
         {"pg_class", kRelationClass},    {"pg_proc", kFunctionClass},
         {"pg_type", kTypeClass},         {"pg_trigger", kTriggerClass},
         {"pg_namespace", kSchemaClass},  {"pg_constraint", kConstraintClass},
-        {"pg_database", kDatabaseClass}, {"pg_authid", kRoleClass}};
+        {"pg_database", kDatabaseClass}, {"pg_authid", kRoleClass},
+        {"pg_policy", kPolicyClass}};
     Oid wanted = kInvalidOid;
     for (const auto& [name, oid] : kClasses) {
         if (name == catalog_name) wanted = oid;

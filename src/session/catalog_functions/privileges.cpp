@@ -1,4 +1,4 @@
-#include "catalog/authority.h"
+#include "catalog/row_security.h"
 #include "functions/registry.h"
 #include "session/catalog_functions/list.h"
 #include "session/session_impl.h"
@@ -273,8 +273,10 @@ Result<Value> user_name_by_oid(SessionImpl& session, const std::vector<Value>& a
     return Value::of<std::string_view>({type_oid::kName}, name);
 }
 
-Result<Value> row_security_is_active(SessionImpl&, const std::vector<Value>&) {
-    return Value::boolean(false);
+Result<Value> row_security_is_active(SessionImpl& session, const std::vector<Value>& arguments) {
+    const RelationPtr table = session.catalog().relation(TRY(relation_of(session, arguments[0])));
+    return Value::boolean(table &&
+                          has_row_security(*table, session.current_role(), authority(session)));
 }
 
 constexpr CatalogFunction kPrivilegeFunctions[] = {

@@ -1,8 +1,11 @@
-#include "executor/statements/check_access.h"
 #include "parser/ast/copy.h"
 
+#include "catalog/row_security.h"
+#include "executor/statements/authorize.h"
+#include "executor/statements/check_access.h"
 #include "executor/statements/inner_query.h"
 #include "executor/statements/names.h"
+#include "planner/deparse/catalog_names.h"
 #include "runtime/jobs.h"
 #include "session/copy/copy_file.h"
 #include "session/copy/copy_reader.h"
@@ -110,7 +113,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     CollectTarget none;
     TRY(make_operator_tree(*plan->root, *context)->run(none));
     TRY(settle_foreign_keys(*context));
-    return fmt::format("COPY {}", reader->rows());
+    return fmt::format("COPY {}", context->rows_affected);
 }
 
 Result<BoundStatement> bind_copied_query(const ast::Statement& query, SessionImpl& session) {
@@ -126,6 +129,19 @@ Result<BoundStatement> bind_copied_query(const ast::Statement& query, SessionImp
     return bound;
 }
 
+/// Of a table with row-level security.
+Result<BoundStatement> bind_visible_rows(const RelationDescriptor& table,
+                                         const std::vector<std::int16_t>& columns,
+                                         SessionImpl& session) {
+    std::string names;
+    for (std::int16_t number : columns)
+        names += (names.empty() ? "" : ", ") + quoted_name(table.column(number).name);
+    const std::string sql = fmt::format("SELECT {} FROM ONLY {}", names,
+                                        CatalogNames{session.catalog(), {}}.relation(table.oid));
+    Parser parser;
+    return bind_copied_query(*TRY(parser.parse(sql)).front().statement, session);
+}
+
 Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
                                          const CopyOptions& options, SessionImpl& session) {
     RelationPtr table = TRY(find_relation(statement.relation, session));
@@ -138,12 +154,15 @@ Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
         return error(SqlState::kWrongObjectType, "cannot copy from {} \"{}\"",
                      relation_kind_name(table->kind), table->name);
     TRY(check_force_columns(*table, options.force_quote));
+    const std::vector<std::int16_t> numbers = TRY(copy_columns(*table, statement.columns));
+    if (has_row_security(*table, session.current_role(), authority_of(session)))
+        return bind_visible_rows(*table, numbers, session);
     BoundStatement bound;
     auto scan = std::make_unique<LogicalScan>();
     scan->table = table;
     scan->alias = table->name;
     ColumnId next = 1;
-    for (std::int16_t number : TRY(copy_columns(*table, statement.columns))) {
+    for (std::int16_t number : numbers) {
         const ColumnDescriptor& column = table->column(number);
         bound.fields.push_back({column.name, column.type, next});
         scan->columns.push_back({number, next++, column.name, column.type});

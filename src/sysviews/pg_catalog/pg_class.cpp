@@ -57,6 +57,8 @@ Status emit_relation(RowBuilder& row, SessionImpl& session, const RelationDescri
     row.set("relhastriggers",
             foreign_keys || !relation.triggers.empty() || referenced.contains(relation.oid));
     row.set("relhasindex", !relation.indexes.empty()).set("relhasrules", relation.has_query());
+    row.set("relrowsecurity", relation.row_security)
+        .set("relforcerowsecurity", relation.forces_row_security);
     row.set("relpersistence", relation.temporary ? 't' : 'p')
         .set("relrewrite", relation.copy ? relation.copy->storages.front() : kInvalidOid)
         .set("relreplident", is_table ? 'd' : 'n');

@@ -14,7 +14,8 @@ namespace {
 
 constexpr Oid kClassOfClasses = 1259, kClassOfDefaults = 2604, kClassOfConstraints = 2606,
               kClassOfProcedures = 1255, kClassOfSchemas = 2615, kClassOfExtensions = 3079,
-              kClassOfRules = 2618, kClassOfTypes = 1247, kClassOfTriggers = 2620;
+              kClassOfRules = 2618, kClassOfTypes = 1247, kClassOfTriggers = 2620,
+              kClassOfPolicies = 3256;
 
 struct Dependency {
     Oid class_oid, object, on;
@@ -180,6 +181,11 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
             TRY(emit_index_owner(row, oid, index));
         for (const TriggerDescriptor& trigger : relation->triggers)
             TRY(emit_trigger(row, oid, trigger));
+        for (const PolicyDescriptor& policy : relation->policies) {
+            TRY(emit_dependency(row, {kClassOfPolicies, policy.oid, oid, 0, 'a'}));
+            for (const ObjectUse& use : policy.depends_on)
+                TRY(emit_dependency(row, use_of(catalog, kClassOfPolicies, policy.oid, use)));
+        }
         TRY(emit_dependency(row,
                             {kClassOfClasses, oid, relation->schema, 0, 'n', kClassOfSchemas}));
         // A dump makes functions of its rows behind it.

@@ -7,31 +7,30 @@ namespace aerolith {
 namespace {
 
 constexpr Oid kClassOfDatabases = 1262, kClassOfRoles = 1260, kClassOfRelations = 1259,
-              kClassOfSchemas = 2615;
+              kClassOfSchemas = 2615, kClassOfPolicies = 3256;
 
 struct SharedObject {
     Oid database, class_oid, object;
     std::int16_t column = 0;
 };
 
-/// Who owns an object, and who was granted something of it; the first role needs no mention.
+/// The first role needs no mention.
+Status emit_role(RowBuilder& row, const SharedObject& object, Oid role, char kind) {
+    if (role == kInvalidOid || role == kBootstrapRole) return {};
+    row.set("dbid", object.database)
+        .set("classid", object.class_oid)
+        .set("objid", object.object)
+        .set("objsubid", object.column);
+    return row.set("refclassid", kClassOfRoles).set("refobjid", role).set("deptype", kind).emit();
+}
+
+/// Who owns an object, and who was granted something of it.
 Status emit_roles(RowBuilder& row, const SharedObject& object, Oid owner,
                   const std::optional<Acl>& acl) {
-    auto emit = [&](Oid role, char kind) -> Status {
-        if (role == kInvalidOid || role == kBootstrapRole) return {};
-        row.set("dbid", object.database)
-            .set("classid", object.class_oid)
-            .set("objid", object.object)
-            .set("objsubid", object.column);
-        return row.set("refclassid", kClassOfRoles)
-            .set("refobjid", role)
-            .set("deptype", kind)
-            .emit();
-    };
-    if (object.column == 0) TRY(emit(owner, 'o'));
+    if (object.column == 0) TRY(emit_role(row, object, owner, 'o'));
     if (!acl) return {};
     for (const AclItem& item : *acl)
-        if (item.grantee != owner) TRY(emit(item.grantee, 'a'));
+        if (item.grantee != owner) TRY(emit_role(row, object, item.grantee, 'a'));
     return {};
 }
 
@@ -47,6 +46,9 @@ Status produce_pg_shdepend(SystemViewContext& context, const VirtualTable::Emit&
         TRY(emit_roles(row, {here, kClassOfSchemas, oid}, schema->owner, schema->acl));
     for (const auto& [oid, relation] : catalog.relations()) {
         TRY(emit_roles(row, {here, kClassOfRelations, oid}, relation->owner, relation->acl));
+        for (const PolicyDescriptor& policy : relation->policies)
+            for (Oid role : policy.roles)
+                TRY(emit_role(row, {here, kClassOfPolicies, policy.oid}, role, 'r'));
         for (const ColumnDescriptor& column : relation->columns) {
             const SharedObject object{here, kClassOfRelations, oid, column.number};
             if (!column.dropped) TRY(emit_roles(row, object, relation->owner, column.acl));

@@ -1,4 +1,4 @@
-#include "catalog/authority.h"
+#include "catalog/row_security.h"
 #include "session/session_impl.h"
 #include "sysviews/distinct_share.h"
 #include "sysviews/row_builder.h"
@@ -24,7 +24,7 @@ Status produce_pg_stats(SystemViewContext& context, const VirtualTable::Emit& em
     Authority authority(session.catalog(), session.database());
     for (const auto& [oid, relation] : session.catalog().relations()) {
         TableStatisticsPtr statistics = session.catalog().statistics(oid);
-        if (!statistics) continue;
+        if (!statistics || has_row_security(*relation, session.current_role(), authority)) continue;
         for (const auto& [number, column] : statistics->columns) {
             if (relation->column(number).dropped) continue;
             Privileges granted = authority.on(session.current_role(), *relation) |

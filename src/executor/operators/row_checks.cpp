@@ -1,0 +1,97 @@
+#include "executor/operators/row_checks.h"
+
+#include "executor/rows/error_places.h"
+#include "executor/rows/table_writer.h"
+
+namespace aerolith {
+
+RowChecks::RowChecks(const PhysicalModify& node, ExecContext& context)
+    : modify_(node), context_(context) {
+    for (const RowCheck& check : node.checks)
+        conditions_.push_back(make_evaluator(*check.condition, context));
+}
+
+Status RowChecks::check(RowCheck::Kind kind, std::uint8_t operation, const Chunk& rows) const {
+    for (std::size_t i = 0; i < conditions_.size(); ++i) {
+        const RowCheck& check = modify_.checks[i];
+        if (check.kind != kind || !(check.operations & operation)) continue;
+        // What is not known breaks no constraint, and makes no row visible.
+        const bool passes_nulls = kind == RowCheck::Kind::kConstraint;
+        const Vector truth = TRY(conditions_[i]->evaluate(rows));
+        for (std::size_t row = 0; row < rows.size; ++row) {
+            if (truth.is_null(row) ? passes_nulls : truth.at(row).as<bool>()) continue;
+            const bool shows_row = passes_nulls || kind == RowCheck::Kind::kViewOption;
+            return shows_row ? with_row(failure(check), rows, row) : failure(check);
+        }
+    }
+    return {};
+}
+
+Status RowChecks::check_nulls(const Chunk& rows) const {
+    const RelationDescriptor& table = *modify_.table;
+    for (std::size_t i = 0; i < modify_.row.size(); ++i) {
+        const ColumnDescriptor& column = table.column(modify_.row[i]);
+        if (!column.not_null || !rows.columns[i].has_nulls()) continue;
+        for (std::size_t row = 0; row < rows.size; ++row) {
+            if (!rows.columns[i].is_null(row)) continue;
+            return with_row(error(SqlState::kNotNullViolation,
+                                  "null value in column \"{}\" of relation \"{}\" violates "
+                                  "not-null constraint",
+                                  column.name, table.name),
+                            rows, row)
+                .table(schema_of(table, context_.eval), table.name)
+                .column(column.name);
+        }
+    }
+    return {};
+}
+
+Error RowChecks::failure(const RowCheck& check) const {
+    const RelationDescriptor& table = *modify_.table;
+    const std::string named = check.name.empty() ? "" : fmt::format(" \"{}\"", check.name);
+    switch (check.kind) {
+        case RowCheck::Kind::kConstraint:
+            return error(SqlState::kCheckViolation,
+                         "new row for relation \"{}\" violates check constraint \"{}\"", table.name,
+                         check.name)
+                .table(schema_of(table, context_.eval), table.name)
+                .constraint(check.name);
+        case RowCheck::Kind::kViewOption:
+            return error(SqlState::kWithCheckOptionViolation,
+                         "new row violates check option for view \"{}\"", check.name);
+        case RowCheck::Kind::kPolicy:
+            return error(SqlState::kInsufficientPrivilege,
+                         "new row violates row-level security policy{} for table \"{}\"", named,
+                         table.name);
+        case RowCheck::Kind::kPolicyOfOldRow:
+            break;
+    }
+    return error(SqlState::kInsufficientPrivilege,
+                 "{} row violates row-level security policy{} (USING expression) for table \"{}\"",
+                 modify_.kind == PlanKind::kMerge ? "target" : "new", named, table.name);
+}
+
+Error RowChecks::with_row(Error error, const Chunk& rows, std::size_t row) const {
+    const RelationDescriptor& table = *modify_.table;
+    auto shows = [&](std::int16_t column) {
+        return context_.eval.may_show(table.oid, std::span(&column, 1));
+    };
+    if (!context_.eval.may_show(table.oid, {})) return error;
+    if (std::ranges::all_of(modify_.row, shows))
+        return std::move(error).detail(fmt::format("Failing row contains {}.",
+                                                   failing_row(rows, row, context_.eval.format())));
+    Chunk shown;
+    std::string names;
+    for (std::size_t i = 0; i < modify_.row.size(); ++i) {
+        const std::int16_t number = modify_.row[i];
+        if (!shows(number) && std::ranges::find(modify_.given, number) == modify_.given.end())
+            continue;
+        names += (names.empty() ? "" : ", ") + table.column(number).name;
+        shown.columns.push_back(rows.columns[i]);
+    }
+    if (names.empty()) return error;
+    return std::move(error).detail(fmt::format("Failing row contains ({}) = {}.", names,
+                                               failing_row(shown, row, context_.eval.format())));
+}
+
+}  // namespace aerolith

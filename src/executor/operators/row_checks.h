@@ -1,0 +1,28 @@
+#pragma once
+
+#include "executor/expression/evaluator.h"
+#include "planner/physical/plan.h"
+
+namespace aerolith {
+
+/// What rows have to meet that a statement writes or changes: NOT NULL, CHECK, policies of row-level
+/// security, check options of views.
+class RowChecks {
+  public:
+    RowChecks(const PhysicalModify& node, ExecContext& context);
+
+    /// Those of one kind, for one of TriggerDescriptor's operations. `rows`: the table's columns.
+    Status check(RowCheck::Kind kind, std::uint8_t operation, const Chunk& rows) const;
+    Status check_nulls(const Chunk& rows) const;
+
+  private:
+    Error failure(const RowCheck& check) const;
+    /// With what the user may see of the row, or has written there.
+    Error with_row(Error error, const Chunk& rows, std::size_t row) const;
+
+    const PhysicalModify& modify_;
+    ExecContext& context_;
+    std::vector<EvaluatorPtr> conditions_;
+};
+
+}  // namespace aerolith

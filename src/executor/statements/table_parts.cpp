@@ -1,0 +1,98 @@
+#include "executor/statements/table_parts.h"
+
+#include "executor/statements/authorize.h"
+#include "executor/statements/drop_absent.h"
+#include "executor/statements/names.h"
+#include "executor/statements/objects.h"
+
+namespace aerolith {
+namespace {
+
+struct TriggerParts {
+    static constexpr auto kList = &RelationDescriptor::triggers;
+    static constexpr std::string_view kWord = "trigger", kOwner = "relation";
+};
+struct PolicyParts {
+    static constexpr auto kList = &RelationDescriptor::policies;
+    static constexpr std::string_view kWord = "policy", kOwner = "table";
+};
+
+auto with_kind(ast::ObjectType type, const auto& change) {
+    return type == ast::ObjectType::kTrigger ? change(TriggerParts()) : change(PolicyParts());
+}
+
+auto find_part(auto& parts, std::string_view name) {
+    return std::ranges::find_if(parts, [&](const auto& part) { return part.name == name; });
+}
+
+/// Changes a part of a table of the user's own.
+Status change_part(ast::ObjectType type, const ast::ObjectReference& reference,
+                   StatementContext& context, const auto& change) {
+    const RelationPtr table = TRY(find_relation(reference.on, context));
+    TRY(require_owner(*table, context));
+    RelationDescriptor changed = *table;
+    TRY(with_kind(type, [&](auto kind) -> Status {
+        auto& parts = changed.*kind.kList;
+        const auto part = find_part(parts, reference.name.base());
+        if (part == parts.end())
+            return error(SqlState::kUndefinedObject, "{} \"{}\" for table \"{}\" does not exist",
+                         kind.kWord, reference.name.base(), table->name);
+        return change(kind, parts, *part);
+    }));
+    TRY(context.store().put(changed));
+    return context.catalog_changed();
+}
+
+}  // namespace
+
+bool is_table_part(ast::ObjectType type) {
+    return type == ast::ObjectType::kTrigger || type == ast::ObjectType::kPolicy;
+}
+
+Result<std::string> drop_table_part(const ast::DropStatement& statement,
+                                    StatementContext& context) {
+    const ast::ObjectReference& reference = statement.objects[0];
+    const std::string_view name = reference.name.base();
+    const RelationPtr table = TRY(find_relation(reference.on, context, true));
+    const bool exists =
+        table && with_kind(statement.object_type, [&](auto kind) {
+            return find_part(*table.*kind.kList, name) != (*table.*kind.kList).end();
+        });
+    if (!exists) return drop_absent(statement, statement.objects, context);
+    TRY(require_owner(*table, context));
+    TRY(context.transaction().lock_relation(table->oid, RelationLockMode::kAccessExclusive));
+    TRY(context.refresh_catalog());
+    RelationDescriptor changed = *TRY(find_relation(reference.on, context));
+    with_kind(statement.object_type, [&](auto kind) {
+        return std::erase_if(changed.*kind.kList,
+                             [&](const auto& part) { return part.name == name; });
+    });
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    return std::string(statement.object_type == ast::ObjectType::kTrigger ? "DROP TRIGGER"
+                                                                          : "DROP POLICY");
+}
+
+Status rename_table_part(const ast::RenameStatement& statement, StatementContext& context) {
+    return change_part(
+        statement.object_type, statement.object, context,
+        [&](auto kind, auto& parts, auto& part) -> Status {
+            if (find_part(parts, statement.new_name) != parts.end())
+                return error(SqlState::kDuplicateObject, "{} \"{}\" for {} \"{}\" already exists",
+                             kind.kWord, statement.new_name, kind.kOwner, statement.object.on.name);
+            part.name = statement.new_name;
+            std::ranges::sort(parts, {}, [](const auto& each) { return each.name; });
+            return {};
+        });
+}
+
+Status comment_on_table_part(const ast::CommentStatement& statement, std::string text,
+                             StatementContext& context) {
+    return change_part(statement.object_type, statement.object, context,
+                       [&](auto, auto&, auto& part) -> Status {
+                           part.comment = text;
+                           return {};
+                       });
+}
+
+}  // namespace aerolith

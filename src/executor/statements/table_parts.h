@@ -1,0 +1,17 @@
+#pragma once
+
+#include "executor/statements/statement_context.h"
+#include "parser/ast/alter_object.h"
+#include "parser/ast/comment.h"
+#include "parser/ast/drop.h"
+
+/// Triggers and policies are named within their table, and dropped, renamed and described alike.
+namespace aerolith {
+
+bool is_table_part(ast::ObjectType type);
+Result<std::string> drop_table_part(const ast::DropStatement& statement, StatementContext& context);
+Status rename_table_part(const ast::RenameStatement& statement, StatementContext& context);
+Status comment_on_table_part(const ast::CommentStatement& statement, std::string text,
+                             StatementContext& context);
+
+}  // namespace aerolith

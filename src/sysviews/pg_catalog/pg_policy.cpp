@@ -1,0 +1,26 @@
+#include "session/session_impl.h"
+#include "sysviews/row_builder.h"
+#include "sysviews/sources.h"
+
+namespace aerolith {
+
+Status produce_pg_policy(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_policy", emit);
+    for (const auto& [oid, relation] : context.session.catalog().relations()) {
+        for (const PolicyDescriptor& policy : relation->policies) {
+            std::vector<std::string> roles;
+            for (Oid role : policy.roles) roles.push_back(std::to_string(role));
+            if (roles.empty()) roles.emplace_back("0");  // PUBLIC
+            row.set("oid", policy.oid).set("polname", policy.name).set("polrelid", oid);
+            row.set("polcmd", policy.command)
+                .set("polpermissive", policy.permissive)
+                .set("polroles", array_text(roles));
+            if (!policy.visible_sql.empty()) row.set("polqual", policy.visible_sql);
+            if (!policy.writable_sql.empty()) row.set("polwithcheck", policy.writable_sql);
+            TRY(row.emit());
+        }
+    }
+    return {};
+}
+
+}  // namespace aerolith
