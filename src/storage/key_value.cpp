@@ -30,6 +30,7 @@ void KeyValueBatch::clear() {
     places_.clear();
     keys_.clear();
     values_.clear();
+    loan_.reset();
 }
 
 void KeyValueBatch::make_room(std::size_t bytes) {
@@ -42,7 +43,7 @@ void KeyValueBatch::finish() {
     for (std::size_t i = 0; i < places_.size(); ++i) {
         const Place& place = places_[i];
         keys_[i] = {bytes_.data() + place.key, place.value - place.key};
-        values_[i] = {bytes_.data() + place.value, place.end - place.value};
+        if (!loan_) values_[i] = {bytes_.data() + place.value, place.end - place.value};
     }
 }
 

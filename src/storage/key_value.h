@@ -64,12 +64,24 @@ class KeyValueBatch {
         places_.push_back({used_, middle, end});
         used_ = end;
     }
+    /// Copies the key only: loan() keeps the value.
+    void add_lent(std::string_view key, std::string_view value) {
+        add(key, {});
+        values_.push_back(value);
+    }
     void finish();
     std::size_t pending() const { return places_.size(); }
     /// Holds so many rows, or rows so long, that no more should go in.
     bool full(std::size_t max_rows) const {
         return places_.size() >= max_rows || used_ >= kVectorBytes;
     }
+    /// From the next cursor on values may be left where the store has them: for long rows.
+    void take_loans() { takes_loans_ = true; }
+    bool takes_loans() const { return takes_loans_; }
+    /// Who holds it keeps all values, beyond the life of batch and cursor. Null: they are copies.
+    const std::shared_ptr<const void>& loan() const { return loan_; }
+    /// REQUIRES: empty; all rows then come by add_lent().
+    void set_loan(std::shared_ptr<const void> loan) { loan_ = std::move(loan); }
     /// Drops all but the first `count` rows. REQUIRES: finished.
     void shrink(std::size_t count) {
         keys_.resize(count);
@@ -87,6 +99,8 @@ class KeyValueBatch {
     std::vector<Place> places_;
     std::vector<std::string_view> keys_;
     std::vector<std::string_view> values_;
+    bool takes_loans_ = false;
+    std::shared_ptr<const void> loan_;
 };
 
 /// Rows of a span in order.

@@ -8,6 +8,17 @@ namespace aerolith {
 
 namespace {
 
+/// Each long row begins in a cache line that nobody has read. Rows of a table are about as long as
+/// each other, which tells where the next ones will.
+void prefetch_rows_behind(std::string_view row) {
+    constexpr std::size_t kLine = 64, kKeyBytes = 16;
+    const auto start = reinterpret_cast<std::uintptr_t>(row.data()) - kKeyBytes;
+    for (std::size_t ahead : {1, 2, 3})
+        for (std::size_t line : {0, 1, 2})
+            __builtin_prefetch(reinterpret_cast<const void*>(
+                start + ahead * (row.size() + kKeyBytes) + line * kLine));
+}
+
 class MvccCursor final : public ScanCursor {
   public:
     MvccCursor(OrderedStore& engine, KeySpan span, Timestamp at, Direction direction)
@@ -15,8 +26,33 @@ class MvccCursor final : public ScanCursor {
 
     Status next(KeyValueBatch& batch, std::size_t max_rows) override {
         batch.clear();
-        if (!iterator_) start();
-        while (!batch.full(max_rows) && iterator_->valid()) {
+        if (!iterator_) start(batch.takes_loans() && direction_ == Direction::kForward);
+        while (batch.pending() == 0 && iterator_->valid()) {
+            loan_.reset();
+            if (auto blocks = iterator_->lend()) {
+                loan_ = std::make_shared<Loan>();
+                loan_->blocks = std::move(blocks);
+            }
+            batch.set_loan(loan_);
+            TRY(fill(batch, max_rows));
+            if (max_rows == 0) break;
+        }
+        batch.finish();
+        return iterator_->status();
+    }
+
+  private:
+    struct Loan {
+        std::shared_ptr<const void> blocks;
+        std::size_t bytes = 0;  // of all that was passed, visible or not
+        Arena older;            // rows from the history
+    };
+    /// What is lent at once stays in the processor's cache until it is used.
+    static constexpr std::size_t kMostLent = 1u << 20;
+
+    Status fill(KeyValueBatch& batch, std::size_t max_rows) {
+        while (!batch.full(max_rows) && iterator_->valid() &&
+               !(loan_ && loan_->bytes >= kMostLent)) {
             TRY(add_current(batch));
             if (direction_ == Direction::kForward) {
                 iterator_->next();
@@ -24,13 +60,12 @@ class MvccCursor final : public ScanCursor {
                 iterator_->previous();
             }
         }
-        batch.finish();
-        return iterator_->status();
+        return {};
     }
 
-  private:
-    void start() {
-        iterator_ = engine_.iterate(Family::kRows, span_.start, span_.end);
+    void start(bool lends) {
+        iterator_ = engine_.iterate(Family::kRows, span_.start, span_.end,
+                                    lends ? Caching::kLend : Caching::kKeep);
         if (direction_ == Direction::kForward) {
             iterator_->seek(span_.start);
         } else {
@@ -41,13 +76,25 @@ class MvccCursor final : public ScanCursor {
     Status add_current(KeyValueBatch& batch) {
         std::string_view value = iterator_->value();
         VersionHead head = TRY(read_version_head(value));
-        if (head.timestamp <= at_) [[likely]] {
-            if (!head.deleted) batch.add(iterator_->key(), value.substr(VersionHead::kBytes));
+        if (loan_) {
+            loan_->bytes += value.size();
+            prefetch_rows_behind(value);
+        }
+        std::string_view row = value.substr(VersionHead::kBytes);
+        if (head.timestamp > at_) [[unlikely]] {
+            if (!history_) history_.emplace(engine_);
+            if (!TRY(history_->get(iterator_->key(), at_, row))) return {};
+            if (loan_) {
+                row = loan_->older.copy(row);
+                loan_->bytes += row.size();
+            }
+        } else if (head.deleted) {
             return {};
         }
-        if (!history_) history_.emplace(engine_);
-        std::string_view row;
-        if (TRY(history_->get(iterator_->key(), at_, row))) batch.add(iterator_->key(), row);
+        if (loan_)
+            batch.add_lent(iterator_->key(), row);
+        else
+            batch.add(iterator_->key(), row);
         return {};
     }
 
@@ -57,6 +104,7 @@ class MvccCursor final : public ScanCursor {
     Direction direction_;
     std::unique_ptr<StoreIterator> iterator_;
     std::optional<HistoryReader> history_;
+    std::shared_ptr<Loan> loan_;
 };
 
 }  // namespace

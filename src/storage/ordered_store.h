@@ -41,7 +41,11 @@ class StoreLoad {
 };
 
 /// Whether what is read stays in memory for the next reader.
-enum class Caching : std::uint8_t { kKeep, kSpare };
+enum class Caching : std::uint8_t {
+    kKeep,
+    kSpare,
+    kLend,  // as kKeep, and StoreIterator::lend() works
+};
 
 /// Walks one family as it was when the iterator was made. key() and value() last until the next
 /// move.
@@ -57,6 +61,9 @@ class StoreIterator {
     virtual void previous() = 0;
     virtual std::string_view key() const = 0;
     virtual std::string_view value() const = 0;
+    /// This value and those that next() comes to, up to the next call, stay where they are for as
+    /// long as the result is held. Null: they do not. REQUIRES: valid().
+    virtual std::shared_ptr<const void> lend() { return nullptr; }
     /// Why valid() is false, when that is not the end.
     virtual Status status() const = 0;
 };

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <rocksdb/db.h>
+#include <rocksdb/snapshot.h>
 #include <rocksdb/write_batch.h>
+#include <optional>
 
 #include "storage/rocks_watcher.h"
 
@@ -50,12 +52,28 @@ class RocksIterator final : public StoreIterator {
   public:
     RocksIterator(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family, std::string_view lower,
                   std::string_view upper, Caching caching = Caching::kKeep)
-        : lower_(lower), upper_(upper), lower_slice_(lower_), upper_slice_(upper_) {
-        rocksdb::ReadOptions options;
-        options.fill_cache = caching == Caching::kKeep;
-        if (!lower.empty()) options.iterate_lower_bound = &lower_slice_;
-        if (!upper.empty()) options.iterate_upper_bound = &upper_slice_;
-        iterator_.reset(db.NewIterator(options, family));
+        : db_(db),
+          family_(family),
+          lower_(lower),
+          upper_(upper),
+          lower_slice_(lower_),
+          upper_slice_(upper_) {
+        options_.fill_cache = caching != Caching::kSpare;
+        options_.pin_data = caching == Caching::kLend;
+        if (options_.pin_data) options_.snapshot = snapshot_.emplace(&db).snapshot();
+        if (!lower.empty()) options_.iterate_lower_bound = &lower_slice_;
+        if (!upper.empty()) options_.iterate_upper_bound = &upper_slice_;
+        iterator_.reset(db.NewIterator(options_, family));
+    }
+    /// An iterator lets go of its blocks only when it ends: each loan has one of its own.
+    std::shared_ptr<const void> lend() override {
+        if (!options_.pin_data) return nullptr;
+        if (std::exchange(has_lent_, true)) {
+            const auto before = iterator_;
+            iterator_.reset(db_.NewIterator(options_, family_));
+            iterator_->Seek(before->key());
+        }
+        return iterator_;
     }
     bool valid() const override { return iterator_->Valid(); }
     void seek(std::string_view target) override { iterator_->Seek(slice(target)); }
@@ -70,9 +88,14 @@ class RocksIterator final : public StoreIterator {
     Status status() const override { return from_rocks(iterator_->status()); }
 
   private:
+    rocksdb::DB& db_;
+    rocksdb::ColumnFamilyHandle* family_;
     std::string lower_, upper_;
     rocksdb::Slice lower_slice_, upper_slice_;
-    std::unique_ptr<rocksdb::Iterator> iterator_;
+    std::optional<rocksdb::ManagedSnapshot> snapshot_;
+    rocksdb::ReadOptions options_;
+    std::shared_ptr<rocksdb::Iterator> iterator_;
+    bool has_lent_ = false;
 };
 
 }  // namespace aerolith

@@ -24,7 +24,7 @@ struct Vector::Buffer {
     std::unique_ptr<std::uint64_t[]> nulls;
     bool nulls_in_use = false;
     std::unique_ptr<Arena> heap;
-    std::vector<std::shared_ptr<Buffer>> kept_alive;
+    std::vector<std::shared_ptr<const void>> kept_alive;
 };
 
 Vector::Vector(Type type, Physical physical, std::size_t capacity)
@@ -120,6 +120,10 @@ std::string_view Vector::copy_bytes(std::string_view bytes) {
 
 void Vector::keep_alive(const Vector& other) {
     if (other.buffer_ && other.buffer_ != buffer_) buffer_->kept_alive.push_back(other.buffer_);
+}
+
+void Vector::keep_alive(std::shared_ptr<const void> bytes) {
+    buffer_->kept_alive.push_back(std::move(bytes));
 }
 
 void Vector::set_constant_null() {

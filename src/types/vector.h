@@ -76,6 +76,7 @@ class Vector final {
     Arena& heap();
     /// Keeps another vector's heap alive as long as this one, so that its bytes may be pointed to.
     void keep_alive(const Vector& other);
+    void keep_alive(std::shared_ptr<const void> bytes);
     /// NULL bits, allocated (all clear) on first use.
     std::uint64_t* writable_nulls();
     bool has_nulls() const;

@@ -48,7 +48,7 @@ class ScanOperator final : public Operator {
     Result<bool> run_span(KeySpan span, PushTarget& target) {
         Direction direction = node_.reverse ? Direction::kReverse : Direction::kForward;
         std::unique_ptr<ScanCursor> cursor =
-            TRY(context_.transaction.scan(context_.snapshot, std::move(span), direction));
+            TRY(context_.transaction.scan(context_.snapshot, span, direction));
         // The first batch is small: most scans that stop early stop there.
         std::size_t wanted = 64;
         for (;;) {
@@ -59,8 +59,22 @@ class ScanOperator final : public Operator {
                             ? TRY(fetch_rows(target))
                             : TRY(push_rows(batch_.keys(), batch_.values(), batch_.size(), target));
             if (!more) return false;
+            if (batch_.size() == wanted && starts_to_borrow()) {
+                span.start = KeySpan::of_key(batch_.key(batch_.size() - 1)).end;
+                return run_span(std::move(span), target);
+            }
             wanted = std::min(kVectorSize, wanted * 8);
         }
+    }
+
+    /// Rows that turn out to be long are not worth copying.
+    bool starts_to_borrow() {
+        constexpr std::size_t kLongRow = 256;
+        if (batch_.takes_loans() || node_.index || node_.reverse ||
+            batch_.value(0).size() < kLongRow)
+            return false;
+        batch_.take_loans();
+        return true;
     }
 
     /// Rows behind a batch of index entries; long ones are passed on before all are read.
@@ -95,7 +109,7 @@ class ScanOperator final : public Operator {
 
     Result<bool> push_rows(const std::string_view* keys, const std::string_view* rows,
                            std::size_t count, PushTarget& target) {
-        TRY(format_->decode(keys, rows, count, node_.output, node_.types, chunk_));
+        TRY(format_->decode(keys, rows, count, node_.output, node_.types, chunk_, batch_.loan()));
         Chunk chunk = std::move(chunk_);
         chunk_ = Chunk();
         if (filter_.is_volatile()) return filter_.push(chunk, target);

@@ -245,7 +245,8 @@ Result<const RowLayout*> TableFormat::layout_for(std::string_view row) const {
 }
 
 Status TableFormat::decode_column(std::span<const std::string_view> rows, const RowLayout& layout,
-                                  std::int16_t number, Vector& out, std::size_t at) const {
+                                  std::int16_t number, Vector& out, std::size_t at,
+                                  bool copies) const {
     auto column = static_cast<std::size_t>(number) - 1;
     if (column >= layout.column_count()) {
         for (std::size_t row = 0; row < rows.size(); ++row)
@@ -256,7 +257,7 @@ Status TableFormat::decode_column(std::span<const std::string_view> rows, const 
         T* to = out.data<T>() + at;
         if constexpr (std::is_same_v<T, std::string_view>) {
             layout.decode_variable(rows, column, to);
-            copy_all(std::span(to, rows.size()), out.heap());
+            if (copies) copy_all(std::span(to, rows.size()), out.heap());
         } else {
             layout.decode_fixed(rows, column, to);
         }
@@ -288,13 +289,16 @@ void TableFormat::set_system_column(std::int16_t number, std::string_view key,
 
 Status TableFormat::decode(const std::string_view* keys, const std::string_view* rows,
                            std::size_t count, const std::vector<std::int16_t>& output,
-                           const std::vector<Type>& types, Chunk& chunk) const {
+                           const std::vector<Type>& types, Chunk& chunk,
+                           const std::shared_ptr<const void>& loan) const {
     chunk.columns.resize(output.size());
     for (std::size_t i = 0; i < output.size(); ++i) {
         if (chunk.columns[i].capacity() == 0)
             chunk.columns[i] = Vector(types[i]);
         else
             chunk.columns[i].reset();
+        if (loan && chunk.columns[i].physical() == Physical::kBytes)
+            chunk.columns[i].keep_alive(loan);
     }
     chunk.size = count;
     // Runs of rows of one layout are decoded column at a time.
@@ -308,7 +312,7 @@ Status TableFormat::decode(const std::string_view* keys, const std::string_view*
         std::span<const std::string_view> run(rows + begin, end - begin);
         for (std::size_t i = 0; i < output.size(); ++i) {
             if (output[i] > 0) {
-                TRY(decode_column(run, *layout, output[i], chunk.columns[i], begin));
+                TRY(decode_column(run, *layout, output[i], chunk.columns[i], begin, !loan));
                 continue;
             }
             for (std::size_t row = begin; row < end && output[i] < 0; ++row)

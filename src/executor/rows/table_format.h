@@ -45,9 +45,10 @@ class TableFormat {
 
     /// Decodes columns (attnum, system columns too; kRowKeyColumn gives the key) of fetched rows into
     /// a chunk of `output.size()` columns.
+    /// With a `loan`, which keeps the rows, their values are not copied.
     Status decode(const std::string_view* keys, const std::string_view* rows, std::size_t count,
                   const std::vector<std::int16_t>& output, const std::vector<Type>& types,
-                  Chunk& chunk) const;
+                  Chunk& chunk, const std::shared_ptr<const void>& loan = nullptr) const;
     /// Of one row; `deleter`: what xmax is.
     void set_system_column(std::int16_t number, std::string_view key, std::string_view bytes,
                            std::int32_t deleter, Vector& out, std::size_t row) const;
@@ -57,7 +58,7 @@ class TableFormat {
   private:
     Result<const RowLayout*> layout_for(std::string_view row) const;
     Status decode_column(std::span<const std::string_view> rows, const RowLayout& layout,
-                         std::int16_t number, Vector& out, std::size_t at) const;
+                         std::int16_t number, Vector& out, std::size_t at, bool copies) const;
     void append_columns(const IndexDescriptor& index, const Chunk& chunk, std::size_t row,
                         const std::vector<Value>& computed, std::string& out, bool& has_null) const;
 

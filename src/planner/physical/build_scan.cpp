@@ -123,7 +123,9 @@ PhysicalBuilder::Built PhysicalBuilder::build_scan(const LogicalScan& op,
     scan->rows = std::max(1.0, table_rows * selectivity);
     if (path.unique_lookup) scan->rows = 1;
     scan->scanned_rows = table_rows * path.selectivity;
-    scan->scanned_bytes = scan->scanned_rows * default_row_bytes(*op.table);
+    const double measured =
+        op.statistics ? op.statistics->bytes / std::max(1.0, op.statistics->rows) : 0;
+    scan->scanned_bytes = scan->scanned_rows * std::max(measured, default_row_bytes(*op.table));
     scan->cost = chosen.cost;
     Built built{std::move(scan), {}};
     if (chosen.ordered)

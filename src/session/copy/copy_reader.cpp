@@ -183,15 +183,12 @@ class TextCopyReader final : public CopyReader {
                 return with_line(
                     Error(SqlState::kBadCopyFileFormat, "extra data after last expected column"));
             }
-            bool escaped = false;
-            std::size_t end = at;
-            while (end < line_text_.size() && line_text_[end] != options_.delimiter) {
-                if (line_text_[end] == '\\') {
-                    escaped = true;
-                    ++end;
-                }
-                ++end;
-            }
+            std::size_t end = std::min(line_text_.find(options_.delimiter, at), line_text_.size());
+            const bool escaped =
+                std::string_view(line_text_).substr(at, end - at).find('\\') != line_text_.npos;
+            if (escaped) end = at;
+            while (end < line_text_.size() && line_text_[end] != options_.delimiter)
+                end += line_text_[end] == '\\' ? 2 : 1;
             end = std::min(end, line_text_.size());
             std::string_view raw = std::string_view(line_text_).substr(at, end - at);
             if (raw == options_.null_text)
