@@ -36,13 +36,21 @@ Status TableAlteration::adopt(const RelationDescriptor& renewed) {
 }
 
 Status TableAlteration::write_rows() {
-    TRY(save(TRY(renewed())));
-    const auto rows = TRY(AlteredRows::make(before_, table_, values_, context_));
-    return rewrite_table(before_, table_, context_, [&](const Chunk& old) -> Result<Chunk> {
+    const auto placed = std::make_shared<const RelationDescriptor>(TRY(renewed()));
+    // Defaults of new columns may call what reads the table: it stays while it can be read.
+    const bool only_adds = table_->key_columns == before_->key_columns &&
+                           table_->indexes.size() == before_->indexes.size() &&
+                           std::ranges::all_of(values_, [&](const auto& value) {
+                               return value.first >= before_->next_column;
+                           });
+    if (!only_adds) TRY(save(*placed));
+    const auto rows = TRY(AlteredRows::make(before_, placed, values_, context_));
+    TRY(rewrite_table(before_, placed, context_, [&](const Chunk& old) -> Result<Chunk> {
         Chunk converted = TRY(rows->convert(old));
         TRY(rows->check(converted));
         return converted;
-    });
+    }));
+    return only_adds ? save(*placed) : Status();
 }
 
 Status TableAlteration::check_rows() {

@@ -309,7 +309,11 @@ void Tokenizer::look_ahead() {
                 if (next == sql::K_SETS) token.type = sql::GROUPING_LA;
                 break;
             case sql::K_ROWS:
-                if (next == sql::K_FROM) token.type = sql::ROWS_LA;
+                // A column may be called rows, and be the last before FROM.
+                if (next == sql::K_FROM && tokens_[i + 2].type == sql::LP &&
+                    !(i > 0 && tokens_[i - 1].type == sql::K_AS) &&
+                    tokens_[i + 3].type != sql::K_SELECT)
+                    token.type = sql::ROWS_LA;
                 break;
             case sql::K_AT:
                 if (next == sql::K_TIME) token.type = sql::AT_LA;
