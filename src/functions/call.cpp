@@ -2,6 +2,21 @@
 #include "functions/function.h"
 
 namespace aerolith {
+namespace {
+
+class OneCall final : public SetSource {
+  public:
+    explicit OneCall(std::unique_ptr<BatchSetSource> rows) : rows_(std::move(rows)) {}
+    Status next(EvalContext&, Chunk& out) override {
+        Selection calls;
+        return rows_->next(out, calls);
+    }
+
+  private:
+    std::unique_ptr<BatchSetSource> rows_;
+};
+
+}  // namespace
 
 Status call_function(const ScalarFunction& function, EvalContext& context,
                      std::span<const Vector> arguments, std::size_t count, Vector& out) {
@@ -12,7 +27,11 @@ Status call_function(const ScalarFunction& function, EvalContext& context,
 Result<std::unique_ptr<SetSource>> open_set(const SetFunction& function, EvalContext& context,
                                             std::span<const Value> arguments) {
     if (function.routine) return context.open_routine(*function.routine, arguments);
-    return function.spec->open(context, arguments);
+    if (function.spec->open) return function.spec->open(context, arguments);
+    std::vector<Vector> constants;
+    for (const Value& argument : arguments) constants.push_back(Vector::constant(argument));
+    return std::unique_ptr<SetSource>(
+        std::make_unique<OneCall>(function.spec->open_batch(context, std::move(constants), 1)));
 }
 
 Status EvalContext::call_routine(const Routine&, std::span<const Vector>, std::size_t, Vector&) {

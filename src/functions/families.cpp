@@ -20,6 +20,7 @@ Families all_families() {
         json_query_functions(),
         json_assign_functions(),
         json_pair_functions(),
+        json_record_functions(),
         sql_json_functions(),
         json_build_functions(),
         record_functions(),
@@ -63,12 +64,12 @@ Families all_families() {
         concat_functions(),
     };
     families.aggregates = {
-        sum_aggregates(),        json_aggregates(),       sql_json_aggregates(),
-        array_aggregates(),      extreme_aggregates(),    ordered_set_aggregates(),
-        regression_aggregates(), bit_string_aggregates(),
+        sum_aggregates(),        json_aggregates(),        array_aggregates(),
+        extreme_aggregates(),    ordered_set_aggregates(), regression_aggregates(),
+        bit_string_aggregates(),
     };
     families.sets = {
-        json_set_functions(),        json_path_set_functions(), sql_json_set_functions(),
+        json_set_functions(),        json_path_set_functions(), json_record_set_functions(),
         json_text_set_functions(),   partition_set_functions(), option_set_functions(),
         catalog_row_set_functions(), client_set_functions(),    set_functions(),
     };

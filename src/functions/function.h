@@ -161,7 +161,18 @@ struct WindowFunction {
 class SetSource {
   public:
     virtual ~SetSource() = default;
+    /// One column of AS t(a int, b text), before the first row is asked for.
+    virtual void define_column(std::string_view, Type) {}
     virtual Status next(EvalContext& context, Chunk& out) = 0;
+};
+
+/// The rows of many calls, in the order of the calls: for functions that yield a few each.
+class BatchSetSource {
+  public:
+    virtual ~BatchSetSource() = default;
+    /// Fills the empty columns of `out`, and appends to `calls` which call each row is of. An empty
+    /// chunk is the end.
+    virtual Status next(Chunk& out, Selection& calls) = 0;
 };
 
 struct SetFunctionSpec {
@@ -174,8 +185,13 @@ struct SetFunctionSpec {
     std::span<const std::pair<std::string_view, Oid>> columns;
     Volatility volatility = Volatility::kImmutable;
     Nulls nulls = Nulls::kReturnNull;  // kReturnNull: a NULL argument gives no rows
+    bool takes_definitions = false;    // see SetSource::define_column()
     Result<std::unique_ptr<SetSource>> (*open)(EvalContext& context,
                                                std::span<const Value> arguments) = nullptr;
+    /// Instead of `open`. It minds NULLs itself, and asks the session for no more than formats.
+    std::unique_ptr<BatchSetSource> (*open_batch)(EvalContext& context,
+                                                  std::vector<Vector> arguments,
+                                                  std::size_t count) = nullptr;
 };
 
 struct SetFunction {

@@ -145,6 +145,12 @@ const ScalarFunction* Registry::scalar(Oid oid) const {
     return found == tables_->scalars_by_oid.end() ? nullptr : found->second;
 }
 
+const SetFunction* Registry::set(Oid oid) const {
+    for (const SetFunction& function : all_sets())
+        if (function.spec->oid == oid) return &function;
+    return nullptr;
+}
+
 const AggregateFunction* Registry::aggregate(Oid oid) const {
     auto found = tables_->aggregates_by_oid.find(oid);
     return found == tables_->aggregates_by_oid.end() ? nullptr : found->second;

@@ -28,6 +28,7 @@ class SetFunctionOperator final : public Operator {
         struct Transform final : PushTarget {
             Transform(SetFunctionOperator& op, PushTarget& to) : op(op), target(to) {}
             Result<bool> push(Chunk& chunk) override {
+                if (op.node_.is_batched() && chunk.size > 0) return op.run_batch(chunk, target);
                 for (std::size_t row = 0; row < chunk.size; ++row) {
                     if (!TRY(op.run_row(chunk, row, target))) return false;
                 }
@@ -68,7 +69,11 @@ class SetFunctionOperator final : public Operator {
         }
         const SetFunctionSpec& spec = *runner.item->function->spec;
         runner.ended = has_null && spec.nulls == Nulls::kReturnNull;
-        if (!runner.ended) runner.source = TRY(open_set(*runner.item->function, context_.eval, arguments));
+        if (runner.ended) return {};
+        runner.source = TRY(open_set(*runner.item->function, context_.eval, arguments));
+        if (!runner.item->is_defined) return {};
+        for (const OutputColumn& column : runner.item->columns)
+            runner.source->define_column(column.name, column.type);
         return {};
     }
 
@@ -87,6 +92,28 @@ class SetFunctionOperator final : public Operator {
         }
         runner.ended = true;
         return false;
+    }
+
+    Result<bool> run_batch(const Chunk& chunk, PushTarget& target) {
+        const Runner& runner = runners_.front();
+        std::vector<Vector> arguments;
+        for (const EvaluatorPtr& argument : runner.arguments)
+            arguments.push_back(TRY(argument->evaluate(chunk)));
+        const auto source = runner.item->function->spec->open_batch(
+            context_.eval, std::move(arguments), chunk.size);
+        for (;;) {
+            TRY(context_.eval.check_interrupts());
+            Chunk rows;
+            for (const OutputColumn& column : runner.item->columns)
+                rows.columns.emplace_back(column.type);
+            auto calls = std::make_shared<Selection>();
+            TRY(source->next(rows, *calls));
+            if (rows.size == 0) return true;
+            Chunk out = chunk;
+            out.select(calls);
+            std::ranges::move(rows.columns, std::back_inserter(out.columns));
+            if (!TRY(target.push(out))) return false;
+        }
     }
 
     Result<bool> run_row(const Chunk& chunk, std::size_t row, PushTarget& target) {

@@ -1,5 +1,3 @@
-#include "functions/aggregate/aggregate_state.h"
-#include "functions/aggregate/growing_text.h"
 #include "functions/families.h"
 #include "functions/json/to_json.h"
 #include "functions/spec.h"
@@ -107,58 +105,14 @@ Status build_json_object(EvalContext& context, std::span<const Vector> arguments
     return {};
 }
 
-/// json_agg, jsonb_agg and the object forms gather JSON texts and close them at the end.
-template <bool object, bool binary>
-struct JsonAggregate {
-    static GrowingText& at(std::byte* state) {
-        return *std::launder(reinterpret_cast<GrowingText*>(state));
-    }
-    static void initialise(std::byte* state) { new (state) GrowingText{}; }
-    static Status update(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                         std::byte* const* states, Arena& arena) {
-        std::string text;
-        for (std::size_t row = 0; row < count; ++row) {
-            GrowingText& state = at(states[row]);
-            text = state.any ? ", " : "";
-            // Rows and arrays stand on lines of their own.
-            Oid type = arguments[object ? 1 : 0].type().oid;
-            const TypeInfo& info = type_info(type);
-            bool nested =
-                type == type_oid::kRecord || info.kind == 'c' || info.name.starts_with('_');
-            if (!object && !binary && state.any && nested && !arguments[0].is_null(row))
-                text = ", \n ";
-            if constexpr (object) {
-                if (arguments[0].is_null(row))
-                    return Error(SqlState::kInvalidParameterValue, "field name must not be null");
-                append_json_string(TRY(object_key_of(context.format(), arguments[0], row)), text);
-                text += " : ";
-            }
-            TRY(json_text_of(context.format(), arguments[object ? 1 : 0], row, text));
-            state.any = true;
-            TRY(state.append(text, arena));
-        }
-        return {};
-    }
-    static Status finish(EvalContext&, const std::byte* from, Vector& out, std::size_t row) {
-        const GrowingText& state = at(const_cast<std::byte*>(from));
-        if (!state.any) {
-            out.set_null(row);
-            return {};
-        }
-        std::string text = object ? (binary ? "{" : "{ ") : "[";
-        text.append(state.text, state.size) += object ? (binary ? "}" : " }") : "]";
-        if constexpr (binary)
-            set_jsonb(TRY(parse_json(text, true)), out, row);
-        else
-            out.set(row, Datum::of<std::string_view>(text));
-        return {};
-    }
-    /// Not to be split: the members follow the rows.
-    static constexpr AggregateCode kCode = {sizeof(GrowingText), initialise, update, nullptr,
-                                            finish};
-};
+Status array_as_json(EvalContext& context, std::string_view array, bool pretty, std::string& out) {
+    return append_array_json(context.format(), array, pretty, out);
+}
 
 constexpr FunctionSpec kBuildFunctions[] = {
+    by_format(function(3154, "array_to_json(anyarray, boolean) -> json", vectorise<array_as_json>,
+                       "An array as json, perhaps with a line for each element.",
+                       {"SELECT array_to_json(ARRAY[1, 2], true)", "[1,\n 2]"})),
     by_format(
         function(3787, "to_jsonb(anyelement) -> jsonb", to_jsonb, "A value as jsonb.",
                  {"SELECT to_jsonb('Fred said \"Hi.\"'::text)", "\"Fred said \\\"Hi.\\\"\""})),
@@ -190,30 +144,10 @@ constexpr FunctionSpec kBuildFunctions[] = {
                                "An empty object.", {"SELECT json_build_object()", "{}"}))),
 };
 
-constexpr AggregateSpec kJsonAggregates[] = {
-    seeing_nulls(aggregate(3175, "json_agg(anyelement) -> json", JsonAggregate<false, false>::kCode,
-                           "All values as a JSON array.",
-                           {"SELECT json_agg(x) FROM (VALUES (1), (2)) t(x)", "[1, 2]"})),
-    seeing_nulls(aggregate(3267, "jsonb_agg(anyelement) -> jsonb",
-                           JsonAggregate<false, true>::kCode, "All values as a JSON array.",
-                           {"SELECT jsonb_agg(x) FROM (VALUES (1), (2)) t(x)", "[1, 2]"})),
-    seeing_nulls(
-        aggregate(3197, "json_object_agg(\"any\", \"any\") -> json",
-                  JsonAggregate<true, false>::kCode, "Keys and values as a JSON object.",
-                  {"SELECT json_object_agg(x, 1) FROM (VALUES ('a')) t(x)", "{ \"a\" : 1 }"})),
-    seeing_nulls(
-        aggregate(3270, "jsonb_object_agg(\"any\", \"any\") -> jsonb",
-                  JsonAggregate<true, true>::kCode, "Keys and values as a JSON object.",
-                  {"SELECT jsonb_object_agg(x, 1) FROM (VALUES ('a')) t(x)", "{\"a\": 1}"})),
-};
-
 }  // namespace
 
 std::span<const FunctionSpec> json_build_functions() {
     return kBuildFunctions;
-}
-std::span<const AggregateSpec> json_aggregates() {
-    return kJsonAggregates;
 }
 
 }  // namespace aerolith

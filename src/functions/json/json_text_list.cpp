@@ -1,101 +1,16 @@
 #include <charconv>
 
 #include "functions/families.h"
+#include "functions/json/json_parts.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/array/array.h"
-#include "types/json/json_tree.h"
+#include "types/json/jsonb.h"
 
 /// Operators and functions of json, which keeps the text it was given: parts are found in it, not
 /// rebuilt.
 namespace aerolith {
 namespace {
-
-std::string_view trimmed_json(std::string_view text) {
-    auto blank = [](char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r'; };
-    while (!text.empty() && blank(text.front())) text.remove_prefix(1);
-    while (!text.empty() && blank(text.back())) text.remove_suffix(1);
-    return text;
-}
-
-/// Where the string that begins at `at` ends. REQUIRES: valid JSON.
-std::size_t string_end(std::string_view text, std::size_t at) {
-    for (++at; text[at] != '"'; ++at) {
-        if (text[at] == '\\') ++at;
-    }
-    return at + 1;
-}
-
-/// Where the value at `at` ends.
-std::size_t value_end(std::string_view text, std::size_t at) {
-    int depth = 0;
-    while (at < text.size()) {
-        char c = text[at];
-        if (c == '"') {
-            at = string_end(text, at);
-            if (depth == 0) return at;
-            continue;
-        }
-        if (c == '{' || c == '[') ++depth;
-        if (c == '}' || c == ']') {
-            if (depth == 0) return at;
-            if (--depth == 0) return at + 1;
-        }
-        if (depth == 0 && c == ',') return at;
-        ++at;
-    }
-    return at;
-}
-
-/// The text that a string stands for. Refuses \u0000, which no text can hold.
-Result<std::string> text_of_string(std::string_view string) {
-    JsonTree tree = TRY(parse_json(string, true));
-    return std::move(tree.text);
-}
-
-std::string unescaped(std::string_view string) {
-    Result<std::string> text = text_of_string(string);
-    return text.ok() ? std::move(*text) : std::string(string);
-}
-
-/// Steps through the members of an object or the elements of an array.
-class JsonParts {
-  public:
-    explicit JsonParts(std::string_view container) : text_(trimmed_json(container)) {
-        object_ = text_.starts_with('{');
-        if (object_ || text_.starts_with('['))
-            at_ = 1;
-        else
-            at_ = text_.size();
-    }
-    bool next() {
-        skip();
-        if (at_ >= text_.size() || text_[at_] == '}' || text_[at_] == ']') return false;
-        if (object_) {
-            std::size_t end = string_end(text_, at_);
-            key_ = text_.substr(at_, end - at_);
-            at_ = text_.find(':', end) + 1;
-            skip();
-        }
-        std::size_t end = value_end(text_, at_);
-        value_ = trimmed_json(text_.substr(at_, end - at_));
-        at_ = end;
-        return true;
-    }
-    std::string key() const { return unescaped(key_); }
-    std::string_view value() const { return value_; }
-
-  private:
-    void skip() {
-        while (at_ < text_.size() &&
-               (text_[at_] == ' ' || text_[at_] == '\t' || text_[at_] == '\n' ||
-                text_[at_] == '\r' || text_[at_] == ','))
-            ++at_;
-    }
-    std::string_view text_, key_, value_;
-    std::size_t at_ = 0;
-    bool object_ = false;
-};
 
 bool is_object(std::string_view json) {
     return trimmed_json(json).starts_with('{');
@@ -105,9 +20,9 @@ bool is_array(std::string_view json) {
 }
 
 /// A copy without members that are null, and without space.
-void strip_json(std::string_view json, std::string& out) {
+void strip_json(std::string_view json, bool in_arrays, std::string& out) {
     json = trimmed_json(json);
-    if (json.starts_with('"')) return append_json_string(unescaped(json), out);
+    if (json.starts_with('"')) return append_json_string(json_string_text(json), out);
     bool object = json.starts_with('{');
     if (!object && !json.starts_with('[')) {
         out += json;
@@ -115,16 +30,22 @@ void strip_json(std::string_view json, std::string& out) {
     }
     out += json.front();
     for (JsonParts parts(json); parts.next();) {
-        if (object && parts.value() == "null") continue;
+        if ((object || in_arrays) && parts.value() == "null") continue;
         if (object) {
             append_json_string(parts.key(), out);
             out += ':';
         }
-        strip_json(parts.value(), out);
+        strip_json(parts.value(), in_arrays, out);
         out += ',';
     }
     if (out.back() == ',') out.pop_back();
     out += object ? '}' : ']';
+}
+
+Status strip_json_nulls(std::string_view json, bool in_arrays, std::string& out) {
+    TRY(check_json_strings(json));
+    strip_json(json, in_arrays, out);
+    return {};
 }
 
 using MaybeText = std::optional<std::string_view>;
@@ -175,29 +96,20 @@ MaybeText follow_json(std::string_view json, std::string_view path) {
 Result<bool> write_as_text(const MaybeText& value, std::string& out) {
     if (!value || *value == "null") return false;
     if (value->starts_with('"'))
-        out += TRY(text_of_string(*value));
+        out += json_string_text(*value);
     else
         out += *value;
     return true;
 }
 
-MaybeText json_field(std::string_view json, std::string_view key) {
-    return member(json, key);
+template <auto find, class Step = std::string_view>
+Result<MaybeText> json_part(std::string_view json, Step step) {
+    TRY(check_json_strings(json));
+    return find(json, step);
 }
-Result<bool> json_field_text(std::string_view json, std::string_view key, std::string& out) {
-    return write_as_text(member(json, key), out);
-}
-MaybeText json_element(std::string_view json, std::int32_t index) {
-    return element(json, index);
-}
-Result<bool> json_element_text(std::string_view json, std::int32_t index, std::string& out) {
-    return write_as_text(element(json, index), out);
-}
-MaybeText json_path(std::string_view json, std::string_view path) {
-    return follow_json(json, path);
-}
-Result<bool> json_path_text(std::string_view json, std::string_view path, std::string& out) {
-    return write_as_text(follow_json(json, path), out);
+template <auto find, class Step = std::string_view>
+Result<bool> json_part_text(std::string_view json, Step step, std::string& out) {
+    return write_as_text(TRY(json_part<find>(json, step)), out);
 }
 
 Result<std::int32_t> json_length(std::string_view json) {
@@ -207,56 +119,25 @@ Result<std::int32_t> json_length(std::string_view json) {
 }
 
 std::string_view json_kind(std::string_view json) {
-    switch (trimmed_json(json)[0]) {
-        case '{':
-            return "object";
-        case '[':
-            return "array";
-        case '"':
-            return "string";
-        case 't':
-        case 'f':
-            return "boolean";
-        case 'n':
-            return "null";
-        default:
-            return "number";
-    }
-}
-
-/// The argument of `name`, an array of objects, or of json_to_record, one object.
-Result<std::string_view> json_records(std::string_view json, std::string_view name) {
-    if (name == "json_to_record") {
-        if (is_object(json)) return json;
-        return error(SqlState::kInvalidParameterValue, "cannot call populate_composite on {}",
-                     is_array(json) ? "an array" : "a scalar");
-    }
-    if (!is_array(json)) {
-        return error(SqlState::kInvalidParameterValue, "cannot call {} on {}", name,
-                     is_object(json) ? "an object" : "a scalar");
-    }
-    for (JsonParts parts(json); parts.next();) {
-        if (!is_object(parts.value()))
-            return error(SqlState::kInvalidParameterValue,
-                         "argument of {} must be an array of objects", name);
-    }
-    return json;
+    return json_kind_name(kind_of_json(json));
 }
 
 constexpr FunctionSpec kJsonTextFunctions[] = {
-    internal(15231, "aerolith.json_records(json, text) -> json", vectorise<json_records>),
-    function(3261, "json_strip_nulls(json) -> json", vectorise<strip_json>,
+
+    function(3261, "json_strip_nulls(json, boolean = false) -> json", vectorise<strip_json_nulls>,
              "Without members that are null.",
              {"SELECT json_strip_nulls('{\"a\": 1, \"b\": null}')", "{\"a\":1}"}),
-    internal(3947, "json_object_field(json, text) -> json", vectorise<json_field>),
-    internal(3948, "json_object_field_text(json, text) -> text", vectorise<json_field_text>),
-    internal(3949, "json_array_element(json, integer) -> json", vectorise<json_element>),
-    internal(3950, "json_array_element_text(json, integer) -> text", vectorise<json_element_text>),
-    function(3951, "json_extract_path(json, variadic text[]) -> json", vectorise<json_path>,
-             "The part a path leads to.",
+    internal(3947, "json_object_field(json, text) -> json", vectorise<json_part<member>>),
+    internal(3948, "json_object_field_text(json, text) -> text", vectorise<json_part_text<member>>),
+    internal(3949, "json_array_element(json, integer) -> json",
+             vectorise<json_part<element, std::int32_t>>),
+    internal(3950, "json_array_element_text(json, integer) -> text",
+             vectorise<json_part_text<element, std::int32_t>>),
+    function(3951, "json_extract_path(json, variadic text[]) -> json",
+             vectorise<json_part<follow_json>>, "The part a path leads to.",
              {"SELECT json_extract_path('{\"a\":{\"b\":[1,2]}}', 'a', 'b')", "[1,2]"}),
     function(3953, "json_extract_path_text(json, variadic text[]) -> text",
-             vectorise<json_path_text>, "The part a path leads to, as text.",
+             vectorise<json_part_text<follow_json>>, "The part a path leads to, as text.",
              {"SELECT json_extract_path_text('{\"a\":\"x\"}', 'a')", "x"}),
     function(3956, "json_array_length(json) -> integer", vectorise<json_length>,
              "Number of elements.", {"SELECT json_array_length('[1,2,3]')", "3"}),
@@ -291,6 +172,7 @@ class JsonSetSource final : public SetSource {
             return error(SqlState::kInvalidParameterValue, "cannot deconstruct {}",
                          is_array(json) ? "an array as an object" : "a scalar");
         }
+        if (part != JsonPart::kElements) TRY(check_json_strings(json));
         return std::unique_ptr<SetSource>(new JsonSetSource(json));
     }
 

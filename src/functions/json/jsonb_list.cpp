@@ -16,10 +16,12 @@ using Bytes = std::string_view;
 using MaybeView = std::optional<JsonbView>;
 
 bool write_text(const MaybeView& found, std::string& out) {
-    if (!found) return false;
-    std::optional<std::string> text = jsonb_as_text(*found);
-    if (text) out += *text;
-    return text.has_value();
+    if (!found || found->kind() == JsonKind::kNull) return false;
+    if (found->kind() == JsonKind::kString)
+        out += found->text();
+    else
+        print_jsonb(*found, out);
+    return true;
 }
 bool write_value(const MaybeView& found, std::string& out) {
     if (found) out.append(found->bytes());
@@ -287,7 +289,7 @@ Status set_path_lax(EvalContext&, std::span<const Vector> arguments, std::size_t
         Bytes treatment = arguments[4].is_null(row) ? Bytes() : arguments[4].at(row).as<Bytes>();
         bool create = arguments[3].at(row).as<bool>();
         std::string bytes;
-        if (!arguments[2].is_null(row)) {
+        if (!arguments[2].is_null(row) && !arguments[4].is_null(row)) {
             TRY(set_path(target, path, arguments[2].at(row).as<Bytes>(), create, bytes));
         } else if (treatment == "use_json_null") {
             TRY(set_path(target, path, Bytes("\0", 1), create, bytes));
@@ -311,14 +313,16 @@ Status set_path_lax(EvalContext&, std::span<const Vector> arguments, std::size_t
     return {};
 }
 
-void jsonb_strip(JsonTree& tree) {
+void jsonb_strip(JsonTree& tree, bool in_arrays) {
+    if (in_arrays)
+        std::erase_if(tree.items, [](auto& item) { return item.kind == JsonKind::kNull; });
     std::erase_if(tree.members, [](auto& member) { return member.second.kind == JsonKind::kNull; });
-    for (auto& member : tree.members) jsonb_strip(member.second);
-    for (JsonTree& item : tree.items) jsonb_strip(item);
+    for (auto& member : tree.members) jsonb_strip(member.second, in_arrays);
+    for (JsonTree& item : tree.items) jsonb_strip(item, in_arrays);
 }
-Status strip_nulls(Bytes value, std::string& out) {
+Status strip_nulls(Bytes value, bool in_arrays, std::string& out) {
     JsonTree tree = TRY(bounded_tree(JsonbView(value)));
-    jsonb_strip(tree);
+    jsonb_strip(tree, in_arrays);
     encode_jsonb(tree, out);
     return {};
 }
@@ -359,8 +363,8 @@ Status jsonb_to_numeric(Bytes bytes, std::string& out) {
 }
 template <class T>
 Result<T> jsonb_to_integer(Bytes bytes) {
-    Numeric number = TRY(number_for(bytes, integer_type_name<T>()));
-    auto whole = numeric_to_int64(number);
+    auto whole = jsonb_integer(JsonbView(bytes));
+    if (!whole) whole = numeric_to_int64(TRY(number_for(bytes, integer_type_name<T>())));
     if (!whole || static_cast<T>(*whole) != *whole) return integer_out_of_range<T>();
     return static_cast<T>(*whole);
 }
@@ -371,28 +375,8 @@ Result<float> jsonb_to_float(Bytes bytes) {
     return numeric_to_float4(TRY(number_for(bytes, "real")));
 }
 
-/// The argument of `name`, an array of objects, or of jsonb_to_record, one object.
-Result<Bytes> jsonb_records(Bytes bytes, Bytes name) {
-    JsonbView value(bytes);
-    if (name == "jsonb_to_record") {
-        if (value.is_object()) return bytes;
-        return error(SqlState::kInvalidParameterValue, "cannot call populate_composite on {}",
-                     value.is_array() ? "an array" : "a scalar");
-    }
-    if (!value.is_array()) {
-        return error(SqlState::kInvalidParameterValue, "cannot call {} on a {}", name,
-                     value.is_object() ? "non-array" : "scalar");
-    }
-    for (std::size_t i = 0; i < value.size(); ++i) {
-        if (!value.item(i).is_object())
-            return error(SqlState::kInvalidParameterValue,
-                         "argument of {} must be an array of objects", name);
-    }
-    return bytes;
-}
-
 constexpr FunctionSpec kJsonbFunctions[] = {
-    internal(15232, "aerolith.json_records(jsonb, text) -> jsonb", vectorise<jsonb_records>),
+
     internal(3478, "jsonb_object_field(jsonb, text) -> jsonb", vectorise<jsonb_field>),
     internal(3214, "jsonb_object_field_text(jsonb, text) -> text", vectorise<jsonb_field_text>),
     internal(3215, "jsonb_array_element(jsonb, integer) -> jsonb", vectorise<jsonb_element>),
@@ -424,7 +408,7 @@ constexpr FunctionSpec kJsonbFunctions[] = {
     function(3579, "jsonb_insert(jsonb, text[], jsonb, boolean = false) -> jsonb",
              vectorise<insert_path>, "With a value inserted at a path.",
              {"SELECT jsonb_insert('[0,2]', '{1}', '1', false)", "[0, 1, 2]"}),
-    function(3262, "jsonb_strip_nulls(jsonb) -> jsonb", vectorise<strip_nulls>,
+    function(3262, "jsonb_strip_nulls(jsonb, boolean = false) -> jsonb", vectorise<strip_nulls>,
              "Without object members that are null.",
              {"SELECT jsonb_strip_nulls('{\"a\":1,\"b\":null}')", "{\"a\": 1}"}),
     function(3306, "jsonb_pretty(jsonb) -> text", vectorise<jsonb_pretty>,

@@ -1,5 +1,5 @@
 #include "functions/families.h"
-#include "functions/json/path/evaluator.h"
+#include "functions/json/path/path_calls.h"
 #include "functions/json/populate.h"
 #include "functions/json/query_options.h"
 #include "functions/json/to_json.h"
@@ -15,154 +15,97 @@ using Bytes = std::string_view;
 
 enum class Ask { kExists, kValue, kQuery };
 
-/// A value that PASSING names: dates and times keep their types.
-class Passed {
-  public:
-    static Result<Passed> of(const FormatSettings& settings, const Vector& vector,
-                             std::size_t row) {
-        Passed passed;
-        Oid type = vector.type().oid;
-        if (!vector.is_null(row)) {
-            Datum datum = vector.at(row);
-            switch (type) {
-                case type_oid::kDate:
-                    passed.moment_ = {type, datum.as<std::int32_t>()};
-                    return passed;
-                case type_oid::kTime:
-                case type_oid::kTimestamp:
-                    passed.moment_ = {type, datum.as<std::int64_t>()};
-                    return passed;
-                case type_oid::kTimestamptz:
-                    passed.moment_ = {type, datum.as<std::int64_t>()};
-                    return passed;
-                case type_oid::kTimetz:
-                    passed.moment_ = {type, datum.as<Interval>().microseconds,
-                                      -datum.as<Interval>().days};
-                    return passed;
-                default:
-                    break;
-            }
-        }
-        encode_jsonb(TRY(tree_of(settings, vector, row)), passed.bytes_);
-        return passed;
-    }
-    PathItem item() const {
-        return moment_.type == kInvalidOid ? PathItem(JsonbView(bytes_)) : PathItem(moment_);
-    }
-
-  private:
-    std::string bytes_;
-    PathMoment moment_;
-};
-
 /// One call over a batch: its arguments are the document, the path, the options, PASSING's values
 /// and the defaults.
 template <Ask ask>
 class JsonQueryCall {
   public:
-    JsonQueryCall(EvalContext& context, std::span<const Vector> arguments, Type type)
-        : context_(context), arguments_(arguments), type_(type) {}
+    JsonQueryCall(EvalContext& context, std::span<const Vector> arguments, Vector& out)
+        : context_(context),
+          arguments_(arguments),
+          out_(out),
+          type_(out.type()),
+          base_(base_type(type_)),
+          info_(type_info(base_.oid)),
+          options_(JsonQueryOptions::parse(arguments[2].at(0).as<Bytes>())),
+          path_(context, arguments[1], options_.names, arguments.subspan(3, options_.names.size()),
+                options_.on_error != Behavior::kError) {}
 
-    Status run(std::size_t count, Vector& out) {
-        for (std::size_t row = 0; row < count; ++row) {
-            if (arguments_[0].is_null(row) || arguments_[1].is_null(row)) {
-                out.set_null(row);
-                continue;
-            }
-            Value value = TRY(one(row));
-            if (value.is_null())
-                out.set_null(row);
+    Status run(std::size_t count) {
+        const VectorView documents = arguments_[0].view(), paths = arguments_[1].view();
+        for (row_ = 0; row_ < count; ++row_) {
+            if (!documents.is_null(row_) && !paths.is_null(row_))
+                TRY(answer(JsonbView(documents.get<Bytes>(row_))));
+            else if (options_.column.empty())
+                TRY(or_on_error(set(Value::null(type_))));
             else
-                out.set(row, value.datum());
+                out_.set_null(row_);
         }
         return {};
     }
 
   private:
-    Result<Value> one(std::size_t row) {
-        auto options_text = arguments_[2].at(row).template as<Bytes>();
-        if (options_text != options_text_) {
-            options_text_ = options_text;
-            options_ = JsonQueryOptions::parse(options_text);
+    Status answer(JsonbView document) {
+        PathEvaluator& path = *TRY(path_.of_row(row_));
+        const PathOutcome outcome =
+            TRY(ask == Ask::kExists ? path.exists(document) : path.query(document, found_));
+        if (outcome == PathOutcome::kError) return fall_back(false);
+        if (ask == Ask::kExists) return or_on_error(set_truth(outcome == PathOutcome::kFound));
+        if (!found_.empty()) return or_on_error(ask == Ask::kValue ? set_scalar() : set_wrapped());
+        if (options_.on_empty != Behavior::kError) return fall_back(true);
+        return error(
+            SqlState::kNoSqlJsonItem, "no SQL/JSON item found for specified path{}",
+            options_.column.empty() ? "" : fmt::format(" of column \"{}\"", options_.column));
+    }
+    Status or_on_error(Status done) {
+        if (done.ok() || !path_.is_silent() || !is_conversion_error(done.error())) return done;
+        return fall_back(false);
+    }
+    /// What ON EMPTY or ON ERROR says.
+    Status fall_back(bool is_empty) {
+        const Behavior behavior = is_empty ? options_.on_empty : options_.on_error;
+        Status done = behave(behavior, is_empty);
+        if (done.ok() || !path_.is_silent() || !is_conversion_error(done.error())) return done;
+        return error(SqlState::kDatatypeMismatch,
+                     "could not coerce ON {} expression ({}) to the RETURNING type",
+                     is_empty ? "EMPTY" : "ERROR", JsonQueryOptions::words(behavior))
+            .detail(std::string(done.error().message()));
+    }
+    Status behave(Behavior behavior, bool is_empty) {
+        if (behavior == Behavior::kNull) return set(Value::null(type_));
+        if (ask == Ask::kExists) return set_truth(behavior == Behavior::kTrue);
+        if (behavior != Behavior::kDefault) {
+            std::string empty;
+            encode_jsonb(behavior == Behavior::kEmptyArray ? JsonTree::array() : JsonTree::object(),
+                         empty);
+            return set_json(JsonbView(empty));
         }
-        std::vector<Passed> passed;
-        for (std::size_t i = 0; i < options_.names.size(); ++i)
-            passed.push_back(TRY(Passed::of(context_.format(), arguments_[3 + i], row)));
-        std::vector<PathVariable> variables;
-        for (std::size_t i = 0; i < passed.size(); ++i)
-            variables.push_back({options_.names[i], passed[i].item()});
-
-        auto path = TRY(CompiledPath::of(arguments_[1].at(row).template as<Bytes>()));
-        bool reports = options_.on_error == Behavior::kError;
-        PathEvaluator evaluator(context_, *path,
-                                JsonbView(arguments_[0].at(row).template as<Bytes>()),
-                                {.silent = !reports, .with_zones = true, .passed = variables});
-        if constexpr (ask == Ask::kExists) {
-            PathOutcome outcome = TRY(evaluator.exists());
-            if (outcome == PathOutcome::kError) return behave(options_.on_error, row, false);
-            return Value::boolean(outcome == PathOutcome::kFound);
-        } else {
-            PathSequence found;
-            PathOutcome outcome = TRY(evaluator.query(found));
-            if (outcome == PathOutcome::kError) return behave(options_.on_error, row, false);
-            if (found.empty()) return on_empty(row);
-            Result<Value> value = ask == Ask::kValue ? scalar(found) : wrapped(found);
-            if (value.ok() || reports) return value;
-            return behave(options_.on_error, row, false);
-        }
+        const bool is_second = !is_empty && options_.on_empty == Behavior::kDefault;
+        Value value = arguments_[3 + options_.names.size() + is_second].value(row_);
+        if (!value.is_null() && value.type().oid == type_oid::kJsonb)
+            return set_json(JsonbView(value.as<Bytes>()));
+        value.set_type(type_);
+        return set(value);
     }
 
-    Result<Value> on_empty(std::size_t row) const {
-        if (options_.on_empty != Behavior::kError) return behave(options_.on_empty, row, true);
-        Bytes of_column = options_.column.empty() ? "" : " of column ";
-        return error(SqlState::kNoSqlJsonItem, "no SQL/JSON item found for specified path{}{}",
-                     of_column,
-                     options_.column.empty() ? "" : fmt::format("\"{}\"", options_.column));
+    std::string place(std::string_view function) const {
+        return options_.column.empty() ? fmt::format("in {}", function)
+                                       : fmt::format("for column \"{}\"", options_.column);
     }
-
-    Result<Value> behave(Behavior behavior, std::size_t row, bool is_empty) const {
-        switch (behavior) {
-            case Behavior::kTrue:
-            case Behavior::kFalse:
-                return Value::boolean(behavior == Behavior::kTrue);
-            case Behavior::kEmptyArray:
-                return as_text("[]");
-            case Behavior::kEmptyObject:
-                return as_text("{}");
-            case Behavior::kDefault: {
-                std::size_t at = 3 + options_.names.size();
-                if (!is_empty && options_.on_empty == Behavior::kDefault) ++at;
-                return arguments_[at].is_null(row) ? Value::null(type_) : arguments_[at].value(row);
-            }
-            default:
-                return Value::null(type_);
+    Status set_scalar() {
+        const PathItem& item = found_[0];
+        if (found_.size() > 1 || !(item.is_moment() || item.json().is_scalar())) {
+            return error(found_.size() > 1 ? SqlState::kMoreThanOneSqlJsonItem
+                                           : SqlState::kSqlJsonScalarRequired,
+                         "JSON path expression {} must return single scalar item",
+                         place("JSON_VALUE"));
         }
-    }
-
-    Result<Value> scalar(const PathSequence& found) const {
-        const PathItem& item = found[0];
-        bool is_scalar = item.is_moment() || item.json().is_scalar();
-        if (found.size() > 1 || !is_scalar) {
-            std::string place = options_.column.empty()
-                                    ? "in JSON_VALUE"
-                                    : fmt::format("for column \"{}\"", options_.column);
-            return error(found.size() > 1 ? SqlState::kMoreThanOneSqlJsonItem
-                                          : SqlState::kSqlJsonScalarRequired,
-                         "JSON path expression {} must return single scalar item", place);
-        }
-        const bool is_json = type_.oid == type_oid::kJson || type_.oid == type_oid::kJsonb;
-        if (item.is_moment() && is_json) {
-            std::string bytes;
-            append_item(item, bytes);
-            return populate(JsonbView(bytes), type_, format());
-        }
-        if (item.is_moment()) return value_of_text(moment_as_value(item.moment), type_, format());
-        JsonbView json = item.json();
-        if (json.kind() == JsonKind::kNull) return Value::null(type_);
-        if (is_json) return populate(json, type_, format());
-        if (json.kind() == JsonKind::kTrue) return value_of_text("t", type_, format());
-        if (json.kind() == JsonKind::kFalse) return value_of_text("f", type_, format());
-        return value_of_text(json.text(), type_, format());
+        if (item.is(JsonKind::kNull)) return set(Value::null(type_));
+        if (type_.oid == type_oid::kJson || type_.oid == type_oid::kJsonb) return set_wrapped();
+        if (item.is_moment()) return set_text(moment_as_value(item.moment));
+        if (type_.oid != base_.oid) return set_text(AnyJson(item.json()).text());
+        if (item.is(JsonKind::kTrue)) return set_text("t");
+        return set_text(item.is(JsonKind::kFalse) ? "f" : item.json().text());
     }
 
     /// As its own type prints it, not as JSON does.
@@ -176,83 +119,82 @@ class JsonQueryCall {
         return text;
     }
 
-    Result<Value> wrapped(const PathSequence& found) const {
-        bool wraps = options_.wrapper == Wrapper::kAlways ||
-                     (options_.wrapper == Wrapper::kConditional && found.size() > 1);
-        if (found.size() > 1 && !wraps) {
-            std::string place = options_.column.empty()
-                                    ? "in JSON_QUERY"
-                                    : fmt::format("for column \"{}\"", options_.column);
+    Status set_wrapped() {
+        const bool wraps = options_.wrapper == Wrapper::kAlways ||
+                           (options_.wrapper == Wrapper::kConditional && found_.size() > 1);
+        if (found_.size() > 1 && !wraps) {
             return error(SqlState::kMoreThanOneSqlJsonItem,
                          "JSON path expression {} must return single item when no wrapper is "
                          "requested",
-                         place)
+                         place("JSON_QUERY"))
                 .hint("Use the WITH WRAPPER clause to wrap SQL/JSON items into an array.");
         }
         std::string bytes;
         if (wraps)
-            append_items(found, bytes);
+            append_items(found_, bytes);
         else
-            append_item(found[0], bytes);
-        JsonbView json(bytes);
-        if (options_.omits_quotes && json.kind() == JsonKind::kString) return as_text(json.text());
-        bool is_array = type_info(type_.oid).name.starts_with('_');
-        if (is_array && json.is_scalar() && json.kind() != JsonKind::kNull)
-            return Error(SqlState::kInvalidTextRepresentation, "expected JSON array");
-        if (is_array || type_.oid == type_oid::kJsonb) return populate(json, type_, format());
-        std::string text;
-        print_jsonb(json, text);
-        return as_text(text);
+            append_item(found_[0], bytes);
+        return set_json(JsonbView(bytes));
     }
-
-    Result<Value> as_text(Bytes text) const {
-        if (type_.oid == type_oid::kBytea) return Value::of<Bytes>(type_, text);
-        return value_of_text(text, type_, format());
+    Status set_json(AnyJson json) {
+        if (options_.omits_quotes) return set_text(json.text());
+        if (base_.oid == type_oid::kJsonb) return set(Value::of(type_, json.bytes()));
+        if (base_.oid == type_oid::kBytea) return set(Value::of<Bytes>(type_, json.json_text()));
+        if (info_.kind == 'c')
+            return set(
+                TRY(populate_row(json, row_type_fields(info_), Value::null(type_), format())));
+        if (info_.category != 'A') return set_text(json.json_text());
+        if (json.kind() == JsonKind::kArray) return set(TRY(populate(json, type_, format())));
+        return Error(SqlState::kInvalidTextRepresentation, "expected JSON array");
+    }
+    Status set_truth(bool truth) {
+        if (base_.oid == type_oid::kInt4) return set_text(truth ? "1" : "0");
+        return set_text(truth ? "true" : "false");
+    }
+    Status set_text(Bytes text) {
+        if (type_.oid >= kFirstUserOid || !info_.parse)
+            return set(TRY(value_of_text(text, type_, format())));
+        parsed_.clear();
+        const Datum datum = TRY(info_.parse(text, type_.typmod, format(), parsed_));
+        out_.set(row_, info_.physical == Physical::kBytes ? Datum::of<Bytes>(parsed_) : datum);
+        return {};
+    }
+    Status set(const Value& value) {
+        TRY(check_domains(value, context_));
+        out_.set_value(row_, value);
+        return {};
     }
     const FormatSettings& format() const { return context_.format(); }
 
     EvalContext& context_;
-    std::span<const Vector> arguments_;
-    Type type_;
-    std::string options_text_;
-    JsonQueryOptions options_;
+    const std::span<const Vector> arguments_;
+    Vector& out_;
+    const Type type_, base_;
+    const TypeInfo& info_;  // of base_
+    const JsonQueryOptions options_;
+    PathCalls path_;
+    std::size_t row_ = 0;
+    PathSequence found_;
+    std::string parsed_;
 };
 
 template <Ask ask>
 Status ask_json(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
                 Vector& out) {
-    return JsonQueryCall<ask>(context, arguments, out.type()).run(count, out);
-}
-
-/// A part of a document as the type of the result.
-Status convert_json(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                    Vector& out) {
-    for (std::size_t row = 0; row < count; ++row) {
-        Value value = Value::null(out.type());
-        if (!arguments[0].is_null(row)) {
-            JsonbView json(arguments[0].at(row).as<Bytes>());
-            if (json.kind() != JsonKind::kNull)
-                value = TRY(populate(json, out.type(), context.format()));
-        }
-        if (value.is_null())
-            out.set_null(row);
-        else
-            out.set(row, value.datum());
-    }
-    return {};
+    return count ? JsonQueryCall<ask>(context, arguments, out).run(count) : Status();
 }
 
 constexpr FunctionSpec kExists =
     on_null(internal(json_function::kExists,
-                     "aerolith.json_exists(jsonb, jsonpath, text, variadic \"any\") -> boolean",
+                     "aerolith.json_exists(jsonb, jsonpath, internal, variadic \"any\") -> boolean",
                      ask_json<Ask::kExists>));
 constexpr FunctionSpec kValue =
     on_null(internal(json_function::kValue,
-                     "aerolith.json_value(jsonb, jsonpath, text, variadic \"any\") -> \"any\"",
+                     "aerolith.json_value(jsonb, jsonpath, internal, variadic \"any\") -> \"any\"",
                      ask_json<Ask::kValue>));
 constexpr FunctionSpec kQuery =
     on_null(internal(json_function::kQuery,
-                     "aerolith.json_query(jsonb, jsonpath, text, variadic \"any\") -> \"any\"",
+                     "aerolith.json_query(jsonb, jsonpath, internal, variadic \"any\") -> \"any\"",
                      ask_json<Ask::kQuery>));
 
 constexpr FunctionSpec stable_one(FunctionSpec spec) {
@@ -261,14 +203,8 @@ constexpr FunctionSpec stable_one(FunctionSpec spec) {
 }
 
 constexpr FunctionSpec kQueryFunctions[] = {
-    on_null(by_format(
-        internal(json_function::kPart, "aerolith.json_part(jsonb) -> \"any\"", convert_json))),
-    kExists,
-    kValue,
-    kQuery,
-    stable_one(kExists),
-    stable_one(kValue),
-    stable_one(kQuery),
+
+    kExists, kValue, kQuery, stable_one(kExists), stable_one(kValue), stable_one(kQuery),
 };
 
 }  // namespace

@@ -11,7 +11,7 @@ namespace aerolith {
 
 /// The functions that SQL/JSON's queries and assignments to parts of a document become, by OID.
 namespace json_function {
-inline constexpr Oid kExists = 15201, kValue = 15202, kQuery = 15203, kPart = 15204,
+inline constexpr Oid kExists = 15201, kValue = 15202, kQuery = 15203, kTable = 15205,
                      kAssign = 15230;
 /// Added to the first three where time zones or formats of the session may matter.
 inline constexpr Oid kStable = 40;
@@ -37,6 +37,8 @@ struct JsonQueryOptions {
     std::string column;              // of JSON_TABLE
     std::vector<std::string> names;  // of PASSING's values, which follow
 
+    /// "EMPTY ARRAY"
+    static std::string_view words(Behavior behavior);
     std::string text() const;
     static JsonQueryOptions parse(std::string_view text);
 };

@@ -1,5 +1,6 @@
 #include "functions/json/to_json.h"
 
+#include "common/stack_depth.h"
 #include "types/array/array.h"
 #include "types/datetime/datetime_text.h"
 #include "types/own/own_types.h"
@@ -14,6 +15,10 @@ bool is_number_type(Oid type) {
            type == type_oid::kFloat4 || type == type_oid::kFloat8 || type == type_oid::kNumeric;
 }
 
+bool is_array_type(const TypeInfo& type) {
+    return type.element != kInvalidOid && (type.category == 'A' || type.kind == 'p');
+}
+
 /// ISO 8601 with a T, whatever the session's style.
 bool print_iso(Oid type, Datum value, const FormatSettings& settings, std::string& out) {
     if (type != type_oid::kDate && type != type_oid::kTimestamp && type != type_oid::kTimestamptz)
@@ -23,9 +28,10 @@ bool print_iso(Oid type, Datum value, const FormatSettings& settings, std::strin
     type_info(type).print(value, iso, out);
     if (type == type_oid::kTimestamptz && out.find("infinity") == out.npos) {
         std::size_t sign = out.find_last_of("+-");
-        if (out.find(':', sign) == out.npos) out += ":00";
+        if (out.find(':', sign) == out.npos) out.insert(sign + 3, ":00");
     }
-    if (std::size_t space = out.find(' '); space != out.npos) out[space] = 'T';
+    if (std::size_t space = out.find(' '); space != out.npos && type != type_oid::kDate)
+        out[space] = 'T';
     return true;
 }
 
@@ -100,14 +106,13 @@ bool deeper_than(JsonbView value, int levels) {
 
 }  // namespace
 
+bool has_parts(Oid type) {
+    const TypeInfo& info = type_info(base_type({type}).oid);
+    return info.oid == type_oid::kRecord || info.kind == 'c' || is_array_type(info);
+}
+
 Result<JsonTree> bounded_tree(JsonbView value) {
-    constexpr int kMostLevels = 400;
-    if (deeper_than(value, kMostLevels)) {
-        return Error(SqlState::kStatementTooComplex, "stack depth limit exceeded")
-            .hint(
-                "Increase the configuration parameter \"max_stack_depth\" (currently 2048kB), "
-                "after ensuring the platform's stack depth limit is adequate.");
-    }
+    if (deeper_than(value, kMostJsonLevels - 1)) return stack_depth_exceeded();
     return decode_jsonb(value);
 }
 
@@ -115,7 +120,7 @@ Result<JsonTree> tree_of_datum(const FormatSettings& settings, Oid type, Datum v
     type = base_type({type}).oid;
     if (type == type_oid::kBool) return JsonTree::boolean(value.as<bool>());
     if (type == type_oid::kJsonb) return bounded_tree(JsonbView(value.as<std::string_view>()));
-    if (type == type_oid::kJson) return parse_json(value.as<std::string_view>(), true);
+    if (type == type_oid::kJson) return parse_json(value.as<std::string_view>());
     const TypeInfo& info = type_info(type);
     if (type == type_oid::kRecord || info.kind == 'c') {
         JsonTree tree = JsonTree::object();
@@ -127,7 +132,7 @@ Result<JsonTree> tree_of_datum(const FormatSettings& settings, Oid type, Datum v
         }
         return tree;
     }
-    if (info.name.starts_with('_')) {
+    if (is_array_type(info)) {
         ArrayView array(value.as<std::string_view>());
         ArrayView::Cursor cursor = array.elements();
         return level_tree(settings, array, cursor, 0);
@@ -138,7 +143,8 @@ Result<JsonTree> tree_of_datum(const FormatSettings& settings, Oid type, Datum v
     if (!is_number_type(type)) return JsonTree::string(text);
     JsonTree tree = number_tree(std::move(text));
     // jsonb keeps numerics: 1e+20 reads as 100000000000000000000.
-    if (tree.kind == JsonKind::kNumber && tree.text.find('e') != tree.text.npos)
+    if (tree.kind == JsonKind::kNumber &&
+        (tree.text.find('e') != tree.text.npos || tree.text == "-0"))
         tree.text = numeric_text(TRY(parse_numeric(tree.text)));
     return tree;
 }
@@ -153,10 +159,11 @@ namespace {
 Status append_json(const FormatSettings& settings, Oid type, Datum value, std::string& out);
 
 Status append_level(const FormatSettings& settings, const ArrayView& array,
-                    ArrayView::Cursor& cursor, std::size_t depth, std::string& out) {
+                    ArrayView::Cursor& cursor, std::size_t depth, std::string& out,
+                    bool pretty = false) {
     out += '[';
     for (std::int32_t at = 0; array.dimension_count() && at < array.dimension(depth).size; ++at) {
-        if (at) out += ',';
+        if (at) out += pretty ? ",\n " : ",";
         if (depth + 1 < array.dimension_count()) {
             TRY(append_level(settings, array, cursor, depth + 1, out));
             continue;
@@ -184,10 +191,8 @@ Status append_json(const FormatSettings& settings, Oid type, Datum value, std::s
         std::string text;
         type_info(type).print(value, settings, text);
         print_tree(number_tree(std::move(text)), out);
-    } else if (type_info(type).name.starts_with('_')) {
-        ArrayView array(value.as<std::string_view>());
-        ArrayView::Cursor cursor = array.elements();
-        return append_level(settings, array, cursor, 0, out);
+    } else if (is_array_type(type_info(type))) {
+        return append_array_json(settings, value.as<std::string_view>(), false, out);
     } else {
         print_tree(TRY(tree_of_datum(settings, type, value)), out);
     }
@@ -195,6 +200,13 @@ Status append_json(const FormatSettings& settings, Oid type, Datum value, std::s
 }
 
 }  // namespace
+
+Status append_array_json(const FormatSettings& settings, std::string_view bytes, bool pretty,
+                         std::string& out) {
+    ArrayView array(bytes);
+    ArrayView::Cursor cursor = array.elements();
+    return append_level(settings, array, cursor, 0, out, pretty);
+}
 
 Status append_record_json(const FormatSettings& settings, std::string_view record, bool pretty,
                           std::string& out) {
@@ -225,8 +237,8 @@ Status json_text_of(const FormatSettings& settings, const Vector& vector, std::s
 
 Result<std::string> object_key_of(const FormatSettings& settings, const Vector& vector,
                                   std::size_t row) {
-    const TypeInfo& info = type_info(vector.type().oid);
-    if (info.name.starts_with('_') || info.oid == type_oid::kJson || info.oid == type_oid::kJsonb) {
+    const TypeInfo& info = type_info(base_type(vector.type()).oid);
+    if (has_parts(info.oid) || info.oid == type_oid::kJson || info.oid == type_oid::kJsonb) {
         return Error(SqlState::kInvalidParameterValue,
                      "key value must be scalar, not array, composite, or json");
     }

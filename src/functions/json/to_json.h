@@ -20,6 +20,10 @@ Status json_text_of(const FormatSettings& settings, const Vector& vector, std::s
 Result<std::string> object_key_of(const FormatSettings& settings, const Vector& vector,
                                   std::size_t row);
 
+/// Whether values of a type become arrays or objects.
+bool has_parts(Oid type);
+Status append_array_json(const FormatSettings& settings, std::string_view array, bool pretty,
+                         std::string& out);
 /// A record's bytes as a JSON object in the order of its fields.
 Status append_record_json(const FormatSettings& settings, std::string_view record, bool pretty,
                           std::string& out);

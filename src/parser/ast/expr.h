@@ -29,6 +29,7 @@ enum class ExprKind : std::uint8_t {
     kMultiAssign,
     kCurrentOf,
     kJsonQuery,
+    kJsonCall,
 };
 
 /// Base of all expressions; `as<ColumnRef>()` after looking at `kind`.

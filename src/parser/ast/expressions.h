@@ -38,7 +38,6 @@ struct Param : ExprOf<ExprKind::kParam> {
 struct TypeCast : ExprOf<ExprKind::kTypeCast> {
     const Expr* operand = nullptr;
     const TypeName* type = nullptr;
-    bool assigns = false;  ///< what does not fit is an error, as in INSERT
 };
 
 enum class OperatorKind : std::uint8_t {

@@ -8,7 +8,7 @@ namespace aerolith::ast {
 struct SelectStatement;
 struct FunctionCall;
 
-enum class TableRefKind : std::uint8_t { kRelation, kSubquery, kFunction, kJoin };
+enum class TableRefKind : std::uint8_t { kRelation, kSubquery, kFunction, kJoin, kJsonTable };
 
 struct Alias {
     std::string_view name;  ///< Empty: no alias.
@@ -59,6 +59,7 @@ struct RelationRef : TableRefOf<TableRefKind::kRelation> {
 
 struct SubqueryRef : TableRefOf<TableRefKind::kSubquery> {
     const SelectStatement* query = nullptr;
+    bool is_one_column = false;  ///< It has to be.
     bool lateral = false;
 };
 

@@ -85,7 +85,7 @@ const ast::TableRef* TreeBuilder::table_primary(Cursor c) {
         }
         if (is_json_table(c.peek())) {
             Cursor function = c.enter();
-            ast::SubqueryRef* table = json_table(function);
+            ast::JsonTable* table = json_table(function);
             alias(c, *table);
             return table;
         }
@@ -96,7 +96,7 @@ const ast::TableRef* TreeBuilder::table_primary(Cursor c) {
         return ref;
     }
     if (is_json_table(c)) {
-        ast::SubqueryRef* table = json_table(c);
+        ast::JsonTable* table = json_table(c);
         alias(c, *table);
         return table;
     }

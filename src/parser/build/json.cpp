@@ -4,14 +4,6 @@
 // aerolith; those that ask it have a node of their own.
 namespace aerolith::build {
 
-namespace {
-
-bool is_type(const ast::TypeName* type, std::string_view name) {
-    return type != nullptr && type->name.base() == name && type->array_bounds.empty();
-}
-
-}  // namespace
-
 const ast::Expr* TreeBuilder::json_function(Cursor c) {
     int location = place(c.token());
     std::uint32_t word = c.symbol();
@@ -30,24 +22,20 @@ const ast::Expr* TreeBuilder::json_function(Cursor c) {
         case sql::K_JSON_ARRAYAGG:
             return json_aggregate(c, word == sql::K_JSON_OBJECTAGG, location);
         case sql::K_JSON_SCALAR:
-            return json_call("json_scalar", {expr_next(c)}, location);
-        case sql::K_JSON_SERIALIZE: {
-            const ast::Expr* text = json_call("json_serialize", {json_input(c.enter())}, location);
-            return json_returning(c, text).value;
-        }
+            return json_made(c, json_call("json_scalar", {expr_next(c)}, location),
+                             JsonForm::kScalar);
+        case sql::K_JSON_SERIALIZE:
+            return json_made(c, json_call("json_serialize", {json_input(c.enter())}, location),
+                             JsonForm::kSerialize);
         case sql::JSON_LA: {
             const ast::Expr* value = json_input(c.enter());
-            return json_call("json", {value, boolean(json_making(c).unique)}, location);
+            return json_made(c,
+                             json_call("json", {value, boolean(json_making(c).unique)}, location),
+                             JsonForm::kParse);
         }
         default:
             syntax_error(c.token() - 1);  // JSON_TABLE stands in FROM only.
     }
-}
-
-const ast::Expr* TreeBuilder::json_call(std::string_view name,
-                                        std::initializer_list<const ast::Expr*> arguments,
-                                        int location) {
-    return json_call(name, std::vector<const ast::Expr*>(arguments), location);
 }
 
 ast::FunctionCall* TreeBuilder::json_call(std::string_view name,
@@ -70,26 +58,34 @@ const ast::Expr* TreeBuilder::boolean(bool truth) {
 
 /// A value; with FORMAT JSON what its text says.
 const ast::Expr* TreeBuilder::json_input(Cursor c) {
-    const ast::Expr* value = expr_next(c);
-    if (!c.is_rule(sql::RuleJsonFormat)) return value;
-    json_encoding(c.peek());
-    return json_call("json_text", {value}, value->location);
+    return json_formatted(expr_next(c), c);
 }
 
-void TreeBuilder::json_encoding(Cursor format) {
-    format.accept(sql::FORMAT_LA);
-    format.accept(sql::K_JSON);
-    if (!format.accept(sql::K_ENCODING)) return;
-    int location = place(format.token());
-    std::string_view encoding = ident(format);
-    if (encoding == "utf8") return;
-    if (encoding == "utf16" || encoding == "utf32") {
-        refuse(Error(SqlState::kFeatureNotSupported, "unsupported JSON encoding")
-                   .hint("Only UTF8 JSON encoding is supported.")
-                   .at(location));
-    }
-    refuse(error(SqlState::kInvalidParameterValue, "unrecognized JSON encoding: {}", encoding)
-               .at(location));
+const ast::Expr* TreeBuilder::json_formatted(const ast::Expr* value, Cursor& c) {
+    if (!c.is_rule(sql::RuleJsonFormat)) return value;
+    auto* formatted = make<ast::JsonCall>(value->location);
+    formatted->form = JsonForm::kFormat;
+    formatted->call = json_call("json_text", {value}, value->location);
+    formatted->format = json_format(c);
+    return formatted;
+}
+
+ast::JsonFormat TreeBuilder::json_format(Cursor& c) {
+    if (!c.is_rule(sql::RuleJsonFormat)) return {};
+    ast::JsonFormat format{.is_given = true, .location = place(c.token())};
+    Cursor words = c.enter();
+    words.accept(sql::FORMAT_LA);
+    words.accept(sql::K_JSON);
+    if (!words.accept(sql::K_ENCODING)) return format;
+    const int name_place = place(words.token());
+    const std::string_view name = format.encoding = ident(words);
+    if (name == "utf8") return format;
+    if (name != "utf16" && name != "utf32")
+        refuse(error(SqlState::kInvalidParameterValue, "unrecognized JSON encoding: {}", name)
+                   .at(name_place));
+    refuse(Error(SqlState::kFeatureNotSupported, "unsupported JSON encoding")
+               .hint("Only UTF8 JSON encoding is supported.")
+               .at(format.location));
 }
 
 TreeBuilder::JsonMaking TreeBuilder::json_making(Cursor& c) {
@@ -104,36 +100,20 @@ TreeBuilder::JsonMaking TreeBuilder::json_making(Cursor& c) {
     return making;
 }
 
-/// The value as what RETURNING says.
-TreeBuilder::JsonResult TreeBuilder::json_returning(Cursor& c, const ast::Expr* value) {
-    JsonResult result{value};
-    if (!c.is_rule(sql::RuleJsonReturning)) return result;
+ast::JsonReturning TreeBuilder::json_returning(Cursor& c) {
+    if (!c.is_rule(sql::RuleJsonReturning)) return {};
     Cursor returning = c.enter();
     returning.accept(sql::K_RETURNING);
-    result.type = type_name(returning.enter());
-    if (returning.is_rule(sql::RuleJsonFormat)) {
-        result.format = true;
-        json_encoding(returning.peek());
-    }
-    if (value == nullptr) return result;
-    if (is_type(result.type, "bytea")) {
-        result.value = make_call(
-            "convert_to", {make_cast(value, system_type("text"), -1), text_constant("UTF8", -1)},
-            value->location);
-    } else if (!is_type(result.type, "json")) {
-        auto* cast = make<ast::TypeCast>(value->location);
-        cast->operand = value;
-        cast->type = result.type;
-        cast->assigns = true;
-        result.value = cast;
-    }
-    return result;
+    return {type_name(returning.enter()), json_format(returning)};
 }
 
-/// Without RETURNING the binder finds the type of the result.
-const ast::Expr* TreeBuilder::json_made(Cursor& c, ast::FunctionCall* call) {
-    call->sql_syntax = !c.is_rule(sql::RuleJsonReturning);
-    return json_returning(c, call).value;
+/// With the RETURNING that follows.
+ast::JsonCall* TreeBuilder::json_made(Cursor& c, const ast::Expr* call, JsonForm form) {
+    auto* made = make<ast::JsonCall>(call->location);
+    made->form = form;
+    made->call = call;
+    made->returning = json_returning(c);
+    return made;
 }
 
 const ast::Expr* TreeBuilder::json_object(Cursor& c, int location) {
@@ -161,13 +141,7 @@ const ast::Expr* TreeBuilder::json_object(Cursor& c, int location) {
 }
 
 const ast::Expr* TreeBuilder::json_array(Cursor& c, int location) {
-    if (c.is_rule(sql::RuleNestedQuery)) {
-        const ast::SelectStatement* query = nested_query(c.enter());
-        const bool is_json = c.is_rule(sql::RuleJsonFormat);
-        if (is_json) json_encoding(c.enter());
-        const ast::Expr* array = json_array_of(query, is_json, location);
-        return json_returning(c, array).value;
-    }
+    if (c.is_rule(sql::RuleNestedQuery)) return json_array_of(c, location);
     std::vector<const ast::Expr*> items;
     for (; c.is_rule(sql::RuleJsonInput); c.accept(sql::COMMA))
         items.push_back(json_input(c.enter()));
@@ -177,29 +151,21 @@ const ast::Expr* TreeBuilder::json_array(Cursor& c, int location) {
 }
 
 /// JSON_ARRAY(query): coalesce((SELECT JSON_ARRAYAGG(item) FROM (query) rows(item)), '[]').
-const ast::Expr* TreeBuilder::json_array_of(const ast::SelectStatement* query, bool is_json,
-                                            int location) {
-    bool has_star = false;
-    for (const ast::Target& target : query->targets)
-        has_star |= target.expr->is<ast::ColumnRef>() && target.expr->as<ast::ColumnRef>().star;
-    bool is_plain = query->values.empty() && query->set_operation == ast::SetOperation::kNone;
-    if (is_plain && !has_star && query->targets.size() != 1) {
-        refuse(Error(SqlState::kSyntaxError, "subquery must return only one column").at(location));
-    }
+const ast::Expr* TreeBuilder::json_array_of(Cursor& c, int location) {
     auto* rows = make<ast::SubqueryRef>(location);
-    rows->query = query;
+    rows->query = nested_query(c.enter());
+    rows->is_one_column = true;
     rows->alias.name = "json_rows";
     rows->alias.columns = one(ast::Identifier{"item", location});
-    const ast::Expr* item = column("json_rows", "item", location);
-    if (is_json) item = json_call("json_text", {item}, location);
+    const ast::Expr* item = json_formatted(column("json_rows", "item", location), c);
     auto* select = make<ast::SelectStatement>(location);
     select->from = one<const ast::TableRef*>(rows);
-    select->targets =
-        one(ast::Target{json_call("json_arrayagg", {boolean(true), item}, location), {}, location});
+    select->targets = one(ast::Target{
+        json_made(c, json_call("json_arrayagg", {boolean(true), item}, location)), {}, location});
     auto* coalesce = make<ast::CoalesceExpr>(location);
     coalesce->arguments = list(std::vector<const ast::Expr*>{
         make_sublink(ast::SubLinkKind::kScalar, select, location), text_constant("[]", location)});
-    return coalesce;
+    return json_made(c, coalesce, JsonForm::kArrayOfQuery);
 }
 
 const ast::Expr* TreeBuilder::json_aggregate(Cursor& c, bool object, int location) {
@@ -242,7 +208,9 @@ const ast::Expr* TreeBuilder::json_test(Cursor& c, const ast::Expr* value, int l
     c.accept(sql::JSON_TEST_WITHOUT);
     c.accept(sql::K_UNIQUE);
     c.accept(sql::JSON_TEST_KEYS);
-    return json_call("is_json", {value, text_constant(kind, location), boolean(unique)}, location);
+    return json_made(
+        c, json_call("is_json", {value, text_constant(kind, location), boolean(unique)}, location),
+        JsonForm::kTest);
 }
 
 ast::JsonBehavior TreeBuilder::json_behavior(Cursor c, bool& on_empty) {
@@ -314,12 +282,12 @@ const ast::Expr* TreeBuilder::json_query(Cursor& c, std::uint32_t word, int loca
     c.accept(sql::COMMA);
     query->path = expr_next(c);
     query->passing = json_passing(c);
-    JsonResult returning = json_returning(c, nullptr);
-    query->returning = returning.type;
-    query->returning_json = returning.format;
+    query->returning = json_returning(c);
     if (word == sql::K_JSON_VALUE && c.is_rule(sql::RuleJsonShape)) syntax_error(c.token());
     json_shapes(c, *query);
     json_behaviors(c, query->on_empty, query->on_error);
+    if (word == sql::K_JSON_EXISTS && query->on_empty.kind != ast::JsonBehavior::Kind::kNone)
+        syntax_error(c.token() - 1);
     return query;
 }
 

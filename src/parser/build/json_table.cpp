@@ -1,11 +1,5 @@
 #include "parser/build/tree_builder.h"
 
-// JSON_TABLE as the query it stands for. Its rows come from a function; columns ask the row's item by
-// JSON_VALUE and its kin; nested paths are joined from the left, several beside each other by UNION ALL:
-//
-//   SELECT JSON_VALUE(item, '$.a' RETURNING int) AS a, nested.*
-//   FROM aerolith.json_table_rows(document, path, ...) WITH ORDINALITY rows(item, number)
-//   LEFT JOIN LATERAL (...) nested ON true
 namespace aerolith::build {
 
 const ast::Expr* TreeBuilder::text_constant(std::string_view text, int location) {
@@ -29,25 +23,25 @@ bool TreeBuilder::is_json_table(Cursor table) {
     return function.accept(sql::K_JSON_TABLE) && function.is(sql::LP);
 }
 
-ast::SubqueryRef* TreeBuilder::json_table(Cursor& from) {
+ast::JsonTable* TreeBuilder::json_table(Cursor& from) {
     Cursor c = from.enter().enter();
     int location = place(c.token());
     c.accept(sql::K_JSON_TABLE);
     c.accept(sql::LP);
-    JsonLevel top;
-    top.document = make_cast(json_input(c.enter()), system_type("jsonb"), location);
+    auto* table = make<ast::JsonTable>(location);
+    table->document = json_input(c.enter());
     c.accept(sql::COMMA);
-    top.path = expr_next(c);
+    const int path_place = place(c.token());
+    ast::JsonTablePath top{.path = expr_next(c)};
     const auto* path = top.path->try_as<ast::Constant>();
     if (path == nullptr || path->type != ast::Constant::Type::kString) {
         refuse(Error(SqlState::kFeatureNotSupported,
                      "only string constants are supported in JSON_TABLE path specification")
-                   .at(top.path->location));
+                   .at(path_place));
     }
     JsonTableNames names;
-    if (c.accept(sql::K_AS)) json_table_name(names, c);
-    top.passing = json_passing(c);
-    top.names = &names;
+    if (c.accept(sql::K_AS)) top.name = json_table_name(names, c);
+    table->passing = json_passing(c);
     Cursor columns = c.enter();
     ast::JsonBehavior on_empty, on_error;
     json_behaviors(c, on_empty, on_error);
@@ -61,16 +55,13 @@ ast::SubqueryRef* TreeBuilder::json_table(Cursor& from) {
                            "clause.")
                    .at(on_error.location));
     }
-    top.reports_errors = on_error.kind == Kind::kError;
+    table->reports_errors = on_error.kind == Kind::kError;
     if (from.is(sql::WITH_LA)) syntax_error(from.token());
-    auto* table = make<ast::SubqueryRef>(location);
-    table->lateral = true;
-    table->alias.name = "json_table";
-    table->query = json_level(columns, top).query;
+    table->rows = json_columns(columns, top, names);
     return table;
 }
 
-void TreeBuilder::json_table_name(JsonTableNames& names, Cursor& c) {
+std::string_view TreeBuilder::json_table_name(JsonTableNames& names, Cursor& c) {
     int location = place(c.token());
     std::string_view name = ident(c);
     if (std::ranges::find(names, name) != names.end()) {
@@ -78,165 +69,70 @@ void TreeBuilder::json_table_name(JsonTableNames& names, Cursor& c) {
             error(SqlState::kDuplicateAlias, "duplicate JSON_TABLE column or path name: {}", name)
                 .at(location));
     }
-    names.push_back(name);
+    return names.emplace_back(name);
 }
 
-/// One path and its columns.
-TreeBuilder::JsonRows TreeBuilder::json_level(Cursor columns, const JsonLevel& level) {
-    if (guard_.exceeded()) guard_.fail();
-    int location = place(columns.token());
-    std::string_view rows_name = arena_.copy(fmt::format("json_rows_{}", level.depth));
-    std::string_view nested_name = arena_.copy(fmt::format("json_nested_{}", level.depth));
-    JsonLevel below = level;
-    ++below.depth;
-    below.document = column(rows_name, "item", location);
+const ast::Expr* TreeBuilder::json_path_text(Cursor& c) {
+    const ast::Expr* path = text_constant(string_value(c.token()), place(c.token()));
+    c.skip();
+    return path;
+}
 
-    JsonRows result;
-    std::vector<ast::Target> targets;
-    std::vector<JsonRows> nested;
+const ast::JsonTablePath* TreeBuilder::json_columns(Cursor columns, ast::JsonTablePath path,
+                                                    JsonTableNames& names) {
+    if (guard_.exceeded()) guard_.fail();
+    std::vector<const ast::JsonQuery*> own;
+    std::vector<const ast::JsonTablePath*> nested;
+    bool is_numbered = false;
     columns.accept(sql::K_COLUMNS);
     columns.accept(sql::LP);
     for (; columns.is_rule(sql::RuleJsonColumn); columns.accept(sql::COMMA)) {
         Cursor c = columns.enter();
-        if (c.accept(sql::K_NESTED)) {
-            c.accept(sql::K_PATH);
-            below.path = text_constant(string_value(c.token()), place(c.token()));
-            c.skip();
-            if (c.accept(sql::K_AS)) json_table_name(*level.names, c);
-            nested.push_back(json_level(c.enter(), below));
+        if (!c.accept(sql::K_NESTED)) {
+            own.push_back(json_column(c, names));
+            if (!own.back()->path && std::exchange(is_numbered, true))
+                refuse(Error(SqlState::kSyntaxError, "only one FOR ORDINALITY column is allowed")
+                           .at(own.back()->location));
             continue;
         }
-        int place_of_name = place(c.token());
-        json_table_name(*level.names, c);
-        JsonColumn made{level.names->back(), system_type("int4")};
-        const ast::Expr* value =
-            c.is(sql::K_FOR)
-                ? make_cast(column(rows_name, "number", place_of_name), made.type, place_of_name)
-                : json_column(c, made, below);
-        result.columns.push_back(made);
-        targets.push_back({value, made.name, place_of_name});
+        c.accept(sql::K_PATH);
+        ast::JsonTablePath below{.path = json_path_text(c)};
+        if (c.accept(sql::K_AS)) below.name = json_table_name(names, c);
+        nested.push_back(json_columns(c.enter(), below, names));
     }
-
-    for (const JsonRows& below_it : nested) {
-        for (const JsonColumn& inner : below_it.columns) {
-            result.columns.push_back(inner);
-            targets.push_back({column(nested_name, inner.name, location), inner.name, location});
-        }
-    }
-    auto* select = make<ast::SelectStatement>(location);
-    select->targets = list(targets);
-    const ast::TableRef* rows = json_rows(level, rows_name, location);
-    if (!nested.empty()) {
-        auto* beside = make<ast::SubqueryRef>(location);
-        beside->lateral = true;
-        beside->alias.name = nested_name;
-        beside->query = nested.size() == 1 ? nested[0].query : json_union(nested, location);
-        auto* join = make<ast::JoinRef>(location);
-        join->join = ast::JoinKind::kLeft;
-        join->left = rows;
-        join->right = beside;
-        join->on = boolean(true);
-        rows = join;
-    }
-    select->from = one(rows);
-    result.query = select;
-    return result;
+    path.columns = list(own);
+    path.nested = list(nested);
+    return &one(path)[0];
 }
 
-const ast::TableRef* TreeBuilder::json_rows(const JsonLevel& level, std::string_view name,
-                                            int location) {
-    const ast::Expr* variables = text_constant("{}", location);
-    if (!level.passing.empty()) {
-        std::vector<const ast::Expr*> members{boolean(false), boolean(false)};
-        for (const ast::FunctionArgument& variable : level.passing) {
-            members.push_back(text_constant(variable.name, variable.location));
-            members.push_back(variable.value);
-        }
-        variables =
-            make_cast(json_call("json_object", members, location), system_type("jsonb"), location);
-    }
-    auto* rows = make<ast::FunctionRef>(location);
-    rows->functions = one(ast::TableFunction{
-        json_call("json_table_rows",
-                  {level.document, level.path, variables, boolean(level.reports_errors)}, location),
-        {}});
-    rows->with_ordinality = true;
-    rows->alias.name = name;
-    rows->alias.columns =
-        list(std::vector<ast::Identifier>{{"item", location}, {"number", location}});
-    return rows;
-}
-
-const ast::Expr* TreeBuilder::json_column(Cursor& c, JsonColumn& made, const JsonLevel& below) {
+const ast::JsonQuery* TreeBuilder::json_column(Cursor c, JsonTableNames& names) {
     auto* query = make<ast::JsonQuery>(place(c.token()));
-    query->column = made.name;
-    query->document = below.document;
-    query->passing = below.passing;
-    made.type = type_name(c.enter());
-    std::string_view type = made.type->name.base();
-    bool is_json = type == "json" || type == "jsonb" || !made.type->array_bounds.empty();
-    if (c.is_rule(sql::RuleJsonFormat)) {
-        json_encoding(c.enter());
-        is_json = true;
-    }
-    bool exists = c.accept(sql::K_EXISTS);
+    query->column = json_table_name(names, c);
+    if (c.is(sql::K_FOR)) return query;
+    query->returning = {type_name(c.enter()), json_format(c)};
+    const bool exists = c.accept(sql::K_EXISTS);
     if (c.accept(sql::K_PATH)) {
-        query->path = text_constant(string_value(c.token()), place(c.token()));
-        c.skip();
+        query->path = json_path_text(c);
     } else {
         std::string path = "$.\"";
-        for (char letter : made.name) {
+        for (char letter : query->column) {
             if (letter == '"' || letter == '\\') path += '\\';
             path += letter;
         }
         query->path = text_constant(path + '"', query->location);
     }
+    if (exists && c.is_rule(sql::RuleJsonShape)) syntax_error(c.token());
     json_shapes(c, *query);
+    const std::uint32_t behaviors = c.done() ? 0 : c.token();
     json_behaviors(c, query->on_empty, query->on_error);
-    if (exists) {
-        query->function = ast::JsonQueryKind::kExists;
-        return type == "bool" ? query : make_cast(query, made.type, query->location);
-    }
-    is_json |=
-        query->wrapper != ast::JsonWrapper::kUnsaid || query->quotes != ast::JsonQuotes::kUnsaid;
-    query->function = is_json ? ast::JsonQueryKind::kQuery : ast::JsonQueryKind::kValue;
-    query->returning = made.type;
+    if (exists && query->on_empty.kind != ast::JsonBehavior::Kind::kNone)
+        syntax_error(behaviors + 2);
+    const bool is_json = query->returning.format.is_given ||
+                         query->wrapper != ast::JsonWrapper::kUnsaid ||
+                         query->quotes != ast::JsonQuotes::kUnsaid;
+    if (is_json) query->function = ast::JsonQueryKind::kQuery;
+    if (exists) query->function = ast::JsonQueryKind::kExists;
     return query;
-}
-
-/// Nested paths beside each other: the rows of each, NULL in the others' columns.
-const ast::SelectStatement* TreeBuilder::json_union(const std::vector<JsonRows>& nested,
-                                                    int location) {
-    const ast::SelectStatement* all = nullptr;
-    for (const JsonRows& one_of_them : nested) {
-        auto* rows = make<ast::SubqueryRef>(location);
-        rows->query = one_of_them.query;
-        rows->alias.name = "json_path";
-        std::vector<ast::Target> targets;
-        for (const JsonRows& other : nested) {
-            for (const JsonColumn& made : other.columns) {
-                const ast::Expr* value =
-                    &other == &one_of_them
-                        ? column("json_path", made.name, location)
-                        : make_cast(make<ast::Constant>(location), made.type, location);
-                targets.push_back({value, made.name, location});
-            }
-        }
-        auto* select = make<ast::SelectStatement>(location);
-        select->targets = list(targets);
-        select->from = one<const ast::TableRef*>(rows);
-        if (all == nullptr) {
-            all = select;
-            continue;
-        }
-        auto* joined = make<ast::SelectStatement>(location);
-        joined->set_operation = ast::SetOperation::kUnion;
-        joined->all = true;
-        joined->left = all;
-        joined->right = select;
-        all = joined;
-    }
-    return all;
 }
 
 }  // namespace aerolith::build

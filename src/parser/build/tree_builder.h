@@ -189,25 +189,22 @@ class TreeBuilder {
         std::optional<bool> absent;  // ABSENT ON NULL; empty: unsaid
         bool unique = false;
     };
-    struct JsonResult {
-        const ast::Expr* value = nullptr;
-        const ast::TypeName* type = nullptr;
-        bool format = false;
-    };
+    using JsonForm = ast::JsonCall::Form;
     const ast::Expr* json_function(Cursor c);
-    const ast::Expr* json_call(std::string_view name,
-                               std::initializer_list<const ast::Expr*> arguments, int location);
+
     ast::FunctionCall* json_call(std::string_view name,
                                  const std::vector<const ast::Expr*>& arguments, int location);
     const ast::Expr* boolean(bool truth);
     const ast::Expr* json_input(Cursor c);
-    void json_encoding(Cursor format);
+    ast::JsonFormat json_format(Cursor& c);
+    const ast::Expr* json_formatted(const ast::Expr* value, Cursor& c);
     JsonMaking json_making(Cursor& c);
-    JsonResult json_returning(Cursor& c, const ast::Expr* value);
-    const ast::Expr* json_made(Cursor& c, ast::FunctionCall* call);
+    ast::JsonReturning json_returning(Cursor& c);
+    ast::JsonCall* json_made(Cursor& c, const ast::Expr* call,
+                             JsonForm form = JsonForm::kContainer);
     const ast::Expr* json_object(Cursor& c, int location);
     const ast::Expr* json_array(Cursor& c, int location);
-    const ast::Expr* json_array_of(const ast::SelectStatement* query, bool is_json, int location);
+    const ast::Expr* json_array_of(Cursor& c, int location);
     const ast::Expr* json_aggregate(Cursor& c, bool object, int location);
     const ast::Expr* json_query(Cursor& c, std::uint32_t word, int location);
     ast::JsonBehavior json_behavior(Cursor c, bool& on_empty);
@@ -218,31 +215,15 @@ class TreeBuilder {
 
     // json_table.cpp
     using JsonTableNames = std::vector<std::string_view>;
-    struct JsonLevel {
-        const ast::Expr* document = nullptr;
-        const ast::Expr* path = nullptr;
-        ast::List<ast::FunctionArgument> passing;
-        JsonTableNames* names = nullptr;  // of all columns and paths so far
-        bool reports_errors = false;
-        int depth = 0;
-    };
-    struct JsonColumn {
-        std::string_view name;
-        const ast::TypeName* type = nullptr;
-    };
-    struct JsonRows {
-        const ast::SelectStatement* query = nullptr;
-        std::vector<JsonColumn> columns;
-    };
     const ast::Expr* text_constant(std::string_view text, int location);
     const ast::Expr* column(std::string_view table, std::string_view name, int location);
     static bool is_json_table(Cursor table);
-    ast::SubqueryRef* json_table(Cursor& from);
-    void json_table_name(JsonTableNames& names, Cursor& c);
-    JsonRows json_level(Cursor columns, const JsonLevel& level);
-    const ast::TableRef* json_rows(const JsonLevel& level, std::string_view name, int location);
-    const ast::Expr* json_column(Cursor& c, JsonColumn& made, const JsonLevel& below);
-    const ast::SelectStatement* json_union(const std::vector<JsonRows>& nested, int location);
+    ast::JsonTable* json_table(Cursor& from);
+    std::string_view json_table_name(JsonTableNames& names, Cursor& c);
+    const ast::Expr* json_path_text(Cursor& c);
+    const ast::JsonTablePath* json_columns(Cursor columns, ast::JsonTablePath path,
+                                           JsonTableNames& names);
+    const ast::JsonQuery* json_column(Cursor c, JsonTableNames& names);
 
     // select.cpp
     const ast::SelectStatement* query(Cursor c);

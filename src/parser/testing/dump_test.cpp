@@ -244,6 +244,8 @@ std::string dump(const Expr* expr) {
             return "default";
         case ExprKind::kMultiAssign:
             return "multi";
+        case ExprKind::kJsonCall:
+            return dump(expr->as<JsonCall>().call);
         case ExprKind::kJsonQuery: {
             const auto& query = expr->as<JsonQuery>();
             return fmt::format("json query {}({}, {})", static_cast<int>(query.function),

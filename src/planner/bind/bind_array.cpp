@@ -75,9 +75,13 @@ Result<ExprPtr> Binder::json_subscripts(ast::List<ast::IndirectionStep> steps, c
     const Type text{type_oid::kText}, path_type{type_info(type_oid::kText).array};
     std::vector<ExprPtr> path;
     for (const ast::IndirectionStep& step : steps) {
+        if (step.kind == ast::IndirectionStep::Kind::kField ||
+            step.kind == ast::IndirectionStep::Kind::kStar)
+            return not_supported("assignment to a member of jsonb by a dot", step.location);
         if (step.kind == ast::IndirectionStep::Kind::kSlice) {
+            const ast::Expr* bound = step.upper ? step.upper : step.lower;
             return error(SqlState::kDatatypeMismatch, "jsonb subscript does not support slices")
-                .at(step.location);
+                .at(bound ? bound->location : -1);
         }
         ExprPtr key = TRY(coercer_.resolve_unknown(TRY(bind_expr(*step.upper, scope, place))));
         const bool is_number =

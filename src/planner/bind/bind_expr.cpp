@@ -1,6 +1,7 @@
 #include "functions/registry.h"
 #include "parser/ast/expressions.h"
 #include "planner/bind/binder.h"
+#include "planner/bind/json/json_binder.h"
 #include "planner/bind/resolve.h"
 #include "runtime/stack_depth.h"
 #include "types/type_info.h"
@@ -40,7 +41,7 @@ Result<ExprPtr> Binder::bind_expr(const ast::Expr& expr, const Scope& scope, Exp
             }
             return place == ExprPlace::kMergeWhen
                        ? bind_merge_column(expr.as<ast::ColumnRef>(), scope)
-                       : bind_column_ref(expr.as<ast::ColumnRef>(), scope);
+                       : bind_indirection(expr, {}, scope, place, expr.location);
         case ast::ExprKind::kConstant:
             return bind_constant(expr.as<ast::Constant>());
         case ast::ExprKind::kParam: {
@@ -105,8 +106,7 @@ Result<ExprPtr> Binder::bind_expr(const ast::Expr& expr, const Scope& scope, Exp
             return bound;
         }
         case ast::ExprKind::kFunctionCall:
-            return json_as_given(expr.as<ast::FunctionCall>(),
-                                 TRY(bind_function(expr.as<ast::FunctionCall>(), scope, place)));
+            return bind_function(expr.as<ast::FunctionCall>(), scope, place);
         case ast::ExprKind::kSqlValueFunction:
             return bind_sql_value(expr.as<ast::SqlValueFunction>());
         case ast::ExprKind::kSubLink:
@@ -114,8 +114,8 @@ Result<ExprPtr> Binder::bind_expr(const ast::Expr& expr, const Scope& scope, Exp
         case ast::ExprKind::kArray:
             return bind_array(expr.as<ast::ArrayExpr>(), scope, place, kInvalidOid);
         case ast::ExprKind::kIndirection:
-            return bind_steps(TRY(bind_expr(*expr.as<ast::Indirection>().operand, scope, place)),
-                              expr.as<ast::Indirection>().steps, scope, place, expr.location);
+            return bind_indirection(*expr.as<ast::Indirection>().operand,
+                                    expr.as<ast::Indirection>().steps, scope, place, expr.location);
         case ast::ExprKind::kCollate: {
             const auto& collate = expr.as<ast::CollateExpr>();
             ExprPtr operand =
@@ -135,7 +135,9 @@ Result<ExprPtr> Binder::bind_expr(const ast::Expr& expr, const Scope& scope, Exp
             return operand;
         }
         case ast::ExprKind::kJsonQuery:
-            return bind_json_query(expr.as<ast::JsonQuery>(), scope, place);
+            return JsonBinder(*this, scope, place).bind(expr.as<ast::JsonQuery>());
+        case ast::ExprKind::kJsonCall:
+            return JsonBinder(*this, scope, place).bind(expr.as<ast::JsonCall>());
         case ast::ExprKind::kSetToDefault:
             return error(SqlState::kSyntaxError, "DEFAULT is not allowed in this context")
                 .at(expr.location);
@@ -354,8 +356,7 @@ Result<ExprPtr> Binder::bind_cast(const ast::TypeCast& cast, const Scope& scope,
     } else {
         operand = TRY(bind_expr(*cast.operand, scope, place));
     }
-    const CastContext context = cast.assigns ? CastContext::kAssignment : CastContext::kExplicit;
-    return coercer_.coerce(std::move(operand), to, context, cast.location);
+    return coercer_.coerce(std::move(operand), to, CastContext::kExplicit, cast.location);
 }
 
 Result<ExprPtr> Binder::bind_sql_value(const ast::SqlValueFunction& function) {

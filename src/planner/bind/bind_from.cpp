@@ -1,6 +1,7 @@
 #include "parser/ast/select.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/column_names.h"
+#include "planner/bind/json/json_binder.h"
 #include "runtime/stack_depth.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
@@ -41,6 +42,10 @@ Result<LogicalPtr> Binder::bind_table_ref(const ast::TableRef& ref, Scope& scope
             break;
         case ast::TableRefKind::kFunction:
             plan = TRY(bind_function_ref(ref.as<ast::FunctionRef>(), scope));
+            break;
+        case ast::TableRefKind::kJsonTable:
+            plan = TRY(JsonBinder(*this, scope, ExprPlace::kFunctionInFrom)
+                           .bind(ref.as<ast::JsonTable>(), scope));
             break;
         case ast::TableRefKind::kJoin:
             return bind_join(ref.as<ast::JoinRef>(), scope);
@@ -283,6 +288,9 @@ Result<LogicalPtr> Binder::bind_subquery_ref(const ast::SubqueryRef& ref, Scope&
     }
     outer_locks_ = locks_on(ref.alias.name, scope);
     SelectOutput output = TRY(bind_select(*ref.query, outer, true));
+    if (ref.is_one_column && output.columns.size() != 1)
+        return Error(SqlState::kSyntaxError, "subquery must return only one column")
+            .at(ref.location);
     ScopeTable entry;
     entry.alias = ref.alias.name;
     for (const OutputColumn& column : output.columns)

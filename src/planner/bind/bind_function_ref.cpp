@@ -1,3 +1,4 @@
+#include "functions/registry.h"
 #include "parser/ast/select.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/column_names.h"
@@ -9,17 +10,19 @@ namespace aerolith {
 
 namespace {
 
-Error only_for_records(int location) {
-    return Error(SqlState::kSyntaxError,
-                 "a column definition list is only allowed for functions returning \"record\"")
-        .at(location);
-}
-
 const Routine* routine_of(const SetFunctionItem& item) {
     if (item.function) return item.function->routine;
     return item.scalar && item.scalar->kind == ExprKind::kFunction
                ? item.scalar->call().function->routine
                : nullptr;
+}
+
+/// The same function as one that yields a row of columns; null: there is none.
+const SetFunction* as_rows(const ScalarFunction& function) {
+    if (function.routine) return &function.routine->set;
+    for (const SetFunction* rows : Registry::instance().sets(function.signature.name))
+        if (rows->spec->takes_definitions) return rows;
+    return nullptr;
 }
 
 /// The only OUT parameter's, whose name the column has; empty: none.
@@ -30,6 +33,54 @@ std::string output_name(const Routine* routine) {
 }
 
 }  // namespace
+
+/// unnest(a, b, ...) is unnest(a), unnest(b), ... side by side.
+Result<std::vector<SetFunctionItem>> Binder::bind_many_unnest(const ast::FunctionCall& call,
+                                                              Scope& scope) {
+    if (recording_) return not_supported("unnest of several arrays in a view", call.location);
+    std::vector<SetFunctionItem> items;
+    for (const ast::FunctionArgument& argument : call.arguments) {
+        std::vector<ExprPtr> one;
+        one.push_back(TRY(bind_expr(*argument.value, scope, ExprPlace::kFunctionInFrom)));
+        ResolvedCall resolved =
+            TRY(resolve_function("pg_catalog", "unnest", one, false, coercer_, call.location));
+        SetFunctionItem item;
+        item.function = resolved.set;
+        item.arguments = TRY(convert_arguments(resolved, std::move(one)));
+        item.columns.push_back(new_output("unnest", {resolved.result}));
+        items.push_back(std::move(item));
+    }
+    return items;
+}
+
+/// AS t(a int, b text), which a function needs that says no more of its `result` than "record".
+Status Binder::define_columns(SetFunctionItem& item, Oid result,
+                              ast::List<ast::ColumnDefinitionItem> definitions, int location) {
+    auto refuse = [&](std::string_view why) {
+        return error(SqlState::kSyntaxError, "a column definition list is {}", why)
+            .at(definitions.empty() ? location : definitions[0].location);
+    };
+    const bool has_outputs = item.function && !item.function->spec->columns.empty();
+    if (definitions.empty()) {
+        if (result != type_oid::kRecord || has_outputs) return {};
+        return refuse("required for functions returning \"record\"");
+    }
+    if (has_columns(result))
+        return refuse("redundant for a function returning a named composite type");
+    if (result != type_oid::kRecord)
+        return refuse("only allowed for functions returning \"record\"");
+    if (has_outputs) return refuse("redundant for a function with OUT parameters");
+    if (!item.function || !(item.function->routine || item.function->spec->takes_definitions))
+        return not_supported("a column definition list for this function", definitions[0].location);
+    for (const ast::ColumnDefinitionItem& definition : definitions) {
+        if (std::ranges::count(definitions, definition.name, &ast::ColumnDefinitionItem::name) > 1)
+            return error(SqlState::kDuplicateColumn, "column name \"{}\" specified more than once",
+                         definition.name);
+        item.columns.push_back(new_output(definition.name, TRY(bind_type_name(*definition.type))));
+    }
+    item.is_defined = true;
+    return {};
+}
 
 Result<SetFunctionItem> Binder::bind_from_function(const ast::Expr& call,
                                                    ast::List<ast::ColumnDefinitionItem> definitions,
@@ -46,32 +97,16 @@ Result<SetFunctionItem> Binder::bind_from_function(const ast::Expr& call,
         // A row of several columns is read as one in FROM, also where there is only one.
         const Routine* routine = resolved.scalar ? resolved.scalar->routine : nullptr;
         if (!routine && resolved.set) routine = resolved.set->routine;
-        const bool is_undefined =
-            routine && resolved.result == type_oid::kRecord && !routine->returns_columns();
-        if (!definitions.empty() && routine && routine->returns_columns())
-            return Error(SqlState::kSyntaxError,
-                         "a column definition list is redundant for a function with OUT parameters")
-                .at(definitions[0].location);
-        if (recording_ && !definitions.empty())
-            return not_supported("a column definition list in a view", definitions[0].location);
-        if (!definitions.empty() && !is_undefined) return only_for_records(definitions[0].location);
-        if (is_undefined && definitions.empty())
-            return Error(SqlState::kSyntaxError,
-                         "a column definition list is required for functions returning \"record\"")
-                .at(call.location);
-        if (resolved.scalar && routine &&
-            (is_undefined || routine->returns_columns() || has_columns(resolved.result))) {
-            resolved.kind = CallKind::kSet;
-            resolved.set = &routine->set;
-            resolved.scalar = nullptr;
-        }
-        if (resolved.kind == CallKind::kSet) {
-            item.function = resolved.set;
+        if (const SetFunction* rows = resolved.scalar ? as_rows(*resolved.scalar) : nullptr;
+            rows &&
+            (resolved.result == type_oid::kRecord || (routine && has_columns(resolved.result))))
+            item.function = rows;
+        if (resolved.kind == CallKind::kSet) item.function = resolved.set;
+        if (item.function) {
             item.arguments = TRY(convert_arguments(resolved, std::move(arguments)));
-            for (const ast::ColumnDefinitionItem& definition : definitions)
-                item.columns.push_back(
-                    new_output(definition.name, TRY(bind_type_name(*definition.type))));
-            if (!definitions.empty()) return item;
+            resolved.set = item.function;
+            TRY(define_columns(item, resolved.result, definitions, call.location));
+            if (item.is_defined) return item;
             const std::vector<RowField> fields = fields_of_type(base_type({resolved.result}).oid);
             if (routine && resolved.set->spec->columns.empty() && !fields.empty()) {
                 for (const RowField& field : fields)
@@ -91,9 +126,11 @@ Result<SetFunctionItem> Binder::bind_from_function(const ast::Expr& call,
             return item;
         }
     }
-    if (!definitions.empty()) return only_for_records(definitions[0].location);
+
     item.scalar =
         TRY(coercer_.resolve_unknown(TRY(bind_expr(call, scope, ExprPlace::kFunctionInFrom))));
+    if (!definitions.empty())
+        TRY(define_columns(item, item.scalar->type.oid, definitions, call.location));
     const std::string output = output_name(routine_of(item));
     item.columns.push_back(
         new_output(output.empty() ? column_name_of(call) : output, item.scalar->type));
@@ -102,11 +139,12 @@ Result<SetFunctionItem> Binder::bind_from_function(const ast::Expr& call,
 
 Result<LogicalPtr> Binder::bind_function_ref(const ast::FunctionRef& ref, Scope& scope) {
     const auto defined = ref.columns.empty() ? ref.functions[0].columns : ref.columns;
-    const auto* first = ref.functions[0].call->try_as<ast::FunctionCall>();
-    if (!defined.empty() && first &&
-        (first->name.base().ends_with("_to_record") ||
-         first->name.base().ends_with("_to_recordset")))
-        return bind_json_record(ref, scope);
+    if (ref.with_ordinality && !ref.columns.empty()) {
+        return Error(SqlState::kSyntaxError,
+                     "WITH ORDINALITY cannot be used with a column definition list")
+            .hint("Put the column definition list inside ROWS FROM().")
+            .at(ref.columns[0].location);
+    }
     auto op = std::make_unique<LogicalSetFunction>();
     ScopeTable entry;
     entry.of_function = true;
@@ -125,13 +163,19 @@ Result<LogicalPtr> Binder::bind_function_ref(const ast::FunctionRef& ref, Scope&
     entry.alias = !ref.alias.name.empty() ? std::string(ref.alias.name)
                                           : column_name_of(*ref.functions[0].call);
     op->alias = entry.alias;
+    if (const SetFunctionItem& item = op->items[0];
+        one && !ref.with_ordinality && !item.is_defined && ref.alias.columns.empty()) {
+        const Oid result = item.function && item.function->routine ? item.function->signature.result
+                                                                   : item.columns[0].type.oid;
+        if (type_info(result).kind == 'c') entry.row_type = result;
+    }
     std::vector<ProjectItem> columns;
     bool has_rows = false;  // of one value each, whose fields are the columns
     for (const SetFunctionItem& item : op->items) {
         for (const OutputColumn& column : item.columns) {
-            const std::vector<RowField> fields = item.function && !item.function->routine
-                                                     ? fields_of_type(column.type.oid)
-                                                     : std::vector<RowField>();
+            const bool is_whole = !item.is_defined && !(item.function && item.function->routine);
+            const std::vector<RowField> fields =
+                fields_of_type(is_whole ? base_type(column.type).oid : kInvalidOid);
             has_rows = has_rows || !fields.empty();
             for (std::size_t i = 0; i < fields.size(); ++i) {
                 columns.push_back({new_output(fields[i].name, fields[i].type),

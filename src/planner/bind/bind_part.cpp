@@ -3,6 +3,7 @@
 #include "functions/registry.h"
 #include "parser/ast/call.h"
 #include "planner/bind/binder.h"
+#include "planner/bind/json/json_binder.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
 
@@ -34,6 +35,17 @@ Error no_subscripts(Type type, int location) {
 
 }  // namespace
 
+Result<ExprPtr> Binder::bind_indirection(const ast::Expr& operand,
+                                         ast::List<ast::IndirectionStep> steps, const Scope& scope,
+                                         ExprPlace place, int location) {
+    const bool has_own_rules = place == ExprPlace::kDefault || place == ExprPlace::kMergeWhen;
+    const auto* name = has_own_rules ? nullptr : operand.try_as<ast::ColumnRef>();
+    Result<ExprPtr> value = name ? bind_column_ref(*name, scope) : bind_expr(operand, scope, place);
+    if (name && !value.ok())
+        return JsonBinder(*this, scope, place).bind_dotted(*name, steps, value.take_error());
+    return bind_steps(TRY(std::move(value)), steps, scope, place, location);
+}
+
 Result<ExprPtr> Binder::bind_steps(ExprPtr value, ast::List<ast::IndirectionStep> steps,
                                    const Scope& scope, ExprPlace place, int location) {
     while (!steps.empty()) {
@@ -44,6 +56,8 @@ Result<ExprPtr> Binder::bind_steps(ExprPtr value, ast::List<ast::IndirectionStep
                          "row expansion via \"*\" is not supported here")
                 .at(steps[0].location);
         const std::size_t count = leading_subscripts(steps);
+        if (count == 0 && JsonBinder::is_json(value->type.oid))
+            return JsonBinder(*this, scope, place).bind_accessors(std::move(value), steps);
         value = count == 0 ? TRY(select_field(std::move(value), steps[0].field, steps[0].location))
                            : TRY(bind_subscripts(std::move(value), steps.first(count), scope, place,
                                                  location));

@@ -78,6 +78,7 @@ ExprPtr Binder::whole_row(const ScopeTable& table, int location, bool is_value) 
     call.alias = table.alias;
     const RelationPtr relation = is_value ? environment_.catalog.relation(table.source) : nullptr;
     const Type type{relation && relation->row_type != kInvalidOid ? relation->row_type
+                    : is_value                                    ? table.row_type
                                                                   : type_oid::kRecord};
     ExprPtr row = make_expr(ExprKind::kRow, type, std::move(fields), location);
     note_columns(*row);

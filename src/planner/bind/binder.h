@@ -160,6 +160,8 @@ class Binder {
     const Coercer& coercer() const { return coercer_; }
 
   private:
+    friend class JsonBinder;
+
     struct SelectOutput {
         LogicalPtr plan;
         std::vector<OutputColumn> columns;
@@ -311,10 +313,11 @@ class Binder {
     LogicalPtr scan_table(RelationPtr table, std::string_view alias, Scope& scope);
     LogicalPtr scan_virtual(const VirtualTable& table, std::string_view alias, Scope& scope);
     Status add_table(ScopeTable table, const ast::Alias& alias, Scope& scope);
-    // bind_table_function.cpp
+    // bind_function_ref.cpp
     Result<std::vector<SetFunctionItem>> bind_many_unnest(const ast::FunctionCall& call,
                                                           Scope& scope);
-    Result<LogicalPtr> bind_json_record(const ast::FunctionRef& ref, Scope& scope);
+    Status define_columns(SetFunctionItem& item, Oid result,
+                          ast::List<ast::ColumnDefinitionItem> definitions, int location);
     Result<SetFunctionItem> bind_from_function(const ast::Expr& call,
                                                ast::List<ast::ColumnDefinitionItem> definitions,
                                                Scope& scope);
@@ -354,6 +357,9 @@ class Binder {
                                     const Scope& scope, ExprPlace place, int location);
     // bind_part.cpp
     /// value.field[1]
+    Result<ExprPtr> bind_indirection(const ast::Expr& operand,
+                                     ast::List<ast::IndirectionStep> steps, const Scope& scope,
+                                     ExprPlace place, int location);
     Result<ExprPtr> bind_steps(ExprPtr value, ast::List<ast::IndirectionStep> steps,
                                const Scope& scope, ExprPlace place, int location);
     /// Whose part is assigned to, for messages.
@@ -375,13 +381,6 @@ class Binder {
                         int location);
     Result<ExprPtr> bind_part_assignment(const ast::FunctionCall& call, const Scope& scope,
                                          ExprPlace place);
-    // bind_json.cpp
-    Result<ExprPtr> bind_json_query(const ast::JsonQuery& query, const Scope& scope,
-                                    ExprPlace place);
-    Result<ExprPtr> bind_json_default(const ast::JsonBehavior& behavior, Type type,
-                                      const Scope& scope, ExprPlace place);
-    Result<ExprPtr> json_as_given(const ast::FunctionCall& call, ExprPtr made);
-    Result<Type> json_result_type(const ast::JsonQuery& query);
     // bind_hint.cpp
     std::string column_hint(std::string_view alias, std::string_view name, const Scope& scope);
     Error no_such_result_column(const ast::SelectStatement& select, std::string_view name,

@@ -2,8 +2,8 @@
 
 #include <cstdint>
 
-#include "parser/ast/json.h"
 #include "parser/ast/expressions.h"
+#include "parser/ast/json.h"
 #include "parser/ast/select.h"
 
 namespace aerolith {
@@ -54,7 +54,7 @@ Name name_of(const ast::Expr& expr) {
         case ast::ExprKind::kColumnRef:
             return Name::strong(expr.as<ast::ColumnRef>().parts.back());
         case ast::ExprKind::kFunctionCall:
-            if (expr.as<ast::FunctionCall>().name.base() == "is_json") return {};
+
             return Name::strong(expr.as<ast::FunctionCall>().name.base());
         case ast::ExprKind::kTypeCast: {
             const auto& cast = expr.as<ast::TypeCast>();
@@ -82,6 +82,11 @@ Name name_of(const ast::Expr& expr) {
                        : Name();
         case ast::ExprKind::kIndirection:
             return name_of_indirection(expr.as<ast::Indirection>());
+        case ast::ExprKind::kJsonCall: {
+            const auto& json = expr.as<ast::JsonCall>();
+            if (json.form == ast::JsonCall::Form::kArrayOfQuery) return Name::strong("json_array");
+            return json.form == ast::JsonCall::Form::kTest ? Name() : name_of(*json.call);
+        }
         case ast::ExprKind::kJsonQuery: {
             static constexpr std::string_view kNames[] = {"json_exists", "json_value",
                                                           "json_query"};

@@ -78,6 +78,21 @@ Error function_missing(std::string_view schema, std::string_view name, std::span
         .at(location);
 }
 
+/// anyelement stands for a domain itself, not for its base, where the function can tell them apart:
+/// one that somebody has made, or one that makes rows.
+void keep_domains(std::vector<Oid> declared, const FunctionCandidate& function,
+                  const std::vector<Oid>& written, std::vector<Oid>& actual) {
+    if (written == actual) return;
+    const ResolvedCall& call = function.call;
+    const bool is_own = (call.scalar && call.scalar->routine) || (call.set && call.set->routine);
+    std::vector<Oid> kept = actual;
+    for (std::size_t i = 0; i < kept.size(); ++i)
+        if (declared[i] == type_oid::kAnyElement && (is_own || type_info(actual[i]).kind == 'c'))
+            kept[i] = written[i];
+    if (Oid result = function.signature->result; resolve_polymorphic(declared, result, kept))
+        actual = kept;
+}
+
 Status settle_types(ResolvedCall& call, CandidateSignature chosen, const Signature& signature,
                     std::span<const Oid> actual, std::string_view name, int location) {
     call.argument_types = std::move(chosen.arguments);
@@ -123,7 +138,8 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
                                       std::span<const ExprPtr> arguments, bool variadic_call,
                                       const Coercer& coercer, int location,
                                       const RoutineScope* routines) {
-    std::vector<Oid> actual = types_of(arguments);
+    std::vector<Oid> actual = types_of(arguments), written;
+    for (const ExprPtr& argument : arguments) written.push_back(argument->type.oid);
     const Registry& registry = Registry::instance();
     std::vector<FunctionCandidate> all;
     const std::string_view within = schema == "pg_catalog" ? std::string_view() : schema;
@@ -149,12 +165,14 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
     }
     auto finish = [&](CandidateSignature& chosen) -> Result<ResolvedCall> {
         FunctionCandidate& candidate = all[chosen.index];
+        keep_domains(chosen.arguments, candidate, written, actual);
         TRY(settle_types(candidate.call, std::move(chosen), *candidate.signature, actual, name,
                          location));
         return candidate.call;
     };
-    for (CandidateSignature& candidate : fitting) {
-        if (candidate.arguments == actual) return finish(candidate);
+    for (const std::vector<Oid>* types : {&written, &actual}) {
+        for (CandidateSignature& candidate : fitting)
+            if (candidate.arguments == *types) return finish(candidate);
     }
     // A candidate whose pseudo types do not fit together is none.
     std::erase_if(fitting, [&](const CandidateSignature& candidate) {

@@ -23,6 +23,7 @@ struct ScopeTable {
     std::string schema;                // of an unaliased relation, for schema.table.column
     RelationPtr relation;              // null unless a stored table
     Oid source = kInvalidOid;          // of a stored or system table or view
+    Oid row_type = type_oid::kRecord;  // of a function that returns a composite type
     LogicalScan* scan = nullptr;       // the scan that reads it; lives in the plan being built
     LogicalFilter* barrier = nullptr;  // above the scan, where row-level security hides rows
     std::vector<ScanColumn>* system = nullptr;  // where it reads system columns, likewise

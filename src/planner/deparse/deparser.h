@@ -4,7 +4,9 @@
 #include <set>
 #include <string>
 
+#include "parser/ast/json.h"
 #include "planner/deparse/catalog_names.h"
+#include "planner/deparse/json_syntax.h"
 #include "planner/deparse/query_record.h"
 #include "types/format_settings.h"
 
@@ -53,11 +55,6 @@ class Deparser {
     void put_name(const Signature& function, const Routine* routine = nullptr);
     std::string shown_type(Type type);
     bool put_sql_syntax(const Expr& expr, std::string_view name);
-    // print_json.cpp
-    void put_json_query(const Expr& expr, std::string_view name);
-    void put_json_input(const Expr& expr);
-    void put_json_parts(std::string_view name, const std::vector<ExprPtr>& arguments);
-    bool put_json_syntax(const Signature& function, const std::vector<ExprPtr>& arguments);
     void put_operator(std::string_view name, const Expr& expr);
     void put_cast(const Expr& expr, bool show_implicit);
     void put_case(const Expr& expr);
@@ -69,6 +66,21 @@ class Deparser {
     void put_subquery(const Expr& expr);
     void open() { out_ += pretty_ ? "" : "("; }
     void close() { out_ += pretty_ ? "" : ")"; }
+
+    std::string text_of(const auto& put_it) {
+        std::string before = std::exchange(out_, {});
+        put_it();
+        return std::exchange(out_, std::move(before));
+    }
+
+    // print_json.cpp
+    struct JsonTablePlace;
+    JsonSyntax json_syntax();
+    /// False: it is nothing of SQL/JSON.
+    bool put_json(const Expr& expr);
+    void put_json_table(const TableRecord& table, const ast::JsonTable& syntax);
+    void put_json_path(const ast::JsonTablePath& path, JsonTablePlace& place);
+    void put_json_columns(const ast::JsonTablePath& path, JsonTablePlace& place);
 
     // print_constant.cpp
     enum class TypeLabel { kNever, kWhenNeeded, kAlways };
@@ -103,6 +115,7 @@ class Deparser {
     void put_join(const QueryRecord& query, const ast::JoinRef& ref);
     void put_table_function(const QueryRecord& query, const ast::FunctionRef& ref);
     static bool reads_beside(const QueryRecord& query, const TableRecord& table);
+    void put_definitions(const SetFunctionItem& function);
     void put_alias(const QueryRecord& query, const ast::TableRef& ref);
     void name_tables(const QueryRecord& query);
     void name_table(const QueryRecord& query, const ast::TableRef& ref);

@@ -1,5 +1,6 @@
 #include "planner/deparse/node_simplicity.h"
 
+#include "planner/deparse/json_syntax.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -37,7 +38,8 @@ bool encloses(const Expr& parent) {
         case ExprKind::kCase:
             return true;
         case ExprKind::kFunction:
-            return !parent.call().op && !parent.call().is_cast && !parent.call().sql_syntax;
+            return !parent.call().op && !parent.call().is_cast && !parent.call().sql_syntax &&
+                   JsonSyntax::function_of(parent) != "is_json";
         default:
             return false;
     }
@@ -84,7 +86,8 @@ bool is_simple_node(const Expr& node, const Expr& parent) {
     }
     bool test = node.kind == ExprKind::kIsNull || node.kind == ExprKind::kIsNotNull ||
                 node.kind == ExprKind::kBooleanTest || node.kind == ExprKind::kDistinct ||
-                node.kind == ExprKind::kAnyAll || node.kind == ExprKind::kSubquery;
+                node.kind == ExprKind::kAnyAll || node.kind == ExprKind::kSubquery ||
+                JsonSyntax::function_of(node) == "is_json";
     if (!is_operator(node)) return !test || is_bool_node(parent) || encloses(parent);
     if (is_operator(parent)) {
         char inner = precedence_class(node), outer = precedence_class(parent);

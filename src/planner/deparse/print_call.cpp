@@ -26,7 +26,7 @@ void Deparser::put_function(const Expr& expr) {
     const FunctionCall& call = expr.call();
     std::string_view name = call.function->signature.name;
     if (call.sql_syntax && put_sql_syntax(expr, name)) return;
-    if (put_json_syntax(call.function->signature, expr.children)) return;
+    if (put_json(expr)) return;
     put_name(call.function->signature, call.function->routine);
     out_ += '(';
     std::size_t last = expr.children.size() - 1;
@@ -41,10 +41,7 @@ void Deparser::put_function(const Expr& expr) {
 /// Functions with a syntax of their own, when they were written in it.
 bool Deparser::put_sql_syntax(const Expr& expr, std::string_view name) {
     const std::vector<ExprPtr>& arguments = expr.children;
-    if (name == "json_exists" || name == "json_value" || name == "json_query") {
-        put_json_query(expr, name);
-        return true;
-    }
+
     auto clauses = [&](std::string_view head, std::initializer_list<std::string_view> words) {
         out_ += head;
         std::size_t i = 0;
@@ -114,6 +111,7 @@ void Deparser::put_keys(const std::vector<SortKey>& keys) {
 
 void Deparser::put_aggregate(const Expr& expr) {
     const auto& call = expr.get<AggregateCall>();
+    if (put_json(expr)) return put_filter(call);
     put_name(call.function->signature);
     out_ += '(';
     if (call.function->spec->ordered_set) {

@@ -21,6 +21,7 @@ void Deparser::name_table(const QueryRecord& query, const ast::TableRef& ref) {
         alias = names_.bare_relation(table.relation);
     if (alias.empty() && ref.kind == ast::TableRefKind::kRelation)
         alias = ref.as<ast::RelationRef>().name.name;
+    if (alias.empty() && ref.is<ast::JsonTable>()) alias = "json_table";
     if (alias.empty() && !table.functions.empty())
         alias = table.functions.front().columns.front().name;
     std::string unique = alias;
@@ -50,9 +51,7 @@ void Deparser::put_from(const QueryRecord& query) {
             continue;
         }
         out_ += ", ";
-        std::string before = std::exchange(out_, {});
-        put_from_item(query, *ref);
-        std::string item = std::exchange(out_, std::move(before));
+        const std::string item = text_of([&] { put_from_item(query, *ref); });
         keyword("", -8, 8, 4);
         out_ += item;
     }
@@ -70,6 +69,10 @@ void Deparser::put_from_item(const QueryRecord& query, const ast::TableRef& ref)
         out_ += ')';
     } else if (const auto* function = ref.try_as<ast::FunctionRef>()) {
         put_table_function(query, *function);
+    } else if (const auto* json = ref.try_as<ast::JsonTable>()) {
+        if (reads_beside(query, table)) out_ += "LATERAL ";
+        put_json_table(table, *json);
+        if (ref.alias.name.empty() && aliases_[&table] == "json_table") return;
     } else {
         const auto& relation = ref.as<ast::RelationRef>();
         if (relation.only) out_ += "ONLY ";
@@ -105,13 +108,28 @@ void Deparser::put_table_function(const QueryRecord& query, const ast::FunctionR
             put(*item.scalar, true);
             continue;
         }
-        put_name(item.function->signature, item.function->routine);
+        if (item.function->spec->takes_definitions)
+            out_ += item.function->signature.name;
+        else
+            put_name(item.function->signature, item.function->routine);
         out_ += '(';
         put_list(item.arguments);
         out_ += ')';
+        if (item.is_defined && ref.columns.empty()) {
+            out_ += " AS ";
+            put_definitions(item);
+        }
     }
     if (ref.rows_from) out_ += ')';
     if (ref.with_ordinality) out_ += " WITH ORDINALITY";
+}
+
+void Deparser::put_definitions(const SetFunctionItem& function) {
+    std::string_view before = "(";
+    for (const OutputColumn& column : function.columns)
+        out_ += fmt::format("{}{} {}", std::exchange(before, ", "), names_.quoted(column.name),
+                            shown_type(column.type));
+    out_ += ')';
 }
 
 void Deparser::put_alias(const QueryRecord& query, const ast::TableRef& ref) {
@@ -124,6 +142,8 @@ void Deparser::put_alias(const QueryRecord& query, const ast::TableRef& ref) {
                                  : std::string();
     if (ref.alias.name.empty() && relation && alias == own) return;
     out_ += " " + names_.quoted(alias);
+    if (function && !ref.as<ast::FunctionRef>().columns.empty())
+        return put_definitions(table.functions.front());
     bool list = function || (!relation && !ref.alias.columns.empty());
     for (std::size_t i = 0; relation && i < ref.alias.columns.size(); ++i) {
         const TableRecord::Column& column = table.columns[i];

@@ -1,124 +1,88 @@
-#include "functions/json/query_options.h"
 #include "planner/deparse/deparser.h"
 #include "types/type_info.h"
 
 namespace aerolith {
 
-namespace {
+/// How far the arguments and columns of a JSON_TABLE are printed.
+struct Deparser::JsonTablePlace {
+    std::vector<ExprPtr>::const_iterator argument, column;
+    int unnamed = 0;
+};
 
-using Behavior = JsonQueryOptions::Behavior;
-
-std::string_view behavior_words(Behavior behavior) {
-    switch (behavior) {
-        case Behavior::kError:
-            return "ERROR";
-        case Behavior::kNull:
-            return "NULL";
-        case Behavior::kTrue:
-            return "TRUE";
-        case Behavior::kFalse:
-            return "FALSE";
-        case Behavior::kEmptyArray:
-            return "EMPTY ARRAY";
-        case Behavior::kEmptyObject:
-            return "EMPTY OBJECT";
-        default:
-            return "DEFAULT ";
-    }
+JsonSyntax Deparser::json_syntax() {
+    return {[this](const Expr& expr) { return text_of([&] { put(expr, true); }); },
+            [this](Type type) { return shown_type(type); }};
 }
 
-}  // namespace
-
-/// A value that a constructor or a test takes; json_text() is FORMAT JSON.
-void Deparser::put_json_input(const Expr& expr) {
-    bool is_json = expr.kind == ExprKind::kFunction &&
-                   expr.call().function->signature.schema == "aerolith" &&
-                   expr.call().function->signature.name == "json_text";
-    put(is_json ? *expr.children[0] : expr, true);
-    if (is_json) out_ += " FORMAT JSON";
-}
-
-/// Members or elements from `at` on, and the clauses that the arguments before them stand for.
-void Deparser::put_json_parts(std::string_view name, const std::vector<ExprPtr>& arguments) {
-    auto is_set = [&](std::size_t at) { return arguments[at]->value().as<bool>(); };
-    const bool object = name.starts_with("json_object");
-    const std::size_t first = object ? 2 : 1;
-    for (char letter : name) out_ += static_cast<char>(std::toupper(letter));
-    out_ += '(';
-    for (std::size_t at = first; at < arguments.size(); ++at) {
-        if (at > first) out_ += object && (at - first) % 2 ? " : " : ", ";
-        put_json_input(*arguments[at]);
-    }
-    // Objects keep NULLs unless it says otherwise, arrays leave them out.
-    if (object && is_set(0)) out_ += " ABSENT ON NULL";
-    if (!object && !is_set(0) && arguments.size() > first) out_ += " NULL ON NULL";
-    if (object && is_set(1)) out_ += " WITH UNIQUE KEYS";
-    out_ += arguments.size() > first ? " RETURNING json)" : "RETURNING json)";
-}
-
-/// What the parser has made of SQL/JSON's syntax; false for every other function.
-bool Deparser::put_json_syntax(const Signature& function, const std::vector<ExprPtr>& arguments) {
-    if (function.schema != "aerolith") return false;
-    const std::string_view name = function.name;
-    if (name == "json_object" || name == "json_array" || name == "json_objectagg" ||
-        name == "json_arrayagg") {
-        put_json_parts(name, arguments);
-        return true;
-    }
+bool Deparser::put_json(const Expr& expr) {
+    const std::string_view name = JsonSyntax::function_of(expr);
+    if (name.empty()) return false;
+    JsonSyntax syntax = json_syntax();
     if (name == "is_json") {
-        std::string kind(arguments[1]->value().as<std::string_view>());
-        for (char& letter : kind) letter = static_cast<char>(std::toupper(letter));
-        out_ += '(';
-        put(*arguments[0], true);
-        out_ += kind == "VALUE" ? " IS JSON" : " IS JSON " + kind;
-        out_ += arguments[2]->value().as<bool>() ? " WITH UNIQUE KEYS)" : ")";
-        return true;
+        syntax.value = [&](const Expr& operand) {
+            return text_of([&] { put_paren(operand, true, expr); });
+        };
+        open();
     }
-    std::string_view head = name == "json"             ? "JSON("
-                            : name == "json_scalar"    ? "JSON_SCALAR("
-                            : name == "json_serialize" ? "JSON_SERIALIZE("
-                                                       : "";
-    if (head.empty()) return false;
-    out_ += head;
-    put_json_input(*arguments[0]);
-    if (name == "json" && arguments[1]->value().as<bool>()) out_ += " WITH UNIQUE KEYS";
-    out_ += ')';
+    const auto* aggregate = std::get_if<AggregateCall>(&expr.payload);
+    out_ += syntax.call(expr, aggregate ? text_of([&] { put_keys(aggregate->order); }) : "");
+    if (name == "is_json") close();
     return true;
 }
 
-/// JSON_EXISTS, JSON_VALUE and JSON_QUERY: `name` is the function's behind them.
-void Deparser::put_json_query(const Expr& expr, std::string_view name) {
-    const std::vector<ExprPtr>& arguments = expr.children;
-    bool exists = name == "json_exists", value = name == "json_value";
-    JsonQueryOptions options =
-        JsonQueryOptions::parse(arguments[2]->value().as<std::string_view>());
-    out_ += exists ? "JSON_EXISTS(" : value ? "JSON_VALUE(" : "JSON_QUERY(";
-    put(*arguments[0], false);
-    out_ += ", ";
-    put(*arguments[1], false);
-    std::size_t at = 3;
-    for (const std::string& variable : options.names) {
-        out_ += at == 3 ? " PASSING " : ", ";
-        put(*arguments[at++], true);
-        out_ += " AS " + names_.quoted(variable);
+void Deparser::put_json_table(const TableRecord& table, const ast::JsonTable& syntax) {
+    const std::vector<ExprPtr>& arguments = table.functions.front().arguments;
+    JsonTablePlace place{arguments.begin() + 2 + std::ssize(syntax.passing), table.values.begin()};
+    out_ += "JSON_TABLE(";
+    keyword(json_syntax().document(*arguments[0]) + ", ", 4, 0, 0);
+    put_json_path(*syntax.rows, place);
+    for (std::size_t i = 0; i < syntax.passing.size(); ++i) {
+        if (i == 0)
+            keyword("PASSING", 0, 0, 0);
+        else
+            out_ += ',';
+        keyword(json_syntax().value(*arguments[2 + i]), 0, 0, 4);
+        out_ += " AS " + names_.quoted(syntax.passing[i].name);
     }
-    if (!exists) out_ += " RETURNING " + format_type(expr.type);
-    if (options.wrapper == JsonQueryOptions::Wrapper::kConditional)
-        out_ += " WITH CONDITIONAL WRAPPER";
-    if (options.wrapper == JsonQueryOptions::Wrapper::kAlways)
-        out_ += " WITH UNCONDITIONAL WRAPPER";
-    if (options.omits_quotes) out_ += " OMIT QUOTES";
-    Behavior usual = exists ? Behavior::kFalse : Behavior::kNull;
-    auto put_behavior = [&](Behavior behavior, std::string_view when) {
-        if (behavior == usual || (exists && when == "EMPTY")) return;
-        out_ += ' ';
-        out_ += exists && behavior == Behavior::kNull ? "UNKNOWN" : behavior_words(behavior);
-        if (behavior == Behavior::kDefault) put(*arguments[at++], true);
-        out_ += fmt::format(" ON {}", when);
-    };
-    put_behavior(options.on_empty, "EMPTY");
-    put_behavior(options.on_error, "ERROR");
-    out_ += ')';
+    put_json_columns(*syntax.rows, place);
+    if (syntax.reports_errors) out_ += " ERROR ON ERROR";
+    keyword(")", -4, 0, 0);
+}
+
+void Deparser::put_json_path(const ast::JsonTablePath& path, JsonTablePlace& place) {
+    out_ += json_syntax().path(**place.argument) + " AS ";
+    place.argument += 2;
+    // Names like those that are made up are counted anew, so that none comes twice.
+    const bool is_named = !path.name.empty() && !path.name.starts_with("json_table_path_");
+    out_ +=
+        is_named ? names_.quoted(path.name) : fmt::format("json_table_path_{}", place.unnamed++);
+}
+
+void Deparser::put_json_columns(const ast::JsonTablePath& path, JsonTablePlace& place) {
+    const JsonSyntax syntax = json_syntax();
+    keyword("COLUMNS (", 0, 4, 0);
+    for (const ast::JsonQuery* column : path.columns) {
+        const Expr& value = **place.column++;
+        keyword(names_.quoted(column->column), 0, 0, 0);
+        if (!column->path) {
+            out_ += " FOR ORDINALITY,";
+            continue;
+        }
+        out_ += ' ' + shown_type(value.type);
+        if (column->function == ast::JsonQueryKind::kExists) out_ += " EXISTS";
+        if (column->function == ast::JsonQueryKind::kQuery &&
+            type_info(value.type.oid).category == 'S')
+            out_ += " FORMAT JSON";
+        out_ += " PATH " + syntax.path(*value.children[1]) + syntax.clauses(value) + ',';
+    }
+    for (const ast::JsonTablePath* nested : path.nested) {
+        keyword("NESTED PATH ", 0, 0, 0);
+        put_json_path(*nested, place);
+        put_json_columns(*nested, place);
+        out_ += ',';
+    }
+    out_.pop_back();
+    keyword(")", -4, 0, 0);
 }
 
 }  // namespace aerolith

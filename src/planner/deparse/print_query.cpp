@@ -187,9 +187,12 @@ void Deparser::put_values(const QueryRecord& query) {
 void Deparser::put_targets(const QueryRecord& query, Names columns, bool visible_names) {
     for (std::size_t i = 0; i < query.visible_targets; ++i) {
         const ProjectItem& item = query.targets[i];
-        std::string before = std::exchange(out_, {});
-        put(*item.expr, true);
-        std::string text = std::exchange(out_, std::move(before));
+        std::string text = text_of([&] { put(*item.expr, true); });
+        // The versions of PostgreSQL that have JSON_TABLE do not name the only table.
+        const auto& from = query.syntax->from;
+        if (item.expr->kind == ExprKind::kColumn && columns && from.size() == 1 &&
+            from[0]->is<ast::JsonTable>())
+            text = names_.quoted(labels_[item.expr->column()].column);
         std::string shown = visible_names ? "" : "?column?";
         if (item.expr->kind == ExprKind::kColumn) {
             if (auto label = labels_.find(item.expr->column()); label != labels_.end())

@@ -4,11 +4,13 @@ namespace aerolith {
 
 void Deparser::put_window_call(const Expr& expr) {
     const auto& call = expr.get<WindowCall>();
-    put_name(call.aggregate ? call.aggregate->signature : call.function->signature);
-    out_ += '(';
-    if (call.star) out_ += '*';
-    put_list(expr.children);
-    out_ += ')';
+    if (!put_json(expr)) {
+        put_name(call.aggregate ? call.aggregate->signature : call.function->signature);
+        out_ += '(';
+        if (call.star) out_ += '*';
+        put_list(expr.children);
+        out_ += ')';
+    }
     if (call.filter) {
         out_ += " FILTER (WHERE ";
         put(*call.filter, false);

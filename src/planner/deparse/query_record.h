@@ -24,6 +24,7 @@ struct TableRecord {
     std::vector<Column> columns;
     std::shared_ptr<const QueryRecord> query;  // of a subquery
     std::vector<SetFunctionItem> functions;
+    std::vector<ExprPtr> values;  // of JSON_TABLE's columns
     /// Of a join: its condition as written, and the columns of USING or NATURAL.
     ExprPtr on;
     std::vector<std::string> merged;

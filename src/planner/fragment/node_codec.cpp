@@ -1,5 +1,6 @@
 #include "catalog/descriptor_codec.h"
 #include "catalog/system_columns.h"
+#include "functions/registry.h"
 #include "planner/fragment/archive.h"
 #include "planner/fragment/expr_kinds.h"
 #include "types/type_info.h"
@@ -34,6 +35,20 @@ void travel_join(Archive& archive, Join& join, const std::vector<Type>& left,
     archive(join.right_keys);
     over(both);
     archive(join.conditions);
+}
+
+template <class Archive, class Rows>
+void travel_set_function(Archive& archive, Rows& node) {
+    if constexpr (Archive::kReads) {
+        SetFunctionItem& item = node.items.emplace_back();
+        Oid function = kInvalidOid;
+        archive(function, item.arguments);
+        item.function = Registry::instance().set(function);
+        for (std::size_t i = node.child().types.size(); i < node.types.size(); ++i)
+            item.columns.push_back({.type = node.types[i]});
+    } else {
+        archive(node.items[0].function->spec->oid, node.items[0].arguments);
+    }
 }
 
 bool same_form(const std::vector<Type>& types, const std::vector<Type>& others) {
@@ -108,6 +123,13 @@ bool is_sound_node(const PhysicalNode& node) {
             return is_sound_join(static_cast<const PhysicalHashJoin&>(node));
         case PlanKind::kShippedRows:
             return true;
+        case PlanKind::kProjectSet: {
+            const auto& rows = static_cast<const PhysicalSetFunction&>(node);
+            std::vector<Type> types = node.child().types;
+            for (const OutputColumn& column : rows.items[0].columns) types.push_back(column.type);
+            return rows.is_batched() && !rows.items[0].columns.empty() &&
+                   same_form(node.types, types);
+        }
         case PlanKind::kExchange: {
             const auto& exchange = static_cast<const PhysicalExchange&>(node);
             return is_sound_key(exchange.keys, exchange.key_types) &&
@@ -132,6 +154,7 @@ PhysicalPtr make_node() {
 constexpr NodeKind kNodes[] = {
     {PlanKind::kScan, 0, make_node<PhysicalScan>},
     {PlanKind::kProject, 1, make_node<PhysicalProject>},
+    {PlanKind::kProjectSet, 1, make_node<PhysicalSetFunction>},
     {PlanKind::kFilter, 1, make_node<PhysicalFilter>},
     {PlanKind::kAggregate, 1, make_node<PhysicalAggregate>},
     {PlanKind::kSort, 1, make_node<PhysicalSort>},
@@ -153,6 +176,8 @@ void travel_details(Archive& archive, Node& node) {
             return travel_scan(archive, as.template operator()<PhysicalScan>());
         case PlanKind::kProject:
             return archive(as.template operator()<PhysicalProject>().exprs);
+        case PlanKind::kProjectSet:
+            return travel_set_function(archive, as.template operator()<PhysicalSetFunction>());
         case PlanKind::kFilter:
             return archive(as.template operator()<PhysicalFilter>().conditions);
         case PlanKind::kAggregate: {
@@ -300,6 +325,11 @@ bool can_travel(const PhysicalNode& node) {
         case PlanKind::kProject:
             return all_travel(static_cast<const PhysicalProject&>(node).exprs) &&
                    can_travel(node.child());
+        case PlanKind::kProjectSet: {
+            const auto& rows = static_cast<const PhysicalSetFunction&>(node);
+            return rows.is_batched() && all_travel(rows.items[0].arguments) &&
+                   can_travel(node.child());
+        }
         case PlanKind::kFilter:
             return all_travel(static_cast<const PhysicalFilter&>(node).conditions) &&
                    can_travel(node.child());

@@ -214,6 +214,14 @@ void collect_columns(const Expr& expr, std::set<ColumnId>& out) {
     });
 }
 
+int leftmost_location(const Expr& expr) {
+    int first = -1;
+    walk(expr, [&](const Expr& node) {
+        if (node.location >= 0 && (first < 0 || node.location < first)) first = node.location;
+    });
+    return first;
+}
+
 bool contains_kind(const Expr& expr, ExprKind kind) {
     bool found = false;
     walk(expr, [&](const Expr& node) { found = found || node.kind == kind; });

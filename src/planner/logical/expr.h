@@ -266,6 +266,8 @@ void rewrite(ExprPtr& expr, F&& visit) {
 
 /// Columns an expression reads, those its subqueries take from outside included.
 void collect_columns(const Expr& expr, std::set<ColumnId>& out);
+/// Where its text begins; -1: not known.
+int leftmost_location(const Expr& expr);
 bool contains_kind(const Expr& expr, ExprKind kind);
 /// The least steady function called anywhere in it.
 Volatility volatility_of(const Expr& expr);

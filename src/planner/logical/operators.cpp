@@ -23,7 +23,7 @@ std::vector<AssignmentTarget> clone_all(const std::vector<AssignmentTarget>& tar
 }  // namespace
 
 SetFunctionItem SetFunctionItem::clone() const {
-    return {function, clone_all(arguments), clone_or_null(scalar), columns};
+    return {function, clone_all(arguments), clone_or_null(scalar), columns, is_defined};
 }
 
 IndexExpressions IndexExpressions::clone() const {

@@ -136,6 +136,8 @@ struct SetFunctionItem {
     ExprPtr scalar;
     std::vector<OutputColumn> columns;
 
+    bool is_defined = false;  // the columns are those of a column definition list
+
     SetFunctionItem clone() const;
 };
 

@@ -91,6 +91,8 @@ PhysicalBuilder::Built PhysicalBuilder::build_join(const LogicalJoin& op) {
         return Built{nested_loop(op, std::move(outer), loop), std::move(order)};
     };
     const Loop plain{op.join, &op.child(1)};
+    if (op.lateral && op.join == JoinKind::kInner && takes_batches(op.child(1)))
+        return {filtered(stack_on(std::move(left.node), op.child(1)), op.conditions), {}};
     if (op.lateral) return {nested_loop(op, std::move(left), plain), {}};
     if (equi == 0 && loop_kind) return loop_over(left, plain);
     Built right = build(op.child(1), {});

@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "planner/physical/node_shape.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -12,22 +13,6 @@ std::uint32_t slot_of(const std::vector<ColumnId>& slots, ColumnId id) {
         if (slots[i] == id) return static_cast<std::uint32_t>(i);
     }
     return UINT32_MAX;
-}
-
-void take_shape(PhysicalNode& node, const PhysicalNode& from) {
-    node.types = from.types;
-    node.columns = from.columns;
-    node.rows = from.rows;
-    node.cost = from.cost;
-    node.width = from.width;
-}
-
-template <class Columns>
-void add_columns(const Columns& columns, PhysicalNode& node) {
-    for (const auto& column : columns) {
-        node.columns.push_back(column.id);
-        node.types.push_back(column.type);
-    }
 }
 
 }  // namespace
@@ -400,35 +385,6 @@ PhysicalBuilder::Built PhysicalBuilder::build_set_operation(const LogicalSetOper
         node->cost += child.node->cost;
         node->children.push_back(std::move(child.node));
     }
-    return {std::move(node), {}};
-}
-
-PhysicalBuilder::Built PhysicalBuilder::build_set_function(const LogicalSetFunction& op) {
-    bool project = op.kind == LogicalKind::kProjectSet;
-    auto node = std::make_unique<PhysicalSetFunction>(project ? PlanKind::kProjectSet
-                                                              : PlanKind::kSetFunction);
-    Slots slots;
-    if (project) {
-        Built child = build(op.child(), {});
-        take_shape(*node, *child.node);
-        slots = child.node->columns;
-        node->children.push_back(std::move(child.node));
-    }
-    node->alias = op.alias;
-    for (const SetFunctionItem& item : op.items) {
-        SetFunctionItem resolved{item.function, resolve_all(item.arguments, slots), nullptr,
-                                 item.columns};
-        if (item.scalar) resolved.scalar = resolve(*item.scalar, slots);
-        add_columns(item.columns, *node);
-        node->items.push_back(std::move(resolved));
-    }
-    if (op.ordinality) {
-        node->ordinality = true;
-        node->columns.push_back(op.ordinality->id);
-        node->types.push_back(op.ordinality->type);
-    }
-    node->rows = estimator_.rows(op);
-    node->cost += node->rows * 0.05;
     return {std::move(node), {}};
 }
 

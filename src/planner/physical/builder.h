@@ -72,6 +72,13 @@ class PhysicalBuilder {
                          const std::vector<WantedOrder::Key>& order) const;
     Built build_set_operation(const LogicalSetOperation& op);
     Built build_set_function(const LogicalSetFunction& op);
+    /// Over each row of `input`; null: once.
+    PhysicalPtr set_functions(const LogicalSetFunction& op, PhysicalPtr input, double rows);
+    /// Whether the right side of a lateral join can take the left one's rows many at a time.
+    static bool takes_batches(const LogicalOp& op);
+    /// Such a join, as one pipeline.
+    PhysicalPtr stack_on(PhysicalPtr left, const LogicalOp& op);
+    PhysicalPtr filtered(PhysicalPtr input, const std::vector<ExprPtr>& conditions);
     Built build_values(const LogicalValues& op);
     bool is_constant(const LogicalOp& plan) const;
     Built build_cte(const LogicalCte& op, const WantedOrder& wanted);

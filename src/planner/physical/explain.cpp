@@ -42,6 +42,8 @@ class Explainer {
         std::vector<std::string> details;
         std::size_t place = lines.size();
         Names names = describe(plan, depth, details);
+        if (options_.verbose && std::ranges::any_of(names, std::not_fn(&std::string::empty)))
+            details.insert(details.begin(), fmt::format("Output: {}", fmt::join(names, ", ")));
         std::string indent =
             depth == 0 ? "" : std::string(static_cast<std::size_t>(depth) * 6 - 4, ' ') + "->  ";
         std::string detail_indent(static_cast<std::size_t>(depth) * 6 + 2, ' ');
@@ -362,6 +364,10 @@ class Explainer {
             default:
                 title_ = "Result";
                 break;
+        }
+        if (plan.kind == PlanKind::kSetFunction || plan.kind == PlanKind::kProjectSet) {
+            for (const SetFunctionItem& item : static_cast<const PhysicalSetFunction&>(plan).items)
+                for (const OutputColumn& column : item.columns) names.push_back(column.name);
         }
         names.resize(plan.columns.size());
         for (std::string& name : names) {

@@ -25,10 +25,10 @@ bool prints_names(Oid type) {
     }
 }
 
-bool prints_no_names(const Expr& expr) {
-    return !prints_names(expr.type.oid) &&
-           std::ranges::none_of(expr.children,
-                                [](const auto& child) { return prints_names(child->type.oid); });
+bool converts_anywhere(const Expr& expr) {
+    // Only the session knows the constraints of domains.
+    const bool is_checked = expr.type.oid >= kFirstUserOid && type_info(expr.type.oid).kind != 'e';
+    return !is_checked && !prints_names(expr.type.oid) && prints_no_names(expr.children);
 }
 
 bool node_runs_anywhere(const Expr& node) {
@@ -37,10 +37,10 @@ bool node_runs_anywhere(const Expr& node) {
             if (node.call().function->routine) return false;  // it asks the session
             const FunctionSpec& spec = *node.call().function->spec;
             return spec.volatility == Volatility::kImmutable ||
-                   (spec.by_format && prints_no_names(node));
+                   (spec.by_format && converts_anywhere(node));
         }
         case ExprKind::kInOut:
-            return prints_no_names(node);
+            return converts_anywhere(node);
         case ExprKind::kParameter:
             return node.get<ParameterRef>().index < kFirstCorrelation;
         case ExprKind::kSubquery:
@@ -57,6 +57,11 @@ bool runs_anywhere(const Expr& expr) {
     bool all = true;
     walk(expr, [&](const Expr& node) { all = all && node_runs_anywhere(node); });
     return all;
+}
+
+bool prints_no_names(const std::vector<ExprPtr>& exprs) {
+    return std::ranges::none_of(exprs,
+                                [](const ExprPtr& expr) { return prints_names(expr->type.oid); });
 }
 
 bool all_run_anywhere(const std::vector<ExprPtr>& exprs) {

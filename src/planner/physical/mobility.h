@@ -9,4 +9,7 @@ namespace aerolith {
 bool runs_anywhere(const Expr& expr);
 bool all_run_anywhere(const std::vector<ExprPtr>& exprs);
 
+/// Whether their values become texts without the catalog.
+bool prints_no_names(const std::vector<ExprPtr>& exprs);
+
 }  // namespace aerolith

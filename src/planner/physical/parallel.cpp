@@ -76,7 +76,8 @@ void add_gather(PhysicalPtr& node, const ParallelSettings& settings) {
 
 bool begins_pipeline(const PhysicalNode& node) {
     return node.kind == PlanKind::kScan || node.kind == PlanKind::kProject ||
-           node.kind == PlanKind::kFilter || node.kind == PlanKind::kHashJoin;
+           node.kind == PlanKind::kFilter || node.kind == PlanKind::kProjectSet ||
+           node.kind == PlanKind::kHashJoin;
 }
 
 }  // namespace
@@ -93,6 +94,12 @@ const PhysicalNode* pipeline_source(const PhysicalNode& pipeline) {
             return all_run_anywhere(static_cast<const PhysicalFilter&>(pipeline).conditions)
                        ? pipeline_source(pipeline.child())
                        : nullptr;
+        case PlanKind::kProjectSet: {
+            const auto& rows = static_cast<const PhysicalSetFunction&>(pipeline);
+            const bool is_free = rows.is_batched() && all_run_anywhere(rows.items[0].arguments) &&
+                                 prints_no_names(rows.items[0].arguments);
+            return is_free ? pipeline_source(pipeline.child()) : nullptr;
+        }
         case PlanKind::kHashJoin: {
             const auto& join = static_cast<const PhysicalHashJoin&>(pipeline);
             if (!all_run_anywhere(join.left_keys) || !all_run_anywhere(join.conditions))

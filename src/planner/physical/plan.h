@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <string>
@@ -141,7 +142,15 @@ struct PhysicalValues : PhysicalNode {
 };
 
 struct PhysicalSetFunction : PhysicalNode {
-    explicit PhysicalSetFunction(PlanKind kind) : PhysicalNode(kind) {}
+    explicit PhysicalSetFunction(PlanKind kind = PlanKind::kProjectSet) : PhysicalNode(kind) {}
+    /// One function that is called for many rows of the child at once.
+    bool is_batched() const {
+        return !children.empty() && items.size() == 1 && items[0].function &&
+               items[0].function->spec->open_batch && !ordinality &&
+               std::ranges::none_of(items[0].arguments, [](const ExprPtr& argument) {
+                   return volatility_of(*argument) == Volatility::kVolatile;
+               });
+    }
     std::vector<SetFunctionItem> items;
     bool ordinality = false;
     std::string alias;

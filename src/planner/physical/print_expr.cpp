@@ -1,3 +1,4 @@
+#include "planner/deparse/json_syntax.h"
 #include "planner/physical/explain.h"
 #include "types/type_info.h"
 
@@ -17,6 +18,7 @@ std::string print_constant(const Value& value) {
         if (c == '\'') quoted += '\'';
         quoted += c;
     }
+    if (info.oid == type_oid::kUnknown) return quoted + "'";
     return quoted + "'::" + format_type({value.type().oid});
 }
 
@@ -26,6 +28,7 @@ class ExprPrinter {
 
     std::string print(const Expr& expr) const {
         auto child = [&](std::size_t i) { return print(*expr.children[i]); };
+        if (!JsonSyntax::function_of(expr).empty()) return print_json(expr);
         switch (expr.kind) {
             case ExprKind::kConstant:
                 return print_constant(expr.value());
@@ -98,6 +101,12 @@ class ExprPrinter {
         for (const ExprPtr& child : expr.children)
             text += (text.empty() ? std::string() : std::string(separator)) + print(*child);
         return text;
+    }
+    std::string print_json(const Expr& expr) const {
+        const std::string text =
+            JsonSyntax{[this](const Expr& part) { return print(part); }, format_type}.call(expr);
+        if (expr.kind == ExprKind::kWindow) return text + " OVER (?)";
+        return JsonSyntax::function_of(expr) == "is_json" ? "(" + text + ")" : text;
     }
     std::string print_call(const Expr& expr) const {
         const FunctionCall& call = expr.call();

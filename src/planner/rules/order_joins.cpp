@@ -92,8 +92,9 @@ class JoinOrder {
         JoinSet all = (JoinSet{1} << count) - 1;
         for (JoinSet set = 1; set <= all; ++set) {
             if (std::popcount(set) < 2) continue;
-            for (JoinSet left = (set - 1) & set; left; left = (left - 1) & set)
-                consider(left, set & ~left);
+            // Of equal costs the first stays: the order in which they were written.
+            for (JoinSet right = (set - 1) & set; right; right = (right - 1) & set)
+                consider(set & ~right, right);
         }
     }
     LogicalPtr build(JoinSet set) {

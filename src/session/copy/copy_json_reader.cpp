@@ -27,7 +27,7 @@ Result<bool> JsonCopyReader::read_row(Chunk& out, std::size_t row) {
         ++line_;
     } while (line.find_first_not_of(" \t\r") == line.npos);
     if (Status valid = check_utf8(line); !valid.ok()) return in_row(valid.take_error());
-    Result<JsonTree> tree = parse_json(line, true);
+    Result<JsonTree> tree = parse_json(line);
     if (!tree.ok()) return in_row(tree.take_error());
     if (tree->kind != JsonKind::kObject)
         return in_row(Error(SqlState::kBadCopyFileFormat, "expected a JSON object"));

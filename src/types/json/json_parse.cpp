@@ -1,275 +1,295 @@
+#include "common/bytes.h"
 #include "common/stack_depth.h"
-#include "types/json/json_tree.h"
+#include "common/stop_point.h"
+#include "types/json/json_tape.h"
 #include "types/numeric/numeric.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
 namespace {
 
-/// Statements run on fibers of 4 MB: what nested values may use of it.
-constexpr std::uintptr_t kStackBudget = 1024 * 1024;
-
-/// Recursive descent with PostgreSQL's error details.
+/// Reads without recursion, and words its errors as PostgreSQL does. Without a tape it only checks
+/// the syntax. Functions that return false have set `error_`.
 class JsonReader {
   public:
-    JsonReader(std::string_view text, bool normalise) : text_(text), normalise_(normalise) {}
+    JsonReader(std::string_view text, JsonNumbers numbers, JsonTape* tape)
+        : begin_(text.data()),
+          at_(begin_),
+          end_(begin_ + text.size()),
+          numbers_(numbers),
+          tape_(tape) {}
 
-    Result<JsonTree> read() {
-        stack_limit_ = stack_place() - kStackBudget;
-        JsonTree root;
-        TRY(value(root));
-        skip_spaces();
-        if (at_ < text_.size()) return unexpected("Expected end of input");
-        return root;
+    Status read() {
+        if (document()) return {};
+        return std::move(*error_);
     }
 
   private:
-    Error invalid(std::string detail, std::size_t end) const {
-        std::size_t line_start = 0, line = 1;
-        for (std::size_t at = 0; at < std::min(end, text_.size()); ++at) {
-            if (text_[at] != '\n') continue;
-            line_start = at + 1;
-            ++line;
-        }
-        std::string_view shown = text_.substr(line_start, end - line_start);
-        bool more_behind = end < text_.size() && text_[end] != '\n' && text_[end] != '\r';
-        std::string_view dots;
-        if (shown.size() > 50) {
-            std::size_t cut = shown.size() - 50;
-            while (cut < shown.size() && is_continuation(shown[cut])) ++cut;
-            shown = shown.substr(cut);
-            dots = "...";
-        }
-        return Error(SqlState::kInvalidTextRepresentation, "invalid input syntax for type json")
-            .detail(std::move(detail))
-            .context(fmt::format("JSON data, line {}: {}{}{}", line, dots, shown,
-                                 more_behind ? "..." : ""));
-    }
-    static bool is_word(char c) {
-        return (c >= '0' && c <= '9') || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z') || c == '_' ||
-               (c & 0x80);
-    }
-    /// End of the token at `at_`, for messages.
-    std::size_t token_end() const {
-        std::size_t end = at_;
-        if (end >= text_.size()) return end;
-        if (text_[end] == '"') return string_end();
-        if (text_[end] == '-' || is_word(text_[end])) {
-            ++end;
-            while (end < text_.size() &&
-                   (is_word(text_[end]) ||
-                    ((text_[at_] == '-' || is_digit(text_[at_])) &&
-                     (text_[end] == '.' || text_[end] == '+' || text_[end] == '-'))))
-                ++end;
-            return end;
-        }
-        return end + 1;
-    }
-    std::size_t string_end() const {
-        std::size_t end = at_ + 1;
-        while (end < text_.size() && text_[end] != '"') end += text_[end] == '\\' ? 2 : 1;
-        return std::min(end + 1, text_.size());
-    }
-    Error unexpected(std::string_view expectation) const {
-        if (at_ >= text_.size())
-            return invalid("The input string ended unexpectedly.", text_.size());
-        std::size_t end = token_end();
-        std::string_view token = text_.substr(at_, end - at_);
-        constexpr std::string_view kPunctuation = "{}[],:";
-        bool known = kPunctuation.find(token[0]) != kPunctuation.npos || token[0] == '"' ||
-                     token == "true" || token == "false" || token == "null" || is_number(token);
-        if (!known) return invalid(fmt::format("Token \"{}\" is invalid.", token), end);
-        return invalid(fmt::format("{}, but found \"{}\".", expectation, token), end);
-    }
-    static bool is_digit(char c) { return c >= '0' && c <= '9'; }
-    static bool is_number(std::string_view token) {
-        std::size_t at = token.starts_with('-');
-        if (at >= token.size() || !is_digit(token[at])) return false;
-        if (token[at] == '0')
-            ++at;
-        else
-            while (at < token.size() && is_digit(token[at])) ++at;
-        if (at < token.size() && token[at] == '.') {
-            if (++at >= token.size() || !is_digit(token[at])) return false;
-            while (at < token.size() && is_digit(token[at])) ++at;
-        }
-        if (at < token.size() && (token[at] | 0x20) == 'e') {
-            ++at;
-            if (at < token.size() && (token[at] == '+' || token[at] == '-')) ++at;
-            if (at >= token.size() || !is_digit(token[at])) return false;
-            while (at < token.size() && is_digit(token[at])) ++at;
-        }
-        return at == token.size();
-    }
-    void skip_spaces() {
-        while (at_ < text_.size() && (text_[at_] == ' ' || text_[at_] == '\t' ||
-                                      text_[at_] == '\n' || text_[at_] == '\r'))
+    static constexpr std::uint32_t kValuesBetweenStops = 4096;
+
+    struct Open {
+        std::uint32_t node, count;
+        char closer;
+    };
+
+    bool document() {
+        for (std::uint32_t values = 1;; ++values) {
+            if (values % kValuesBetweenStops == 0) stop_point();
+            const char first = peek();
+            if (first == '{' || first == '[') {
+                if (!open(first)) return false;
+                if (peek() != open_.back().closer) {
+                    if (!begin_part("Expected string or \"}\"")) return false;
+                    continue;
+                }
+            } else if (!(first == '"' ? string() : word())) {
+                return false;
+            }
+            while (!open_.empty() && peek() == open_.back().closer) close();
+            const char next = peek();
+            if (open_.empty()) return at_ == end_ || unexpected("Expected end of input");
+            if (next != ',')
+                return unexpected(fmt::format("Expected \",\" or \"{}\"", open_.back().closer));
             ++at_;
+            if (!begin_part("Expected string")) return false;
+        }
     }
-    bool take(char c) {
-        skip_spaces();
-        if (at_ >= text_.size() || text_[at_] != c) return false;
+    bool open(char bracket) {
+        if (open_.size() == kMostJsonLevels) return fail(stack_depth_exceeded());
+        open_.push_back({nodes_, 0, bracket == '{' ? '}' : ']'});
+        add(bracket == '{' ? JsonKind::kObject : JsonKind::kArray, {at_++, 0});
+        return true;
+    }
+    void close() {
+        if (tape_) {
+            JsonTape::Node& node = tape_->nodes[open_.back().node];
+            node.size = open_.back().count;
+            node.end = nodes_;
+        }
+        open_.pop_back();
+        ++at_;
+    }
+    /// Up to the value of the next element or member.
+    bool begin_part(std::string_view expectation) {
+        ++open_.back().count;
+        if (open_.back().closer == ']') return true;
+        if (peek() != '"') return unexpected(expectation);
+        if (!string()) return false;
+        if (peek() != ':') return unexpected("Expected \":\"");
         ++at_;
         return true;
     }
-
-    [[gnu::always_inline]] static inline std::uintptr_t stack_place() {
-        return reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
+    [[gnu::always_inline]] void add(JsonKind kind, std::string_view text) {
+        if (!tape_) return;
+        JsonTape::Node& node = tape_->nodes.emplace_back();
+        node.data = text.data();
+        node.size = static_cast<std::uint32_t>(text.size());
+        node.end = ++nodes_;
+        node.kind = kind;
+        tape_->text_bytes += text.size();
     }
-    Status value(JsonTree& tree) {
-        if (stack_place() < stack_limit_) return stack_depth_exceeded();
-        skip_spaces();
-        if (at_ >= text_.size()) return unexpected("");
-        switch (text_[at_]) {
-            case '{':
-                return object(tree);
-            case '[':
-                return array(tree);
-            case '"':
-                tree.kind = JsonKind::kString;
-                return string(tree.text);
-            default:
-                return word(tree);
-        }
-    }
-    Status word(JsonTree& tree) {
-        std::size_t end = token_end();
-        std::string_view token = text_.substr(at_, end - at_);
-        if (token == "true")
-            tree.kind = JsonKind::kTrue;
-        else if (token == "false")
-            tree.kind = JsonKind::kFalse;
-        else if (is_number(token)) {
-            tree.kind = JsonKind::kNumber;
-            if (normalise_) tree.text = numeric_text(TRY(parse_numeric(token)));
-        } else if (token != "null") {
-            return unexpected("Expected JSON value");
-        }
-        at_ = end;
-        return {};
-    }
-    Status array(JsonTree& tree) {
-        tree.kind = JsonKind::kArray;
-        ++at_;
-        if (take(']')) return {};
-        while (true) {
-            skip_spaces();
-            if (normalise_ || tree.items.empty()) tree.items.emplace_back();
-            TRY(value(tree.items.back()));
-            if (take(',')) continue;
-            if (take(']')) return {};
-            return unexpected("Expected \",\" or \"]\"");
-        }
-    }
-    Status object(JsonTree& tree) {
-        tree.kind = JsonKind::kObject;
-        ++at_;
-        if (take('}')) return {};
-        for (bool first = true;; first = false) {
-            skip_spaces();
-            if (at_ >= text_.size() || text_[at_] != '"')
-                return unexpected(first ? "Expected string or \"}\"" : "Expected string");
-            std::string key;
-            TRY(string(key));
-            if (!take(':')) return unexpected("Expected \":\"");
-            if (normalise_ || tree.members.empty())
-                tree.members.emplace_back(std::move(key), JsonTree());
-            TRY(value(tree.members.back().second));
-            if (take(',')) continue;
-            if (take('}')) return {};
-            return unexpected("Expected \",\" or \"}\"");
-        }
+    /// The first byte of the next token; 0 at the end.
+    [[gnu::always_inline]] char peek() {
+        for (; at_ < end_; ++at_)
+            if (*at_ != ' ' && *at_ != '\t' && *at_ != '\n' && *at_ != '\r') return *at_;
+        return 0;
     }
 
-    Status string(std::string& out) {
-        std::size_t start = at_;
-        for (++at_; at_ < text_.size();) {
-            unsigned char c = static_cast<unsigned char>(text_[at_]);
-            if (c == '"') {
-                ++at_;
-                return {};
-            }
-            if (c < 0x20)
-                return invalid(fmt::format("Character with value 0x{:02x} must be escaped.", c),
-                               at_);
-            if (c != '\\') {
-                out += text_[at_++];
-                continue;
-            }
-            if (at_ + 1 >= text_.size()) break;
-            TRY(escape(out));
-        }
-        return invalid(fmt::format("Token \"{}\" is invalid.", text_.substr(start)), text_.size());
+    static bool is_digit(char c) { return c >= '0' && c <= '9'; }
+    static bool is_word(char c) {
+        return is_digit(c) || ((c | 0x20) >= 'a' && (c | 0x20) <= 'z') || c == '_' || (c & 0x80);
     }
-    Status escape(std::string& out) {
-        char c = text_[at_ + 1];
+    static bool is_punctuation(char c) {
+        return std::string_view("{}[],:").find(c) != std::string_view::npos;
+    }
+    bool take(char c) { return at_ < end_ && *at_ == c && ++at_; }
+    template <bool (*fits)(char)>
+    bool take_all() {
+        const char* start = at_;
+        at_ = std::find_if_not(at_, end_, [](char c) { return fits(c); });
+        return at_ > start;
+    }
+
+    bool word() {
+        if (at_ < end_ && (*at_ == '-' || is_digit(*at_))) return number();
+        const char* start = at_;
+        if (!take_all<is_word>()) {
+            if (at_ == end_ || is_punctuation(*at_)) return unexpected("Expected JSON value");
+            ++at_;
+        }
+        const std::string_view token(start, at_);
+        if (token != "true" && token != "false" && token != "null") return invalid_token(start);
+        add(*start == 't'   ? JsonKind::kTrue
+            : *start == 'f' ? JsonKind::kFalse
+                            : JsonKind::kNull,
+            {start, 0});
+        return true;
+    }
+    bool number() {
+        const char* start = at_;
+        take('-');
+        bool valid = take('0') || take_all<is_digit>();
+        if (take('.')) valid &= take_all<is_digit>();
+        const bool has_exponent = take('e') || take('E');
+        if (has_exponent) {
+            if (!take('+')) take('-');
+            valid &= take_all<is_digit>();
+        }
+        if (take_all<is_word>() || !valid) return invalid_token(start);
+        std::string_view text(start, at_);
+        constexpr std::size_t kSurelyFits = 1000;
+        const bool is_as_printed =
+            !has_exponent && !text.starts_with("-0") && text.size() < kSurelyFits;
+        if (!is_as_printed && numbers_ == JsonNumbers::kAsNumeric) {
+            Result<Numeric> parsed = parse_numeric(text);
+            if (!parsed.ok()) return fail(parsed.take_error());
+            text = tape_->decoded.copy(numeric_text(*parsed));
+        }
+        add(JsonKind::kNumber, text);
+        return true;
+    }
+
+    /// The next quote, backslash or control character, eight bytes at a time.
+    const char* plain_end(const char* at) const {
+        constexpr std::uint64_t kOnes = 0x0101010101010101;
+        for (; end_ - at >= 8; at += 8) {
+            const auto bytes = load_little<std::uint64_t>(at);
+            const std::uint64_t borrows = ((bytes ^ kOnes * '"') - kOnes) |
+                                          ((bytes ^ kOnes * '\\') - kOnes) | (bytes - kOnes * ' ');
+            if (const std::uint64_t found = borrows & ~bytes & kOnes * 0x80)
+                return at + std::countr_zero(found) / 8;
+        }
+        while (at < end_ && *at != '"' && *at != '\\' && static_cast<unsigned char>(*at) >= ' ')
+            ++at;
+        return at;
+    }
+    bool string() {
+        const char* start = at_;
+        at_ = plain_end(start + 1);
+        if (!take('"')) return escaped_string(start);
+        add(JsonKind::kString, {start + 1, at_ - 1});
+        return true;
+    }
+    [[gnu::noinline]] bool escaped_string(const char* start) {
+        std::string text(start + 1, at_);
+        for (std::uint32_t escapes = 1; !take('"'); ++escapes) {
+            if (escapes % kValuesBetweenStops == 0) stop_point();
+            if (at_ < end_ && !take('\\'))
+                return invalid(
+                    fmt::format("Character with value 0x{:02x} must be escaped.", int{*at_}));
+            if (at_ == end_) return invalid_token(start);
+            if (!escape(start, text)) return false;
+            const char* plain = std::exchange(at_, plain_end(at_));
+            text.append(plain, at_);
+        }
+        if (tape_) add(JsonKind::kString, tape_->decoded.copy(text));
+        return true;
+    }
+    bool escape(const char* token, std::string& out) {
+        if (take('u')) return code_point(token, out);
         constexpr std::string_view kLetters = "\"\\/bfnrt", kMeanings = "\"\\/\b\f\n\r\t";
-        if (std::size_t place = kLetters.find(c); place != kLetters.npos) {
-            out += kMeanings[place];
-            at_ += 2;
-            return {};
+        const std::string_view letter = take_character();
+        const std::size_t place = kLetters.find(letter);
+        if (place == kLetters.npos)
+            return invalid(fmt::format("Escape sequence \"\\{}\" is invalid.", letter));
+        out += kMeanings[place];
+        return true;
+    }
+    bool code_point(const char* token, std::string& out) {
+        constexpr std::string_view kLoneHalf =
+            "Unicode low surrogate must follow a high surrogate.";
+        auto is_high = [](char32_t code) { return code >= 0xD800 && code < 0xDC00; };
+        auto is_low = [](char32_t code) { return code >= 0xDC00 && code < 0xE000; };
+        char32_t code = 0, low = 0;
+        if (!hexadecimal(token, code)) return false;
+        if (!tape_) return true;
+        if (code == 0) {
+            return fail(
+                Error(SqlState::kUntranslatableCharacter, "unsupported Unicode escape sequence")
+                    .detail("\\u0000 cannot be converted to text.")
+                    .context(place()));
         }
-        if (c != 'u') {
-            std::size_t end = at_ + 1 + utf8_length(c);
-            return invalid(fmt::format("Escape sequence \"\\{}\" is invalid.",
-                                       text_.substr(at_ + 1, end - at_ - 1)),
-                           end);
-        }
-        char32_t code = TRY(hexadecimal());
-        if (code == 0 && normalise_) return untranslatable("\\u0000 cannot be converted to text.");
-        if (code >= 0xD800 && code < 0xDC00) {
-            if (text_.substr(at_, 2) != "\\u") {
-                return normalise_ ? Status(surrogate(
-                                        "Unicode low surrogate must follow a high surrogate."))
-                                  : Status();
-            }
-            char32_t low = TRY(hexadecimal());
-            if (low < 0xDC00 || low > 0xDFFF)
-                return surrogate("Unicode low surrogate must follow a high surrogate.");
+        if (is_low(code)) return invalid(kLoneHalf);
+        if (is_high(code)) {
+            if (!take('\\') || !take('u'))
+                return take_character().empty() ? invalid_token(token) : invalid(kLoneHalf);
+            if (!hexadecimal(token, low)) return false;
+            if (is_high(low))
+                return invalid("Unicode high surrogate must not follow a high surrogate.");
+            if (!is_low(low)) return invalid(kLoneHalf);
             code = 0x10000 + ((code - 0xD800) << 10) + (low - 0xDC00);
-        } else if (code >= 0xDC00 && code < 0xE000) {
-            return surrogate("Unicode low surrogate must follow a high surrogate.");
         }
         append_character(code, out);
-        return {};
+        return true;
     }
-    Error surrogate(std::string_view detail) const { return invalid(std::string(detail), at_); }
-    Error untranslatable(std::string_view detail) const {
-        Error place = invalid("", at_);
-        return Error(SqlState::kUntranslatableCharacter, "unsupported Unicode escape sequence")
-            .detail(std::string(detail))
-            .context(place.diagnostic().context);
-    }
-    Result<char32_t> hexadecimal() {
-        char32_t code = 0;
-        std::size_t at = at_ + 2;
-        for (int digit = 0; digit < 4; ++digit, ++at) {
-            char c = at < text_.size() ? text_[at] : '\0';
-            char lower = static_cast<char>(c | 0x20);
-            if (c >= '0' && c <= '9')
-                code = code * 16 + static_cast<char32_t>(c - '0');
-            else if (lower >= 'a' && lower <= 'f')
-                code = code * 16 + static_cast<char32_t>(lower - 'a' + 10);
-            else
-                return invalid("\"\\u\" must be followed by four hexadecimal digits.",
-                               std::min(at + 1, text_.size()));
+    bool hexadecimal(const char* token, char32_t& code) {
+        for (int digit = 0; digit < 4; ++digit) {
+            if (at_ == end_) return invalid_token(token);
+            const char c = take_character()[0];
+            if (!std::isxdigit(static_cast<unsigned char>(c)))
+                return invalid("\"\\u\" must be followed by four hexadecimal digits.");
+            code = code * 16 + static_cast<char32_t>(is_digit(c) ? c - '0' : (c | 0x20) - 'a' + 10);
         }
-        at_ += 6;
-        return code;
+        return true;
+    }
+    std::string_view take_character() {
+        const char* start = at_;
+        if (at_ < end_) at_ = std::find_if_not(at_ + 1, end_, is_continuation);
+        return {start, at_};
     }
 
-    std::string_view text_;
-    bool normalise_;
-    std::size_t at_ = 0;
-    std::uintptr_t stack_limit_ = 0;
+    [[gnu::cold]] bool unexpected(std::string_view expectation) {
+        if (at_ == end_) return invalid("The input string ended unexpectedly.");
+        const char* start = at_;
+        numbers_ = JsonNumbers::kAsWritten;
+        if (is_punctuation(*at_))
+            ++at_;
+        else if (!(*at_ == '"' ? string() : word()))
+            return false;
+        return invalid(
+            fmt::format("{}, but found \"{}\".", expectation, std::string_view(start, at_)));
+    }
+    [[gnu::cold]] bool invalid_token(const char* start) {
+        return invalid(fmt::format("Token \"{}\" is invalid.", std::string_view(start, at_)));
+    }
+    [[gnu::cold]] bool invalid(std::string_view detail) {
+        return fail(
+            Error(SqlState::kInvalidTextRepresentation, "invalid input syntax for type json")
+                .detail(std::string(detail))
+                .context(place()));
+    }
+    bool fail(Error error) {
+        error_ = std::move(error);
+        return false;
+    }
+    /// The end of what was read.
+    std::string place() const {
+        constexpr std::size_t kShown = 49;
+        const std::string_view read(begin_, at_), line = read.substr(read.rfind('\n') + 1);
+        std::size_t cut = line.size() - std::min(line.size(), kShown);
+        while (cut < line.size() && is_continuation(line[cut])) ++cut;
+        if (cut <= 3) cut = 0;
+        const bool goes_on = at_ < end_ && *at_ != '\n' && *at_ != '\r';
+        return fmt::format("JSON data, line {}: {}{}{}", std::ranges::count(read, '\n') + 1,
+                           cut ? "..." : "", line.substr(cut), goes_on ? "..." : "");
+    }
+
+    const char *begin_, *at_, *end_;
+    JsonNumbers numbers_;
+    JsonTape* tape_;
+    std::uint32_t nodes_ = 0;
+    boost::container::small_vector<Open, 16> open_;
+    std::optional<Error> error_;
 };
 
 }  // namespace
 
-Result<JsonTree> parse_json(std::string_view text, bool normalise) {
-    JsonReader reader(text, normalise);
-    JsonTree tree = TRY(reader.read());
-    return normalise ? std::move(tree) : JsonTree();
+Status read_json_tape(std::string_view text, JsonNumbers numbers, JsonTape& tape) {
+    return JsonReader(text, numbers, &tape).read();
+}
+
+Status check_json(std::string_view text) {
+    return JsonReader(text, JsonNumbers::kAsWritten, nullptr).read();
 }
 
 void append_json_string(std::string_view text, std::string& out) {

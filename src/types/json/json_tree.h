@@ -11,6 +11,9 @@ namespace aerolith {
 
 enum class JsonKind : std::uint8_t { kNull, kFalse, kTrue, kNumber, kString, kArray, kObject };
 
+/// Of nesting: what works on values recurses, on a stack of 4 MB.
+inline constexpr int kMostJsonLevels = 8000;
+
 struct JsonMember;
 
 /// A JSON document taken apart, for building and changing one. Numbers are numeric's text.
@@ -55,12 +58,10 @@ inline JsonTree JsonTree::object() {
     return {JsonKind::kObject};
 }
 
-/// Parses a JSON text. `normalise`: as jsonb wants it, numbers in numeric's form and escapes
-/// decoded; otherwise only the syntax is checked and an empty tree comes back.
-Result<JsonTree> parse_json(std::string_view text, bool normalise);
-
-/// In an object anywhere in it.
-bool has_duplicate_keys(const JsonTree& tree);
+/// Numbers come in numeric's form, escapes are decoded.
+Result<JsonTree> parse_json(std::string_view text);
+/// Only its syntax, as type json asks.
+Status check_json(std::string_view text);
 
 /// As a JSON string with quotes.
 void append_json_string(std::string_view text, std::string& out);

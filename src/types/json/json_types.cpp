@@ -12,7 +12,7 @@ struct JsonbType {
     static JsonbView view(Datum value) { return JsonbView(value.as<std::string_view>()); }
     static Result<Datum> parse(std::string_view text, std::int32_t, const FormatSettings&,
                                std::string& bytes) {
-        encode_jsonb(TRY(parse_json(text, true)), bytes);
+        TRY(parse_jsonb(text, bytes));
         return Datum();
     }
     static void print(Datum value, const FormatSettings&, std::string& out) {
@@ -26,7 +26,7 @@ struct JsonbType {
                          static_cast<int>(wire[0]));
         }
         TRY(check_utf8(wire.substr(1)));
-        encode_jsonb(TRY(parse_json(wire.substr(1), true)), bytes);
+        TRY(parse_jsonb(wire.substr(1), bytes));
         return Datum();
     }
     static void send(Datum value, std::string& out) {
@@ -94,13 +94,13 @@ struct JsonbType {
 
 Result<Datum> parse_json_text(std::string_view text, std::int32_t, const FormatSettings&,
                               std::string& bytes) {
-    TRY(parse_json(text, false));
+    TRY(check_json(text));
     bytes.append(text);
     return Datum();
 }
 Result<Datum> receive_json_text(std::string_view wire, std::int32_t, std::string& bytes) {
     TRY(check_utf8(wire));
-    TRY(parse_json(wire, false));
+    TRY(check_json(wire));
     bytes.append(wire);
     return Datum();
 }

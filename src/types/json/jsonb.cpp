@@ -1,6 +1,7 @@
 #include "types/json/jsonb.h"
 
 #include <algorithm>
+#include <charconv>
 
 #include "common/bytes.h"
 #include "common/stop_point.h"
@@ -9,17 +10,13 @@
 namespace aerolith {
 namespace {
 
-bool key_before(std::string_view left, std::string_view right) {
-    return left.size() != right.size() ? left.size() < right.size() : left < right;
-}
-
 constexpr std::size_t kItemsBetweenStops = 4096;
 
 void encode_object(const JsonTree& tree, std::string& out) {
     std::vector<const JsonMember*> members;
     for (const auto& member : tree.members) members.push_back(&member);
     std::stable_sort(members.begin(), members.end(),
-                     [](auto* a, auto* b) { return key_before(a->first, b->first); });
+                     [](auto* a, auto* b) { return compare_jsonb_keys(a->first, b->first) < 0; });
     std::vector<const JsonMember*> unique;
     for (auto* member : members) {
         if (!unique.empty() && unique.back()->first == member->first)
@@ -124,7 +121,7 @@ int compare_scalar_kinds(JsonbView left, JsonbView right) {
         case JsonKind::kString:
             return compare_bytes(left.text(), right.text());
         case JsonKind::kNumber:
-            return compare_numerics(jsonb_number(left), jsonb_number(right));
+            return compare_json_numbers(left, right);
         default:
             return static_cast<int>(left.kind()) - static_cast<int>(right.kind());
     }
@@ -163,48 +160,6 @@ bool array_holds(JsonbView array, JsonbView wanted) {
 
 }  // namespace
 
-std::size_t JsonbView::size() const {
-    return load_little<std::uint32_t>(bytes_.data() + 1);
-}
-
-std::uint32_t JsonbView::offset(std::size_t at) const {
-    return load_little<std::uint32_t>(bytes_.data() + 5 + at * 4);
-}
-
-std::string_view JsonbView::data() const {
-    return bytes_.substr(5 + size() * (is_object() ? 8 : 4));
-}
-
-JsonbView JsonbView::item(std::size_t at) const {
-    std::uint32_t start = at ? offset(at - 1) : 0;
-    return JsonbView(data().substr(start, offset(at) - start));
-}
-
-std::string_view JsonbView::key(std::size_t at) const {
-    std::uint32_t start = at ? offset(at - 1) : 0;
-    return data().substr(start, offset(at) - start);
-}
-
-JsonbView JsonbView::member(std::size_t at) const {
-    std::size_t place = size() + at;
-    std::uint32_t start = offset(place - 1);
-    return JsonbView(data().substr(start, offset(place) - start));
-}
-
-std::optional<JsonbView> JsonbView::find(std::string_view wanted) const {
-    if (!is_object()) return std::nullopt;
-    std::size_t low = 0, high = size();
-    while (low < high) {
-        std::size_t middle = (low + high) / 2;
-        if (key_before(key(middle), wanted))
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    if (low == size() || key(low) != wanted) return std::nullopt;
-    return member(low);
-}
-
 std::optional<JsonbView> JsonbView::find(std::int64_t index) const {
     if (!is_array()) return std::nullopt;
     std::int64_t count = static_cast<std::int64_t>(size());
@@ -229,17 +184,6 @@ void encode_jsonb(const JsonTree& tree, std::string& out) {
         default:
             break;
     }
-}
-
-bool has_duplicate_keys(const JsonTree& tree) {
-    std::vector<std::string_view> keys;
-    for (const JsonMember& member : tree.members) {
-        keys.push_back(member.first);
-        if (has_duplicate_keys(member.second)) return true;
-    }
-    std::ranges::sort(keys);
-    return std::ranges::adjacent_find(keys) != keys.end() ||
-           std::ranges::any_of(tree.items, has_duplicate_keys);
 }
 
 JsonTree decode_jsonb(JsonbView value) {
@@ -328,6 +272,30 @@ bool jsonb_contains(JsonbView left, JsonbView right) {
 
 Numeric jsonb_number(JsonbView value) {
     return parse_numeric(value.text()).value();
+}
+
+int compare_json_numbers(JsonbView left, JsonbView right) {
+    const std::string_view l = left.text(), r = right.text();
+    const int sign = l[0] == '-' ? -1 : 1;
+    if ((l[0] == '-') != (r[0] == '-')) return sign;
+    auto is_whole = [](std::string_view text, std::size_t at) {
+        return at < text.size() && text[at] != '.';
+    };
+    int order = 0;
+    std::size_t at = 0;
+    for (; is_whole(l, at) && is_whole(r, at); ++at) order = order ? order : l[at] - r[at];
+    if (is_whole(l, at) || is_whole(r, at)) return is_whole(l, at) ? sign : -sign;
+    for (++at; order == 0 && at < std::max(l.size(), r.size()); ++at)
+        order = (at < l.size() ? l[at] : '0') - (at < r.size() ? r[at] : '0');
+    return sign * ((order > 0) - (order < 0));
+}
+
+std::optional<std::int64_t> jsonb_integer(JsonbView value) {
+    if (value.kind() != JsonKind::kNumber) return std::nullopt;
+    std::int64_t number = 0;
+    const auto [end, failure] = std::from_chars(value.text().begin(), value.text().end(), number);
+    return failure == std::errc() && end == value.text().end() ? std::optional(number)
+                                                               : std::nullopt;
 }
 
 std::string_view json_kind_name(JsonKind kind) {

@@ -5,10 +5,21 @@
 #include <string>
 #include <string_view>
 
+#include "common/bytes.h"
 #include "types/json/json_tree.h"
 #include "types/numeric/numeric.h"
 
 namespace aerolith {
+
+/// Shorter keys first, then by their bytes.
+inline int compare_jsonb_keys(std::string_view left, std::string_view right) {
+    if (left.size() != right.size()) return left.size() < right.size() ? -1 : 1;
+    // Keys are short: a call of memcmp costs more.
+    for (std::size_t at = 0; at < left.size(); ++at)
+        if (left[at] != right[at])
+            return static_cast<unsigned char>(left[at]) - static_cast<unsigned char>(right[at]);
+    return 0;
+}
 
 /// jsonb as bytes, little endian. A value is a kind (JsonKind, u8) and
 ///   number, string: their text
@@ -25,23 +36,40 @@ class JsonbView {
     bool is_array() const { return kind() == JsonKind::kArray; }
     bool is_object() const { return kind() == JsonKind::kObject; }
     /// Of a number or string.
-    std::string_view text() const { return bytes_.substr(1); }
+    std::string_view text() const { return {bytes_.data() + 1, bytes_.size() - 1}; }
     std::string_view bytes() const { return bytes_; }
     /// Members of a container.
-    std::size_t size() const;
-    JsonbView item(std::size_t at) const;
-    std::string_view key(std::size_t at) const;
-    JsonbView member(std::size_t at) const;
-    std::optional<JsonbView> find(std::string_view key) const;
+    std::size_t size() const { return load_little<std::uint32_t>(bytes_.data() + 1); }
+    JsonbView item(std::size_t at) const { return JsonbView(part(at, size())); }
+    std::string_view key(std::size_t at) const { return part(at, 2 * size()); }
+    JsonbView member(std::size_t at) const { return JsonbView(part(size() + at, 2 * size())); }
+    std::optional<JsonbView> find(std::string_view wanted) const {
+        for (std::size_t low = 0, high = is_object() ? size() : 0; low < high;) {
+            const std::size_t middle = (low + high) / 2;
+            const int order = compare_jsonb_keys(key(middle), wanted);
+            if (order == 0) return member(middle);
+            if (order < 0)
+                low = middle + 1;
+            else
+                high = middle;
+        }
+        return std::nullopt;
+    }
     /// Element of an array; negative counts from the end.
     std::optional<JsonbView> find(std::int64_t index) const;
 
   private:
-    std::string_view data() const;
-    std::uint32_t offset(std::size_t at) const;  // number `at` of the offset table, 0 for at = -1
+    std::string_view part(std::size_t at, std::size_t parts) const {
+        const char* ends = bytes_.data() + 5;
+        const std::uint32_t start = at ? load_little<std::uint32_t>(ends + at * 4 - 4) : 0;
+        return {ends + parts * 4 + start, load_little<std::uint32_t>(ends + at * 4) - start};
+    }
+
     std::string_view bytes_;
 };
 
+/// Appends a JSON text as jsonb. REQUIRES: valid UTF-8.
+Status parse_jsonb(std::string_view text, std::string& out);
 /// Sorts and deduplicates keys (the last of equals stays) on the way.
 void encode_jsonb(const JsonTree& tree, std::string& out);
 JsonTree decode_jsonb(JsonbView value);
@@ -62,6 +90,10 @@ int compare_jsonb(JsonbView left, JsonbView right);
 /// @>
 bool jsonb_contains(JsonbView left, JsonbView right);
 Numeric jsonb_number(JsonbView value);
+/// -1, 0 or 1, by their digits.
+int compare_json_numbers(JsonbView left, JsonbView right);
+/// Of a number that is written as one, and fits.
+std::optional<std::int64_t> jsonb_integer(JsonbView value);
 std::string_view json_kind_name(JsonKind kind);
 
 }  // namespace aerolith

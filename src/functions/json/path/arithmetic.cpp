@@ -1,19 +1,10 @@
-#include <charconv>
-
 #include "functions/json/path/evaluator.h"
-#include "functions/json/path/numbers.h"
+
 #include "types/numeric/numeric_math.h"
 
 namespace aerolith {
 
 namespace {
-
-std::optional<std::int64_t> whole_number(std::string_view text) {
-    std::int64_t number = 0;
-    auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (failure != std::errc() || end != text.data() + text.size()) return std::nullopt;
-    return number;
-}
 
 Result<Numeric> calculate(JsonPathKind kind, const Numeric& left, const Numeric& right) {
     switch (kind) {
@@ -52,12 +43,6 @@ bool is_one_number(const PathSequence& items) {
 }
 
 }  // namespace
-
-int compare_json_numbers(JsonbView left, JsonbView right) {
-    auto l = whole_number(left.text()), r = whole_number(right.text());
-    if (l && r) return *l < *r ? -1 : *l > *r;
-    return compare_numerics(jsonb_number(left), jsonb_number(right));
-}
 
 PathOutcome PathEvaluator::binary(const PathStep& step, const PathItem& item, PathSequence* found) {
     PathSequence left, right;

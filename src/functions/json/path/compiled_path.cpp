@@ -46,6 +46,14 @@ Result<PathStep> compile_step(JsonPathNode& node) {
     return step;
 }
 
+bool is_plain(const PathStep& first, const std::vector<PathStep>& steps) {
+    if (!first.literal.empty()) return first.next == 0;
+    if (first.kind != JsonPathKind::kRoot && first.kind != JsonPathKind::kCurrent) return false;
+    std::uint32_t at = first.next;
+    while (at && steps[at].kind == JsonPathKind::kKey) at = steps[at].next;
+    return at == 0;
+}
+
 struct Cached {
     std::string bytes;
     std::shared_ptr<const CompiledPath> path;
@@ -67,6 +75,7 @@ struct Cached {
     path->lax = tree.lax;
     path->root = tree.root;
     for (JsonPathNode& node : tree.nodes) path->steps.push_back(TRY(compile_step(node)));
+    for (PathStep& step : path->steps) step.is_plain = is_plain(step, path->steps);
     cache.push_front({std::string(bytes), path});
     if (cache.size() > kMostCached) cache.pop_back();
     return std::shared_ptr<const CompiledPath>(path);

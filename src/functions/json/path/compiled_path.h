@@ -14,8 +14,9 @@ namespace aerolith {
 struct PathStep {
     JsonPathKind kind = JsonPathKind::kNull;
     std::uint32_t next = 0, left = 0, right = 0;
-    std::string text;     // of a key or a variable
-    std::string literal;  // a constant as jsonb
+    std::string text;       // of a key or a variable
+    std::string literal;    // a constant as jsonb
+    bool is_plain = false;  // a constant, or $ or @ and keys: nothing else follows
     const PathMethod* method = nullptr;
     std::shared_ptr<const Regex> regex;
 };

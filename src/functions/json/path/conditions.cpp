@@ -1,5 +1,4 @@
 #include "functions/json/path/evaluator.h"
-#include "functions/json/path/numbers.h"
 
 namespace aerolith {
 
@@ -106,6 +105,18 @@ PathOutcome PathEvaluator::operand(std::uint32_t number, const PathItem& item, b
 template <class Test>
 PathTruth PathEvaluator::any_pair(const PathStep& step, const PathItem& item, bool unwrap_right,
                                   Test test) {
+    const JsonbView left(plain_item(path_.steps[step.left]));
+    const JsonbView right(step.kind == Kind::kLikeRegex ? left.bytes()
+                                                        : plain_item(path_.steps[step.right]));
+    auto is_one = [](JsonbView value) { return !value.bytes().empty() && !value.is_array(); };
+    if (is_one(left) && is_one(right)) return test(left, right);
+    return any_pair_of_many(step, item, unwrap_right, test);
+}
+
+template <class Test>
+[[gnu::noinline]] PathTruth PathEvaluator::any_pair_of_many(const PathStep& step,
+                                                            const PathItem& item, bool unwrap_right,
+                                                            Test test) {
     bool outer = std::exchange(reports_errors_, false);
     PathSequence lefts, rights;
     PathOutcome outcome = operand(step.left, item, true, lefts);

@@ -7,33 +7,44 @@
 
 namespace aerolith {
 
-PathEvaluator::PathEvaluator(EvalContext& context, const CompiledPath& path, JsonbView document,
+PathEvaluator::PathEvaluator(EvalContext& context, const CompiledPath& path,
                              const PathOptions& options)
     : context_(context),
       path_(path),
-      document_(document),
-      options_(options),
-      current_(document),
-      reports_errors_(!options.silent),
-      ignores_structure_(path.lax),
-      base_{document, 0},
-      next_base_id_(options.variables ? 2 : 1) {}
 
-Result<PathOutcome> PathEvaluator::run(PathSequence* found) {
+      options_(options),
+
+      reports_errors_(!options.silent),
+      ignores_structure_(path.lax) {}
+
+Result<PathOutcome> PathEvaluator::run(JsonbView document, PathSequence* found) {
     if (options_.variables && !JsonbView(*options_.variables).is_object()) {
         return Error(SqlState::kInvalidParameterValue, "\"vars\" argument is not an object")
             .detail("Jsonpath parameters should be encoded as key-value pairs of \"vars\" object.");
     }
+    document_ = document;
+    if (const std::string_view item = plain_item(step(path_.root)); !item.empty()) {
+        if (found) found->emplace_back(JsonbView(item));
+        return kFound;
+    }
+    base_ = {document, 0};
+    next_base_id_ = options_.variables ? 2 : 1;
+    made_.clear();
     PathOutcome outcome = walk(path_.root, document_, found, path_.lax);
     if (outcome == kFailed) return std::move(*error_);
     return outcome;
 }
 
-Result<PathOutcome> PathEvaluator::exists() {
-    if (path_.lax) return run(nullptr);
+Result<PathOutcome> PathEvaluator::query(JsonbView document, PathSequence& found) {
+    found.clear();
+    return run(document, &found);
+}
+
+Result<PathOutcome> PathEvaluator::exists(JsonbView document) {
+    if (path_.lax) return run(document, nullptr);
     // An error anywhere counts, so nothing is left out.
     PathSequence found;
-    PathOutcome outcome = TRY(run(&found));
+    PathOutcome outcome = TRY(run(document, &found));
     return is_bad(outcome) ? outcome : found.empty() ? kNothing : kFound;
 }
 
@@ -45,9 +56,8 @@ PathOutcome PathEvaluator::complain(Error error) {
     return reports_errors_ ? fail(std::move(error)) : kError;
 }
 
-bool PathEvaluator::must_stop() {
-    constexpr unsigned kStepsBetweenStops = 256;
-    if (++steps_ % kStepsBetweenStops == 0) stop_point();
+bool PathEvaluator::check_limits() {
+    stop_point();
     if (!guard_.exceeded()) return false;
     fail(stack_depth_exceeded());
     return true;
@@ -62,8 +72,9 @@ PathOutcome PathEvaluator::go_on_with_text(const PathStep& step, JsonKind kind,
     return go_on(step, JsonbView({bytes, text.size() + 1}), found);
 }
 
-PathOutcome PathEvaluator::walk(std::uint32_t number, PathItem item, PathSequence* found,
+PathOutcome PathEvaluator::walk(std::uint32_t number, const PathItem& start, PathSequence* found,
                                 bool unwrap) {
+    PathItem item = start;
     for (; number; unwrap = path_.lax) {
         if (must_stop()) return kFailed;
         const PathStep& step = path_.steps[number];
@@ -225,7 +236,8 @@ PathOutcome PathEvaluator::array_index(std::uint32_t number, const PathItem& ite
         return complain(Error(SqlState::kInvalidSqlJsonSubscript,
                               "jsonpath array subscript is not a single numeric value"));
     }
-    auto whole = numeric_to_int64(truncate_numeric(jsonb_number(found[0].json()), 0));
+    auto whole = jsonb_integer(found[0].json());
+    if (!whole) whole = numeric_to_int64(truncate_numeric(jsonb_number(found[0].json()), 0));
     if (!whole || *whole != static_cast<std::int32_t>(*whole)) {
         return complain(Error(SqlState::kInvalidSqlJsonSubscript,
                               "jsonpath array subscript is out of integer range"));

@@ -22,22 +22,21 @@ enum class PathTruth : std::uint8_t { kFalse, kTrue, kUnknown, kBroken };
 struct PathOptions {
     bool silent = false;
     bool with_zones = false;
-    std::optional<std::string_view> variables;  // a jsonb object
+    std::optional<std::string_view> variables;            // a jsonb object
     std::optional<std::span<const PathVariable>> passed;  // or one by one
 };
 
-/// Follows one path through one document, by the standard's rules as PostgreSQL reads them. In lax
+/// Follows one path through documents, by the standard's rules as PostgreSQL reads them. In lax
 /// mode arrays are unwrapped and wrapped as steps need it, and what is missing is nothing; in
 /// strict mode it is an error.
 class PathEvaluator {
   public:
-    PathEvaluator(EvalContext& context, const CompiledPath& path, JsonbView document,
-                  const PathOptions& options);
+    PathEvaluator(EvalContext& context, const CompiledPath& path, const PathOptions& options);
 
-    /// All items; they live as long as this and the document do.
-    Result<PathOutcome> query(PathSequence& found) { return run(&found); }
+    /// All items; they live until the next document is asked, and as long as theirs does.
+    Result<PathOutcome> query(JsonbView document, PathSequence& found);
     /// Whether there is any.
-    Result<PathOutcome> exists();
+    Result<PathOutcome> exists(JsonbView document);
 
     // For the methods (methods.cpp).
     EvalContext& context() { return context_; }
@@ -66,8 +65,8 @@ class PathEvaluator {
     using enum PathTruth;
     static bool is_bad(PathOutcome outcome) { return outcome >= PathOutcome::kError; }
 
-    Result<PathOutcome> run(PathSequence* found);
-    PathOutcome walk(std::uint32_t number, PathItem item, PathSequence* found, bool unwrap);
+    Result<PathOutcome> run(JsonbView document, PathSequence* found);
+    PathOutcome walk(std::uint32_t number, const PathItem& start, PathSequence* found, bool unwrap);
     PathOutcome walk_elements(std::uint32_t number, JsonbView array, PathSequence* found,
                               bool unwrap);
     PathOutcome elements(const PathStep& step, const PathItem& item, PathSequence* found);
@@ -82,24 +81,41 @@ class PathEvaluator {
     /// The items of an operand; arrays among them unwrapped in lax mode if `unwrap`.
     PathOutcome operand(std::uint32_t number, const PathItem& item, bool unwrap,
                         PathSequence& items);
+    /// The one item of a plain step, which most operands are. Empty: it is not as simple as that,
+    /// and walk() has to say.
+    std::string_view plain_item(const PathStep& first) const {
+        if (!first.is_plain) return {};
+        if (!first.literal.empty()) return first.literal;
+        std::string_view item = first.kind == Kind::kRoot ? document_.bytes() : current_.bytes;
+        for (std::uint32_t at = first.next; at && !item.empty(); at = path_.steps[at].next)
+            item = JsonbView(item).find(path_.steps[at].text).value_or(JsonbView({})).bytes();
+        return item;
+    }
     PathTruth condition(std::uint32_t number, const PathItem& item);
     PathTruth exists_condition(const PathStep& step, const PathItem& item);
     template <class Test>
     PathTruth any_pair(const PathStep& step, const PathItem& item, bool unwrap_right, Test test);
+    template <class Test>
+    PathTruth any_pair_of_many(const PathStep& step, const PathItem& item, bool unwrap_right,
+                               Test test);
     PathTruth compare(Kind kind, const PathItem& left, const PathItem& right);
     PathTruth truth_of(PathOutcome outcome) const {
         return outcome == kFailed ? kBroken : kUnknown;
     }
 
-    bool must_stop();
+    bool must_stop() {
+        constexpr unsigned kStepsBetweenChecks = 64;
+        return ++steps_ % kStepsBetweenChecks == 0 && check_limits();
+    }
+    bool check_limits();
 
     EvalContext& context_;
     const CompiledPath& path_;
-    JsonbView document_;
+    JsonbView document_{{}};
     PathOptions options_;
     StackGuard guard_ = StackGuard::here();
 
-    PathItem current_;
+    PathItem current_{document_};
     std::int64_t array_size_ = -1;  // of the innermost array, for `last`
     bool reports_errors_;
     bool ignores_structure_;
@@ -111,8 +127,8 @@ class PathEvaluator {
     struct Base {
         JsonbView container;
         std::int64_t id;
-    } base_;
-    std::int64_t next_base_id_;
+    } base_{document_, 0};
+    std::int64_t next_base_id_ = 0;
 };
 
 }  // namespace aerolith

@@ -117,13 +117,13 @@ void append_item(const PathItem& item, std::string& out) {
 
 void append_items(const PathSequence& found, std::string& out) {
     std::vector<std::string> texts;
-    std::vector<JsonbView> items;
-    texts.reserve(found.size());
+    boost::container::small_vector<JsonbView, 16> items;
+    texts.reserve(static_cast<std::size_t>(std::ranges::count_if(found, &PathItem::is_moment)));
     for (const PathItem& item : found) {
         if (item.is_moment()) append_item(item, texts.emplace_back());
         items.push_back(item.is_moment() ? JsonbView(texts.back()) : item.json());
     }
-    encode_jsonb_array(items, out);
+    encode_jsonb_array({items.data(), items.size()}, out);
 }
 
 }  // namespace aerolith

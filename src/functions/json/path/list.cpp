@@ -1,6 +1,5 @@
 #include "functions/families.h"
-#include "functions/json/path/evaluator.h"
-#include "functions/json/path/rows.h"
+#include "functions/json/path/path_calls.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 
@@ -8,123 +7,89 @@ namespace aerolith {
 namespace {
 
 using Bytes = std::string_view;
-using Found = std::optional<bool>;
 
-/// What @? and @@ say nothing of: no variables, and errors are NULL.
-constexpr PathOptions kOfOperators{.silent = true};
+enum class Wanted { kExists, kMatch, kFirst, kArray };
 
-Result<Found> exists(EvalContext& context, Bytes target, Bytes path, const PathOptions& options) {
-    auto compiled = TRY(CompiledPath::of(path));
-    PathEvaluator evaluator(context, *compiled, JsonbView(target), options);
-    PathOutcome outcome = TRY(evaluator.exists());
-    if (outcome == PathOutcome::kError) return Found();
-    return Found(outcome == PathOutcome::kFound);
-}
-
-Result<Found> match(EvalContext& context, Bytes target, Bytes path, const PathOptions& options) {
-    auto compiled = TRY(CompiledPath::of(path));
-    PathEvaluator evaluator(context, *compiled, JsonbView(target), options);
+template <Wanted wanted, bool with_zones = false>
+Status follow_path(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
+                   Vector& out) {
+    const bool has_nulls = detail::propagate_nulls(arguments, count, out);
+    if (wanted == Wanted::kFirst) out.keep_alive(arguments[0]);
+    const VectorView documents = arguments[0].view();
+    auto* results = out.data<std::conditional_t<wanted <= Wanted::kMatch, bool, Bytes>>();
+    PathCalls calls(context, arguments, with_zones);
     PathSequence found;
-    TRY(evaluator.query(found));
-    if (found.size() == 1) {
-        if (found[0].is(JsonKind::kNull)) return Found();
-        if (found[0].is(JsonKind::kTrue)) return Found(true);
-        if (found[0].is(JsonKind::kFalse)) return Found(false);
+    std::string bytes;
+    for (std::size_t row = 0; row < count; ++row) {
+        if (has_nulls && out.is_null(row)) continue;
+        PathEvaluator& path = *TRY(calls.of_row(row));
+        const JsonbView document(documents.get<Bytes>(row));
+        const PathOutcome outcome =
+            TRY(wanted == Wanted::kExists ? path.exists(document) : path.query(document, found));
+        auto is_only = [&](JsonKind kind) { return found.size() == 1 && found[0].is(kind); };
+        if constexpr (wanted == Wanted::kExists) {
+            results[row] = outcome == PathOutcome::kFound;
+            if (outcome == PathOutcome::kError) out.set_null(row);
+        } else if constexpr (wanted == Wanted::kMatch) {
+            results[row] = is_only(JsonKind::kTrue);
+            if (results[row] || is_only(JsonKind::kFalse)) continue;
+            if (!is_only(JsonKind::kNull) && !calls.is_silent())
+                return Error(SqlState::kSingletonSqlJsonItemRequired,
+                             "single boolean result is expected");
+            out.set_null(row);
+        } else if constexpr (wanted == Wanted::kFirst) {
+            if (found.empty())
+                out.set_null(row);
+            else
+                results[row] = keep_item(found[0], document, out);
+        } else {
+            bytes.clear();
+            append_items(found, bytes);
+            results[row] = out.copy_bytes(bytes);
+            if (bytes.size() >= detail::kLargeValue) TRY(detail::check_vector_memory(out, count));
+        }
     }
-    if (options.silent) return Found();
-    return Error(SqlState::kSingletonSqlJsonItemRequired, "single boolean result is expected");
-}
-
-Result<Found> exists_operator(EvalContext& context, Bytes target, Bytes path) {
-    return exists(context, target, path, kOfOperators);
-}
-Result<Found> match_operator(EvalContext& context, Bytes target, Bytes path) {
-    return match(context, target, path, kOfOperators);
-}
-
-template <auto fn, bool with_zones>
-Result<Found> asked(EvalContext& context, Bytes target, Bytes path, Bytes variables, bool silent) {
-    return fn(context, target, path, {silent, with_zones, variables});
-}
-
-template <bool with_zones>
-Result<bool> first(EvalContext& context, Bytes target, Bytes path, Bytes variables, bool silent,
-                   std::string& out) {
-    auto compiled = TRY(CompiledPath::of(path));
-    PathEvaluator evaluator(context, *compiled, JsonbView(target), {silent, with_zones, variables});
-    PathSequence found;
-    TRY(evaluator.query(found));
-    if (found.empty()) return false;
-    append_item(found[0], out);
-    return true;
-}
-
-template <bool with_zones>
-Status array(EvalContext& context, Bytes target, Bytes path, Bytes variables, bool silent,
-             std::string& out) {
-    auto compiled = TRY(CompiledPath::of(path));
-    PathEvaluator evaluator(context, *compiled, JsonbView(target), {silent, with_zones, variables});
-    PathSequence found;
-    TRY(evaluator.query(found));
-    append_items(found, out);
     return {};
 }
 
-template <bool with_zones>
-Result<std::unique_ptr<SetSource>> rows(EvalContext& context, std::span<const Value> arguments) {
-    return open_path_rows(context, arguments,
-                          {.silent = arguments[3].as<bool>(), .with_zones = with_zones});
-}
-
 constexpr FunctionSpec kJsonPathFunctions[] = {
-    internal(4010, "jsonb_path_exists_opr(jsonb, jsonpath) -> boolean", vectorise<exists_operator>),
-    internal(4011, "jsonb_path_match_opr(jsonb, jsonpath) -> boolean", vectorise<match_operator>),
+    internal(4010, "jsonb_path_exists_opr(jsonb, jsonpath) -> boolean",
+             follow_path<Wanted::kExists>),
+    internal(4011, "jsonb_path_match_opr(jsonb, jsonpath) -> boolean", follow_path<Wanted::kMatch>),
     function(4005, "jsonb_path_exists(jsonb, jsonpath, jsonb = {}, boolean = false) -> boolean",
-             vectorise<asked<exists, false>>, "Whether a path finds anything.",
+             follow_path<Wanted::kExists>, "Whether a path finds anything.",
              {"SELECT jsonb_path_exists('{\"a\": [1, 5]}', '$.a[*] ? (@ > 4)')", "t"}),
-    stable(function(
+    by_format(function(
         1177, "jsonb_path_exists_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> boolean",
-        vectorise<asked<exists, true>>, "The same, where times without a zone are the session's.")),
+        follow_path<Wanted::kExists, true>,
+        "The same, where times without a zone are the session's.")),
     function(4009, "jsonb_path_match(jsonb, jsonpath, jsonb = {}, boolean = false) -> boolean",
-             vectorise<asked<match, false>>, "What a path that is a condition says.",
+             follow_path<Wanted::kMatch>, "What a path that is a condition says.",
              {"SELECT jsonb_path_match('{\"a\": [1, 5]}', 'exists($.a[*] ? (@ > 4))')", "t"}),
-    stable(function(
+    by_format(function(
         2030, "jsonb_path_match_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> boolean",
-        vectorise<asked<match, true>>, "The same, where times without a zone are the session's.")),
+        follow_path<Wanted::kMatch, true>,
+        "The same, where times without a zone are the session's.")),
     function(4007, "jsonb_path_query_array(jsonb, jsonpath, jsonb = {}, boolean = false) -> jsonb",
-             vectorise<array<false>>, "All that a path finds, in an array.",
+             follow_path<Wanted::kArray>, "All that a path finds, in an array.",
              {"SELECT jsonb_path_query_array('{\"a\": [1, 5, 7]}', '$.a[*] ? (@ > 4)')", "[5, 7]"}),
-    stable(function(
+    by_format(function(
         1180, "jsonb_path_query_array_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> jsonb",
-        vectorise<array<true>>, "The same, where times without a zone are the session's.")),
+        follow_path<Wanted::kArray, true>,
+        "The same, where times without a zone are the session's.")),
     function(4008, "jsonb_path_query_first(jsonb, jsonpath, jsonb = {}, boolean = false) -> jsonb",
-             vectorise<first<false>>, "The first that a path finds.",
+             follow_path<Wanted::kFirst>, "The first that a path finds.",
              {"SELECT jsonb_path_query_first('{\"a\": [1, 5, 7]}', '$.a[*] ? (@ > 4)')", "5"}),
-    stable(function(
+    by_format(function(
         2023, "jsonb_path_query_first_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> jsonb",
-        vectorise<first<true>>, "The same, where times without a zone are the session's.")),
-};
-
-constexpr SetFunctionSpec kJsonPathSetFunctions[] = {
-    {.oid = 4006,
-     .signature = "jsonb_path_query(jsonb, jsonpath, jsonb = {}, boolean = false) -> setof jsonb",
-     .summary = "All that a path finds, one row each.",
-     .open = rows<false>},
-    {.oid = 1179,
-     .signature =
-         "jsonb_path_query_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> setof jsonb",
-     .summary = "The same, where times without a zone are the session's.",
-     .volatility = Volatility::kStable,
-     .open = rows<true>},
+        follow_path<Wanted::kFirst, true>,
+        "The same, where times without a zone are the session's.")),
 };
 
 }  // namespace
 
 std::span<const FunctionSpec> json_path_functions() {
     return kJsonPathFunctions;
-}
-std::span<const SetFunctionSpec> json_path_set_functions() {
-    return kJsonPathSetFunctions;
 }
 
 }  // namespace aerolith

@@ -139,7 +139,7 @@ PathOutcome to_numeric(Path& path, const PathStep& step, const PathItem& item,
             numbers[i] = number->as<std::int32_t>();
         }
         Result<std::int32_t> typmod = type_info(type_oid::kNumeric).parse_typmod(numbers);
-        if (!typmod.ok()) return path.fail(typmod.take_error());
+        if (!typmod.ok()) return path.complain(typmod.take_error());
         value = fit_numeric(*value, *typmod);
     }
     if (!value.ok()) return invalid_argument(path, step, item, "numeric");

@@ -118,6 +118,18 @@ std::optional<PathMoment> read_iso(std::string_view text) {
     return std::nullopt;
 }
 
+/// The methods that came after PostgreSQL 15 also take a zone's abbreviation: 12:00:00Z.
+std::optional<PathMoment> read_with_abbreviation(std::string_view text) {
+    const std::size_t end = text.find_last_of("0123456789 ") + 1;
+    std::string name(text.substr(end));
+    for (char& letter : name) letter |= 0x20;
+    const std::optional<std::int32_t> offset = abbreviation_offset(name);
+    if (!offset) return read_iso(text);
+    const int minutes = std::abs(*offset) / 60;
+    return read_iso(fmt::format("{}{}{:02}:{:02}", text.substr(0, end), *offset < 0 ? '-' : '+',
+                                minutes / 60, minutes % 60));
+}
+
 Error bad_argument(std::string message) {
     return Error(SqlState::kInvalidArgumentForSqlJsonDatetimeFunction, std::move(message));
 }
@@ -190,7 +202,7 @@ template <Oid target>
 PathOutcome as_type(Path& path, const PathStep& step, const PathItem& item, PathSequence* found) {
     if (!item.is(JsonKind::kString)) return wants_string(path, step);
     std::string_view text = item.json().text();
-    auto moment = read_iso(text);
+    auto moment = read_with_abbreviation(text);
     if (!moment) return not_recognized(path, step, text);
     auto converted = convert(*moment, target, path.zones());
     if (!converted.ok()) return path.fail(converted.take_error());

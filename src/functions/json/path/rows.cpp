@@ -1,48 +1,207 @@
-#include "functions/json/path/rows.h"
+#include <deque>
 
+#include "functions/families.h"
+#include "functions/json/path/path_calls.h"
+#include "functions/json/query_options.h"
+
+// What paths find, as rows: jsonb_path_query and JSON_TABLE.
 namespace aerolith {
 namespace {
 
-class PathRows final : public SetSource {
-  public:
-    static Result<std::unique_ptr<SetSource>> open(EvalContext& context,
-                                                   std::span<const Value> arguments,
-                                                   PathOptions options, bool all_or_nothing) {
-        auto rows = std::make_unique<PathRows>();
-        rows->document_ = arguments[0].as<std::string_view>();
-        rows->variables_ = arguments[2].as<std::string_view>();
-        options.variables = rows->variables_;
-        rows->path_ = TRY(CompiledPath::of(arguments[1].as<std::string_view>()));
-        rows->evaluator_.emplace(context, *rows->path_, JsonbView(rows->document_), options);
-        const PathOutcome outcome = TRY(rows->evaluator_->query(rows->found_));
-        if (all_or_nothing && outcome == PathOutcome::kError) rows->found_.clear();
-        return std::unique_ptr<SetSource>(std::move(rows));
+/// Goes through the documents of a batch, which are the first argument.
+class DocumentRows : public BatchSetSource {
+  protected:
+    DocumentRows(std::vector<Vector> arguments, std::size_t count)
+        : arguments_(std::move(arguments)), count_(count) {}
+
+    /// The next call in which none of the first `strict` arguments is NULL.
+    bool next_call(std::size_t strict) {
+        while (next_ < count_) {
+            call_ = next_++;
+            auto is_null = [&](const Vector& argument) { return argument.is_null(call_); };
+            if (std::ranges::any_of(std::span(arguments_).first(strict), is_null)) continue;
+            document_ = JsonbView(arguments_[0].view().get<std::string_view>(call_));
+            return true;
+        }
+        return false;
     }
-    Status next(EvalContext&, Chunk& out) override {
-        out.columns.assign(1, Vector(Type{type_oid::kJsonb}));
-        out.size = 0;
-        for (; at_ < found_.size() && out.size < kVectorSize; ++at_, ++out.size) {
-            std::string bytes;
-            append_item(found_[at_], bytes);
-            out.columns[0].set(out.size, Datum::of<std::string_view>(bytes));
+
+    const std::vector<Vector> arguments_;
+    std::uint32_t call_ = 0;
+    JsonbView document_{{}};
+
+  private:
+    const std::size_t count_;
+    std::uint32_t next_ = 0;
+};
+
+template <bool with_zones>
+class PathRows final : public DocumentRows {
+  public:
+    PathRows(EvalContext& context, std::vector<Vector> arguments, std::size_t count)
+        : DocumentRows(std::move(arguments), count), path_(context, arguments_, with_zones) {}
+
+    Status next(Chunk& out, Selection& calls) override {
+        Vector& items = out.columns[0];
+        items.keep_alive(arguments_[0]);
+        while (out.size < kVectorSize) {
+            if (at_ < found_.size()) {
+                items.data<std::string_view>()[out.size++] =
+                    keep_item(found_[at_++], document_, items);
+                calls.push_back(call_);
+                continue;
+            }
+            if (!next_call(arguments_.size())) break;
+            TRY(TRY(path_.of_row(call_))->query(document_, found_));
+            at_ = 0;
         }
         return {};
     }
 
   private:
-    std::string document_, variables_;
-    std::shared_ptr<const CompiledPath> path_;
-    std::optional<PathEvaluator> evaluator_;
+    PathCalls path_;
     PathSequence found_;
     std::size_t at_ = 0;
 };
 
+/// The rows that JSON_TABLE's columns are asked of. An item has the rows of its nested paths, one
+/// path after the other, or one row where these find nothing.
+///   arguments: document, JsonQueryOptions, what is passed, then each path and its parent's number
+///   columns:   for each path its item and the item's number, NULL in rows of other paths; then
+///              what is passed
+class JsonTableRows final : public DocumentRows {
+  public:
+    JsonTableRows(EvalContext& context, std::vector<Vector> arguments, std::size_t count)
+        : DocumentRows(std::move(arguments), count),
+          options_(JsonQueryOptions::parse(arguments_[1].at(0).as<std::string_view>())),
+          passed_(std::span(arguments_).subspan(2, options_.names.size())) {
+        for (std::size_t at = 2 + passed_.size(); at < arguments_.size(); at += 2) {
+            Level& level = levels_.emplace_back();
+            level.path.emplace(context, arguments_[at], options_.names, passed_,
+                               options_.on_error != JsonQueryOptions::Behavior::kError);
+            if (const auto parent = arguments_[at + 1].at(0).as<std::int32_t>(); parent >= 0)
+                levels_.at(static_cast<std::size_t>(parent)).nested.push_back(&level);
+        }
+    }
+
+    Status next(Chunk& out, Selection& calls) override {
+        while (out.size < kVectorSize) {
+            if (TRY(advance(levels_.front()))) {
+                write_row(out);
+                calls.push_back(call_);
+                continue;
+            }
+            if (!next_call(1)) break;
+            TRY(start(levels_.front(), document_));
+        }
+        for (std::size_t i = 0; i < levels_.size(); ++i)
+            out.columns[2 * i].keep_alive(arguments_[0]);
+        for (std::size_t i = 0; i < passed_.size(); ++i)
+            out.columns[2 * levels_.size() + i] =
+                passed_[i].slice(std::make_shared<Selection>(calls));
+        return {};
+    }
+
+  private:
+    struct Level {
+        std::optional<PathCalls> path;
+        std::vector<Level*> nested;
+        PathSequence found;
+        std::size_t taken = 0;  // of `found`; the last one is the item
+        bool has_item = false;
+        std::string moment;  // the item as JSON, if it is a date or time
+    };
+
+    Status start(Level& level, JsonbView document) {
+        if (TRY(TRY(level.path->of_row(call_))->query(document, level.found)) ==
+            PathOutcome::kError)
+            level.found.clear();
+        level.taken = 0;
+        return {};
+    }
+    Result<bool> advance_nested(Level& level) {
+        for (Level* nested : level.nested)
+            if (TRY(advance(*nested))) return true;
+        return false;
+    }
+    Result<bool> advance(Level& level) {
+        if (level.has_item && TRY(advance_nested(level))) return true;
+        level.has_item = level.taken < level.found.size();
+        if (!level.has_item) return false;
+        PathItem& item = level.found[level.taken++];
+        if (item.is_moment()) {
+            level.moment.clear();
+            append_item(item, level.moment);
+            item = JsonbView(level.moment);
+        }
+        for (Level* nested : level.nested) TRY(start(*nested, item.json()));
+        TRY(advance_nested(level));
+        return true;
+    }
+    void write_row(Chunk& out) const {
+        const std::size_t row = out.size++;
+        auto column = out.columns.begin();
+        for (const Level& level : levels_) {
+            Vector &items = *column++, &numbers = *column++;
+            if (level.has_item) {
+                items.data<std::string_view>()[row] =
+                    keep_item(level.found[level.taken - 1], document_, items);
+                numbers.data<std::int32_t>()[row] = static_cast<std::int32_t>(level.taken);
+            } else {
+                items.set_null(row);
+                numbers.set_null(row);
+            }
+        }
+    }
+
+    const JsonQueryOptions options_;
+    const std::span<const Vector> passed_;
+    std::deque<Level> levels_;
+};
+
+template <class Rows>
+std::unique_ptr<BatchSetSource> open_rows(EvalContext& context, std::vector<Vector> arguments,
+                                          std::size_t count) {
+    return std::make_unique<Rows>(context, std::move(arguments), count);
+}
+
+/// Views with JSON_TABLE were once stored as calls of this: document, path, variables, and whether
+/// errors are told.
+std::unique_ptr<BatchSetSource> open_stored_rows(EvalContext& context,
+                                                 std::vector<Vector> arguments, std::size_t count) {
+    arguments[3] =
+        Vector::constant(Value::boolean(arguments[3].is_null(0) || !arguments[3].at(0).as<bool>()));
+    return open_rows<PathRows<true>>(context, std::move(arguments), count);
+}
+
+constexpr SetFunctionSpec kJsonPathSetFunctions[] = {
+    {.oid = 4006,
+     .signature = "jsonb_path_query(jsonb, jsonpath, jsonb = {}, boolean = false) -> setof jsonb",
+     .summary = "All that a path finds, one row each.",
+     .open_batch = open_rows<PathRows<false>>},
+    {.oid = 1179,
+     .signature =
+         "jsonb_path_query_tz(jsonb, jsonpath, jsonb = {}, boolean = false) -> setof jsonb",
+     .summary = "The same, where times without a zone are the session's.",
+     .volatility = Volatility::kStable,
+     .open_batch = open_rows<PathRows<true>>},
+    {.oid = json_function::kTable,
+     .signature = "aerolith.json_table(internal) -> setof record",
+     .summary = "The rows of JSON_TABLE.",
+     .volatility = Volatility::kStable,
+     .nulls = Nulls::kCalled,
+     .open_batch = open_rows<JsonTableRows>},
+    {.oid = 15222,
+     .signature = "aerolith.json_table_rows(jsonb, jsonpath, jsonb, boolean) -> setof jsonb",
+     .summary = "The rows of one path of JSON_TABLE.",
+     .volatility = Volatility::kStable,
+     .open_batch = open_stored_rows},
+};
+
 }  // namespace
 
-Result<std::unique_ptr<SetSource>> open_path_rows(EvalContext& context,
-                                                  std::span<const Value> arguments,
-                                                  PathOptions options, bool all_or_nothing) {
-    return PathRows::open(context, arguments, options, all_or_nothing);
+std::span<const SetFunctionSpec> json_path_set_functions() {
+    return kJsonPathSetFunctions;
 }
 
 }  // namespace aerolith

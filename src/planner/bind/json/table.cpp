@@ -1,0 +1,77 @@
+#include "functions/registry.h"
+#include "planner/bind/json/json_binder.h"
+
+// JSON_TABLE: one function yields the items of all its paths (functions/json/path/rows.cpp), and the
+// columns ask these by JSON_VALUE and its kin.
+namespace aerolith {
+
+struct JsonBinder::Table {
+    SetFunctionItem rows;
+    std::vector<OutputColumn> passed;
+    std::vector<ProjectItem> columns;
+};
+
+Status JsonBinder::add_path(const ast::JsonTablePath& path, std::int32_t parent, Table& table) {
+    const auto number = static_cast<std::int32_t>(table.rows.columns.size() / 2);
+    const OutputColumn item = binder_.new_output("item", {type_oid::kJsonb}),
+                       ordinal = binder_.new_output("ordinality", {type_oid::kInt4});
+    table.rows.columns.insert(table.rows.columns.end(), {item, ordinal});
+    table.rows.arguments.push_back(TRY(bind_path(*path.path)));
+    table.rows.arguments.push_back(make_constant(Value::int4(parent)));
+    for (const ast::JsonQuery* column : path.columns) {
+        Input input{make_column(item.id, item.type)};
+        for (const OutputColumn& passed : table.passed) {
+            input.names.push_back(passed.name);
+            input.passed.push_back(make_column(passed.id, passed.type));
+        }
+        ExprPtr value = make_column(ordinal.id, ordinal.type);
+        ast::JsonQuery query = *column;
+        query.returning.format = {};  // it has only chosen the function
+        if (query.path) value = TRY(bind_query(query, std::move(input)));
+        table.columns.push_back(
+            {binder_.new_output(column->column, value->type), std::move(value)});
+    }
+    for (const ast::JsonTablePath* nested : path.nested) TRY(add_path(*nested, number, table));
+    return {};
+}
+
+Result<LogicalPtr> JsonBinder::bind(const ast::JsonTable& syntax, Scope& scope) {
+    Input input = TRY(bind_input(*syntax.document, syntax.passing));
+    JsonQueryOptions options{.names = input.names};
+    if (syntax.reports_errors) options.on_error = JsonQueryOptions::Behavior::kError;
+    Table table;
+    table.rows.function = Registry::instance().set(json_function::kTable);
+    table.rows.arguments.push_back(std::move(input.document));
+    table.rows.arguments.push_back(make_constant(Value::text(options.text())));
+    for (std::size_t i = 0; i < input.passed.size(); ++i) {
+        table.passed.push_back(binder_.new_output(input.names[i], input.passed[i]->type));
+        table.rows.arguments.push_back(std::move(input.passed[i]));
+    }
+    TRY(add_path(*syntax.rows, -1, table));
+    std::ranges::copy(table.passed, std::back_inserter(table.rows.columns));
+    if (syntax.alias.columns.size() > table.columns.size())
+        return error(SqlState::kInvalidColumnReference,
+                     "JSON_TABLE function has {} columns available but {} columns specified",
+                     table.columns.size(), syntax.alias.columns.size());
+
+    auto rows = std::make_unique<LogicalSetFunction>();
+    ScopeTable entry;
+    entry.alias = rows->alias = syntax.alias.name.empty() ? "json_table" : syntax.alias.name;
+    for (const auto& [column, value] : table.columns)
+        entry.columns.push_back({column.name, column.id, column.type});
+    TRY(binder_.add_table(std::move(entry), syntax.alias, scope));
+    binder_.record_table(syntax, scope);
+    if (binder_.record_) {
+        TableRecord& record = binder_.record_->tables[&syntax];
+        record.functions.push_back(table.rows.clone());
+        for (const ProjectItem& column : table.columns)
+            record.values.push_back(column.expr->clone());
+    }
+    rows->items.push_back(std::move(table.rows));
+    auto columns = std::make_unique<LogicalProject>();
+    columns->items = std::move(table.columns);
+    columns->children.push_back(std::move(rows));
+    return columns;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,81 @@
+#include "planner/physical/builder.h"
+#include "planner/physical/node_shape.h"
+
+namespace aerolith {
+
+PhysicalBuilder::Built PhysicalBuilder::build_set_function(const LogicalSetFunction& op) {
+    return {set_functions(op, op.children.empty() ? nullptr : build(op.child(), {}).node,
+                          estimator_.rows(op)),
+            {}};
+}
+
+PhysicalPtr PhysicalBuilder::set_functions(const LogicalSetFunction& op, PhysicalPtr input,
+                                           double rows) {
+    auto node = std::make_unique<PhysicalSetFunction>(input ? PlanKind::kProjectSet
+                                                            : PlanKind::kSetFunction);
+    if (input) {
+        take_shape(*node, *input);
+        node->children.push_back(std::move(input));
+    }
+    const Slots slots = node->columns;
+    node->alias = op.alias;
+    for (const SetFunctionItem& item : op.items) {
+        node->items.push_back({item.function, resolve_all(item.arguments, slots),
+                               item.scalar ? resolve(*item.scalar, slots) : nullptr, item.columns,
+                               item.is_defined});
+        add_columns(item.columns, *node);
+    }
+    node->ordinality = op.ordinality.has_value();
+    if (op.ordinality) add_columns(std::array{*op.ordinality}, *node);
+    node->rows = rows;
+    node->cost += rows * 0.05;
+    return node;
+}
+
+bool PhysicalBuilder::takes_batches(const LogicalOp& op) {
+    bool is_volatile = false;
+    for_each_expr(
+        op, [&](const Expr& expr) { is_volatile |= volatility_of(expr) == Volatility::kVolatile; });
+    if (is_volatile) return false;
+    if (op.kind == LogicalKind::kProject || op.kind == LogicalKind::kFilter)
+        return takes_batches(op.child());
+    if (op.kind != LogicalKind::kSetFunction) return false;
+    const auto& items = static_cast<const LogicalSetFunction&>(op).items;
+    return items.size() == 1 && items[0].function && items[0].function->spec->open_batch;
+}
+
+PhysicalPtr PhysicalBuilder::stack_on(PhysicalPtr left, const LogicalOp& op) {
+    constexpr double kRowsPerCall = 10;
+    const double rows = left->rows * kRowsPerCall;
+    if (op.kind == LogicalKind::kSetFunction)
+        return set_functions(static_cast<const LogicalSetFunction&>(op), std::move(left), rows);
+    const std::size_t kept = left->columns.size();
+    PhysicalPtr input = stack_on(std::move(left), op.child());
+    if (op.kind == LogicalKind::kFilter)
+        return filtered(std::move(input), static_cast<const LogicalFilter&>(op).conditions);
+    auto node = std::make_unique<PhysicalProject>();
+    take_shape(*node, *input);
+    node->columns.resize(kept);
+    node->types.resize(kept);
+    for (std::size_t i = 0; i < kept; ++i)
+        node->exprs.push_back(
+            resolve(*make_column(node->columns[i], node->types[i]), input->columns));
+    for (const ProjectItem& item : static_cast<const LogicalProject&>(op).items) {
+        node->exprs.push_back(resolve(*item.expr, input->columns));
+        add_columns(std::array{item.column}, *node);
+    }
+    node->children.push_back(std::move(input));
+    return node;
+}
+
+PhysicalPtr PhysicalBuilder::filtered(PhysicalPtr input, const std::vector<ExprPtr>& conditions) {
+    if (conditions.empty()) return input;
+    auto node = std::make_unique<PhysicalFilter>();
+    take_shape(*node, *input);
+    node->conditions = resolve_all(conditions, input->columns);
+    node->rows = std::max(1.0, node->rows * estimator_.selectivity(conditions));
+    node->children.push_back(std::move(input));
+    return node;
+}
+
+}  // namespace aerolith
