@@ -90,9 +90,10 @@ void RaftReplica::record_evidence() {
         stir();
         const std::string bytes = encode_evidence(evidence);
         auto entry = std::make_shared<const std::string>(encode_entry(SetEvidence{node, bytes}));
-        waiting_.push_back({hard_state_.term, std::move(entry), [this, node](const Status& status) {
-                                if (!status.ok()) recorded_.erase(node);
-                            }});
+        waiting_.push_back(
+            {hard_state_.term, std::move(entry), [this, node = node](const Status& status) {
+                 if (!status.ok()) recorded_.erase(node);
+             }});
     }
 }
 

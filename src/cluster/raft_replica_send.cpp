@@ -90,7 +90,7 @@ void RaftReplica::send_messages() {
     const RaftIndex known = std::min(told_, applied);
     for (auto& [to, message] : std::exchange(unbacked_, {})) outbox_[to].push_back(message);
     for (auto& [to, messages] : outbox_) {
-        std::erase_if(messages, [&](RaftMessage& message) {
+        std::erase_if(messages, [&, to = to](RaftMessage& message) {
             if (gate_.may_leave(message)) return false;
             unbacked_[to] = std::move(message);
             return true;
