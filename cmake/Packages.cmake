@@ -26,6 +26,7 @@ set(ROCKSDB_LIBRARY librocksdb.a CACHE STRING "RocksDB archive; a Release build 
 aerolith_package(rocksdb HEADER rocksdb/db.h LIBRARIES ${ROCKSDB_LIBRARY} snappy lz4 zstd z bz2)
 target_link_libraries(pkg_rocksdb INTERFACE Threads::Threads ${CMAKE_DL_LIBS})
 aerolith_package(simdjson HEADER simdjson.h LIBRARIES simdjson)
+aerolith_package(stemmer HEADER libstemmer.h LIBRARIES stemmer)
 aerolith_package(pcre2 HEADER pcre2.h LIBRARIES pcre2-8)
 aerolith_package(date HEADER date/tz.h LIBRARIES date-tz)
 # As the package was built: the layout of its classes depends on it.

@@ -62,6 +62,10 @@ Families all_families() {
         like_functions(),
         quote_functions(),
         concat_functions(),
+        full_text_vector_functions(),
+        full_text_query_functions(),
+        full_text_rank_functions(),
+        full_text_text_functions(),
     };
     families.aggregates = {
         sum_aggregates(),        json_aggregates(),        array_aggregates(),

@@ -191,8 +191,11 @@ Result<ExprPtr> Binder::bind_in_list(const ast::Operator& op, const Scope& scope
 Result<ExprPtr> Binder::bind_any_all(ExprPtr scalar, ExprPtr array, std::string_view name, bool all,
                                      int location) {
     if (array->type.oid == type_oid::kUnknown) {
-        // An untyped literal is an array of the operand's type.
-        Oid element = scalar->type.oid == type_oid::kUnknown ? type_oid::kText : scalar->type.oid;
+        // An untyped literal is an array of what the operator takes.
+        const Oid wanted =
+            TRY(resolve_operator(name, scalar->type.oid, type_oid::kUnknown, coercer_, location))
+                .argument_types.back();
+        const Oid element = wanted == type_oid::kRecord ? scalar->type.oid : wanted;
         Oid array_type = type_info(element).array;
         if (array_type != kInvalidOid)
             array = TRY(coercer_.coerce(std::move(array), {array_type}, CastContext::kImplicit));

@@ -212,13 +212,11 @@ static void describe_registered_as(TypeInfo& type) {
 }
 
 void describe_registered(TypeInfo& type) {
-    constexpr Oid kRegoperator = 2204, kRegcollation = 4191, kRegconfig = 3734,
-                  kRegdictionary = 3769;
+    constexpr Oid kRegoperator = 2204, kRegcollation = 4191;
     describe_oid(type);
     describe_registered_as<type_oid::kRegproc, type_oid::kRegprocedure, type_oid::kRegoper,
                            kRegoperator, type_oid::kRegclass, type_oid::kRegtype,
-                           type_oid::kRegrole, type_oid::kRegnamespace, kRegcollation, kRegconfig,
-                           kRegdictionary>(type);
+                           type_oid::kRegrole, type_oid::kRegnamespace, kRegcollation>(type);
 }
 
 void describe_xid(TypeInfo& type) {

@@ -1,0 +1,217 @@
+#include <cmath>
+
+#include "common/stop_point.h"
+#include "functions/families.h"
+#include "functions/full_text/match.h"
+#include "functions/spec.h"
+#include "functions/vectorise.h"
+#include "types/array/array.h"
+
+namespace aerolith::fts {
+namespace {
+
+using Bytes = std::string_view;
+using Weights = std::array<float, 4>;  // of D, C, B and A
+
+/// What a rank is divided by (PostgreSQL's manual, 12.3.3).
+enum Normalisation {
+    kLogLength = 1,
+    kLength = 2,
+    kCoverDistance = 4,
+    kUnique = 8,
+    kLogUnique = 16,
+    kItself = 32
+};
+
+Result<Weights> weights_in(Bytes bytes, Weights weights) {
+    const ArrayView array(bytes);
+    if (array.dimension_count() != 1)
+        return Error(SqlState::kArraySubscriptError, "array of weight must be one-dimensional");
+    if (array.size() < weights.size())
+        return Error(SqlState::kArraySubscriptError, "array of weight is too short");
+    std::size_t at = 0;
+    for (auto given = array.elements(); given.next(); ++at) {
+        if (given.is_null())
+            return Error(SqlState::kNullValueNotAllowed, "array of weight must not contain nulls");
+        if (at < weights.size() && given.datum().as<float>() >= 0)
+            weights[at] = given.datum().as<float>();
+    }
+    if (std::ranges::max(weights) > 1)
+        return Error(SqlState::kInvalidParameterValue, "weight out of range");
+    return weights;
+}
+
+/// Where it computes with float and where with double decides the last digit of a rank.
+struct Ranking {
+    /// ts_rank
+    float by_words() const {
+        const std::vector<const QueryNode*> terms = query.lexemes();
+        const Op top = query.nodes.back().op;
+        const bool needs_all = (top == Op::kAnd || top == Op::kPhrase) && terms.size() > 1;
+        return normalised(needs_all ? by_nearness(terms) : by_frequency(terms), std::log(2.0));
+    }
+    /// ts_rank_cd: Clarke, Cormack and Tudhope, "Relevance ranking for one to three term queries".
+    float by_covers() {
+        std::vector<Position> hits;
+        TsVector found;
+        for (const Lexeme& lexeme : document.lexemes) {
+            const std::size_t before = hits.size();
+            std::ranges::copy_if(lexeme.positions, std::back_inserter(hits),
+                                 [&](Position position) { return is_asked(lexeme, position); });
+            if (hits.size() > before) found.lexemes.push_back(lexeme);
+        }
+        std::ranges::sort(hits, {}, [](Position hit) { return std::pair(hit.at, hit.weight); });
+        double rank = 0, closeness = 0, middle = 0;
+        int covers = 0;
+        for (auto first = hits.begin(); first != hits.end(); ++first) {
+            const auto last = std::find_if(first, hits.end(), [&](Position hit) {
+                return matches(found, query, {first->at, hit.at});
+            });
+            if (last == hits.end()) break;
+            for (first = last; !matches(found, query, {first->at, last->at});) --first;
+            rank += density({first, last + 1});
+            const double before = std::exchange(middle, (first->at + last->at) / 2.0);
+            if (covers++ > 0 && middle > before) closeness += 1 / (middle - before);
+        }
+        if ((method & kCoverDistance) && closeness > 0) rank /= covers / closeness;
+        return static_cast<float>(normalised(rank, 1));
+    }
+
+    bool is_asked(const Lexeme& lexeme, Position position) const {
+        stop_point();
+        return std::ranges::any_of(query.nodes, [&](const QueryNode& node) {
+            return node.names(lexeme.text) && node.takes(position.weight);
+        });
+    }
+    double density(std::span<const Position> cover) const {
+        double lightness = 0;
+        for (const Position& hit : cover) lightness += 1.0 / weight_of(hit);
+        const int steps = static_cast<int>(cover.size()) - 1,
+                  others = cover.back().at - cover.front().at - steps;
+        return (steps + 1) / lightness / (1 + (others < 0 ? steps / 2 : others));
+    }
+    float weight_of(Position position) const {
+        return weights[static_cast<std::size_t>(position.weight)];
+    }
+    static std::span<const Position> places_of(const Lexeme& lexeme) {
+        static constexpr Position kUnknown[] = {{kLastPosition}};
+        if (lexeme.positions.empty()) return kUnknown;
+        return {lexeme.positions.data(), lexeme.positions.size()};
+    }
+    /// The n-th time that a word comes counts 1 / n^2, its heaviest in full.
+    float by_frequency(std::span<const QueryNode* const> terms) const {
+        constexpr double kSumOfSeries = 1.64493406685;
+        float rank = 0;
+        for (const QueryNode* term : terms) {
+            for (const Lexeme& lexeme : document.find(term->text, term->is_prefix)) {
+                float sum = 0, heaviest = -1, its_share = 0, n = 0;
+                for (const Position& position : places_of(lexeme)) {
+                    ++n;
+                    const float share = weight_of(position) / (n * n);
+                    sum += share;
+                    if (weight_of(position) > heaviest)
+                        heaviest = weight_of(position), its_share = share;
+                }
+                rank = static_cast<float>(rank + (heaviest + sum - its_share) / kSumOfSeries);
+            }
+        }
+        return rank / static_cast<float>(terms.size());
+    }
+    float by_nearness(std::span<const QueryNode* const> terms) const {
+        std::optional<float> rank;
+        std::vector<const Lexeme*> earlier;
+        for (const QueryNode* term : terms) {
+            const std::span<const Lexeme> found = document.find(term->text, term->is_prefix);
+            for (const Lexeme& lexeme : found)
+                for (const Lexeme* other : earlier) add_pairs(lexeme, *other, rank);
+            if (!found.empty()) earlier.push_back(&found.back());
+        }
+        return rank.value_or(1e-20f);
+    }
+    void add_pairs(const Lexeme& one, const Lexeme& other, std::optional<float>& rank) const {
+        stop_point();
+        for (const Position& a : places_of(one)) {
+            for (const Position& b : places_of(other)) {
+                const int apart = std::abs(a.at - b.at);
+                if (apart == 0 && !one.positions.empty() && !other.positions.empty()) continue;
+                const auto nearness = static_cast<float>(
+                    apart == 0 || apart > 100 ? 1e-30
+                                              : 1 / (1.005 + 0.05 * std::exp(apart / 1.5 - 2)));
+                const float pair = std::sqrt(weight_of(a) * weight_of(b) * nearness);
+                rank = rank ? static_cast<float>(1 - (1.0 - *rank) * (1.0 - pair)) : pair;
+            }
+        }
+    }
+    template <class T>
+    T normalised(T rank, double log_of_base) const {
+        double length = 0;
+        for (const Lexeme& lexeme : document.lexemes)
+            length += static_cast<double>(places_of(lexeme).size());
+        const auto unique = static_cast<double>(document.lexemes.size());
+        for (auto [flag, divisor] : {std::pair(kLogLength, std::log(length + 1) / log_of_base),
+                                     {kLength, length},
+                                     {kUnique, unique},
+                                     {kLogUnique, std::log(unique + 1) / std::log(2.0)}})
+            if (method & flag) rank = static_cast<T>(rank / divisor);
+        return method & kItself ? rank / (rank + 1) : rank;
+    }
+
+    Weights weights = {0.1f, 0.2f, 0.4f, 1};
+    TsVector document;
+    TsQuery query;
+    std::int32_t method = 0;
+};
+
+/// [weights,] document, query [, normalisation]
+template <bool by_covers>
+Status rank(EvalContext&, std::span<const Vector> arguments, std::size_t count, Vector& out) {
+    detail::propagate_nulls(arguments, count, out);
+    const bool has_weights = type_info(arguments[0].type().oid).category == 'A';
+    const std::span<const Vector> rest = arguments.subspan(has_weights);
+    for (std::size_t row = 0; row < count; ++row) {
+        if (out.is_null(row)) continue;
+        Ranking ranking;
+        if (has_weights)
+            ranking.weights = TRY(weights_in(arguments[0].at(row).as<Bytes>(), ranking.weights));
+        ranking.document = TRY(TsVector::decode(rest[0].at(row).as<Bytes>()));
+        ranking.query = TRY(TsQuery::decode(rest[1].at(row).as<Bytes>()));
+        if (rest.size() > 2) ranking.method = rest[2].at(row).as<std::int32_t>();
+        const bool is_empty = ranking.document.lexemes.empty() || ranking.query.nodes.empty();
+        out.data<float>()[row] = is_empty    ? 0
+                                 : by_covers ? ranking.by_covers()
+                                             : ranking.by_words();
+    }
+    return {};
+}
+
+constexpr FunctionSpec kRankFunctions[] = {
+    function(3703, "ts_rank(real[], tsvector, tsquery, integer) -> real", rank<false>,
+             "How well it matches, by its words."),
+    function(3704, "ts_rank(real[], tsvector, tsquery) -> real", rank<false>,
+             "How well it matches, by its words."),
+    function(3705, "ts_rank(tsvector, tsquery, integer) -> real", rank<false>,
+             "How well it matches, by its words."),
+    function(3706, "ts_rank(tsvector, tsquery) -> real", rank<false>,
+             "How well it matches, by its words.",
+             {"SELECT ts_rank('a:1 b:3A', 'a & b')", "0.31148705"}),
+    function(3707, "ts_rank_cd(real[], tsvector, tsquery, integer) -> real", rank<true>,
+             "How well it matches, by cover density."),
+    function(3708, "ts_rank_cd(real[], tsvector, tsquery) -> real", rank<true>,
+             "How well it matches, by cover density."),
+    function(3709, "ts_rank_cd(tsvector, tsquery, integer) -> real", rank<true>,
+             "How well it matches, by cover density."),
+    function(3710, "ts_rank_cd(tsvector, tsquery) -> real", rank<true>,
+             "How well it matches, by cover density.",
+             {"SELECT ts_rank_cd('a:1 b:3A', 'a & b')", "0.09090909"}),
+};
+
+}  // namespace
+}  // namespace aerolith::fts
+
+namespace aerolith {
+
+std::span<const FunctionSpec> full_text_rank_functions() {
+    return fts::kRankFunctions;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,210 @@
+#include "functions/families.h"
+#include "functions/full_text/headline.h"
+#include "functions/full_text/json_documents.h"
+#include "functions/full_text/match.h"
+#include "functions/spec.h"
+#include "functions/vectorise.h"
+#include "types/array/array.h"
+
+namespace aerolith::fts {
+namespace {
+
+using Bytes = std::string_view;
+
+Result<const Language*> default_language(EvalContext& context) {
+    return find_language(TRY(context.setting("default_text_search_config", false)));
+}
+
+/// One call of a function that reads a text or document.
+struct Call {
+    EvalContext& context;
+    Analyzer& analyzer;
+    std::span<const Vector> arguments;  // behind the configuration
+    std::size_t row;
+
+    Bytes operator[](std::size_t at) const { return arguments[at].at(row).as<Bytes>(); }
+    bool is_text(std::size_t at) const { return arguments[at].type().oid == type_oid::kText; }
+    Result<AnyJson> json() const { return AnyJson::of(arguments[0].type().oid, (*this)[0]); }
+};
+
+Result<TsVector> analyze(const Call& call) {
+    TsVector vector;
+    if (int position = 0; call.is_text(0))
+        call.analyzer.add(call[0], position, vector);
+    else
+        vector = TRY(analyze_json(
+            TRY(call.json()),
+            call.arguments.size() > 1 ? std::optional(JsonbView(call[1])) : std::nullopt,
+            call.analyzer));
+    constexpr std::size_t kMostPositions = 255;
+    vector.normalise(kMostPositions);
+    return vector;
+}
+Status to_vector(const Call& call, std::string& out) {
+    return TRY(analyze(call)).encode(out);
+}
+
+Status finish_query(const TsQuery& query, const Call& call, std::string& out) {
+    if (query.nodes.empty()) {
+        Diagnostic notice;
+        notice.severity = Severity::kNotice;
+        notice.state = SqlState::kSuccessfulCompletion;
+        notice.message =
+            call[0].empty()
+                ? "text-search query doesn't contain lexemes: \"\""
+                : "text-search query contains only stop words or doesn't contain lexemes, ignored";
+        call.context.notice(std::move(notice));
+    }
+    return query.encode(out);
+}
+Status to_query(const Call& call, std::string& out) {
+    auto operand = [&](const QueryNode& node) { return call.analyzer.query_of(node, Op::kPhrase); };
+    return finish_query(TRY(TsQuery::parse(call[0], operand)), call, out);
+}
+template <Op op>
+Status words_to_query(const Call& call, std::string& out) {
+    return finish_query(call.analyzer.query_of({.text = std::string(call[0])}, op), call, out);
+}
+Status web_to_query(const Call& call, std::string& out) {
+    return finish_query(call.analyzer.web_query(call[0]), call, out);
+}
+
+Status to_headline(const Call& call, std::string& out) {
+    const TsQuery query = TRY(TsQuery::decode(call[1]));
+    const HeadlineOptions options =
+        TRY(HeadlineOptions::parse(call.arguments.size() > 2 ? call[2] : ""));
+    auto of_text = [&](Bytes text) { return headline(text, query, options, call.analyzer); };
+    if (!call.is_text(0)) return change_json_strings(TRY(call.json()), of_text, out);
+    out = of_text(call[0]);
+    return {};
+}
+
+Status text_matches(const Call& call, bool& out) {
+    std::string query;
+    if (call.is_text(1))
+        TRY(call.analyzer.query_of({.text = std::string(call[1])}, Op::kAnd).encode(query));
+    const TsVector document = TRY(analyze(call));
+    out = matches(document, TRY(TsQuery::decode(call.is_text(1) ? query : call[1])));
+    return {};
+}
+
+/// The first argument may be a configuration.
+template <auto fn, class Out = std::string>
+Status configured(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
+                  Vector& out) {
+    detail::propagate_nulls(arguments, count, out);
+    const bool is_named = arguments[0].physical() == Physical::kInt32;
+    std::optional<Analyzer> analyzer;
+    for (std::size_t row = 0; row < count; ++row) {
+        if (out.is_null(row)) continue;
+        if (!analyzer || (is_named && !arguments[0].is_constant()))
+            analyzer.emplace(*TRY(
+                is_named ? find_language(static_cast<Oid>(arguments[0].at(row).as<std::int32_t>()))
+                         : default_language(context)));
+        Out result{};
+        TRY(fn({context, *analyzer, arguments.subspan(is_named), row}, result));
+        out.set(row, Datum::of<std::conditional_t<std::is_same_v<Out, bool>, bool, Bytes>>(result));
+    }
+    return {};
+}
+
+Result<std::int32_t> current_configuration(EvalContext& context) {
+    return static_cast<std::int32_t>(TRY(default_language(context))->configuration);
+}
+Status lexize(std::int32_t dictionary, Bytes word, std::string& out) {
+    const Language& language = *TRY(find_language(static_cast<Oid>(dictionary), true));
+    const std::string lexeme = Analyzer(language).stem(word, language);
+    ArrayBuilder array(type_oid::kText);
+    if (!lexeme.empty()) array.add(Datum::of<Bytes>(lexeme));
+    array.finish(out);
+    return {};
+}
+
+constexpr FunctionSpec kTextFunctions[] = {
+    function(3745, "to_tsvector(regconfig, text) -> tsvector", configured<to_vector>,
+             "Its words as lexemes.",
+             {"SELECT to_tsvector('english', 'The falling stones')", "'fall':2 'stone':3"}),
+    stable(function(3749, "to_tsvector(text) -> tsvector", configured<to_vector>,
+                    "Its words as lexemes.")),
+    stable(function(4209, "to_tsvector(jsonb) -> tsvector", configured<to_vector>,
+                    "Its words as lexemes.")),
+    stable(function(4210, "to_tsvector(json) -> tsvector", configured<to_vector>,
+                    "Its words as lexemes.")),
+    function(4211, "to_tsvector(regconfig, jsonb) -> tsvector", configured<to_vector>,
+             "Its words as lexemes."),
+    function(4212, "to_tsvector(regconfig, json) -> tsvector", configured<to_vector>,
+             "Its words as lexemes."),
+    stable(function(4213, "jsonb_to_tsvector(jsonb, jsonb) -> tsvector", configured<to_vector>,
+                    "Its words as lexemes.")),
+    function(4214, "jsonb_to_tsvector(regconfig, jsonb, jsonb) -> tsvector", configured<to_vector>,
+             "Its words as lexemes."),
+    stable(function(4215, "json_to_tsvector(json, jsonb) -> tsvector", configured<to_vector>,
+                    "Its words as lexemes.")),
+    function(4216, "json_to_tsvector(regconfig, json, jsonb) -> tsvector", configured<to_vector>,
+             "Its words as lexemes."),
+    function(3746, "to_tsquery(regconfig, text) -> tsquery", configured<to_query>,
+             "Words and operators as a query.",
+             {"SELECT to_tsquery('english', 'stones & !falling')", "'stone' & !'fall'"}),
+    stable(function(3750, "to_tsquery(text) -> tsquery", configured<to_query>,
+                    "Words and operators as a query.")),
+    function(3747, "plainto_tsquery(regconfig, text) -> tsquery",
+             configured<words_to_query<Op::kAnd>>, "A query for all its words.",
+             {"SELECT plainto_tsquery('english', 'the falling stones')", "'fall' & 'stone'"}),
+    stable(function(3751, "plainto_tsquery(text) -> tsquery", configured<words_to_query<Op::kAnd>>,
+                    "A query for all its words.")),
+    function(5006, "phraseto_tsquery(regconfig, text) -> tsquery",
+             configured<words_to_query<Op::kPhrase>>, "A query for its words in their order.",
+             {"SELECT phraseto_tsquery('english', 'stones of iron')", "'stone' <2> 'iron'"}),
+    stable(function(5001, "phraseto_tsquery(text) -> tsquery",
+                    configured<words_to_query<Op::kPhrase>>,
+                    "A query for its words in their order.")),
+    function(5007, "websearch_to_tsquery(regconfig, text) -> tsquery", configured<web_to_query>,
+             "A query as search engines take it.",
+             {"SELECT websearch_to_tsquery('english', 'stones or -iron')", "'stone' | !'iron'"}),
+    stable(function(5009, "websearch_to_tsquery(text) -> tsquery", configured<web_to_query>,
+                    "A query as search engines take it.")),
+    function(
+        3744, "ts_headline(regconfig, text, tsquery) -> text", configured<to_headline>,
+        "With what matches marked.",
+        {"SELECT ts_headline('english', 'two stones', 'stone'::tsquery)", "two <b>stones</b>"}),
+    function(3743, "ts_headline(regconfig, text, tsquery, text) -> text", configured<to_headline>,
+             "With what matches marked."),
+    stable(function(3754, "ts_headline(text, tsquery, text) -> text", configured<to_headline>,
+                    "With what matches marked.")),
+    stable(function(3755, "ts_headline(text, tsquery) -> text", configured<to_headline>,
+                    "With what matches marked.")),
+    function(4201, "ts_headline(regconfig, jsonb, tsquery, text) -> jsonb", configured<to_headline>,
+             "With what matches marked."),
+    function(4202, "ts_headline(regconfig, jsonb, tsquery) -> jsonb", configured<to_headline>,
+             "With what matches marked."),
+    stable(function(4203, "ts_headline(jsonb, tsquery, text) -> jsonb", configured<to_headline>,
+                    "With what matches marked.")),
+    stable(function(4204, "ts_headline(jsonb, tsquery) -> jsonb", configured<to_headline>,
+                    "With what matches marked.")),
+    function(4205, "ts_headline(regconfig, json, tsquery, text) -> json", configured<to_headline>,
+             "With what matches marked."),
+    function(4206, "ts_headline(regconfig, json, tsquery) -> json", configured<to_headline>,
+             "With what matches marked."),
+    stable(function(4207, "ts_headline(json, tsquery, text) -> json", configured<to_headline>,
+                    "With what matches marked.")),
+    stable(function(4208, "ts_headline(json, tsquery) -> json", configured<to_headline>,
+                    "With what matches marked.")),
+    stable(internal(3760, "ts_match_tt(text, text) -> boolean", configured<text_matches, bool>)),
+    stable(internal(3761, "ts_match_tq(text, tsquery) -> boolean", configured<text_matches, bool>)),
+    stable(function(3759, "get_current_ts_config() -> regconfig", vectorise<current_configuration>,
+                    "The default configuration.")),
+    function(3723, "ts_lexize(regdictionary, text) -> text[]", vectorise<lexize>,
+             "What a dictionary makes of a word.",
+             {"SELECT ts_lexize('english_stem', 'stones')", "{stone}"}),
+};
+
+}  // namespace
+}  // namespace aerolith::fts
+
+namespace aerolith {
+
+std::span<const FunctionSpec> full_text_text_functions() {
+    return fts::kTextFunctions;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,155 @@
+#include <set>
+
+#include "functions/families.h"
+#include "functions/spec.h"
+#include "functions/typed_order.h"
+#include "functions/vectorise.h"
+#include "types/array/array.h"
+#include "types/full_text/lexeme_text.h"
+#include "types/full_text/tsvector.h"
+
+namespace aerolith::fts {
+namespace {
+
+using Bytes = std::string_view;
+
+/// Without its NULLs.
+std::set<Bytes> texts_in(Bytes array) {
+    std::set<Bytes> texts;
+    for (auto text = ArrayView(array).elements(); text.next();)
+        if (!text.is_null()) texts.insert(text.datum().as<Bytes>());
+    return texts;
+}
+
+Result<int> weight_called(Bytes letter) {
+    if (const std::optional<int> weight = TextReader({}, letter).weight()) return *weight;
+    return error(SqlState::kInvalidParameterValue, "unrecognized weight: \"{}\"", letter);
+}
+
+/// `change` says of each lexeme whether it stays.
+Status change_lexemes(Bytes bytes, const std::function<bool(Lexeme&)>& change, std::string& out) {
+    TsVector before = TRY(TsVector::decode(bytes)), after;
+    for (Lexeme& lexeme : before.lexemes)
+        if (change(lexeme)) after.lexemes.push_back(std::move(lexeme));
+    return after.encode(out);
+}
+
+/// Of a tsvector its lexemes, of a tsquery its nodes.
+std::int32_t count_parts(Bytes bytes) {
+    return load_big<std::int32_t>(bytes.data());
+}
+Status strip(Bytes bytes, std::string& out) {
+    return change_lexemes(
+        bytes, [](Lexeme& lexeme) { return lexeme.positions.clear(), true; }, out);
+}
+Status weigh_some(Bytes bytes, Bytes letter, Bytes array, std::string& out) {
+    const int weight = TRY(weight_called(letter));
+    const std::set<Bytes> chosen = array.empty() ? std::set<Bytes>() : texts_in(array);
+    auto weigh = [&](Lexeme& lexeme) {
+        if (array.empty() || chosen.contains(lexeme.text))
+            for (Position& position : lexeme.positions) position.weight = weight;
+        return true;
+    };
+    return change_lexemes(bytes, weigh, out);
+}
+Status weigh_all(Bytes bytes, Bytes letter, std::string& out) {
+    return weigh_some(bytes, letter, {}, out);
+}
+Status delete_one(Bytes bytes, Bytes text, std::string& out) {
+    return change_lexemes(
+        bytes, [&](Lexeme& lexeme) { return lexeme.text != text; }, out);
+}
+Status delete_some(Bytes bytes, Bytes array, std::string& out) {
+    const std::set<Bytes> chosen = texts_in(array);
+    return change_lexemes(
+        bytes, [&](Lexeme& lexeme) { return !chosen.contains(lexeme.text); }, out);
+}
+Status keep_weights(Bytes bytes, Bytes array, std::string& out) {
+    std::set<int> kept;
+    for (auto letter = ArrayView(array).elements(); letter.next();) {
+        if (letter.is_null())
+            return Error(SqlState::kNullValueNotAllowed, "weight array may not contain nulls");
+        kept.insert(TRY(weight_called(letter.datum().as<Bytes>())));
+    }
+    auto keep = [&](Lexeme& lexeme) {
+        for (const Position& position : std::exchange(lexeme.positions, {}))
+            if (kept.contains(position.weight)) lexeme.positions.push_back(position);
+        return !lexeme.positions.empty();
+    };
+    return change_lexemes(bytes, keep, out);
+}
+Status concatenate(Bytes left, Bytes right, std::string& out) {
+    TsVector all = TRY(TsVector::decode(left)), behind = TRY(TsVector::decode(right));
+    int last = 0;
+    for (const Lexeme& lexeme : all.lexemes)
+        if (!lexeme.positions.empty()) last = std::max(last, lexeme.positions.back().at);
+    for (Lexeme& lexeme : behind.lexemes) {
+        for (Position& position : lexeme.positions) position.at += last;
+        all.lexemes.push_back(std::move(lexeme));
+    }
+    return all.encode(out);
+}
+Status to_array(Bytes bytes, std::string& out) {
+    const TsVector vector = TRY(TsVector::decode(bytes));
+    ArrayBuilder array(type_oid::kText);
+    for (const Lexeme& lexeme : vector.lexemes) array.add(Datum::of<Bytes>(lexeme.text));
+    array.finish(out);
+    return {};
+}
+Status from_array(Bytes array, std::string& out) {
+    TsVector vector;
+    for (auto text = ArrayView(array).elements(); text.next();) {
+        if (text.is_null())
+            return Error(SqlState::kNullValueNotAllowed, "lexeme array may not contain nulls");
+        if (text.datum().as<Bytes>().empty())
+            return Error(SqlState::kZeroLengthCharacterString,
+                         "lexeme array may not contain empty strings");
+        vector.lexemes.push_back({std::string(text.datum().as<Bytes>())});
+    }
+    return vector.encode(out);
+}
+
+constexpr FunctionSpec kVectorFunctions[] = {
+    internal(3616, "tsvector_lt(tsvector, tsvector) -> boolean", order_typed<IsLess>),
+    internal(3617, "tsvector_le(tsvector, tsvector) -> boolean", order_typed<IsLessEqual>),
+    internal(3618, "tsvector_eq(tsvector, tsvector) -> boolean", order_typed<IsEqual>),
+    internal(3619, "tsvector_ne(tsvector, tsvector) -> boolean", order_typed<IsNotEqual>),
+    internal(3620, "tsvector_ge(tsvector, tsvector) -> boolean", order_typed<IsGreaterEqual>),
+    internal(3621, "tsvector_gt(tsvector, tsvector) -> boolean", order_typed<IsGreater>),
+    internal(3622, "tsvector_cmp(tsvector, tsvector) -> integer", compare_typed),
+    function(3711, "length(tsvector) -> integer", vectorise<count_parts>, "Number of lexemes.",
+             {"SELECT length('a b'::tsvector)", "2"}),
+    function(3672, "numnode(tsquery) -> integer", vectorise<count_parts>,
+             "Number of lexemes and operators.", {"SELECT numnode('a & b')", "3"}),
+    function(3623, "strip(tsvector) -> tsvector", vectorise<strip>, "Without positions.",
+             {"SELECT strip('a:1')", "'a'"}),
+    function(3624, "setweight(tsvector, \"char\") -> tsvector", vectorise<weigh_all>,
+             "With one weight for all positions.",
+             {"SELECT setweight('a:1 b', 'A')", "'a':1A 'b'"}),
+    function(3320, "setweight(tsvector, \"char\", text[]) -> tsvector", vectorise<weigh_some>,
+             "With a weight for some lexemes.",
+             {"SELECT setweight('a:1 b:2', 'C', '{b}')", "'a':1 'b':2C"}),
+    internal(3625, "tsvector_concat(tsvector, tsvector) -> tsvector", vectorise<concatenate>),
+    function(3321, "ts_delete(tsvector, text) -> tsvector", vectorise<delete_one>,
+             "Without a lexeme.", {"SELECT ts_delete('a b', 'a')", "'b'"}),
+    function(3323, "ts_delete(tsvector, text[]) -> tsvector", vectorise<delete_some>,
+             "Without some lexemes."),
+    function(3326, "tsvector_to_array(tsvector) -> text[]", vectorise<to_array>, "The lexemes.",
+             {"SELECT tsvector_to_array('b:1 a')", "{a,b}"}),
+    function(3327, "array_to_tsvector(text[]) -> tsvector", vectorise<from_array>,
+             "Of these lexemes.", {"SELECT array_to_tsvector('{b,a}')", "'a' 'b'"}),
+    function(3319, "ts_filter(tsvector, \"char\"[]) -> tsvector", vectorise<keep_weights>,
+             "Only positions of these weights.",
+             {"SELECT ts_filter('a:1A,2 b:3', '{a}')", "'a':1A"}),
+};
+
+}  // namespace
+}  // namespace aerolith::fts
+
+namespace aerolith {
+
+std::span<const FunctionSpec> full_text_vector_functions() {
+    return fts::kVectorFunctions;
+}
+
+}  // namespace aerolith
