@@ -13,3 +13,5 @@ endfunction()
 
 fuzz_target(wire_fuzz SOURCES ../wire/fake_backend.cpp DEPENDS aerolith_wire)
 fuzz_target(parser_fuzz DEPENDS aerolith_parser aerolith_types)
+fuzz_target(jsonb_fuzz DEPENDS aerolith_types)
+fuzz_target(path_fuzz DEPENDS aerolith_functions)

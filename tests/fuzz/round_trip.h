@@ -1,0 +1,31 @@
+#pragma once
+
+#include <cstdlib>
+#include <optional>
+
+#include "types/text/utf8.h"
+#include "types/type_info.h"
+
+namespace aerolith::testing {
+
+inline void require(bool holds) {
+    if (!holds) std::abort();
+}
+
+/// The value that a client's text or binary form stands for. What is sent of it reads as the same.
+inline std::optional<std::string> read_and_send(const TypeInfo& type, std::string_view input,
+                                                bool is_binary) {
+    if (!is_binary && !check_utf8(input).ok()) return std::nullopt;
+    std::string value, sent, again;
+    if (!(is_binary ? type.receive(input, -1, value) : type.parse(input, -1, {}, value)).ok())
+        return std::nullopt;
+    type.send(Datum::of<std::string_view>(value), sent);
+    const Result<Datum> received = type.receive(sent, -1, again);
+    // Printing adds parentheses.
+    if (!received.ok() && received.error().state() == SqlState::kStatementTooComplex) return value;
+    require(received.ok());
+    if (type.compare) require(value == again);
+    return value;
+}
+
+}  // namespace aerolith::testing
