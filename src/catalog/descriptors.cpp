@@ -4,6 +4,20 @@
 
 namespace aerolith {
 
+std::string_view RelationDescriptor::option(std::string_view option_name) const {
+    for (std::string_view each : options)
+        if (each.substr(0, each.find('=')) == option_name)
+            return each.substr(option_name.size() + 1);
+    return {};
+}
+
+std::uint8_t RelationDescriptor::instead_of() const {
+    std::uint8_t events = 0;
+    for (const TriggerDescriptor& trigger : triggers)
+        if (trigger.timing == 'i') events |= trigger.events;
+    return events;
+}
+
 const ColumnDescriptor* RelationDescriptor::find_column(std::string_view name) const {
     for (const ColumnDescriptor& column : columns) {
         if (!column.dropped && column.name == name) return &column;

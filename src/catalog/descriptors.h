@@ -281,6 +281,10 @@ struct RelationDescriptor : ObjectHead {
     bool has_query() const {
         return kind == RelationKind::kView || kind == RelationKind::kMaterializedView;
     }
+    /// The value of one of `options`; empty: it is not set.
+    std::string_view option(std::string_view option_name) const;
+    /// Of TriggerDescriptor's events, those that a view has INSTEAD OF triggers for.
+    std::uint8_t instead_of() const;
     const ColumnDescriptor* find_column(std::string_view name) const;
     const ColumnDescriptor& column(std::int16_t number) const;
     const IndexDescriptor* find_index(Oid oid) const;

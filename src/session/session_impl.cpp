@@ -49,7 +49,7 @@ SessionImpl::~SessionImpl() {
     portals_.clear();
     if (has_temporary_schema_ && Fiber::current()) {
         Status dropped = ensure_transaction();
-        if (dropped.ok()) dropped = drop_temporary_tables();
+        if (dropped.ok()) dropped = drop_temporary_objects();
         if (dropped.ok())
             commit_transaction().ok();
         else

@@ -121,7 +121,7 @@ class SessionImpl final : public Session, public StatementContext, public Intern
     Result<Oid> temporary_schema() override;
     /// ON COMMIT DELETE ROWS and DROP.
     Status end_temporary_tables();
-    Status drop_temporary_tables();
+    Status drop_temporary_objects();
 
     // InternalQueries (internal_queries.cpp)
     Result<std::uint64_t> run_internal(std::string_view sql, std::vector<Value> parameters,
@@ -293,7 +293,7 @@ class SessionImpl final : public Session, public StatementContext, public Intern
     /// REQUIRES: a block. It has ended afterwards.
     Result<std::string> prepare_transaction(std::string_view id);
     Status ready_to_prepare(std::string_view id);
-    Result<bool> uses_temporary_tables();
+    Result<bool> uses_temporary_objects();
     Status keep_prepared(std::string_view id) noexcept;
     Result<std::string> end_prepared_transaction(std::string_view id, bool commits);
     void close_portals_since(const NamedSavepoint& savepoint);

@@ -17,7 +17,7 @@ Result<Oid> SessionImpl::temporary_schema() {
     if (known) {
         // Of a session that ended before it could clean up.
         Oid oid = known->oid;
-        TRY(drop_temporary_tables());
+        TRY(drop_temporary_objects());
         return oid;
     }
     SchemaDescriptor schema;
@@ -32,14 +32,11 @@ Result<Oid> SessionImpl::temporary_schema() {
     return schema.oid;
 }
 
-Status SessionImpl::drop_temporary_tables() {
+Status SessionImpl::drop_temporary_objects() {
     const SchemaDescriptor* schema = catalog_->find_schema(temporary_schema_name());
     if (!schema) return {};
     DropPlan plan(*this);
-    for (const auto& [oid, relation] : catalog_->relations()) {
-        if (relation->schema == schema->oid && relation->kind != RelationKind::kSequence)
-            plan.add_relation(relation);
-    }
+    plan.add_schema(*schema);
     return plan.execute();
 }
 

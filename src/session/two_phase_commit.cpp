@@ -32,7 +32,7 @@ Status SessionImpl::ready_to_prepare(std::string_view id) {
         if (portal->holdable && !portal->held) return cannot_prepare("created a cursor WITH HOLD");
     }
     close_all_portals(true);
-    if (TRY(uses_temporary_tables())) return cannot_prepare("operated on temporary objects");
+    if (TRY(uses_temporary_objects())) return cannot_prepare("operated on temporary objects");
     TRY(require_version(kPreparedTransactionsVersion, "prepared transactions", *this));
     if (id.size() >= kMaxIdBytes)
         return error(SqlState::kInvalidParameterValue, "transaction identifier \"{}\" is too long",
@@ -43,7 +43,7 @@ Status SessionImpl::ready_to_prepare(std::string_view id) {
 }
 
 /// What it has used is locked; what it has made may not be.
-Result<bool> SessionImpl::uses_temporary_tables() {
+Result<bool> SessionImpl::uses_temporary_objects() {
     if (!has_temporary_schema_) return false;
     std::uint64_t generation = 0;
     const CatalogPtr before = TRY(committed_catalog(generation));
@@ -59,6 +59,13 @@ Result<bool> SessionImpl::uses_temporary_tables() {
                 (is_used(oid) || !before->relation(oid)))
                 return true;
         }
+        // Of functions and types: what was made or dropped.
+        const Catalog& other = catalog == before ? *catalog_ : *before;
+        for (const auto& [oid, routine] : catalog->routines())
+            if (schema && routine->descriptor.schema == schema->oid && !other.routines().find(oid))
+                return true;
+        for (const auto& [oid, type] : catalog->types())
+            if (schema && type->schema == schema->oid && !other.types().find(oid)) return true;
     }
     return false;
 }

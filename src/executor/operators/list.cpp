@@ -12,6 +12,10 @@ const Node& as(const PhysicalNode& node) {
 }
 
 OperatorPtr make_plain(const PhysicalNode& node, ExecContext& context) {
+    const bool changes = node.kind == PlanKind::kInsert || node.kind == PlanKind::kUpdate ||
+                         node.kind == PlanKind::kDelete;
+    if (changes && as<PhysicalModify>(node).table->kind == RelationKind::kView)
+        return make_instead_of(as<PhysicalModify>(node), context);
     switch (node.kind) {
         case PlanKind::kEmpty:
             return make_empty(as<PhysicalEmpty>(node), context);

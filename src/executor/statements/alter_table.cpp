@@ -6,6 +6,7 @@
 #include "executor/statements/stored_type.h"
 #include "executor/statements/table_alteration.h"
 #include "executor/statements/table_builder.h"
+#include "executor/statements/view_options.h"
 #include "types/own/own_types.h"
 
 namespace aerolith {
@@ -130,8 +131,13 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
         case ast::AlterTableKind::kMergeInto:
             return merge_into(command);
         case ast::AlterTableKind::kSetOptions:
-        case ast::AlterTableKind::kResetOptions:
-            return set_options(command);
+        case ast::AlterTableKind::kResetOptions: {
+            if (table_->kind != RelationKind::kView) return set_options(command);
+            RelationDescriptor view = *table_;
+            TRY(change_view_options(view, command.options, command.kind == Kind::kResetOptions,
+                                    context_));
+            return save(view);
+        }
         case ast::AlterTableKind::kSetStatistics:
             return set_statistics(command);
         case ast::AlterTableKind::kSetStorage:
@@ -226,6 +232,13 @@ RelationLockMode lock_of(const ast::AlterTableCommand& command) {
     }
 }
 
+bool suits_views(const ast::AlterTableCommand& command) {
+    using enum ast::AlterTableKind;
+    return std::ranges::count(
+        std::array{kSetDefault, kDropDefault, kSetOptions, kResetOptions, kChangeOwner},
+        command.kind);
+}
+
 /// The strongest that one of its commands needs.
 RelationLockMode lock_of(const ast::AlterTableStatement& statement) {
     RelationLockMode mode = RelationLockMode::kAccessShare;
@@ -240,19 +253,28 @@ Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementC
     const auto& statement = syntax.as<ast::AlterTableStatement>();
     bool only_owner = statement.commands.size() == 1 &&
                       statement.commands[0].kind == ast::AlterTableKind::kChangeOwner;
-    if (statement.object_type != ast::ObjectType::kTable && !only_owner)
+    const bool for_views = std::ranges::all_of(statement.commands, suits_views),
+               says_view = statement.object_type == ast::ObjectType::kView;
+    if (statement.object_type != ast::ObjectType::kTable && !only_owner &&
+        !(says_view && for_views))
         return not_supported("this form of ALTER");
     RelationPtr relation = TRY(find_relation(statement.relation, context, statement.if_exists));
     if (!relation) {
         skip_notice("relation", statement.relation.name, context);
         return std::string("ALTER TABLE");
     }
+    if (says_view && relation->kind != RelationKind::kView)
+        return error(SqlState::kWrongObjectType, "\"{}\" is not a view", relation->name);
     TRY(require_unused(*relation, "ALTER TABLE", context));
     if (may_alter_online(statement, *relation, context) &&
         TRY(OnlineAlteration(statement, context).run()))
         return std::string("ALTER TABLE");
     if (relation->kind == RelationKind::kTable) {
         relation = TRY(lock_table(statement.relation, lock_of(statement), context));
+    } else if (relation->kind == RelationKind::kView && for_views) {
+        TRY(require_owner(*relation, context));
+        relation = TRY(
+            lock_table_or_view(statement.relation, RelationLockMode::kAccessExclusive, context));
     } else if (statement.object_type == ast::ObjectType::kTable && !only_owner) {
         return error(SqlState::kWrongObjectType, "\"{}\" is not a table", relation->name);
     }

@@ -203,4 +203,15 @@ void skip_notice(std::string_view word, std::string_view name, StatementContext&
                    fmt::format("{} \"{}\" does not exist, skipping", word, name));
 }
 
+Result<RelationPtr> lock_table_or_view(const ast::RelationName& name, RelationLockMode mode,
+                                       StatementContext& context) {
+    for (Oid locked = kInvalidOid;;) {
+        const RelationPtr view = TRY(find_relation(name, context));
+        if (view->kind != RelationKind::kView) return lock_table(name, mode, context);
+        if (std::exchange(locked, view->oid) == view->oid) return view;
+        TRY(context.transaction().lock_relation(locked, mode));
+        TRY(context.refresh_catalog());
+    }
+}
+
 }  // namespace aerolith

@@ -46,4 +46,8 @@ std::string display_name(const ast::RelationName& name);
 /// NOTICE of DROP ... IF EXISTS: `index "i" does not exist, skipping`.
 void skip_notice(std::string_view word, std::string_view name, StatementContext& context);
 
+/// As lock_table(), but that it may be a view.
+Result<RelationPtr> lock_table_or_view(const ast::RelationName& name, RelationLockMode mode,
+                                       StatementContext& context);
+
 }  // namespace aerolith

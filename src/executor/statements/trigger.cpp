@@ -35,7 +35,15 @@ Status check_form(const ast::CreateTriggerStatement& statement, const RelationDe
         if (!instead && statement.each_row)
             return wrong("view", "Views cannot have row-level BEFORE or AFTER triggers.");
         if (events.truncate) return wrong("view", "Views cannot have TRUNCATE triggers.");
-        return not_supported("a trigger on a view");
+        if (!statement.old_table.empty() || !statement.new_table.empty())
+            return wrong("view", "Triggers on views cannot have transition tables.");
+        const char* fault = !statement.each_row          ? "must be FOR EACH ROW"
+                            : statement.when             ? "cannot have WHEN conditions"
+                            : !statement.columns.empty() ? "cannot have column lists"
+                                                         : nullptr;
+        return instead && fault
+                   ? error(SqlState::kFeatureNotSupported, "INSTEAD OF triggers {}", fault)
+                   : Status();
     }
     if (table.kind != RelationKind::kTable)
         return error(SqlState::kWrongObjectType, "relation \"{}\" cannot have triggers", table.name)
@@ -96,7 +104,7 @@ Result<std::string> execute_create_trigger(const ast::Statement& syntax,
     TRY(check_form(statement, *relation));
     TRY(require_privilege(*relation, privilege::kTrigger, context));
     const RelationPtr table =
-        TRY(lock_table(statement.table, RelationLockMode::kShareRowExclusive, context));
+        TRY(lock_table_or_view(statement.table, RelationLockMode::kShareRowExclusive, context));
     TriggerDescriptor trigger;
     trigger.name = statement.name;
     trigger.function = TRY(trigger_function(statement.function, context));

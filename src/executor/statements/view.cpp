@@ -3,6 +3,7 @@
 #include "executor/statements/inner_query.h"
 #include "executor/statements/names.h"
 #include "executor/statements/stored_expressions.h"
+#include "executor/statements/view_options.h"
 #include "parser/ast/create_table.h"
 #include "parser/ast/create_view.h"
 #include "types/type_info.h"
@@ -22,7 +23,7 @@ Status check_replaceable(const RelationDescriptor& old, const RelationDescriptor
                 .hint(
                     "Use ALTER VIEW ... RENAME COLUMN ... to change name of view column instead.");
         }
-        if (old.columns[i].type.oid != view.columns[i].type.oid) {
+        if (old.columns[i].type != view.columns[i].type) {
             return error(SqlState::kInvalidTableDefinition,
                          "cannot change data type of view column \"{}\" from {} to {}",
                          old.columns[i].name, format_type(old.columns[i].type),
@@ -49,9 +50,7 @@ Result<bool> is_temporary(const ast::CreateViewStatement& statement, const Bound
 Result<std::string> execute_create_view(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateViewStatement>();
     if (statement.recursive) return not_supported("a recursive view");
-    if (statement.check_option != ast::ViewCheckOption::kNone)
-        return not_supported("WITH CHECK OPTION");
-    if (!statement.options.empty()) return not_supported("view options");
+
     if (statement.query->as<ast::SelectStatement>().into)
         return Error(SqlState::kFeatureNotSupported, "views must not contain SELECT INTO");
     if (const ast::WithClause* with = statement.query->as<ast::SelectStatement>().with) {
@@ -94,12 +93,19 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
         TRY(print_stored(statement.query->as<ast::SelectStatement>(), view, context));
     view.view_sql = std::move(stored.text);
     view.depends_on.assign(stored.uses.begin(), stored.uses.end());
+    if (statement.check_option != ast::ViewCheckOption::kNone)
+        view.options = {statement.check_option == ast::ViewCheckOption::kLocal
+                            ? "check_option=local"
+                            : "check_option=cascaded"};
+    TRY(change_view_options(view, statement.options, false, context));
     RelationPtr existing = context.catalog().find_relation(view.schema, view.name);
     if (existing && statement.replace) {
         if (existing->kind != RelationKind::kView)
             return error(SqlState::kWrongObjectType, "\"{}\" is not a view", view.name);
         TRY(require_owner(*existing, context));
         TRY(check_replaceable(*existing, view));
+        std::ranges::copy(existing->columns, view.columns.begin());
+        view.triggers = existing->triggers;
         view.owner = existing->owner;
         view.acl = existing->acl;
         view.comment = existing->comment;

@@ -54,8 +54,8 @@ std::vector<RowTypeField> trigger_fields(const RelationDescriptor& table,
 Triggers::Triggers(const RelationPtr& table, std::vector<std::int16_t> row, ExecContext& context)
     : table_(table), row_(std::move(row)), context_(context) {
     for (const TriggerDescriptor& trigger : table->triggers) {
-        const bool awake = trigger.enabled == 'A' ||
-                           trigger.enabled == (context.keeps_foreign_keys ? 'O' : 'R');
+        const bool awake =
+            trigger.enabled == 'A' || trigger.enabled == (context.keeps_foreign_keys ? 'O' : 'R');
         if (awake) triggers_.push_back(&trigger);
     }
 }
@@ -85,7 +85,7 @@ Result<bool> Triggers::before_row(Operation operation, const Chunk* before, Chun
     call.old_row = before ? &old_row : nullptr;
     call.new_row = after ? &new_row : nullptr;
     for (const TriggerDescriptor* trigger : triggers_) {
-        if (!fires(*trigger, 'b', true, operation)) continue;
+        if (!fires(*trigger, table_->has_rows() ? 'b' : 'i', true, operation)) continue;
         call.trigger = trigger;
         const auto outcome = TRY(context_.internal->fire(call));
         if (!outcome.row) return false;
@@ -128,8 +128,8 @@ Status Triggers::after_rows(Operation operation, const Chunk* before, const Chun
     for (std::size_t at = 0; at < count; ++at) {
         for (const TriggerDescriptor* trigger : firing) {
             ForeignKeyEvent event{ForeignKeyEvent::Kind::kTrigger, {}, {}, {}};
-            event.trigger = std::make_shared<const TriggerEvent>(TriggerEvent{
-                table_, trigger->oid, operation, row_, old_rows, new_rows, at, rows});
+            event.trigger = std::make_shared<const TriggerEvent>(
+                TriggerEvent{table_, trigger->oid, operation, row_, old_rows, new_rows, at, rows});
             context_.foreign_key_events.push_back(std::move(event));
         }
     }

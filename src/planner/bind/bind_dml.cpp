@@ -1,3 +1,4 @@
+#include "common/scoped_value.h"
 #include "functions/json/query_options.h"
 #include "functions/registry.h"
 #include "planner/bind/column_names.h"
@@ -128,6 +129,8 @@ void Binder::bind_foreign_keys(LogicalModify& modify) {
 }
 
 Status Binder::bind_checks(LogicalModify& modify) {
+    const ScopedValue unnoted(notes_columns_, false);
+    const auto of_views = std::ssize(modify.checks);
     TRY(bind_generated(modify));
     bind_foreign_keys(modify);
     for (const ConstraintDescriptor& constraint : modify.table->constraints) {
@@ -140,7 +143,7 @@ Status Binder::bind_checks(LogicalModify& modify) {
                                                            ExprPlace::kCheck))});
     }
     // PostgreSQL checks constraints in the order of their names.
-    std::ranges::sort(modify.checks, {}, &RowCheck::name);
+    std::ranges::sort(modify.checks.begin() + of_views, modify.checks.end(), {}, &RowCheck::name);
     return {};
 }
 

@@ -21,13 +21,14 @@ Result<ExprPtr> Binder::bind_system_column(const ScopeTable& table, const System
                                                             : 0;
         return make_constant(Value::of<std::int32_t>({column.type}, value), location);
     }
-    for (const ScanColumn& known : *table.system) {
-        if (known.number == column.number) return make_column(known.id, known.type, location);
+    auto read = std::ranges::find(*table.system, column.number, &ScanColumn::number);
+    if (read == table.system->end()) {
+        read = table.system->insert(
+            read, {column.number, new_column(), std::string(column.name), {column.type}});
+        remember_source(read->id, table.source, column.number);
     }
-    const ColumnId id = new_column();
-    table.system->push_back({column.number, id, std::string(column.name), {column.type}});
-    remember_source(id, table.source, column.number);
-    return make_column(id, {column.type}, location);
+    if (record_) record_->system_columns[read->id] = {read->name, table.system->front().id};
+    return make_column(read->id, read->type, location);
 }
 
 Result<ExprPtr> Binder::bind_expr(const ast::Expr& expr, const Scope& scope, ExprPlace place) {

@@ -2,6 +2,7 @@
 #include "planner/bind/binder.h"
 #include "planner/bind/column_names.h"
 #include "planner/bind/json/json_binder.h"
+#include "planner/bind/views/view_change.h"
 #include "runtime/stack_depth.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
@@ -92,7 +93,7 @@ LogicalPtr Binder::scan_table(RelationPtr table, std::string_view alias, Scope& 
     entry.relation = table;
     entry.source = table->oid;
     entry.scan = scan.get();
-    entry.system = &scan->columns;
+    if (table->has_rows()) entry.system = &scan->columns;
     for (const ColumnDescriptor& column : table->columns) {
         if (column.dropped) continue;
         ColumnId id = new_column();
@@ -189,7 +190,7 @@ Result<LogicalPtr> Binder::bind_relation_ref(const ast::RelationRef& ref, Scope&
         }
     }
     if (!relation) relation = TRY(find_relation(ref.name));
-    if (relation->kind == RelationKind::kView) {
+    if (relation->kind == RelationKind::kView && relation->oid != changed_target_) {
         TRY(check_views_allowed(*relation));
         return bind_view(relation, ref, scope);
     }
@@ -226,10 +227,11 @@ Result<LogicalPtr> Binder::bind_view(const RelationPtr& view, const ast::Relatio
     auto hidden_frames = std::exchange(with_frames_, {});
     bool recording = std::exchange(recording_, false);
     QueryRecord* record = std::exchange(record_, nullptr);
-    Oid reader = std::exchange(check_as_, view->owner);
+    Oid reader = std::exchange(check_as_, reader_of(*view));
     Variables* variables = std::exchange(environment_.variables, nullptr);
     std::string_view alias = ref.alias.name.empty() ? ref.name.name : ref.alias.name;
     if (view->schema != kInvalidOid) outer_locks_ = locks_on(alias, scope);
+    if (!outer_locks_.empty()) access(view->oid, reader).needed |= privilege::kUpdate;
     Result<SelectOutput> bound =
         bind_select(statements.front().statement->as<ast::SelectStatement>(), nullptr, true);
     recording_ = recording;

@@ -1,5 +1,6 @@
 #include "planner/bind/select_level.h"
 #include "planner/bind/target_columns.h"
+#include "planner/bind/views/view_change.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -181,16 +182,16 @@ Result<LogicalPtr> Binder::insert_source(const ast::InsertStatement& statement,
 
 Result<BoundStatement> Binder::bind_insert(const ast::InsertStatement& statement) {
     auto insert = std::make_unique<LogicalInsert>();
-    insert->table = TRY(find_target(statement.relation));
+    insert->table = TRY(find_target(statement.relation, TriggerDescriptor::kInsert));
     const RelationDescriptor& table = *insert->table;
     insert->alias = statement.alias.empty() ? table.name : std::string(statement.alias);
     std::vector<std::int16_t> columns = TRY(insert_columns(table, statement.columns));
     access(table.oid, check_as_).needed |= privilege::kInsert;
-    access(table.oid, check_as_).inserted.insert(columns.begin(), columns.end());
-    insert->given = columns;
+
     std::vector<ExprPtr> given;
     LogicalPtr source = std::make_unique<LogicalEmpty>();
     if (statement.source) source = TRY(insert_source(statement, table, columns, given));
+    insert->given.assign(columns.begin(), columns.begin() + std::ssize(given));
     for (const ColumnDescriptor& column : table.columns) {
         if (column.dropped) continue;
         ExprPtr value;
@@ -218,18 +219,17 @@ Result<BoundStatement> Binder::bind_insert(const ast::InsertStatement& statement
     }
     insert->row = row_columns(table);
     insert->children.push_back(std::move(source));
-    TRY(bind_checks(*insert));
     BoundStatement bound;
     Scope scope;
     add_row_to_scope(insert->row, insert->alias, true, scope);
     scope.tables.back().source = table.oid;
-    scope.tables.back().system = &insert->system;
+    if (table.kind == RelationKind::kTable) scope.tables.back().system = &insert->system;
     if (statement.alias.empty()) scope.tables.back().schema = schema_name(table);
     for (const ScanColumn& column : insert->row)
         remember_source(column.id, table.oid, column.number);
     if (statement.on_conflict) TRY(bind_on_conflict(*statement.on_conflict, *insert));
     TRY(bind_returning(statement.returning, *insert, scope, bound));
-    TRY(secure_change(*insert, nullptr));
+    TRY(ViewChange(*this, *insert, nullptr, statement.on_conflict).rewrite());
     bound.plan = std::move(insert);
     return bound;
 }
@@ -281,10 +281,9 @@ Status Binder::infer_arbiters(const ast::OnConflict& syntax, LogicalInsert& inse
     return {};
 }
 
-Status Binder::bind_on_conflict(const ast::OnConflict& syntax, LogicalInsert& insert) {
+Status Binder::bind_arbiters(const ast::OnConflict& syntax, LogicalInsert& insert) {
     const RelationDescriptor& table = *insert.table;
-    insert.conflict.action =
-        syntax.do_update ? ConflictClause::Action::kUpdate : ConflictClause::Action::kNothing;
+
     if (!syntax.constraint.empty()) {
         const ConstraintDescriptor* constraint = table.find_constraint(syntax.constraint);
         if (!constraint) {
@@ -323,6 +322,13 @@ Status Binder::bind_on_conflict(const ast::OnConflict& syntax, LogicalInsert& in
     for (Oid arbiter : insert.conflict.arbiters)
         for (const IndexColumn& column : table.find_index(arbiter)->columns)
             if (column.number > 0) access(table.oid, check_as_).selected.insert(column.number);
+    return {};
+}
+
+Status Binder::bind_on_conflict(const ast::OnConflict& syntax, LogicalInsert& insert) {
+    const RelationDescriptor& table = *insert.table;
+    insert.conflict.action =
+        syntax.do_update ? ConflictClause::Action::kUpdate : ConflictClause::Action::kNothing;
     if (!syntax.do_update) return {};
     insert.conflict.excluded = row_columns(table);
     for (const ScanColumn& column : insert.conflict.excluded)
@@ -332,8 +338,7 @@ Status Binder::bind_on_conflict(const ast::OnConflict& syntax, LogicalInsert& in
     if (insert.alias == table.name) both.tables.back().schema = schema_name(table);
     add_row_to_scope(insert.conflict.excluded, "excluded", true, both);
     insert.conflict.assignments = TRY(bind_assignments(syntax.assignments, table, both));
-    for (const AssignmentTarget& target : insert.conflict.assignments)
-        access(table.oid, check_as_).updated.insert(target.number);
+
     if (syntax.where) {
         insert.conflict.where = TRY(coercer_.coerce_to_boolean(
             TRY(bind_expr(*syntax.where, both, ExprPlace::kWhere)), "WHERE"));

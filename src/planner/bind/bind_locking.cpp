@@ -72,7 +72,7 @@ Status Binder::lock_table(const ast::LockingClause& clause, Scope& scope, std::s
     if (const RelationDescriptor& relation = *scope.tables[table].relation; relation.has_query())
         return error(SqlState::kWrongObjectType, "cannot lock rows in materialized view \"{}\"",
                      relation.name);
-    RowMark mark = mark_target(scope, table, kStrengths[static_cast<int>(clause.strength)]);
+    RowMark mark = mark_target(scope.tables[table], kStrengths[static_cast<int>(clause.strength)]);
     mark.wait = static_cast<LockWait>(clause.wait);
     use_table(mark.table, TableAccess::kLockRows);
     access(mark.table->oid, check_as_).needed |= privilege::kUpdate;

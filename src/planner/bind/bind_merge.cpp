@@ -60,7 +60,7 @@ Result<BoundStatement> Binder::bind_merge(const ast::MergeStatement& statement) 
     Scope& target = *scopes_.emplace_back(std::make_unique<Scope>());
     LogicalPtr target_rows = TRY(bind_relation_ref(*statement.relation, target));
     merge->alias = target.tables.front().alias;
-    merge->mark = mark_target(target, 0, RowLockStrength::kUpdate);
+    merge->mark = mark_target(target.tables[0], RowLockStrength::kUpdate);
 
     Scope& source = *scopes_.emplace_back(std::make_unique<Scope>());
     source.beside = &target;

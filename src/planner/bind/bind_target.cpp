@@ -1,9 +1,11 @@
 #include "planner/bind/binder.h"
+#include "planner/bind/recheck.h"
+#include "planner/bind/views/view_change.h"
 
 /// The table that INSERT, UPDATE and DELETE change.
 namespace aerolith {
 
-Result<RelationPtr> Binder::find_target(const ast::RelationName& name) {
+Result<RelationPtr> Binder::find_target(const ast::RelationName& name, std::uint8_t event) {
     std::string_view schema = name.schema;
     RelationPtr table = TRY(find_relation(name, true));
     if (!table && (schema.empty() || VirtualTables::find(schema, name.name))) {
@@ -18,8 +20,7 @@ Result<RelationPtr> Binder::find_target(const ast::RelationName& name) {
         }
     }
     if (!table) table = TRY(find_relation(name));
-    if (table->kind == RelationKind::kView)
-        return not_supported("changing data through a view", name.location);
+
     if (table->kind == RelationKind::kMaterializedView) {
         return error(SqlState::kWrongObjectType, "cannot change materialized view \"{}\"",
                      table->name);
@@ -29,7 +30,44 @@ Result<RelationPtr> Binder::find_target(const ast::RelationName& name) {
             .at(name.location);
     }
     use_table(table, TableAccess::kWrite);
-    return table;
+    return ViewChange::as_target(table, event, environment_);
+}
+
+void Binder::note_written(const LogicalModify& change) {
+    RelationAccess& used = access(change.table->oid, check_as_);
+    const bool inserts = change.kind == LogicalKind::kInsert;
+    (inserts ? used.inserted : used.updated).insert(change.given.begin(), change.given.end());
+    if (!inserts) return;
+    for (const AssignmentTarget& target :
+         static_cast<const LogicalInsert&>(change).conflict.assignments)
+        used.updated.insert(target.number);
+}
+
+Status Binder::complete_change(LogicalModify& change, const ScopeTable* target,
+                               const ast::OnConflict* conflict) {
+    note_written(change);
+    if (conflict) TRY(bind_arbiters(*conflict, static_cast<LogicalInsert&>(change)));
+    if (change.kind == LogicalKind::kDelete) {
+        auto& erase = static_cast<LogicalDelete&>(change);
+        erase.mark = mark_target(*target, RowLockStrength::kUpdate);
+        erase.row = erase.mark.columns;
+        std::erase_if(erase.row, [](const ScanColumn& column) { return column.number < 0; });
+        erase.recheck = conditions_to_recheck(change.child());
+        bind_foreign_keys(change);
+        return secure_change(change, target);
+    }
+    if (change.kind == LogicalKind::kUpdate) {
+        auto& update = static_cast<LogicalUpdate&>(change);
+        // Who changes a key takes the stronger lock, as in PostgreSQL.
+        const bool changes_key = std::ranges::any_of(change.given, [&](std::int16_t column) {
+            return is_key_column(*change.table, column);
+        });
+        update.mark = mark_target(
+            *target, changes_key ? RowLockStrength::kUpdate : RowLockStrength::kNoKeyUpdate);
+        update.recheck = conditions_to_recheck(change.child());
+    }
+    TRY(bind_checks(change));
+    return secure_change(change, target);
 }
 
 /// FROM of UPDATE and USING of DELETE: the target stands there, but LATERAL must not read it.
@@ -49,8 +87,7 @@ std::vector<ScanColumn> Binder::row_columns(const RelationDescriptor& table) {
     return row;
 }
 
-RowMark Binder::mark_target(Scope& scope, std::size_t table, RowLockStrength strength) {
-    ScopeTable& entry = scope.tables[table];
+RowMark Binder::mark_target(const ScopeTable& entry, RowLockStrength strength) {
     RowMark mark;
     mark.table = entry.relation;
     mark.alias = entry.alias;

@@ -2,9 +2,9 @@
 #include <set>
 
 #include "common/assert.h"
-#include "planner/bind/recheck.h"
 #include "planner/bind/select_level.h"
 #include "planner/bind/target_columns.h"
+#include "planner/bind/views/view_change.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -135,7 +135,7 @@ Result<LogicalPtr> Binder::keep_where(const ast::Expr& where, LogicalPtr plan, c
 
 Result<BoundStatement> Binder::bind_update(const ast::UpdateStatement& statement) {
     auto update = std::make_unique<LogicalUpdate>();
-    update->table = TRY(find_target(statement.relation->name));
+    update->table = TRY(find_target(statement.relation->name, TriggerDescriptor::kUpdate));
     const RelationDescriptor& table = *update->table;
     access(table.oid, check_as_).needed |= privilege::kUpdate;
     changed_target_ = table.oid;
@@ -145,25 +145,17 @@ Result<BoundStatement> Binder::bind_update(const ast::UpdateStatement& statement
     scopes_.push_back(std::make_unique<Scope>());
     Scope& scope = *scopes_.back();
     LogicalPtr plan = TRY(bind_relation_ref(*statement.relation, scope));
-    update->mark = mark_target(scope, 0, RowLockStrength::kNoKeyUpdate);
+
     if (!statement.from.empty())
         plan = join_pair(JoinKind::kInner, std::move(plan),
                          TRY(bind_from_beside_target(statement.from, scope)));
     if (statement.where) plan = TRY(keep_where(*statement.where, std::move(plan), scope));
     update->assignments = TRY(bind_assignments(statement.assignments, table, scope));
-    for (const AssignmentTarget& target : update->assignments) {
-        access(table.oid, check_as_).updated.insert(target.number);
+    for (const AssignmentTarget& target : update->assignments)
         update->given.push_back(target.number);
-    }
-    // Who changes a key takes the stronger lock, as in PostgreSQL.
-    if (std::ranges::any_of(update->assignments, [&](const AssignmentTarget& assignment) {
-            return is_key_column(table, assignment.number);
-        }))
-        update->mark.strength = RowLockStrength::kUpdate;
-    update->recheck = conditions_to_recheck(*plan);
     // RETURNING and checks see the new row under ids of its own; columns of FROM stay as they are.
     update->row = row_columns(table);
-    TRY(bind_checks(*update));
+
     for (const ScanColumn& column : update->row)
         remember_source(column.id, table.oid, column.number);
     std::map<ColumnId, ColumnId> renamed;
@@ -177,19 +169,19 @@ Result<BoundStatement> Binder::bind_update(const ast::UpdateStatement& statement
         if (auto new_id = renamed.find(visible.expr->column()); new_id != renamed.end())
             visible.expr->payload.emplace<ColumnId>(new_id->second);
     }
-    complete_mark(update->mark, scope.tables.front());
-    scope.tables.front().system = &update->system;
+
+    if (scope.tables.front().system) scope.tables.front().system = &update->system;
     update->children.push_back(std::move(plan));
     BoundStatement bound;
     TRY(bind_returning(statement.returning, *update, scope, bound));
-    TRY(secure_change(*update, &scope.tables.front()));
+    TRY(ViewChange(*this, *update, &scope.tables.front(), nullptr).rewrite());
     bound.plan = std::move(update);
     return bound;
 }
 
 Result<BoundStatement> Binder::bind_delete(const ast::DeleteStatement& statement) {
     auto erase = std::make_unique<LogicalDelete>();
-    erase->table = TRY(find_target(statement.relation->name));
+    erase->table = TRY(find_target(statement.relation->name, TriggerDescriptor::kDelete));
     access(erase->table->oid, check_as_).needed |= privilege::kDelete;
     changed_target_ = erase->table->oid;
     erase->alias = statement.relation->alias.name.empty()
@@ -198,20 +190,18 @@ Result<BoundStatement> Binder::bind_delete(const ast::DeleteStatement& statement
     scopes_.push_back(std::make_unique<Scope>());
     Scope& scope = *scopes_.back();
     LogicalPtr plan = TRY(bind_relation_ref(*statement.relation, scope));
-    erase->mark = mark_target(scope, 0, RowLockStrength::kUpdate);
-    erase->row = erase->mark.columns;
+
     if (!statement.using_tables.empty()) {
         plan = join_pair(JoinKind::kInner, std::move(plan),
                          TRY(bind_from_beside_target(statement.using_tables, scope)));
     }
     if (statement.where) plan = TRY(keep_where(*statement.where, std::move(plan), scope));
-    erase->recheck = conditions_to_recheck(*plan);
-    bind_foreign_keys(*erase);
+
     erase->children.push_back(std::move(plan));
     BoundStatement bound;
     TRY(bind_returning(statement.returning, *erase, scope, bound));
-    complete_mark(erase->mark, scope.tables.front());
-    TRY(secure_change(*erase, &scope.tables.front()));
+
+    TRY(ViewChange(*this, *erase, &scope.tables.front(), nullptr).rewrite());
     bound.plan = std::move(erase);
     return bound;
 }

@@ -11,6 +11,7 @@
 #include "parser/ast/merge.h"
 #include "parser/ast/select.h"
 #include "parser/parser.h"
+#include "planner/bind/bound_statement.h"
 #include "planner/bind/resolve.h"
 #include "planner/bind/scope.h"
 #include "planner/bind/variables.h"
@@ -43,45 +44,6 @@ struct BindEnvironment {
     std::vector<Oid> inlined = {};
     /// Of what is only looked at, and of the checks of constraints, which have to see all rows.
     bool ignores_policies = false;
-};
-
-/// A result column as RowDescription and CREATE TABLE AS need it.
-struct ResultField {
-    std::string name;
-    Type type;
-    ColumnId id = 0;
-    Oid table = kInvalidOid;  // of a plain column reference
-    std::int16_t attribute = 0;
-};
-
-enum class TableAccess : std::uint8_t { kRead, kLockRows, kWrite };
-
-struct TableUse {
-    RelationPtr table;
-    TableAccess access = TableAccess::kRead;
-};
-
-/// What a statement does with a relation, and in whose name.
-struct RelationAccess {
-    Oid relation = kInvalidOid;
-    Oid role =
-        kInvalidOid;  // invalid: the current user; else the owner of the view it is read through
-    Privileges needed = 0;                               // beside or without columns
-    std::set<std::int16_t> selected, inserted, updated;  // columns
-};
-
-/// A query or data change with all names and types settled.
-struct BoundStatement {
-    LogicalPtr plan;
-    std::vector<ResultField> fields;  // empty with returns_rows false
-    bool returns_rows = false;
-    ast::StatementKind kind = ast::StatementKind::kSelect;
-    std::vector<TableUse> tables;
-    std::vector<RelationAccess> accesses;
-    std::vector<Oid> parameters;
-    std::vector<RoutinePtr> routines;  // that the plan points to
-    ExprPtr as_of;                     // AS OF SYSTEM TIME of the whole statement; null: none
-    ColumnId next_column = 0;          // first id the statement has not used
 };
 
 /// Where an expression stands: decides what it may contain and how errors word it.
@@ -161,6 +123,7 @@ class Binder {
 
   private:
     friend class JsonBinder;
+    friend class ViewChange;
 
     struct SelectOutput {
         LogicalPtr plan;
@@ -499,6 +462,7 @@ class Binder {
                                      const std::vector<std::int16_t>& columns,
                                      std::vector<ExprPtr>& values);
     Status infer_arbiters(const ast::OnConflict& syntax, LogicalInsert& insert);
+    Status bind_arbiters(const ast::OnConflict& syntax, LogicalInsert& insert);
     Status bind_on_conflict(const ast::OnConflict& syntax, LogicalInsert& insert);
     Result<std::vector<AssignmentTarget>> bind_assignments(ast::List<ast::Assignment> assignments,
                                                            const RelationDescriptor& table,
@@ -544,9 +508,13 @@ class Binder {
                                      ExprPtr value, const PartTarget& target, const Scope& scope);
     Result<ExprPtr> assign(ExprPtr value, const ColumnDescriptor& column);
     std::string schema_name(const RelationDescriptor& relation) const;
-    Result<RelationPtr> find_target(const ast::RelationName& name);
+    Result<RelationPtr> find_target(const ast::RelationName& name, std::uint8_t event = 0);
+    /// Of a change whose clauses are bound: what its table adds to them. `target`: null of INSERT.
+    Status complete_change(LogicalModify& change, const ScopeTable* target,
+                           const ast::OnConflict* conflict);
+    void note_written(const LogicalModify& change);
     std::vector<ScanColumn> row_columns(const RelationDescriptor& table);
-    RowMark mark_target(Scope& scope, std::size_t table, RowLockStrength strength);
+    RowMark mark_target(const ScopeTable& table, RowLockStrength strength);
     /// With the system columns that were named since the mark was made.
     static void complete_mark(RowMark& mark, const ScopeTable& table);
     ColumnId row_key_of(LogicalScan& scan);

@@ -46,6 +46,8 @@ void Deparser::put_query(const QueryRecord& query, Names columns, bool visible_n
     std::set<std::string> outer_names = taken_;
     for (const auto& [id, call] : query.outer_aggregates) outer_aggregates_[id] = call.get();
     name_tables(query);
+    for (const auto& [id, column] : query.system_columns)
+        labels_[id] = {labels_[column.second].table, column.first};
     put_with(query);
     bool combined = !query.branches.empty();
     if (combined)

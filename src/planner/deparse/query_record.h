@@ -53,6 +53,8 @@ struct QueryRecord {
     std::vector<WindowSpecification> windows;  // by position in syntax->windows
     std::vector<OutputColumn> columns;
     std::map<ColumnId, ExprPtr> outer_aggregates;  // written here, of a query around
+    /// Those that are named here: their names, and another column of the same table.
+    std::map<ColumnId, std::pair<std::string, ColumnId>> system_columns;
 };
 
 }  // namespace aerolith

@@ -175,8 +175,9 @@ void push(LogicalPtr& op, Conditions conditions, int level) {
         case LogicalKind::kFilter: {
             // What a barrier hides is hidden from the query around it.
             auto& filter = static_cast<LogicalFilter&>(*op);
+            level += filter.is_barrier;
             for (ExprPtr& condition : filter.conditions)
-                conditions.push_back({std::move(condition), level + (filter.is_barrier ? 1 : 0)});
+                conditions.push_back({std::move(condition), level});
             LogicalPtr child = std::move(op->children.front());
             op = std::move(child);
             return push(op, std::move(conditions), level);

@@ -1,3 +1,4 @@
+#include "planner/bind/views/simple_view.h"
 #include "session/catalog_functions/list.h"
 #include "session/session_impl.h"
 #include "types/oid/object_names.h"
@@ -42,16 +43,28 @@ Result<Value> always_false(SessionImpl&, const std::vector<Value>&) {
     return Value::boolean(false);
 }
 
-Result<Value> relation_is_updatable(SessionImpl& session, const std::vector<Value>& arguments) {
-    constexpr std::int32_t kInsertUpdateDelete = 28;
-    RelationPtr relation =
+/// As PostgreSQL has them: 4 for UPDATE, 8 for INSERT, 16 for DELETE.
+Result<std::int32_t> change_bits(SessionImpl& session, const std::vector<Value>& arguments,
+                                 std::int16_t column) {
+    const RelationPtr relation =
         session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
-    return Value::int4(relation && relation->kind == RelationKind::kTable ? kInsertUpdateDelete
-                                                                          : 0);
+    if (!relation) return 0;
+    const std::uint8_t events = TRY(possible_changes(*relation, column, arguments.back().as<bool>(),
+                                                     session.bind_environment()));
+    return (events & TriggerDescriptor::kUpdate ? 4 : 0) |
+           (events & TriggerDescriptor::kInsert ? 8 : 0) |
+           (events & TriggerDescriptor::kDelete ? 16 : 0);
+}
+
+Result<Value> relation_is_updatable(SessionImpl& session, const std::vector<Value>& arguments) {
+    return Value::int4(TRY(change_bits(session, arguments, 0)));
 }
 
 Result<Value> column_is_updatable(SessionImpl& session, const std::vector<Value>& arguments) {
-    return Value::boolean(TRY(relation_is_updatable(session, arguments)).as<std::int32_t>() != 0);
+    constexpr std::int32_t kUpdateAndDelete = 20;
+    const auto column = arguments[1].as<std::int16_t>();
+    return Value::boolean(column > 0 && (TRY(change_bits(session, arguments, column)) &
+                                         kUpdateAndDelete) == kUpdateAndDelete);
 }
 
 Result<Value> replica_identity_index(SessionImpl& session, const std::vector<Value>& arguments) {

@@ -17,7 +17,7 @@ Status discard_everything(SessionImpl& session) {
     session.storage().transactions().lock_manager().release_all_advisory(session.slot().locks());
     session.pending_notifications().add(PendingNotifications::Kind::kUnlistenAll);
     session.sequence_cache().clear();
-    return session.drop_temporary_tables();
+    return session.drop_temporary_objects();
 }
 
 }  // namespace
@@ -37,7 +37,7 @@ Result<std::string> execute_discard(const ast::Statement& syntax, std::string_vi
             session.sequence_cache().clear();
             return std::string("DISCARD SEQUENCES");
         case ast::DiscardTarget::kTemp:
-            TRY(session.drop_temporary_tables());
+            TRY(session.drop_temporary_objects());
             return std::string("DISCARD TEMP");
     }
     UNREACHABLE();

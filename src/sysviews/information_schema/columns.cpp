@@ -1,4 +1,5 @@
 #include "functions/misc/declared_size.h"
+#include "planner/bind/views/simple_view.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/session_impl.h"
 #include "sysviews/facts.h"
@@ -106,6 +107,9 @@ Status produce_columns(SystemViewContext& context, const VirtualTable::Emit& emi
                     relation->kind == RelationKind::kTable};
         for (const ColumnDescriptor& column : relation->columns) {
             if (column.dropped || !role.has(*relation, column)) continue;
+            if (relation->kind == RelationKind::kView)
+                owner.updatable =
+                    is_updatable(*relation, column.number, context.session.bind_environment());
             set_column(row, owner, column.number, column.name, column.type, column.not_null);
             if (column.identity)
                 set_identity(row, catalog, oid, column);

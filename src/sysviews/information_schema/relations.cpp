@@ -1,3 +1,4 @@
+#include "planner/bind/views/simple_view.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/session_impl.h"
 #include "sysviews/facts.h"
@@ -46,7 +47,8 @@ Status produce_tables(SystemViewContext& context, const VirtualTable::Emit& emit
         if (!role.has(*relation)) continue;
         bool is_view = relation->kind == RelationKind::kView;
         TRY(emit_table(row, context.session.database_name(), catalog.schema(relation->schema)->name,
-                       relation->name, is_view, !is_view));
+                       relation->name, is_view,
+                       is_updatable(*relation, 0, context.session.bind_environment())));
     }
     for (const TableFact& fact : table_facts()) {
         TRY(emit_table(row, context.session.database_name(), fact.schema, fact.name,
@@ -63,13 +65,22 @@ Status produce_views(SystemViewContext& context, const VirtualTable::Emit& emit)
         if (relation->kind != RelationKind::kView || !role.has(*relation)) continue;
         row.set("table_catalog", context.session.database_name())
             .set("table_schema", catalog.schema(relation->schema)->name);
-        row.set("table_name", relation->name).set("check_option", "NONE");
+        const std::string_view option = relation->option("check_option");
+        row.set("table_name", relation->name)
+            .set("check_option", option.empty()      ? "NONE"
+                                 : option == "local" ? "LOCAL"
+                                                     : "CASCADED");
         if (role.owns(*relation))
             row.set("view_definition", shown_view(context.session, *relation));
-        row.set("is_updatable", "NO")
-            .set("is_insertable_into", "NO")
-            .set("is_trigger_updatable", "NO");
-        TRY(row.set("is_trigger_deletable", "NO").set("is_trigger_insertable_into", "NO").emit());
+        const char* updatable =
+            yes_or_no(is_updatable(*relation, 0, context.session.bind_environment()));
+        const std::uint8_t instead = relation->instead_of();
+        row.set("is_updatable", updatable)
+            .set("is_insertable_into", updatable)
+            .set("is_trigger_updatable", yes_or_no(instead & TriggerDescriptor::kUpdate))
+            .set("is_trigger_deletable", yes_or_no(instead & TriggerDescriptor::kDelete))
+            .set("is_trigger_insertable_into", yes_or_no(instead & TriggerDescriptor::kInsert));
+        TRY(row.emit());
     }
     return {};
 }

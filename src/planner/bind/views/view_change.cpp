@@ -1,0 +1,257 @@
+#include "planner/bind/views/view_change.h"
+
+#include "common/scoped_value.h"
+
+namespace aerolith {
+namespace {
+
+struct ChangeWords {
+    std::string_view verb, doing, command;
+    Privileges privilege;
+};
+
+ChangeWords words_for(std::uint8_t event) {
+    if (event == TriggerDescriptor::kInsert)
+        return {"insert into", "inserting into", "INSERT", privilege::kInsert};
+    if (event == TriggerDescriptor::kUpdate)
+        return {"update", "updating", "UPDATE", privilege::kUpdate};
+    return {"delete from", "deleting from", "DELETE", privilege::kDelete};
+}
+
+Error not_updatable(const RelationDescriptor& view, std::uint8_t event, std::string_view obstacle) {
+    const ChangeWords words = words_for(event);
+    return error(SqlState::kObjectNotInPrerequisiteState, "cannot {} view \"{}\"", words.verb,
+                 view.name)
+        .detail(fmt::format("Views {} are not automatically updatable.", obstacle))
+        .hint(fmt::format("To enable {0} the view, provide an INSTEAD OF {1} trigger or an "
+                          "unconditional ON {1} DO INSTEAD rule.",
+                          words.doing, words.command));
+}
+
+/// In subqueries too.
+void for_each_column(LogicalOp& plan, const std::function<void(ExprPtr&)>& visit) {
+    for_each_expr(plan, [&](ExprPtr& expr) {
+        rewrite(expr, [&](ExprPtr& node) {
+            if (node->kind == ExprKind::kColumn) return visit(node);
+            if (node->kind != ExprKind::kSubquery) return;
+            std::shared_ptr<LogicalOp>& inner = node->get<SubqueryCall>().plan;
+            inner = inner->clone();
+            for_each_column(*inner, visit);
+        });
+    });
+    for (LogicalPtr& child : plan.children) for_each_column(*child, visit);
+}
+
+}  // namespace
+
+Result<RelationPtr> ViewChange::as_target(const RelationPtr& relation, std::uint8_t event,
+                                          const BindEnvironment& environment) {
+    if (relation->kind != RelationKind::kView || (relation->instead_of() & event)) return relation;
+    const SimpleView simple = TRY(SimpleView::of(*relation, environment));
+    if (!simple.obstacle.empty()) return not_updatable(*relation, event, simple.obstacle);
+    if (event != TriggerDescriptor::kDelete &&
+        std::ranges::none_of(simple.sources, std::identity()))
+        return not_updatable(*relation, event, "that have no updatable columns");
+    const RelationPtr base = TRY(as_target(simple.base, event, environment));
+    auto view = std::make_shared<RelationDescriptor>(*relation);
+    for (ColumnDescriptor& column : view->columns) {
+        if (simple.source_of(column.number) == 0) continue;
+        const ColumnDescriptor& source = base->column(simple.source_of(column.number));
+        column.identity = source.identity;
+        column.generated = source.generated;
+        if (column.default_sql.empty() && event == TriggerDescriptor::kInsert)
+            column.default_sql = source.default_sql;
+    }
+    return RelationPtr(view);
+}
+
+ViewChange::ViewChange(Binder& binder, LogicalModify& change, const ScopeTable* target,
+                       const ast::OnConflict* conflict)
+    : binder_(binder),
+      change_(change),
+      event_(!target                               ? TriggerDescriptor::kInsert
+             : change.kind == LogicalKind::kUpdate ? TriggerDescriptor::kUpdate
+                                                   : TriggerDescriptor::kDelete) {
+    if (target) target_ = *target;
+    if (!conflict) return;
+    conflict_ = *conflict;
+    arbiters_.assign(conflict->arbiter.begin(), conflict->arbiter.end());
+    conflict_->arbiter = arbiters_;
+}
+
+Status ViewChange::rewrite() {
+    const ScopedValue reader(binder_.check_as_, binder_.check_as_);
+    const ScopedValue ctes(binder_.ctes_, {});
+    const ScopedValue frames(binder_.with_frames_, {});
+    const ScopedValue depth(binder_.view_depth_, binder_.view_depth_ + 1);
+    while (change_.table->kind == RelationKind::kView && !(change_.table->instead_of() & event_))
+        TRY(descend());
+    TRY(binder_.complete_change(change_, target_ ? &*target_ : nullptr,
+                                conflict_ ? &*conflict_ : nullptr));
+    return target_ && change_.table->kind == RelationKind::kView ? read_for_triggers() : Status();
+}
+
+Status ViewChange::descend() {
+    view_ = binder_.environment_.catalog.relation(change_.table->oid);
+    TRY(binder_.check_views_allowed(*view_));
+    simple_ = TRY(SimpleView::of(*view_, binder_.environment_));
+    binder_.note_written(change_);
+    const bool reads = !binder_.access(view_->oid, binder_.check_as_).selected.empty();
+    binder_.check_as_ = reader_of(*view_);
+    binder_.use_table(simple_.base, TableAccess::kWrite);
+    binder_.access(simple_.base->oid, binder_.check_as_).needed |= words_for(event_).privilege;
+    change_.table = TRY(as_target(simple_.base, event_, binder_.environment_));
+    change_.alias = change_.table->name;
+
+    const std::vector<ScanColumn> row =
+        std::exchange(change_.row, binder_.row_columns(*simple_.base));
+    if (event_ == TriggerDescriptor::kInsert)
+        TRY(move_values(static_cast<LogicalInsert&>(change_)));
+    if (event_ == TriggerDescriptor::kUpdate)
+        TRY(move_assignments(static_cast<LogicalUpdate&>(change_).assignments));
+    for (std::int16_t& column : change_.given) column = simple_.source_of(column);
+    // The view's own reading takes no right unless the statement reads.
+    std::set<std::int16_t> selected = binder_.access(simple_.base->oid, binder_.check_as_).selected;
+    if (target_) TRY(move_scan());
+    if (event_ != TriggerDescriptor::kDelete) TRY(replace_row(row, change_.row));
+    if (reads) {
+        for (const ObjectUse& use : view_->depends_on)
+            if (use.relation == simple_.base->oid && use.column > 0) selected.insert(use.column);
+    }
+    binder_.access(simple_.base->oid, binder_.check_as_).selected = selected;
+
+    const std::string_view option = view_->option("check_option");
+    checks_all_ |= option == "cascaded";
+    if (event_ == TriggerDescriptor::kDelete || !simple_.query().where ||
+        (!checks_all_ && option.empty()))
+        return {};
+    ExprPtr condition = TRY(simple_.bind(*simple_.query().where, change_.row, binder_));
+    change_.checks.insert(change_.checks.begin(),
+                          {RowCheck::Kind::kViewOption, view_->name, std::move(condition)});
+    return {};
+}
+
+Result<std::int16_t> ViewChange::written_column(std::int16_t number) const {
+    if (const std::int16_t source = simple_.source_of(number)) return source;
+    const auto* name = simple_.query()
+                           .targets[static_cast<std::size_t>(number) - 1]
+                           .expr->try_as<ast::ColumnRef>();
+    const bool is_system = name && !name->star && find_system_column(name->parts.back());
+    return error(SqlState::kFeatureNotSupported, "cannot {} column \"{}\" of view \"{}\"",
+                 words_for(event_).verb, view_->column(number).name, view_->name)
+        .detail(fmt::format(
+            "View columns that {} are not updatable.",
+            is_system ? "refer to system columns" : "are not columns of their base relation"));
+}
+
+Status ViewChange::move_assignments(std::vector<AssignmentTarget>& assignments) {
+    std::set<std::int16_t> written;
+    for (AssignmentTarget& assignment : assignments) {
+        assignment.number = TRY(written_column(assignment.number));
+        if (!written.insert(assignment.number).second)
+            return error(SqlState::kSyntaxError, "multiple assignments to same column \"{}\"",
+                         simple_.base->column(assignment.number).name);
+    }
+    return {};
+}
+
+Status ViewChange::move_values(LogicalInsert& insert) {
+    std::vector<AssignmentTarget> values = std::exchange(insert.values, {});
+    std::erase_if(values, [&](const AssignmentTarget& value) {
+        return std::ranges::count(insert.given, value.number) == 0 &&
+               view_->column(value.number).default_sql.empty();
+    });
+    insert.given.clear();
+    for (const AssignmentTarget& value : values) insert.given.push_back(value.number);
+    TRY(move_assignments(values));
+    for (const ScanColumn& column : insert.row) {
+        const auto given = std::ranges::find(values, column.number, &AssignmentTarget::number);
+        ExprPtr value = given != values.end()
+                            ? std::move(given->expr)
+                            : TRY(binder_.bind_default(insert.table->column(column.number)));
+        insert.values.push_back({column.number, std::move(value)});
+    }
+    TRY(move_arbiters());
+    TRY(move_assignments(insert.conflict.assignments));
+    if (insert.conflict.excluded.empty()) return {};
+    const auto excluded =
+        std::exchange(insert.conflict.excluded, binder_.row_columns(*simple_.base));
+    return replace_row(excluded, insert.conflict.excluded);
+}
+
+Status ViewChange::move_arbiters() {
+    for (ast::IndexElement& arbiter : arbiters_) {
+        if (arbiter.expr || conflict_->arbiter_where)
+            return not_supported("ON CONFLICT by an expression or a partial index through a view",
+                                 arbiter.location);
+        const ColumnDescriptor* column = view_->find_column(arbiter.column);
+        if (!column)
+            return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", arbiter.column)
+                .at(arbiter.location);
+        arbiter.column = simple_.base->column(TRY(written_column(column->number))).name;
+    }
+    return {};
+}
+
+/// What is changed stands leftmost.
+LogicalPtr& ViewChange::place_of_scan() const {
+    LogicalPtr* place = &change_.children.front();
+    while (place->get() != target_->scan) place = &(*place)->children.at(0);
+    return *place;
+}
+
+Status ViewChange::move_scan() {
+    Scope scope;
+    LogicalPtr rows = binder_.scan_table(simple_.base, change_.alias, scope);
+    ScopeTable& base = scope.tables.front();
+    if (TRY(binder_.is_secured(*simple_.base))) TRY(binder_.secure_scan(rows, base, true));
+    if (const ast::Expr* where = simple_.query().where) {
+        auto filter = std::make_unique<LogicalFilter>();
+        filter->is_barrier = true;
+        split_conjunction(TRY(simple_.bind(*where, base.scan->columns, binder_)),
+                          filter->conditions);
+        filter->children.push_back(std::move(rows));
+        rows = std::move(filter);
+    }
+    TRY(replace_row(target_->scan->columns, base.scan->columns));
+    place_of_scan() = std::move(rows);
+    target_ = base;
+    return {};
+}
+
+Status ViewChange::replace_row(const std::vector<ScanColumn>& from,
+                               const std::vector<ScanColumn>& to) {
+    Status status;
+    for_each_column(change_, [&](ExprPtr& read) {
+        const auto column = std::ranges::find(from, read->column(), &ScanColumn::id);
+        if (column == from.end() || !status.ok()) return;
+        Result<ExprPtr> value = simple_.bind(
+            *simple_.query().targets[static_cast<std::size_t>(column->number) - 1].expr, to,
+            binder_);
+        if (value.ok())
+            read = std::move(*value);
+        else
+            status = value.take_error();
+    });
+    return status;
+}
+
+/// Triggers get the rows that the view's query has.
+Status ViewChange::read_for_triggers() {
+    const Privileges needed = binder_.access(change_.table->oid, binder_.check_as_).needed;
+    Scope scope;
+    auto rows = std::make_unique<LogicalProject>();
+    rows->children.push_back(TRY(binder_.bind_view(change_.table, {}, scope)));
+    binder_.access(change_.table->oid, binder_.check_as_).needed = needed;
+    for (const ScanColumn& column : target_->scan->columns) {
+        rows->items.push_back(
+            {{column.id, column.name, column.type},
+             column.number == kRowKeyColumn
+                 ? make_constant(Value::null(column.type))
+                 : scope.visible[static_cast<std::size_t>(column.number) - 1].expr->clone()});
+    }
+    place_of_scan() = std::move(rows);
+    return {};
+}
+
+}  // namespace aerolith

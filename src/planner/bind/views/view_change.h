@@ -1,0 +1,43 @@
+#pragma once
+
+#include "planner/bind/views/simple_view.h"
+
+namespace aerolith {
+
+/// INSERT, UPDATE and DELETE are bound as if a view were a table. This turns them into changes of the
+/// relation below it, view by view, until that is a table or has INSTEAD OF triggers.
+class ViewChange {
+  public:
+    /// What to bind a change for: columns have the defaults of those that they stand for.
+    static Result<RelationPtr> as_target(const RelationPtr& relation, std::uint8_t event,
+                                         const BindEnvironment& environment);
+
+    /// `target`: the scan of the rows to change; null: INSERT. `conflict`: its ON CONFLICT, or null.
+    ViewChange(Binder& binder, LogicalModify& change, const ScopeTable* target,
+               const ast::OnConflict* conflict);
+    Status rewrite();
+
+  private:
+    Status descend();
+    Result<std::int16_t> written_column(std::int16_t number) const;
+    Status move_assignments(std::vector<AssignmentTarget>& assignments);
+    Status move_values(LogicalInsert& insert);
+    Status move_arbiters();
+    Status move_scan();
+    /// What reads the view's columns `from` reads them off the columns `to` of its base.
+    Status replace_row(const std::vector<ScanColumn>& from, const std::vector<ScanColumn>& to);
+    Status read_for_triggers();
+    LogicalPtr& place_of_scan() const;
+
+    Binder& binder_;
+    LogicalModify& change_;
+    const std::uint8_t event_;
+    std::optional<ScopeTable> target_;
+    std::optional<ast::OnConflict> conflict_;
+    std::vector<ast::IndexElement> arbiters_;  // of conflict_
+    RelationPtr view_;                         // that is being passed
+    SimpleView simple_;
+    bool checks_all_ = false;  // a view above has a CASCADED CHECK OPTION
+};
+
+}  // namespace aerolith
