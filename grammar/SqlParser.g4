@@ -33,6 +33,7 @@ statement
     | truncateStatement
     | grantStatement
     | revokeStatement
+    | ownedStatement
     | commentStatement
     | vacuumStatement
     | analyzeStatement

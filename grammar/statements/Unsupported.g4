@@ -1,14 +1,14 @@
 parser grammar Unsupported;
 
 unsupportedStatement
-    : (K_IMPORT K_FOREIGN K_SCHEMA | K_LOAD | K_REASSIGN K_OWNED | K_SECURITY K_LABEL) anyTokens
+    : (K_IMPORT K_FOREIGN K_SCHEMA | K_LOAD | K_SECURITY K_LABEL) anyTokens
     ;
 unsupportedCreate
     : (K_OR K_REPLACE)? K_TRUSTED? K_PROCEDURAL? (unsupportedObject | K_TRANSFORM | K_ACCESS K_METHOD) anyTokens
     ;
 unsupportedAlter : (unsupportedObject | K_EXTENSION | K_SYSTEM | K_PROCEDURAL K_LANGUAGE) anyTokens ;
 unsupportedDrop
-    : ( K_OPERATOR (K_CLASS | K_FAMILY)? | K_CAST | K_TRANSFORM | K_OWNED | K_SUBSCRIPTION | K_TABLESPACE
+    : ( K_OPERATOR (K_CLASS | K_FAMILY)? | K_CAST | K_TRANSFORM | K_SUBSCRIPTION | K_TABLESPACE
       | K_USER K_MAPPING ) anyTokens
     ;
 unsupportedObject

@@ -26,6 +26,8 @@ struct AclItem {
     Oid grantor = kInvalidOid;
     Privileges granted = 0;
     Privileges grantable = 0;  // WITH GRANT OPTION
+
+    bool operator==(const AclItem&) const = default;
 };
 using Acl = std::vector<AclItem>;
 
@@ -42,6 +44,17 @@ enum class AclKind : std::uint8_t {
     kTablespace,
     kForeignDataWrapper,
     kForeignServer,
+};
+
+/// What the objects of a kind that a role makes begin with: a row of pg_default_acl.
+struct DefaultAcl {
+    Oid oid = kInvalidOid;
+    Oid role = kInvalidOid;
+    Oid schema = kInvalidOid;  // invalid: anywhere, in place of default_acl(); else added to that
+    char object_type = 'r';    // r S f T n
+    Acl acl;
+
+    bool operator==(const DefaultAcl&) const = default;
 };
 
 /// Every privilege there is for the kind.

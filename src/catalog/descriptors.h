@@ -31,6 +31,7 @@ struct DatabaseDescriptor {
     std::vector<std::string> settings;  // of sessions that begin, "name=value"
     /// The comment on the extension plpgsql; nullopt: it was dropped.
     std::optional<std::string> plpgsql = "PL/pgSQL procedural language";
+    std::vector<DefaultAcl> default_acls;
 };
 
 /// What every object of a schema has.

@@ -224,7 +224,7 @@ TEST_CASE("what is not built yet is known by name") {
         {"create event trigger t on ddl_command_end execute function f()", "CREATE EVENT TRIGGER"},
         {"create rule r as on insert to t do (select 1; select 2)", "CREATE RULE"},
         {"alter system set a = 1", "ALTER SYSTEM"},
-        {"drop owned by a", "DROP OWNED"},
+        {"drop tablespace a", "DROP TABLESPACE"},
     };
     for (auto [sql, name] : kCases) {
         CAPTURE(sql);

@@ -1,4 +1,5 @@
 #include "executor/statements/authorize.h"
+#include "executor/statements/default_privileges.h"
 #include "executor/statements/filled_table.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/inner_query.h"
@@ -38,6 +39,7 @@ Result<RelationDescriptor> new_table(const ast::RelationName& name, Oid schema,
     table.schema = schema;
     table.name = name.name;
     table.owner = context.current_role();
+    table.acl = initial_acl(AclKind::kTable, table.owner, table.schema, context);
     table.oid = TRY(context.new_oid());
     table.row_type = TRY(context.new_oid());
     table.storage = TRY(context.new_oid());

@@ -109,15 +109,13 @@ Status drop_schema_named(const ast::ObjectReference& object, const ast::DropStat
         return error(SqlState::kDependentObjectsStillExist,
                      "cannot drop schema {} because it is required by the database system", name);
     }
-    Oid oid = schema->oid;
+    const SchemaDescriptor dropped = *schema;
     DropPlan plan(context);
     plan.add_schema(*schema);
     TRY(plan.settle(statement.behavior == ast::DropBehavior::kCascade,
                     "schema " + quoted_name(name)));
     TRY(plan.execute());
-    TRY(context.store().release_name(ObjectClass::kSchema, kInvalidOid, name));
-    TRY(context.store().erase(ObjectClass::kSchema, oid));
-    return context.catalog_changed();
+    return erase_schema(dropped, context);
 }
 
 /// Functions and types.

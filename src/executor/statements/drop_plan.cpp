@@ -1,5 +1,6 @@
 #include "executor/statements/drop_plan.h"
 
+#include "executor/statements/default_privileges.h"
 #include "executor/statements/names.h"
 #include "executor/statements/referencing.h"
 #include "executor/statements/stored_expressions.h"
@@ -17,6 +18,17 @@ std::int16_t foreign_key_part(std::size_t position) {
 }
 
 }  // namespace
+
+Status erase_schema(const SchemaDescriptor& schema, StatementContext& context) {
+    auto forget = [&](std::vector<DefaultAcl>& entries) {
+        std::erase_if(entries, [&](const DefaultAcl& entry) { return entry.schema == schema.oid; });
+        return Status();
+    };
+    TRY(change_default_acls(forget, context));
+    TRY(context.store().release_name(ObjectClass::kSchema, kInvalidOid, schema.name));
+    TRY(context.store().erase(ObjectClass::kSchema, schema.oid));
+    return context.catalog_changed();
+}
 
 std::string dependency_lines(const std::vector<std::string>& lines) {
     constexpr std::size_t kMost = 100;
@@ -250,6 +262,8 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
 
 void DropPlan::add_object(const SchemaObject& object) {
     visit({nullptr, 0, object.head.oid, true, object.text(), "", object});
+    // It may have been met before, as what depends on another.
+    for (Item& item : items_) item.named |= item.object && item.oid == object.head.oid;
 }
 
 void DropPlan::add_relation(const RelationPtr& relation) {

@@ -73,6 +73,9 @@ class DropPlan {
 Status erase_relation(const RelationDescriptor& relation, CatalogStore& store,
                       StatementContext& context);
 
+/// REQUIRES: it is empty.
+Status erase_schema(const SchemaDescriptor& schema, StatementContext& context);
+
 /// DETAIL of up to a hundred lines.
 std::string dependency_lines(const std::vector<std::string>& lines);
 

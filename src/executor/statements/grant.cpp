@@ -2,6 +2,7 @@
 
 #include "executor/statements/acl_change.h"
 #include "executor/statements/authorize.h"
+#include "executor/statements/default_privileges.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/large_object.h"
 #include "executor/statements/names.h"
@@ -34,8 +35,7 @@ class Grant {
             TRY(role_of(*statement_.granted_by, context_))->oid != context_.current_role()) {
             return Error(SqlState::kFeatureNotSupported, "grantor must be current user");
         }
-        if (statement_.target == ast::GrantTarget::kDefaults)
-            return not_supported("ALTER DEFAULT PRIVILEGES");
+        if (statement_.target == ast::GrantTarget::kDefaults) return on_future_objects();
         if (statement_.target == ast::GrantTarget::kAllInSchema) return all_in_schemas();
         for (const ast::ObjectReference& object : statement_.objects) TRY(one_object(object));
         return {};
@@ -85,6 +85,42 @@ class Grant {
         }
     }
 
+    Status on_future_objects() {
+        using Object = ast::ObjectType;
+        static const std::map<ast::ObjectType, std::pair<AclKind, std::string_view>> kKinds = {
+            {Object::kTable, {AclKind::kTable, "relation"}},
+            {Object::kSequence, {AclKind::kSequence, "sequence"}},
+            {Object::kFunction, {AclKind::kFunction, "function"}},
+            {Object::kType, {AclKind::kType, "type"}},
+            {Object::kSchema, {AclKind::kSchema, "schema"}}};
+        const auto [kind, word] = kKinds.at(statement_.object_type);
+        for (const ast::Privilege& item : statement_.privileges)
+            if (!item.columns.empty())
+                return Error(SqlState::kInvalidGrantOperation,
+                             "default privileges cannot be set for columns");
+        change_.privileges = TRY(whole_privileges(kind, word));
+        std::vector<Oid> roles, schemas;
+        for (const ast::RoleSpec& spec : statement_.for_roles)
+            roles.push_back(TRY(new_owner(spec, context_)));
+        for (const ast::Identifier& name : statement_.in_schemas) {
+            const SchemaDescriptor* schema = context_.catalog().find_schema(name.name);
+            if (!schema)
+                return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
+                             name.name);
+            if (kind == AclKind::kSchema)
+                return Error(SqlState::kInvalidGrantOperation,
+                             "cannot use IN SCHEMA clause when using GRANT/REVOKE ON SCHEMAS");
+            schemas.push_back(schema->oid);
+        }
+        if (roles.empty()) roles.push_back(context_.current_role());
+        if (schemas.empty()) schemas.push_back(kInvalidOid);
+        for (Oid role : roles) {
+            change_.grantor = role;
+            for (Oid schema : schemas) TRY(change_default_acl(change_, kind, schema, context_));
+        }
+        return {};
+    }
+
     Status all_in_schemas() {
         for (const ast::ObjectReference& object : statement_.objects) {
             const SchemaDescriptor* schema = context_.catalog().find_schema(object.name.base());
@@ -96,7 +132,13 @@ class Grant {
                 for (const auto& [oid, routine] : context_.catalog().routines())
                     if (routine->descriptor.schema == schema->oid)
                         inside.push_back(object_of(routine->descriptor, context_));
-                for (const SchemaObject& function : inside) TRY(on_object(function));
+                for (const SchemaObject& function : inside) {
+                    const bool is_procedure =
+                        context_.catalog().routines().find(function.head.oid)->is_procedure();
+                    if (statement_.object_type !=
+                        (is_procedure ? ast::ObjectType::kFunction : ast::ObjectType::kProcedure))
+                        TRY(on_object(function));
+                }
                 continue;
             }
             bool sequences = statement_.object_type == ast::ObjectType::kSequence;
@@ -189,15 +231,16 @@ class Grant {
     }
 
     Status on_object(const SchemaObject& object) {
-        const AclKind kind = object.object_class == ObjectClass::kFunction ? AclKind::kFunction
-                                                                           : AclKind::kType;
+        const AclKind kind =
+            object.object_class == ObjectClass::kFunction ? AclKind::kFunction : AclKind::kType;
         const Privileges wanted = TRY(whole_privileges(kind, object.kind));
         std::optional<Acl> acl = object.head.acl;
         TRY(change_acl(acl, kind, object.head.owner, effective_acl(acl, kind, object.head.owner),
                        wanted, object.head.name,
                        error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
                              object.kind, object.head.name)));
-        return change_head(object, [&](ObjectHead& head) { head.acl = acl; }, context_);
+        return change_head(
+            object, [&](ObjectHead& head) { head.acl = acl; }, context_);
     }
 
     Status on_large_object(LargeObjectDescriptor object) {
@@ -263,6 +306,8 @@ class Grant {
 Result<std::string> execute_grant(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::GrantStatement>();
     TRY(Grant(statement, context).run());
+    if (statement.target == ast::GrantTarget::kDefaults)
+        return std::string("ALTER DEFAULT PRIVILEGES");
     return std::string(statement.is_grant ? "GRANT" : "REVOKE");
 }
 

@@ -25,6 +25,7 @@ Result<std::string> execute_alter_routine(const ast::Statement& statement,
                                           StatementContext& context);
 Result<std::string> execute_create_trigger(const ast::Statement& statement,
                                            StatementContext& context);
+Result<std::string> execute_owned(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_policy(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_create_type(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_create_domain(const ast::Statement& statement,

@@ -36,6 +36,7 @@ constexpr UtilityEntry kUtilities[] = {
     {ast::StatementKind::kCreateRole, execute_create_role},
     {ast::StatementKind::kAlterRole, execute_alter_role},
     {ast::StatementKind::kDropRole, execute_drop_role},
+    {ast::StatementKind::kOwned, execute_owned},
     {ast::StatementKind::kCreateDatabase, execute_create_database},
     {ast::StatementKind::kAlterDatabase, execute_alter_database},
     {ast::StatementKind::kDropDatabase, execute_drop_database},

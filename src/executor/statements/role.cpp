@@ -1,6 +1,7 @@
 #include "parser/ast/role.h"
 
 #include "executor/statements/authorize.h"
+#include "executor/statements/default_privileges.h"
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/large_object.h"
@@ -53,6 +54,8 @@ Result<std::vector<std::string>> objects_of(Oid role, StatementContext& context)
                                      names.describe(*relation)));
         }
     }
+    for (const DefaultAcl& entry : default_acls(context))
+        add(entry.oid, entry.role, entry.acl, describe(entry, context.catalog()));
     auto add_object = [&](const auto& descriptor) {
         add(descriptor.oid, descriptor.owner, descriptor.acl,
             object_of(descriptor, context).text());

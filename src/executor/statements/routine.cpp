@@ -1,6 +1,7 @@
 #include "parser/ast/routine.h"
 
 #include "executor/statements/authorize.h"
+#include "executor/statements/default_privileges.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
@@ -71,11 +72,11 @@ class RoutineMaker {
         const RelationPtr table = TRY(find_relation(relation_name(relation), context_));
         const ColumnDescriptor* found = table->find_column(column);
         if (!found)
-            return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
-                         column, table->name);
+            return error(SqlState::kUndefinedColumn,
+                         "column \"{}\" of relation \"{}\" does not exist", column, table->name);
         context_.notice(Severity::kNotice,
-                        fmt::format("type reference {}.{}%TYPE converted to {}", table->name, column,
-                                    format_type({found->type.oid})));
+                        fmt::format("type reference {}.{}%TYPE converted to {}", table->name,
+                                    column, format_type({found->type.oid})));
         return Type{found->type.oid};
     }
 
@@ -94,12 +95,12 @@ class RoutineMaker {
                              "parameter name \"{}\" used more than once", made.name);
         }
         if (parameter.default_value) {
-            if (!made.is_input())
-                return invalid("only input parameters can have default values");
+            if (!made.is_input()) return invalid("only input parameters can have default values");
             const bool is_fixed = type.kind != 'p';
-            made.default_sql = TRY(print_stored(*parameter.default_value, nullptr, ExprPlace::kDefault,
-                                                context_, is_fixed ? Type{made.type} : Type{}))
-                                   .text;
+            made.default_sql =
+                TRY(print_stored(*parameter.default_value, nullptr, ExprPlace::kDefault, context_,
+                                 is_fixed ? Type{made.type} : Type{}))
+                    .text;
         } else if (made.is_input() && made.mode != 'v' && !function_.parameters.empty()) {
             for (const FunctionParameter& before : function_.parameters)
                 if (before.is_input() && !before.default_sql.empty())
@@ -158,16 +159,16 @@ Status check_replaced(const FunctionDescriptor& before, const FunctionDescriptor
     }
     if (before.result != after.result || before.returns_set != after.returns_set) {
         return Error(SqlState::kInvalidFunctionDefinition,
-                     before.kind == 'p'
-                         ? "cannot change whether a procedure has output parameters"
-                         : "cannot change return type of existing function")
-            .hint(fmt::format("Use DROP {} {} first.", before.kind == 'p' ? "PROCEDURE" : "FUNCTION",
+                     before.kind == 'p' ? "cannot change whether a procedure has output parameters"
+                                        : "cannot change return type of existing function")
+            .hint(fmt::format("Use DROP {} {} first.",
+                              before.kind == 'p' ? "PROCEDURE" : "FUNCTION",
                               describe_routine(before)));
     }
     const std::vector<FunctionParameter> old_outputs = before.outputs(), outputs = after.outputs();
-    const bool same_row = std::ranges::equal(old_outputs, outputs, [](const auto& a, const auto& b) {
-        return a.name == b.name && a.type == b.type;
-    });
+    const bool same_row = std::ranges::equal(
+        old_outputs, outputs,
+        [](const auto& a, const auto& b) { return a.name == b.name && a.type == b.type; });
     if (!same_row)
         return Error(SqlState::kInvalidFunctionDefinition,
                      "cannot change return type of existing function")
@@ -263,12 +264,14 @@ Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor
     return {};
 }
 
-Result<std::string> execute_create_routine(const ast::Statement& syntax, StatementContext& context) {
+Result<std::string> execute_create_routine(const ast::Statement& syntax,
+                                           StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateRoutineStatement>();
     const Oid schema = TRY(creation_schema(relation_name(statement.name), context));
     FunctionDescriptor function = TRY(RoutineMaker(statement, context).make());
     function.schema = schema;
     function.owner = context.current_role();
+    function.acl = initial_acl(AclKind::kFunction, function.owner, function.schema, context);
     RoutinePtr replaced;
     for (const RoutinePtr& known : context.catalog().routines().named(schema, function.name))
         if (known->descriptor.input_types() == function.input_types()) replaced = known;

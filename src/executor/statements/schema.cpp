@@ -1,4 +1,5 @@
 #include "executor/statements/authorize.h"
+#include "executor/statements/default_privileges.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "parser/ast/create_schema.h"
@@ -27,6 +28,7 @@ Result<std::string> execute_create_schema(const ast::Statement& syntax, Statemen
         return error(SqlState::kInsufficientPrivilege, "must be member of role \"{}\"",
                      context.catalog().role(schema.owner)->name);
     }
+    schema.acl = initial_acl(AclKind::kSchema, schema.owner, kInvalidOid, context);
     const RoleDescriptor* owner = context.catalog().role(schema.owner);
     schema.name = statement.name.empty() && owner ? owner->name : std::string(statement.name);
     if (schema.name.starts_with("pg_")) {

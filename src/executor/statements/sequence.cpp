@@ -1,5 +1,6 @@
 #include "parser/ast/sequence.h"
 #include "executor/statements/authorize.h"
+#include "executor/statements/default_privileges.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/table_builder.h"
 
@@ -57,6 +58,7 @@ Result<std::string> execute_create_sequence(const ast::Statement& syntax,
     sequence.oid = TRY(context.new_oid());
     sequence.kind = RelationKind::kSequence;
     sequence.owner = context.current_role();
+    sequence.acl = initial_acl(AclKind::kSequence, sequence.owner, sequence.schema, context);
     sequence.sequence = TRY(sequence_options(statement.options, nullptr, {}, context));
     TRY(set_owner(statement.options, sequence, context));
     TRY(claim_relation_name(sequence.schema, sequence.name, sequence.oid, context));

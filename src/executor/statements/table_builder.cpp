@@ -1,6 +1,7 @@
 #include "executor/statements/table_builder.h"
 
 #include "catalog/system_columns.h"
+#include "executor/statements/default_privileges.h"
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/stored_expressions.h"
 #include "types/type_info.h"
@@ -212,6 +213,7 @@ Result<RelationPtr> TableBuilder::add_owned_sequence(ColumnDescriptor& column,
     tell_of_sequence(sequence.name, column.name);
     sequence.kind = RelationKind::kSequence;
     sequence.owner = table_.owner;
+    sequence.acl = initial_acl(AclKind::kSequence, sequence.owner, sequence.schema, context_);
     sequence.sequence = options;
     sequence.sequence->owner_table = table_.oid;
     sequence.sequence->owner_column = column.number;

@@ -1,6 +1,7 @@
 #include "parser/ast/user_type.h"
 
 #include "executor/statements/authorize.h"
+#include "executor/statements/default_privileges.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
@@ -29,6 +30,7 @@ Result<std::string> put_new_type(TypeDescriptor type, const ast::ObjectName& nam
     type.name = name.base();
     type.schema = TRY(creation_schema(relation_name(name), context));
     type.owner = context.current_role();
+    type.acl = initial_acl(AclKind::kType, type.owner, type.schema, context);
     if (type.oid == kInvalidOid) type.oid = TRY(context.new_oid());
     type.array = TRY(context.new_oid());
     if (context.catalog().find_relation(type.schema, type.name) ||

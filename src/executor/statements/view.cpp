@@ -1,4 +1,5 @@
 #include "executor/statements/authorize.h"
+#include "executor/statements/default_privileges.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/inner_query.h"
 #include "executor/statements/names.h"
@@ -75,6 +76,7 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
     view.name = statement.view.name;
     view.kind = RelationKind::kView;
     view.owner = context.current_role();
+    view.acl = initial_acl(AclKind::kTable, view.owner, view.schema, context);
     if (statement.columns.size() > bound.fields.size())
         return Error(SqlState::kSyntaxError,
                      "CREATE VIEW specifies more column names than columns");

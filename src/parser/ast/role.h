@@ -39,4 +39,12 @@ struct DropRoleStatement : StatementOf<StatementKind::kDropRole> {
     bool if_exists = false;
 };
 
+/// DROP OWNED and REASSIGN OWNED
+struct OwnedStatement : StatementOf<StatementKind::kOwned> {
+    List<RoleSpec> roles;
+    bool reassigns = false;
+    RoleSpec new_owner;
+    DropBehavior behavior = DropBehavior::kRestrict;
+};
+
 }  // namespace aerolith::ast

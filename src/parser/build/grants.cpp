@@ -105,6 +105,16 @@ void TreeBuilder::grant_target(Cursor c, ast::GrantStatement& grant) {
     grant.objects = list(objects);
 }
 
+const ast::Statement* TreeBuilder::owned(Cursor c) {
+    auto* owned = make<ast::OwnedStatement>(place(c.token()));
+    while (!c.accept(sql::K_BY)) c.skip();
+    owned->roles = role_list(c.enter());
+    owned->reassigns = c.accept(sql::K_TO);
+    if (owned->reassigns) owned->new_owner = role_spec(c.enter());
+    owned->behavior = drop_behavior(c);
+    return owned;
+}
+
 const ast::Statement* TreeBuilder::default_privileges(Cursor c) {
     auto* grant = make<ast::GrantStatement>(place(c.token()));
     grant->target = ast::GrantTarget::kDefaults;

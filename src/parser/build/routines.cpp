@@ -1,3 +1,5 @@
+#include <set>
+
 #include "parser/build/tree_builder.h"
 
 /// Functions, procedures and triggers.
@@ -53,7 +55,7 @@ ast::RoutineType TreeBuilder::routine_type(Cursor c) {
 ast::RoutineParameter TreeBuilder::routine_parameter(Cursor c) {
     ast::RoutineParameter parameter;
     parameter.location = place(c.token());
-    for (; !c.is_rule(sql::RuleRoutineType); ) {
+    for (; !c.is_rule(sql::RuleRoutineType);) {
         if (!c.is_rule(sql::RuleParameterMode)) {
             parameter.name = ident(c);
             continue;
@@ -242,8 +244,13 @@ const ast::Statement* TreeBuilder::create_trigger(Cursor c) {
                                            : ast::TriggerTiming::kInsteadOf;
     c.skip();
     c.accept(sql::K_OF);
+    std::set<std::uint32_t> events;
     do {
         Cursor event = c.enter();
+        if (!events.insert(type(event.token())).second)
+            refuse(error(SqlState::kSyntaxError,
+                         "duplicate trigger events specified at or near \"{}\"", raw(c.token()))
+                       .at(place(c.token())));
         trigger->events.insert |= event.is(sql::K_INSERT);
         trigger->events.remove |= event.is(sql::K_DELETE);
         trigger->events.truncate |= event.is(sql::K_TRUNCATE);
@@ -264,8 +271,9 @@ const ast::Statement* TreeBuilder::create_trigger(Cursor c) {
         const bool is_new = table.is(sql::K_NEW);
         table.skip();
         if (table.is(sql::K_ROW))
-            refuse(Error(SqlState::kFeatureNotSupported, "ROW variable naming in the REFERENCING "
-                                                         "clause is not supported")
+            refuse(Error(SqlState::kFeatureNotSupported,
+                         "ROW variable naming in the REFERENCING "
+                         "clause is not supported")
                        .hint("Use OLD TABLE or NEW TABLE for naming transition tables."));
         table.skip();
         table.accept(sql::K_AS);

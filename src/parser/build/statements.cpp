@@ -35,6 +35,8 @@ const ast::Statement* TreeBuilder::statement(std::uint32_t node) {
             return grant(body, true);
         case sql::RuleRevokeStatement:
             return grant(body, false);
+        case sql::RuleOwnedStatement:
+            return owned(body);
         case sql::RuleCommentStatement:
             return comment(body);
         case sql::RuleVacuumStatement:

@@ -389,6 +389,7 @@ class TreeBuilder {
     const ast::Statement* drop_functions(Cursor c);
     const ast::Statement* drop_database(Cursor c);
     const ast::Statement* drop_role(Cursor c);
+    const ast::Statement* owned(Cursor c);
     ast::ObjectType object_type(Cursor& c);
     ast::List<ast::ObjectReference> references(Cursor c);
     ast::ObjectReference function_reference(Cursor c);

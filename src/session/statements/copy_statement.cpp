@@ -79,6 +79,7 @@ class CountedRows final : public RowSource, public PushTarget {
 Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOptions& options,
                               SessionImpl& session, Client& client, Job& job) {
     RelationPtr table = TRY(find_relation(statement.relation, session));
+    if (table->instead_of() & TriggerDescriptor::kInsert) return not_supported("COPY into a view");
     if (table->kind != RelationKind::kTable)
         return error(SqlState::kWrongObjectType, "cannot copy to {} \"{}\"",
                      relation_kind_name(table->kind), table->name);

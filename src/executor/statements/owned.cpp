@@ -1,0 +1,209 @@
+#include "executor/statements/authorize.h"
+#include "executor/statements/default_privileges.h"
+#include "executor/statements/drop_plan.h"
+#include "executor/statements/handlers.h"
+#include "executor/statements/large_object.h"
+#include "parser/ast/role.h"
+
+namespace aerolith {
+namespace {
+
+/// DROP OWNED and REASSIGN OWNED: over the objects of this database, and the databases.
+class Owned {
+  public:
+    Owned(std::set<Oid> roles, StatementContext& context)
+        : roles_(std::move(roles)), context_(context) {}
+
+    Status reassign(Oid heir) {
+        TRY(lock_relations());
+        return change_all([&](Oid& owner, std::optional<Acl>& acl) {
+            if (roles_.contains(owner)) change_owner(acl, std::exchange(owner, heir), heir);
+            return Status();
+        });
+    }
+
+    Status drop(bool cascade) {
+        TRY(lock_relations());
+        TRY(leave_policies());
+        TRY(drop_objects(cascade));
+        TRY(change_all([&](Oid& owner, std::optional<Acl>& acl) {
+            return acl && !roles_.contains(owner) ? revoke(owner, *acl) : Status();
+        }));
+        auto forget = [&](std::vector<DefaultAcl>& entries) -> Status {
+            std::erase_if(entries,
+                          [&](const DefaultAcl& entry) { return roles_.contains(entry.role); });
+            for (DefaultAcl& entry : entries) TRY(revoke(entry.role, entry.acl));
+            return {};
+        };
+        return change_default_acls(forget, context_);
+    }
+
+  private:
+    using Change = std::function<Status(Oid& owner, std::optional<Acl>& acl)>;
+
+    /// Copies, which outlast changes of the catalog.
+    static auto all(const auto& by_oid) {
+        std::vector<std::decay_t<decltype(*by_oid.begin()->second)>> objects;
+        for (const auto& [oid, object] : by_oid) objects.push_back(*object);
+        return objects;
+    }
+
+    std::vector<SchemaObject> schema_objects() const {
+        std::vector<SchemaObject> objects;
+        for (const auto& [oid, routine] : context_.catalog().routines())
+            objects.push_back(object_of(routine->descriptor, context_));
+        for (const auto& [oid, type] : context_.catalog().types())
+            objects.push_back(object_of(*type, context_));
+        return objects;
+    }
+
+    bool has_policy_for_roles(const RelationDescriptor& table) const {
+        return std::ranges::any_of(table.policies, [&](const PolicyDescriptor& policy) {
+            return std::ranges::find_first_of(policy.roles, roles_) != policy.roles.end();
+        });
+    }
+
+    Status lock_relations() {
+        for (const RelationDescriptor& relation : all(context_.catalog().relations())) {
+            if (roles_.contains(relation.owner) || has_policy_for_roles(relation))
+                TRY(context_.transaction().lock_relation(relation.oid,
+                                                         RelationLockMode::kAccessExclusive));
+        }
+        return context_.refresh_catalog();
+    }
+
+    /// A policy that is for nobody else goes.
+    Status leave_policies() {
+        for (RelationDescriptor& table : all(context_.catalog().relations())) {
+            if (!has_policy_for_roles(table)) continue;
+            for (PolicyDescriptor& policy : std::exchange(table.policies, {})) {
+                const bool is_public = policy.roles.empty();
+                std::erase_if(policy.roles, [&](Oid role) { return roles_.contains(role); });
+                if (is_public || !policy.roles.empty()) table.policies.push_back(std::move(policy));
+            }
+            TRY(context_.store().put(table));
+        }
+        return context_.catalog_changed();
+    }
+
+    Status drop_objects(bool cascade) {
+        DropPlan plan(context_);
+        std::vector<std::string> names;
+        for (const auto& [oid, relation] : context_.catalog().relations()) {
+            const bool is_part =
+                relation->sequence && relation->sequence->owner_table != kInvalidOid;
+            if (is_part || !roles_.contains(relation->owner)) continue;
+            plan.add_relation(relation);
+            names.push_back(plan.describe(*relation));
+        }
+        for (const SchemaObject& object : schema_objects()) {
+            if (!roles_.contains(object.head.owner)) continue;
+            plan.add_object(object);
+            names.push_back(object.text());
+        }
+        std::vector<SchemaDescriptor> schemas = all(context_.catalog().schemas());
+        std::erase_if(schemas, [&](const SchemaDescriptor& schema) {
+            return !roles_.contains(schema.owner) ||
+                   (schema.oid < kFirstUserOid && schema.oid != kPublicSchema);
+        });
+        for (const SchemaDescriptor& schema : schemas) {
+            plan.add_schema(schema);
+            names.push_back("schema " + schema.name);
+        }
+        TRY(plan.settle(cascade, names.size() == 1 ? names[0] : ""));
+        TRY(plan.execute());
+        for (const SchemaDescriptor& schema : schemas) TRY(erase_schema(schema, context_));
+        LargeObjectStore store(context_);
+        return store.for_each([&](const LargeObjectDescriptor& object) -> Status {
+            if (!roles_.contains(object.owner) ||
+                !roles_.contains(TRY(store.lock(object.oid)).owner))
+                return {};
+            return store.erase(object.oid);
+        });
+    }
+
+    /// What the current role could REVOKE.
+    Status revoke(Oid owner, Acl& acl) const {
+        for (const AclItem& item : Acl(acl)) {
+            if (!roles_.contains(item.grantee) ||
+                !authority_of(context_).owns(context_.current_role(), item.grantor))
+                continue;
+            const AclChange change{.is_grant = false,
+                                   .cascade = true,
+                                   .grantor = item.grantor,
+                                   .grantees = {item.grantee},
+                                   .privileges = item.granted};
+            TRY(apply_change(change, owner, acl));
+        }
+        return {};
+    }
+
+    Status change_all(const Change& change) {
+        auto changes = [&](Oid& owner, std::optional<Acl>& acl) -> Result<bool> {
+            const std::pair before(owner, acl);
+            TRY(change(owner, acl));
+            return before != std::pair(owner, acl);
+        };
+        for (DatabaseDescriptor& database : all(context_.catalog().databases()))
+            if (TRY(changes(database.owner, database.acl))) TRY(context_.store().put(database));
+        for (SchemaDescriptor& schema : all(context_.catalog().schemas()))
+            if (TRY(changes(schema.owner, schema.acl))) TRY(context_.store().put(schema));
+        for (RelationDescriptor& relation : all(context_.catalog().relations())) {
+            bool changed = false;
+            for (ColumnDescriptor& column : relation.columns) {
+                Oid owner = relation.owner;
+                changed |= TRY(changes(owner, column.acl));
+                if (column.acl && column.acl->empty()) column.acl.reset();
+            }
+            if (TRY(changes(relation.owner, relation.acl)) || changed)
+                TRY(context_.store().put(relation));
+        }
+        TRY(context_.catalog_changed());
+        for (SchemaObject& object : schema_objects()) {
+            if (TRY(changes(object.head.owner, object.head.acl)))
+                TRY(change_head(
+                    object, [&](ObjectHead& head) { head = object.head; }, context_));
+        }
+        LargeObjectStore store(context_);
+        return store.for_each([&](LargeObjectDescriptor object) -> Status {
+            if (!TRY(changes(object.owner, object.acl))) return {};
+            object = TRY(store.lock(object.oid));
+            TRY(change(object.owner, object.acl));
+            return store.put(object);
+        });
+    }
+
+    const std::set<Oid> roles_;
+    StatementContext& context_;
+};
+
+}  // namespace
+
+Result<std::string> execute_owned(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::OwnedStatement>();
+    auto allowed = [&](const ast::RoleSpec& spec) -> Result<const RoleDescriptor*> {
+        const RoleDescriptor* role = TRY(role_of(spec, context));
+        if (authority_of(context).owns(context.current_role(), role->oid)) return role;
+        return error(SqlState::kInsufficientPrivilege, "permission denied to {} objects",
+                     statement.reassigns ? "reassign" : "drop");
+    };
+    std::set<Oid> roles;
+    for (const ast::RoleSpec& spec : statement.roles) {
+        const RoleDescriptor* role = TRY(allowed(spec));
+        if (role->oid < kFirstUserOid)
+            return error(SqlState::kDependentObjectsStillExist,
+                         "cannot {} objects owned by role {} because they are required by the "
+                         "database system",
+                         statement.reassigns ? "reassign ownership of" : "drop", role->name);
+        roles.insert(role->oid);
+    }
+    Owned owned(std::move(roles), context);
+    if (statement.reassigns) {
+        TRY(owned.reassign(TRY(allowed(statement.new_owner))->oid));
+        return std::string("REASSIGN OWNED");
+    }
+    TRY(owned.drop(statement.behavior == ast::DropBehavior::kCascade));
+    return std::string("DROP OWNED");
+}
+
+}  // namespace aerolith

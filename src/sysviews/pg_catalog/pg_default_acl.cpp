@@ -1,0 +1,22 @@
+#include "executor/statements/default_privileges.h"
+#include "session/session_impl.h"
+#include "sysviews/acl_text.h"
+#include "sysviews/row_builder.h"
+#include "sysviews/sources.h"
+
+namespace aerolith {
+
+Status produce_pg_default_acl(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_default_acl", emit);
+    for (const DefaultAcl& entry : default_acls(context.session)) {
+        row.set("oid", entry.oid)
+            .set("defaclrole", entry.role)
+            .set("defaclnamespace", entry.schema);
+        row.set("defaclobjtype", entry.object_type)
+            .set("defaclacl", acl_array(context.session, entry.acl));
+        TRY(row.emit());
+    }
+    return {};
+}
+
+}  // namespace aerolith
