@@ -17,9 +17,12 @@ Signature signature_of(const FunctionDescriptor& function) {
         signature.defaults += !parameter.default_sql.empty();
         if (parameter.mode == 'v') {
             const TypeInfo* type = find_type(parameter.type);
-            signature.variadic_element = !type || type->element == kInvalidOid
-                                             ? parameter.type
-                                             : type->element;
+            signature.variadic_element =
+                !type || type->element == kInvalidOid ? parameter.type : type->element;
+            if (parameter.type == type_oid::kAnyArray)
+                signature.variadic_element = type_oid::kAnyElement;
+            if (parameter.type == type_oid::kAnyCompatibleArray)
+                signature.variadic_element = type_oid::kAnyCompatible;
         }
     }
     return signature;
@@ -27,13 +30,15 @@ Signature signature_of(const FunctionDescriptor& function) {
 
 }  // namespace
 
-Routine::Routine(FunctionDescriptor made) : descriptor(std::move(made)) {
+Routine::Routine(FunctionDescriptor made)
+    : descriptor(std::move(made)), outputs_(descriptor.outputs()) {
+    for (std::size_t i = 0; i < outputs_.size(); ++i)
+        if (outputs_[i].name.empty()) outputs_[i].name = "column" + std::to_string(i + 1);
     spec.oid = descriptor.oid;
     spec.volatility = static_cast<Volatility>(descriptor.volatility);
     spec.nulls = descriptor.strict ? Nulls::kReturnNull : Nulls::kCalled;
     scalar = {&spec, signature_of(descriptor), this};
-    for (const FunctionParameter& parameter : descriptor.parameters)
-        if (parameter.is_output()) columns.emplace_back(parameter.name, parameter.type);
+    for (const FunctionParameter& output : outputs_) columns.emplace_back(output.name, output.type);
     if (columns.size() == 1 && descriptor.result != type_oid::kRecord) columns.clear();
     set_spec.oid = descriptor.oid;
     set_spec.columns = columns;

@@ -28,6 +28,9 @@ struct Routine : std::enable_shared_from_this<Routine> {
     std::vector<std::pair<std::string_view, Oid>> columns;
     SetFunctionSpec set_spec;
     SetFunction set;  // for calls in FROM, and wherever it returns a set
+
+  private:
+    std::vector<FunctionParameter> outputs_;  // all with names
 };
 
 using RoutinePtr = std::shared_ptr<const Routine>;

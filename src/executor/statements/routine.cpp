@@ -33,6 +33,14 @@ class RoutineMaker {
         for (const ast::RoutineParameter& parameter : statement_.parameters)
             TRY(add_parameter(parameter));
         TRY(settle_result());
+        const std::vector<Oid> inputs = function_.input_types();
+        TRY(check_polymorphic_result(function_.result, inputs));
+        for (const FunctionParameter& output : function_.outputs())
+            TRY(check_polymorphic_result(output.type, inputs));
+        if (statement_.has_standard_body && std::ranges::any_of(inputs, is_polymorphic))
+            return invalid(
+                       "SQL function with unquoted function body cannot have polymorphic arguments")
+                .take_error();
         for (const ast::RoutineOption& option : statement_.options)
             TRY(apply_routine_option(option, function_, statement_.is_procedure, context_));
         if (statement_.has_standard_body) {
@@ -80,6 +88,12 @@ class RoutineMaker {
         return Type{found->type.oid};
     }
 
+    bool is_plpgsql() const {
+        return std::ranges::any_of(statement_.options, [](const ast::RoutineOption& option) {
+            return option.kind == OptionKind::kLanguage && option.text == "plpgsql";
+        });
+    }
+
     Status add_parameter(const ast::RoutineParameter& parameter) {
         FunctionParameter made;
         made.name = parameter.name;
@@ -90,7 +104,16 @@ class RoutineMaker {
             made.type != type_oid::kAnyArray && made.type != type_oid::kAnyCompatibleArray)
             return invalid("VARIADIC parameter must be an array");
         for (const FunctionParameter& other : function_.parameters) {
-            if (!made.name.empty() && other.name == made.name)
+            if (other.mode == 'v' && (made.is_input() || statement_.is_procedure))
+                return invalid(fmt::format("VARIADIC parameter must be the last {}parameter",
+                                           made.is_input() ? "input " : ""));
+            if (statement_.is_procedure && !made.is_input() && !other.default_sql.empty())
+                return invalid(
+                    "procedure OUT parameters cannot appear after one with a default value");
+            // SQL has no names for the outputs.
+            const bool meet = (made.is_input() && other.is_input()) ||
+                              (made.is_output() && other.is_output()) || is_plpgsql();
+            if (meet && !made.name.empty() && other.name == made.name)
                 return error(SqlState::kInvalidFunctionDefinition,
                              "parameter name \"{}\" used more than once", made.name);
         }
@@ -101,7 +124,7 @@ class RoutineMaker {
                 TRY(print_stored(*parameter.default_value, nullptr, ExprPlace::kDefault, context_,
                                  is_fixed ? Type{made.type} : Type{}))
                     .text;
-        } else if (made.is_input() && made.mode != 'v' && !function_.parameters.empty()) {
+        } else if (made.is_input()) {
             for (const FunctionParameter& before : function_.parameters)
                 if (before.is_input() && !before.default_sql.empty())
                     return invalid(
@@ -151,6 +174,22 @@ std::string key_of(const FunctionDescriptor& function) {
     return key;
 }
 
+/// An error in the body, with its place in the statement if the body can be found there.
+Error in_statement(Error failure, const std::string& body, int body_location) {
+    Diagnostic& diagnostic = failure.diagnostic();
+    if (diagnostic.position >= 0) {
+        diagnostic.internal_query = body;
+        diagnostic.internal_position = std::exchange(diagnostic.position, -1);
+    }
+    const std::size_t part = body.find(diagnostic.internal_query);
+    if (body_location < 0 || diagnostic.internal_position < 0 || part == std::string::npos)
+        return failure;
+    diagnostic.position =
+        body_location + static_cast<int>(part) + std::exchange(diagnostic.internal_position, -1);
+    diagnostic.internal_query.clear();
+    return failure;
+}
+
 Status check_replaced(const FunctionDescriptor& before, const FunctionDescriptor& after) {
     if (before.kind != after.kind) {
         return error(SqlState::kWrongObjectType, "cannot change routine kind")
@@ -169,7 +208,7 @@ Status check_replaced(const FunctionDescriptor& before, const FunctionDescriptor
     const bool same_row = std::ranges::equal(
         old_outputs, outputs,
         [](const auto& a, const auto& b) { return a.name == b.name && a.type == b.type; });
-    if (!same_row)
+    if (!same_row && after.result == type_oid::kRecord)
         return Error(SqlState::kInvalidFunctionDefinition,
                      "cannot change return type of existing function")
             .detail("Row type defined by OUT parameters is different.")
@@ -215,6 +254,9 @@ Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor
             function.volatility = option.text[0];
             return {};
         case OptionKind::kLeakproof:
+            if (option.flag && !authority_of(context).is_superuser(context.current_role()))
+                return Error(SqlState::kInsufficientPrivilege,
+                             "only superuser can define a leakproof function");
             function.leakproof = option.flag;
             return {};
         case OptionKind::kStrict:
@@ -296,7 +338,8 @@ Result<std::string> execute_create_routine(const ast::Statement& syntax,
     TRY(context.store().put(function));
     TRY(context.catalog_changed());
     // Its body may call itself.
-    TRY(context.check_routine(function));
+    if (Status checked = context.check_routine(function); !checked.ok())
+        return in_statement(checked.take_error(), function.body, statement.body_location);
     return std::string(statement.is_procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION");
 }
 

@@ -44,10 +44,11 @@ Status set_owner(ast::List<ast::Option> options, RelationDescriptor& sequence,
 Result<std::string> execute_create_sequence(const ast::Statement& syntax,
                                             StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateSequenceStatement>();
-    if (statement.persistence == ast::Persistence::kTemporary)
-        return not_supported("a temporary sequence");
+
     RelationDescriptor sequence;
-    sequence.schema = TRY(creation_schema(statement.sequence, context));
+    sequence.schema = TRY(creation_schema(statement.sequence, statement.persistence, context));
+    sequence.temporary =
+        context.catalog().schema(sequence.schema)->name == context.temporary_schema_name();
     sequence.name = statement.sequence.name;
     bool taken = context.catalog().find_relation(sequence.schema, sequence.name) != nullptr;
     if (taken && statement.if_not_exists) {

@@ -5,6 +5,7 @@
 #include "executor/statements/names.h"
 #include "executor/statements/stored_expressions.h"
 #include "executor/statements/view_options.h"
+#include "functions/text/text_functions.h"
 #include "parser/ast/create_table.h"
 #include "parser/ast/create_view.h"
 #include "types/type_info.h"
@@ -46,11 +47,30 @@ Result<bool> is_temporary(const ast::CreateViewStatement& statement, const Bound
     return reads_temporary;
 }
 
+/// It is the view of a recursive WITH query of its own name.
+Result<std::string> create_recursive_view(ast::CreateViewStatement statement,
+                                          StatementContext& context) {
+    if (statement.columns.empty())
+        return Error(SqlState::kSyntaxError, "CREATE RECURSIVE VIEW requires a column list");
+    std::string columns;
+    for (const ast::Identifier& column : statement.columns)
+        columns += (columns.empty() ? "" : ", ") + quoted_name(column.name);
+    const std::string text =
+        fmt::format("WITH RECURSIVE {0}({1}) AS ({2}) SELECT {1} FROM {0}",
+                    quoted_name(statement.view.name), columns, statement.query_text);
+    const std::vector<RawStatement> parsed = TRY(Parser().parse(text));
+    statement.query = &parsed.front().statement->as<ast::SelectStatement>();
+    statement.recursive = false;
+    Result<std::string> tag = execute_create_view(statement, context);
+    if (!tag.ok()) return tag.take_error().at(-1);
+    return tag;
+}
+
 }  // namespace
 
 Result<std::string> execute_create_view(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateViewStatement>();
-    if (statement.recursive) return not_supported("a recursive view");
+    if (statement.recursive) return create_recursive_view(statement, context);
 
     if (statement.query->as<ast::SelectStatement>().into)
         return Error(SqlState::kFeatureNotSupported, "views must not contain SELECT INTO");

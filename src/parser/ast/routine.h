@@ -61,6 +61,7 @@ struct CreateRoutineStatement : StatementOf<StatementKind::kCreateRoutine> {
     bool returns_table = false;
     List<RoutineOption> options;
     /// The standard's body: statements as written, RETURN as SELECT.
+    int body_location = -1;  ///< Of the body's text, where it stands as it is.
     bool has_standard_body = false;
     std::string_view standard_body;
 };

@@ -38,6 +38,10 @@ const ast::Statement* TreeBuilder::create_routine(Cursor c) {
     std::vector<ast::RoutineOption> options;
     while (c.is_rule(sql::RuleRoutineOption)) options.push_back(routine_option(c.enter()));
     routine->options = list(options);
+    for (const ast::RoutineOption& option : options)
+        if (option.kind == ast::RoutineOptionKind::kAs)
+            routine->body_location = static_cast<int>(
+                text_.find(option.text, static_cast<std::size_t>(routine->location)));
     if (!c.done()) {
         routine->has_standard_body = true;
         routine->standard_body = standard_body(c.enter());

@@ -227,7 +227,12 @@ Result<ExprPtr> Binder::bind_query_column(const ast::ColumnRef& ref, const Scope
     const SystemColumn* system = match ? nullptr : find_system_column(column);
     if (system && found.table->source != kInvalidOid)
         return bind_system_column(*found.table, *system, ref.location);
-    if (!match) return no_such_column(alias, column, scope, ref.location);
+    if (!match) {
+        Result<ExprPtr> computed = bind_computed_column(ref, scope);
+        if (computed.ok() || computed.error().state() == SqlState::kInsufficientPrivilege)
+            return computed;
+        return no_such_column(alias, column, scope, ref.location);
+    }
     ExprPtr bound = make_column(match->id, match->type, ref.location);
     note_columns(*bound);
     return bound;

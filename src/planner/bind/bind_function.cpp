@@ -130,7 +130,12 @@ Result<ExprPtr> Binder::bind_function(const ast::FunctionCall& call, const Scope
     // type(expression) is a cast where no function of that name takes the argument.
     if (plain && arguments.size() == 1 && schema.empty()) {
         const TypeInfo* type = find_type_by_name(name);
-        if (type && type->kind == 'b') {
+        const std::vector<RowField> fields = fields_of_row(*arguments.front());
+        // field(row) is row.field.
+        if (std::ranges::count(fields, name, &RowField::name) > 0 &&
+            !resolve_call(call.name, arguments, false, call.location).ok())
+            return select_field(std::move(arguments.front()), name, call.location);
+        if (type && type->kind == 'b' && fields.empty()) {
             Result<ResolvedCall> as_function =
                 resolve_call(call.name, arguments, false, call.location);
             bool literal = arguments.front()->type.oid == type_oid::kUnknown;
@@ -165,8 +170,8 @@ Result<ExprPtr> Binder::bind_function(const ast::FunctionCall& call, const Scope
         return bind_window_call(call, resolved, std::move(arguments), scope, place);
     if (resolved.scalar && resolved.scalar->routine && resolved.scalar->routine->is_procedure()) {
         std::string types;
-        for (Oid type : resolved.scalar->signature.arguments)
-            types += (types.empty() ? "" : ", ") + format_type({type});
+        for (const ExprPtr& argument : arguments)
+            types += (types.empty() ? "" : ", ") + format_type({argument->type.oid});
         return error(SqlState::kWrongObjectType, "{}({}) is a procedure", name, types)
             .hint("To call a procedure, use CALL.")
             .at(call.location);
@@ -291,7 +296,9 @@ Status Binder::order_named_arguments(const ast::FunctionCall& call,
                                      std::vector<ExprPtr>& arguments) {
     std::size_t positional = 0;
     for (const ast::FunctionArgument& argument : call.arguments) {
-        if (argument.name.empty()) ++positional;
+        if (argument.name.empty() && &argument != &call.arguments[positional++])
+            return Error(SqlState::kSyntaxError, "positional argument cannot follow named argument")
+                .at(argument.value->location);
         for (const ast::FunctionArgument& other : call.arguments) {
             if (&other < &argument && !argument.name.empty() && other.name == argument.name) {
                 return error(SqlState::kSyntaxError, "argument name \"{}\" used more than once",
@@ -303,7 +310,7 @@ Status Binder::order_named_arguments(const ast::FunctionCall& call,
     if (positional == arguments.size()) return {};
     // Whether the names are one function's; then the arguments stand where it has them.
     auto order_as =
-        [&](const std::vector<std::string_view>& names, std::size_t defaults,
+        [&](const std::vector<std::string_view>& names, const Signature& function,
             const std::function<Result<ExprPtr>(std::size_t)>& default_of) -> Result<bool> {
         std::vector<const ExprPtr*> places(names.size(), nullptr);
         bool fits = positional <= names.size();
@@ -312,12 +319,14 @@ Status Binder::order_named_arguments(const ast::FunctionCall& call,
                           ? i
                           : static_cast<std::size_t>(
                                 std::ranges::find(names, call.arguments[i].name) - names.begin());
-            fits = at < names.size() && !places[at];
+            fits = at < names.size() && !places[at] &&
+                   coercer_.can_coerce(base_type(arguments[i]->type).oid, function.arguments[at],
+                                       CastContext::kImplicit);
             if (fits) places[at] = &arguments[i];
         }
         std::vector<ExprPtr> ordered;
         for (std::size_t i = 0; i < places.size() && fits; ++i) {
-            fits = places[i] || i + defaults >= names.size();
+            fits = places[i] || i + function.defaults >= names.size();
             if (!fits) break;
             ordered.push_back(places[i] ? (*places[i])->clone() : TRY(default_of(i)));
         }
@@ -332,7 +341,7 @@ Status Binder::order_named_arguments(const ast::FunctionCall& call,
             rest.remove_prefix(std::min(rest.size(), names.back().size() + 1));
         }
         if (names.size() != function.signature.arguments.size()) return false;
-        return order_as(names, function.signature.defaults, [&](std::size_t i) -> Result<ExprPtr> {
+        return order_as(names, function.signature, [&](std::size_t i) -> Result<ExprPtr> {
             return make_constant(Value::of<std::string_view>(
                 {type_oid::kUnknown}, default_text(function.spec->signature, i)));
         });
@@ -348,12 +357,11 @@ Status Binder::order_named_arguments(const ast::FunctionCall& call,
         std::vector<const FunctionParameter*> inputs;
         std::vector<std::string_view> names;
         for (const FunctionParameter& parameter : routine->descriptor.parameters) {
-            if (!parameter.is_input()) continue;
+            if (!parameter.is_input() && !routine->is_procedure()) continue;
             inputs.push_back(&parameter);
             names.push_back(parameter.name);
         }
-        const std::size_t defaults = routine->scalar.signature.defaults;
-        if (TRY(order_as(names, defaults,
+        if (TRY(order_as(names, routine->scalar.signature,
                          [&](std::size_t i) { return bind_stored_default(*inputs[i]); })))
             return {};
     }
@@ -394,7 +402,9 @@ Status Binder::add_default_arguments(const ResolvedCall& resolved,
             resolved.scalar ? resolved.scalar->routine : resolved.set->routine) {
         std::size_t position = 0;
         for (const FunctionParameter& parameter : routine->descriptor.parameters) {
-            if (!parameter.is_input() || position++ < arguments.size()) continue;
+            if ((!parameter.is_input() && !routine->is_procedure()) ||
+                position++ < arguments.size())
+                continue;
             arguments.push_back(TRY(bind_stored_default(parameter)));
         }
         return {};

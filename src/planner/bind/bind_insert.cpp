@@ -48,8 +48,19 @@ Status check_width(std::size_t width, int location, std::size_t columns,
 }  // namespace
 
 /// One row of VALUES, for the table's columns of these numbers.
-Result<std::vector<ExprPtr>> Binder::bind_inserted_row(ast::ExprList row, const InsertedColumns& to,
+Result<std::vector<ExprPtr>> Binder::bind_inserted_row(ast::ExprList written,
+                                                       const InsertedColumns& to,
                                                        const Scope& scope, ExprPlace place) {
+    // Beside each other: what is written for a column, and its value if that is row.*.
+    std::vector<const ast::Expr*> row;
+    std::vector<ExprPtr> fields;
+    for (const ast::Expr* expr : written) {
+        if (ExprPtr star = TRY(bind_row_star(*expr, scope, place)))
+            std::ranges::move(star->children, std::back_inserter(fields));
+        else
+            fields.emplace_back();
+        row.resize(fields.size(), expr);
+    }
     const std::size_t columns = to.targets.size();
     TRY(check_width(row.size(), row.size() > columns ? row[columns]->location : -1, columns,
                     to.named));
@@ -70,7 +81,8 @@ Result<std::vector<ExprPtr>> Binder::bind_inserted_row(ast::ExprList row, const 
             values.push_back(TRY(bind_default(column)));
             continue;
         }
-        values.push_back(TRY(assign(TRY(bind_expr(*row[i], scope, place)), column)));
+        if (!fields[i]) fields[i] = TRY(bind_expr(*row[i], scope, place));
+        values.push_back(TRY(assign(std::move(fields[i]), column)));
     }
     return values;
 }
@@ -158,7 +170,7 @@ Result<LogicalPtr> Binder::insert_source(const ast::InsertStatement& statement,
         return std::move(output.plan);
     }
     auto rows = std::make_unique<LogicalValues>();
-    std::size_t width = source.values[0].size();
+
     Scope empty;
     // A single row is a select list, whose functions may return sets.
     const ExprPlace place =
@@ -166,12 +178,12 @@ Result<LogicalPtr> Binder::insert_source(const ast::InsertStatement& statement,
     const SetCalls calls = set_calls_;
     const InsertedColumns to{std::move(targets), statement.columns, statement.overriding};
     for (ast::ExprList row : source.values) {
-        if (row.size() != width)
+        rows->rows.push_back(TRY(bind_inserted_row(row, to, empty, place)));
+        if (rows->rows.back().size() != rows->rows.front().size())
             return error(SqlState::kSyntaxError, "VALUES lists must all be the same length")
                 .at(row[0]->location);
-        rows->rows.push_back(TRY(bind_inserted_row(row, to, empty, place)));
     }
-    for (std::size_t i = 0; i < width; ++i) {
+    for (std::size_t i = 0; i < rows->rows.front().size(); ++i) {
         const ColumnDescriptor& column = to.targets[i];
         rows->columns.push_back(new_output(column.name, column.type));
         values.push_back(make_column(rows->columns.back().id, column.type));

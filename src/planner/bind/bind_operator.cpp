@@ -100,8 +100,8 @@ Result<ExprPtr> Binder::bind_row_comparison(std::string_view name, const ast::Ro
     bool ordered = name != "=" && name != "<>";
     if (recording_ && ordered) return record_row_comparison(name, left, right, scope, place);
     const SetCalls calls = set_calls_;
-    std::vector<ExprPtr> first = TRY(bind_row_fields(left, scope, place)),
-                         second = TRY(bind_row_fields(right, scope, place));
+    std::vector<ExprPtr> first = TRY(bind_row_fields(left.fields, scope, place)),
+                         second = TRY(bind_row_fields(right.fields, scope, place));
     if (set_calls_.count > calls.count) return set_in_row_comparison(location);
     return compare_rows(name, std::move(first), std::move(second), location);
 }

@@ -5,10 +5,10 @@
 namespace aerolith {
 
 /// The fields, with those that t.* stands for.
-Result<std::vector<ExprPtr>> Binder::bind_row_fields(const ast::RowExpr& row, const Scope& scope,
+Result<std::vector<ExprPtr>> Binder::bind_row_fields(ast::ExprList row, const Scope& scope,
                                                      ExprPlace place) {
     std::vector<ExprPtr> fields;
-    for (const ast::Expr* field : row.fields) {
+    for (const ast::Expr* field : row) {
         ExprPtr star = TRY(bind_row_star(*field, scope, place));
         if (!star) {
             fields.push_back(TRY(bind_expr(*field, scope, place)));
@@ -80,6 +80,10 @@ ExprPtr Binder::whole_row(const ScopeTable& table, int location, bool is_value) 
     const Type type{relation && relation->row_type != kInvalidOid ? relation->row_type
                     : is_value                                    ? table.row_type
                                                                   : type_oid::kRecord};
+    // Aliases of columns do not rename the fields of a type.
+    if (const std::vector<RowField> own = fields_of_type(type.oid);
+        own.size() == call.names.size() && !recording_)
+        std::ranges::transform(own, call.names.begin(), &RowField::name);
     ExprPtr row = make_expr(ExprKind::kRow, type, std::move(fields), location);
     note_columns(*row);
     if (is_value && table.nullable && !recording_ && (table.scan || table.place)) {
@@ -159,7 +163,9 @@ std::vector<Binder::RowField> Binder::fields_of_row(const Expr& record) const {
     if (!fields.empty()) return fields;
     if (record.kind == ExprKind::kFunction && record.call().function->routine) {
         for (const auto& [name, type] : record.call().function->routine->columns)
-            fields.push_back({std::string(name), {type}});
+            fields.push_back(
+                {std::string(name),
+                 set_column_type(type, record.call().function->signature, record.children)});
     } else if (record.kind == ExprKind::kSetFunction) {
         const auto* function = record.get<const SetFunction*>();
         for (const auto& [name, type] : function->spec->columns)
@@ -231,9 +237,35 @@ Result<ExprPtr> Binder::select_field(ExprPtr row, std::string_view field, int lo
         .at(location);
 }
 
+/// t.f for f(t).
+Result<ExprPtr> Binder::bind_computed_column(const ast::ColumnRef& ref, const Scope& scope) {
+    const RoutineScope routines{environment_.catalog, environment_.search_path};
+    if (routines.named("", ref.parts.back()).empty())
+        return Error(SqlState::kUndefinedFunction, "no such function");
+    ast::ColumnRef row = ref;
+    row.parts = ref.parts.first(ref.parts.size() - 1);
+    row.star = true;
+    ast::FunctionArgument argument;
+    argument.value = &row;
+    ast::FunctionCall call;
+    call.location = ref.location;
+    call.name.parts = ref.parts.last(1);
+    call.arguments = {&argument, 1};
+    return bind_function(call, scope, ExprPlace::kWhere);
+}
+
 /// A row is NULL when all its fields are, and not NULL when none is.
 Result<ExprPtr> Binder::bind_row_null_test(ExprPtr row, bool negated, int location) {
     std::vector<ExprPtr> parts;
+    // A field that is a row is NULL only as a whole, which a test of its own would not ask.
+    if (std::ranges::any_of(row->children, [](const ExprPtr& field) {
+            return field->type.oid == type_oid::kRecord ||
+                   type_info(base_type(field->type).oid).kind == 'c';
+        })) {
+        parts.push_back(std::move(row));
+        return make_expr(negated ? ExprKind::kIsNotNull : ExprKind::kIsNull, {type_oid::kBool},
+                         std::move(parts), location);
+    }
     for (std::size_t i = 0; i < row->get<RowCall>().names.size(); ++i) {
         std::vector<ExprPtr> child;
         child.push_back(std::move(row->children[i]));

@@ -48,18 +48,17 @@ Result<Binder::SelectOutput> Binder::bind_select_body(const ast::SelectStatement
 Result<Binder::SelectOutput> Binder::bind_values(const ast::SelectStatement& select,
                                                  const Scope* outer) {
     auto values = std::make_unique<LogicalValues>();
-    std::size_t width = select.values[0].size();
+
     scopes_.push_back(std::make_unique<Scope>(outer));
     const Scope& scope = *scopes_.back();
     for (ast::ExprList row : select.values) {
-        if (row.size() != width) {
+        values->rows.push_back(TRY(bind_row_fields(row, scope, ExprPlace::kValues)));
+        if (values->rows.back().size() != values->rows.front().size()) {
             return error(SqlState::kSyntaxError, "VALUES lists must all be the same length")
                 .at(row.empty() ? -1 : row[0]->location);
         }
-        values->rows.emplace_back();
-        for (const ast::Expr* expr : row)
-            values->rows.back().push_back(TRY(bind_expr(*expr, scope, ExprPlace::kValues)));
     }
+    const std::size_t width = values->rows.front().size();
     for (std::size_t column = 0; column < width; ++column) {
         std::vector<const Expr*> all;
         for (auto& row : values->rows) all.push_back(row[column].get());

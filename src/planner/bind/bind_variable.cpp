@@ -21,7 +21,7 @@ ExprPtr Binder::variable_value(const Variables::Variable& variable, int location
         add(*variable.existence);
     }
     row.alias = variable.name;
-    ExprPtr record = make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields), location);
+    ExprPtr record = make_expr(ExprKind::kRow, {variable.row_type}, std::move(fields), location);
     record->payload = std::move(row);
     return record;
 }

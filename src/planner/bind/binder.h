@@ -352,7 +352,7 @@ class Binder {
                          int location);
 
     // bind_row.cpp
-    Result<std::vector<ExprPtr>> bind_row_fields(const ast::RowExpr& row, const Scope& scope,
+    Result<std::vector<ExprPtr>> bind_row_fields(ast::ExprList row, const Scope& scope,
                                                  ExprPlace place);
     Result<ExprPtr> bind_row(const ast::RowExpr& row, const Scope& scope, ExprPlace place);
     /// `is_value`: not only its columns are wanted, so that it is NULL where an outer join found
@@ -455,7 +455,7 @@ class Binder {
     Result<std::vector<ColumnDescriptor>> insert_targets(
         const RelationDescriptor& table, const std::vector<std::int16_t>& numbers,
         ast::List<ast::AssignmentTarget> named) const;
-    Result<std::vector<ExprPtr>> bind_inserted_row(ast::ExprList row, const InsertedColumns& to,
+    Result<std::vector<ExprPtr>> bind_inserted_row(ast::ExprList written, const InsertedColumns& to,
                                                    const Scope& scope, ExprPlace place);
     Result<LogicalPtr> insert_source(const ast::InsertStatement& statement,
                                      const RelationDescriptor& table,
@@ -527,6 +527,7 @@ class Binder {
         return {new_column(), std::string(name), type};
     }
     void use_table(const RelationPtr& table, TableAccess access);
+    Result<ExprPtr> bind_computed_column(const ast::ColumnRef& ref, const Scope& scope);
     Status expand_star(const ast::ColumnRef& ref, const Scope& scope,
                        std::vector<ProjectItem>& items);
     void remember_source(ColumnId id, Oid table, std::int16_t attribute) {

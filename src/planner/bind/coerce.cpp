@@ -44,8 +44,12 @@ CoercionPathway find_pathway(Oid from, Oid to, CastContext context) {
     const TypeInfo* source = find_type(from);
     const TypeInfo* target = find_type(to);
     if (!source || !target) return {};
-    const bool is_row = source->kind == 'c' || source->oid == type_oid::kRecord;
-    if (is_row && (target->kind == 'c' || to == type_oid::kRecord)) return {Pathway::kRelabel};
+    if ((from == type_oid::kRecord && target->kind == 'c') ||
+        (source->kind == 'c' && to == type_oid::kRecord))
+        return {Pathway::kRelabel};
+    if (target->element == type_oid::kRecord && source->element &&
+        type_info(source->element).kind == 'c')
+        return {Pathway::kElements};
     if (target->kind == 'p') return {};
     // Records and void have a text form, too.
     if (context != CastContext::kImplicit && target->category == 'S' && source->print)
@@ -151,7 +155,7 @@ Result<std::vector<Oid>> ParameterTypes::finish() const {
 
 bool Coercer::can_coerce(Oid from, Oid to, CastContext context) const {
     if (from == to || to == type_oid::kAny || from == type_oid::kUnknown) return true;
-    if (to == kAnyRange || to == kAnyMultirange) return is_range_like(from, to);
+    if (is_any_range(to)) return is_range_like(from, to);
     if (to == kAnyEnum) return type_info(from).kind == 'e';
     if (is_polymorphic(to)) {
         const bool is_array = type_info(from).category == 'A';
@@ -194,9 +198,10 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
     if (expr->kind == ExprKind::kArray && type_info(from).element == type_oid::kRecord &&
         type_info(to.oid).element != kInvalidOid) {
         const Oid element = type_info(to.oid).element;
-        for (ExprPtr& part : expr->children)
-            part =
-                TRY(coerce(std::move(part), part->type.oid == from ? to : Type{element}, context));
+        for (ExprPtr& part : expr->children) {
+            const Type wanted = part->type.oid == from ? to : Type{element};
+            part = TRY(coerce(std::move(part), wanted, context));
+        }
         expr->type = to;
         return expr;
     }

@@ -15,20 +15,45 @@ bool is_polymorphic(Oid oid) {
     return oid == type_oid::kAnyElement || oid == type_oid::kAnyArray ||
            oid == type_oid::kAnyNonArray || oid == type_oid::kAnyCompatible ||
            oid == type_oid::kAnyCompatibleArray || oid == type_oid::kAnyCompatibleNonArray ||
-           oid == kAnyRange || oid == kAnyMultirange || oid == kAnyEnum;
+           is_any_range(oid) || oid == kAnyEnum;
+}
+
+bool is_any_range(Oid oid) {
+    return oid == kAnyRange || oid == kAnyMultirange || oid == kAnyCompatibleRange ||
+           oid == kAnyCompatibleMultirange;
+}
+
+Status check_polymorphic_result(Oid result, std::span<const Oid> inputs) {
+    if (!is_polymorphic(result)) return {};
+    std::vector<Oid> family{
+        type_oid::kAnyElement, type_oid::kAnyArray, type_oid::kAnyNonArray, kAnyEnum, kAnyRange,
+        kAnyMultirange};
+    if (std::ranges::count(family, result) == 0)
+        family = {type_oid::kAnyCompatible, type_oid::kAnyCompatibleArray,
+                  type_oid::kAnyCompatibleNonArray, kAnyCompatibleRange, kAnyCompatibleMultirange};
+    std::erase_if(family, [&](Oid type) { return is_any_range(result) && !is_any_range(type); });
+    if (std::ranges::find_first_of(inputs, family) != inputs.end()) return {};
+    std::string names;
+    for (Oid type : family)
+        names += type == family.back() ? "or " + format_type({type})
+                                       : format_type({type}) + (family.size() > 2 ? ", " : " ");
+    return Error(SqlState::kInvalidFunctionDefinition, "cannot determine result data type")
+        .detail(fmt::format("A result of type {} requires at least one input of type {}.",
+                            format_type({result}), names));
 }
 
 bool is_range_like(Oid type, Oid any) {
     const RangeFacts* facts = find_range_facts(type);
-    return facts && type == (any == kAnyRange ? facts->range : facts->multirange);
+    return facts && type == (any == kAnyRange || any == kAnyCompatibleRange ? facts->range
+                                                                            : facts->multirange);
 }
 
 namespace {
 
 /// Settles anyrange and anymultirange; `element` is then what they are of.
-bool resolve_ranges(std::vector<Oid>& declared, Oid& result, std::span<const Oid> actual,
-                    Oid& element) {
-    auto is_any = [](Oid type) { return type == kAnyRange || type == kAnyMultirange; };
+bool resolve_ranges(std::vector<Oid>& declared, Oid& result, std::span<const Oid> actual, Oid range,
+                    Oid multirange, Oid& element) {
+    auto is_any = [&](Oid type) { return type == range || type == multirange; };
     if (std::ranges::none_of(declared, is_any)) return true;
     const RangeFacts* facts = nullptr;
     for (std::size_t i = 0; i < declared.size(); ++i) {
@@ -39,7 +64,7 @@ bool resolve_ranges(std::vector<Oid>& declared, Oid& result, std::span<const Oid
     }
     if (!facts) return false;
     auto replace = [&](Oid& type) {
-        if (is_any(type)) type = type == kAnyRange ? facts->range : facts->multirange;
+        if (is_any(type)) type = type == range ? facts->range : facts->multirange;
     };
     for (Oid& type : declared) replace(type);
     replace(result);
@@ -67,7 +92,8 @@ bool resolve_enums(std::vector<Oid>& declared, Oid& result, std::span<const Oid>
 bool resolve_family(std::vector<Oid>& declared, Oid& result, std::span<const Oid> actual,
                     Oid element_oid, Oid array_oid, Oid nonarray_oid, bool compatible,
                     Oid element = kInvalidOid) {
-    bool used = element != kInvalidOid;
+    const bool is_settled = element != kInvalidOid;
+    bool used = is_settled;
     for (std::size_t i = 0; i < declared.size(); ++i) {
         if (declared[i] != element_oid && declared[i] != array_oid && declared[i] != nonarray_oid)
             continue;
@@ -81,7 +107,7 @@ bool resolve_family(std::vector<Oid>& declared, Oid& result, std::span<const Oid
         } else if (!compatible) {
             return false;
         } else if (const CastSpec* cast = Registry::instance().find_cast(element, seen);
-                   cast && cast->context == CastContext::kImplicit) {
+                   !is_settled && cast && cast->context == CastContext::kImplicit) {
             element = seen;
         } else if (const CastSpec* back = Registry::instance().find_cast(seen, element);
                    !back || back->context != CastContext::kImplicit) {
@@ -118,13 +144,16 @@ Oid settled_type(Oid declared, std::span<const Oid> parameters, std::span<const 
 }
 
 bool resolve_polymorphic(std::vector<Oid>& declared, Oid& result, std::span<const Oid> actual) {
-    Oid element = kInvalidOid;
-    return resolve_ranges(declared, result, actual, element) &&
+    Oid element = kInvalidOid, common = kInvalidOid;
+    return resolve_ranges(declared, result, actual, kAnyRange, kAnyMultirange, element) &&
+           resolve_ranges(declared, result, actual, kAnyCompatibleRange, kAnyCompatibleMultirange,
+                          common) &&
            resolve_enums(declared, result, actual, element) &&
            resolve_family(declared, result, actual, type_oid::kAnyElement, type_oid::kAnyArray,
                           type_oid::kAnyNonArray, false, element) &&
            resolve_family(declared, result, actual, type_oid::kAnyCompatible,
-                          type_oid::kAnyCompatibleArray, type_oid::kAnyCompatibleNonArray, true);
+                          type_oid::kAnyCompatibleArray, type_oid::kAnyCompatibleNonArray, true,
+                          common);
 }
 
 }  // namespace aerolith

@@ -25,6 +25,7 @@ std::string signature_text(std::string_view name, std::span<const Oid> types) {
 struct FunctionCandidate {
     ResolvedCall call;
     const Signature* signature;
+    Oid schema = kPgCatalogSchema;
 };
 
 template <class List>
@@ -51,9 +52,8 @@ void add_candidates(const List& functions, CallKind kind, std::string_view schem
 bool expand(const Signature& signature, std::size_t count, bool variadic_call,
             CandidateSignature& out, ResolvedCall& call) {
     const std::vector<Oid>& declared = signature.arguments;
-    if (signature.variadic_element != kInvalidOid && !variadic_call) {
+    if (signature.variadic_element != kInvalidOid && !variadic_call && count >= declared.size()) {
         std::size_t fixed = declared.size() - 1;
-        if (count < declared.size()) return false;
         out.arguments.assign(declared.begin(),
                              declared.begin() + static_cast<std::ptrdiff_t>(fixed));
         out.arguments.resize(count, signature.variadic_element);
@@ -76,6 +76,33 @@ Error function_missing(std::string_view schema, std::string_view name, std::span
             "No function matches the given name and argument types. You might need to add explicit "
             "type casts.")
         .at(location);
+}
+
+Error function_ambiguous(std::string_view name, std::span<const Oid> types, int location) {
+    return error(SqlState::kAmbiguousFunction, "function {} is not unique",
+                 signature_text(name, types))
+        .hint(
+            "Could not choose a best candidate function. You might need to add explicit type "
+            "casts.")
+        .at(location);
+}
+
+/// Of those that take the same arguments in this call, one of an earlier schema hides the others, and
+/// then one that does not gather them.
+void drop_hidden(std::vector<CandidateSignature>& fitting,
+                 const std::vector<FunctionCandidate>& all, std::span<const Oid> search_path) {
+    if (all.empty() || all.back().schema == kPgCatalogSchema) return;
+    auto rank = [&](const CandidateSignature& candidate) {
+        const FunctionCandidate& function = all[candidate.index];
+        return std::pair(std::ranges::find(search_path, function.schema) - search_path.begin(),
+                         function.call.variadic_from >= 0);
+    };
+    const std::vector<CandidateSignature> others = fitting;
+    std::erase_if(fitting, [&](const CandidateSignature& candidate) {
+        return std::ranges::any_of(others, [&](const CandidateSignature& other) {
+            return other.arguments == candidate.arguments && rank(other) < rank(candidate);
+        });
+    });
 }
 
 /// anyelement stands for a domain itself, not for its base, where the function can tell them apart:
@@ -101,8 +128,7 @@ Status settle_types(ResolvedCall& call, CandidateSignature chosen, const Signatu
         for (Oid type : actual) {
             if (type == type_oid::kUnknown) {
                 return error(SqlState::kDatatypeMismatch,
-                             "could not determine polymorphic type because input has type unknown")
-                    .at(location);
+                             "could not determine polymorphic type because input has type unknown");
             }
         }
         return function_missing("", name, actual, location);
@@ -117,12 +143,15 @@ Status settle_types(ResolvedCall& call, CandidateSignature chosen, const Signatu
 
 std::vector<RoutinePtr> RoutineScope::named(std::string_view schema, std::string_view name) const {
     if (catalog.routines().empty()) return {};
-    if (!schema.empty()) {
+    if (!schema.empty() && schema != "pg_temp") {
         const SchemaDescriptor* found = catalog.find_schema(schema);
         return found ? catalog.routines().named(found->oid, name) : std::vector<RoutinePtr>();
     }
     std::vector<RoutinePtr> all;
     for (Oid oid : search_path) {
+        // Anybody can make a temporary function: it is called only by who says so.
+        const SchemaDescriptor* place = catalog.schema(oid);
+        if (!place || place->name.starts_with(kTemporarySchema) == schema.empty()) continue;
         for (RoutinePtr& routine : catalog.routines().named(oid, name)) {
             // One of an earlier schema hides those with the same arguments.
             const bool hidden = std::ranges::any_of(all, [&](const RoutinePtr& earlier) {
@@ -154,6 +183,7 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
         candidate.call.scalar = routine->descriptor.returns_set ? nullptr : &routine->scalar;
         candidate.call.set = routine->descriptor.returns_set ? &routine->set : nullptr;
         candidate.signature = &routine->scalar.signature;
+        candidate.schema = routine->descriptor.schema;
         all.push_back(candidate);
     }
     std::vector<CandidateSignature> fitting;
@@ -163,6 +193,7 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
         if (expand(*all[i].signature, actual.size(), variadic_call, candidate, all[i].call))
             fitting.push_back(std::move(candidate));
     }
+    if (routines) drop_hidden(fitting, all, routines->search_path);
     auto finish = [&](CandidateSignature& chosen) -> Result<ResolvedCall> {
         FunctionCandidate& candidate = all[chosen.index];
         keep_domains(chosen.arguments, candidate, written, actual);
@@ -171,8 +202,12 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
         return candidate.call;
     };
     for (const std::vector<Oid>* types : {&written, &actual}) {
-        for (CandidateSignature& candidate : fitting)
-            if (candidate.arguments == *types) return finish(candidate);
+        const auto exact = std::ranges::find(fitting, *types, &CandidateSignature::arguments);
+        if (exact == fitting.end()) continue;
+        if (all[exact->index].schema != kPgCatalogSchema &&
+            std::ranges::count(fitting, *types, &CandidateSignature::arguments) > 1)
+            return function_ambiguous(name, actual, location);
+        return finish(*exact);
     }
     // A candidate whose pseudo types do not fit together is none.
     std::erase_if(fitting, [&](const CandidateSignature& candidate) {
@@ -189,14 +224,7 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
             return all[candidate.index].call.variadic_from >= 0 && left.size() > 1;
         });
     }
-    if (left.size() != 1) {
-        return error(SqlState::kAmbiguousFunction, "function {} is not unique",
-                     signature_text(name, actual))
-            .hint(
-                "Could not choose a best candidate function. You might need to add explicit type "
-                "casts.")
-            .at(location);
-    }
+    if (left.size() != 1) return function_ambiguous(name, actual, location);
     return finish(left.front());
 }
 

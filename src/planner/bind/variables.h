@@ -27,6 +27,7 @@ class Variables {
         std::vector<Place> places;  // a record's fields, else one
         /// Of a record: what is NULL when there is none, as of OLD in an INSERT.
         std::optional<Place> existence = {};
+        Oid row_type = type_oid::kRecord;
     };
     virtual ~Variables() = default;
 

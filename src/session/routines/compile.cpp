@@ -21,6 +21,42 @@ bool is_row(Oid type) {
     return type == type_oid::kRecord || (info && info->kind == 'c');
 }
 
+/// Whether the last statement of a SQL function gives what that returns.
+Status check_result(const Prepared& last, Activation& function) {
+    const Oid result = function.result_type.oid;
+    if (result == type_oid::kVoid) return {};
+    auto mismatch = [&](std::string detail) {
+        return error(SqlState::kInvalidFunctionDefinition,
+                     "return type mismatch in function declared to return {}",
+                     format_type({result}))
+            .detail(std::move(detail));
+    };
+    if (!last.returns_rows)
+        return mismatch(
+            "Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.");
+    ParameterTypes none;
+    const Coercer coercer(function.sql.eval(), none);
+    auto fits = [&](std::size_t i, Oid wanted) {
+        return coercer.can_coerce(last.fields[i].type.oid, wanted, CastContext::kAssignment);
+    };
+    auto name = [&](std::size_t i) { return format_type({last.fields[i].type.oid}); };
+    if (last.fields.size() == 1 && fits(0, result)) return {};
+    if (!is_row(result))
+        return mismatch(last.fields.size() == 1
+                            ? fmt::format("Actual return type is {}.", name(0))
+                            : "Final statement must return exactly one column.");
+    const std::vector<RowTypeField> wanted =
+        result == type_oid::kRecord ? function.program.columns : row_type_fields(type_info(result));
+    if (wanted.empty()) return {};
+    for (std::size_t i = 0; i < std::min(wanted.size(), last.fields.size()); ++i)
+        if (!fits(i, wanted[i].type.oid))
+            return mismatch(fmt::format("Final statement returns {} instead of {} at column {}.",
+                                        name(i), format_type({wanted[i].type.oid}), i + 1));
+    if (wanted.size() == last.fields.size()) return {};
+    return mismatch(fmt::format("Final statement returns too {} columns.",
+                                last.fields.size() < wanted.size() ? "few" : "many"));
+}
+
 /// The statements of a function of language SQL: the last one's rows are the result.
 class SqlBody final : public plpgsql::Step {
   public:
@@ -33,10 +69,12 @@ class SqlBody final : public plpgsql::Step {
         if (statements.empty()) return Flow::kReturn;
         plpgsql::EmbeddedSql& last = *statements.back();
         const PreparedPtr prepared = TRY(last.prepare(function));
+        if (prepared != checked_ && prepared->is_query) TRY(check_result(*prepared, function));
+        checked_ = prepared;
         if (function.result_type.oid == type_oid::kVoid || !prepared->returns_rows) {
             TRY(run_for_effect(last, function));
         } else if (function.rows) {
-            plpgsql::ResultRows rows(function);
+            plpgsql::ResultRows rows(function, plpgsql::fields_of(*prepared));
             TRY(last.run(function, rows));
         } else {
             plpgsql::FirstRows first(1);
@@ -51,6 +89,19 @@ class SqlBody final : public plpgsql::Step {
             }
         }
         return Flow::kReturn;
+    }
+
+    /// Before there is a call. What has to do with who calls it, or is not supported, is said then.
+    Status check(Activation& function) {
+        PreparedPtr last = std::make_shared<Prepared>();
+        for (const plpgsql::SqlPtr& statement : statements) {
+            Result<PreparedPtr> prepared = statement->prepare(function);
+            if (!prepared.ok() && (prepared.error().state() == SqlState::kInsufficientPrivilege ||
+                                   prepared.error().state() == SqlState::kFeatureNotSupported))
+                return {};
+            last = TRY(std::move(prepared));
+        }
+        return check_result(*last, function);
     }
 
     std::vector<plpgsql::SqlPtr> statements;
@@ -70,6 +121,8 @@ class SqlBody final : public plpgsql::Step {
         KeptRows rows;
         return sql.run_other(function, rows);
     }
+
+    PreparedPtr checked_;
 };
 
 void declare_parameters(const FunctionDescriptor& function, const std::vector<Oid>& types,
@@ -91,7 +144,7 @@ void declare_parameters(const FunctionDescriptor& function, const std::vector<Oi
                                  : settled_type(parameter.type, function.input_types(), types)};
         const std::uint32_t number = is_input || !counts_inputs
                                          ? compiler.declare_argument(name, type, place)
-                                         : compiler.declare(name, type);
+                                         : compiler.declare("", type);
         if (is_input || !counts_inputs) {
             program.argument_types.push_back(type.oid);
             program.parameters.push_back(number);
@@ -103,7 +156,10 @@ void declare_parameters(const FunctionDescriptor& function, const std::vector<Oi
         }
         if (!parameter.is_output()) continue;
         program.outputs.push_back(number);
-        program.columns.push_back({parameter.name, type});
+        program.columns.push_back({parameter.name.empty()
+                                       ? fmt::format("column{}", program.outputs.size())
+                                       : parameter.name,
+                                   type});
     }
     if (program.columns.size() == 1 && function.result != type_oid::kRecord)
         program.columns.clear();
@@ -171,7 +227,20 @@ Result<std::shared_ptr<Program>> compile(const FunctionDescriptor& function, std
     declare_parameters(function, types, compiler);
     TRY(function.language == "sql" ? read_sql(function, compiler)
                                    : read_plpgsql(function, compiler));
-    return program;
+    if (!checks || program->is_plpgsql || std::ranges::any_of(types, is_polymorphic))
+        return program;
+    Activation call(*program, sql);
+    call.result_type = {function.result};
+    for (std::uint32_t argument : program->arguments)
+        if (const plpgsql::Variable& variable = program->variables[argument];
+            !variable.shapes.empty())
+            call.shapes[argument] = variable.shapes.front().get();
+    Status checked = static_cast<SqlBody&>(*program->body).check(call);
+    if (checked.ok()) return program;
+    Error failure = checked.take_error();
+    if (failure.diagnostic().internal_query.empty())
+        failure.diagnostic().context = fmt::format("SQL function \"{}\"", function.name);
+    return failure;
 }
 
 }  // namespace aerolith

@@ -180,16 +180,11 @@ Result<Value> RoutineCalls::result_of(Activation& function, Type wanted) {
     const Program& program = function.program;
     if (wanted.oid == type_oid::kVoid) return Value::of<std::string_view>(wanted, "");
     if (!program.outputs.empty()) {
-        if (program.outputs.size() == 1 && !is_row(wanted.oid))
+        if (program.columns.empty())
             return sql_.convert(function.value_of(program.outputs[0]), wanted);
-        std::vector<RowTypeField> fields;
         std::vector<Value> row;
-        for (std::uint32_t output : program.outputs) {
-            const plpgsql::Variable& variable = program.variables[output];
-            fields.push_back({variable.name, variable.type});
-            row.push_back(function.value_of(output));
-        }
-        return record_of(fields, row, wanted);
+        for (std::uint32_t output : program.outputs) row.push_back(function.value_of(output));
+        return record_of(program.columns, row, wanted);
     }
     if (function.result_row) {
         std::vector<RowTypeField> fields = row_type_fields(type_info(base_type(wanted).oid));

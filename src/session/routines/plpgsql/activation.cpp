@@ -33,10 +33,7 @@ Error not_null_violated(const Variable& variable) {
                  variable.name);
 }
 
-struct Row {
-    std::vector<RowTypeField> fields;
-    std::vector<Value> values;
-};
+}  // namespace
 
 Row row_of_record(const Value& record) {
     Row row;
@@ -48,8 +45,6 @@ Row row_of_record(const Value& record) {
     }
     return row;
 }
-
-}  // namespace
 
 Status Activation::assign(std::uint32_t number, Value value) {
     const Variable& variable = program.variables[number];

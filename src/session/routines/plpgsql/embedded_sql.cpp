@@ -64,6 +64,7 @@ class EmbeddedSql::Names final : public Variables {
                     {field.name, shape->first + static_cast<std::uint32_t>(i), field.type});
         }
         found.is_record = rest.empty();
+        found.row_type = base_type(variable.type).oid;
         if (rest.empty()) found.existence = Place{"", shape->existence(), {type_oid::kBool}};
         if (found.places.empty() && !rest.empty())
             return error(SqlState::kUndefinedColumn, "record \"{}\" has no field \"{}\"",

@@ -223,4 +223,11 @@ class FirstRows final : public PushTarget {
 
 std::vector<RowTypeField> fields_of(const Prepared& prepared);
 
+struct Row {
+    std::vector<RowTypeField> fields;
+    std::vector<Value> values;
+};
+/// REQUIRES: it is not NULL.
+Row row_of_record(const Value& record);
+
 }  // namespace aerolith::plpgsql

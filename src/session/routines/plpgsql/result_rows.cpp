@@ -1,5 +1,6 @@
 #include "session/routines/plpgsql/result_rows.h"
 
+#include "types/record/record.h"
 #include "types/type_info.h"
 
 namespace aerolith::plpgsql {
@@ -32,11 +33,43 @@ Status ResultRows::add(std::vector<Value> row) {
     return function_.rows->add(chunk);
 }
 
+/// The query of a SQL function may give a row as its columns or as one value, and its caller may ask
+/// for the other.
+bool ResultRows::is_reshaped(const Chunk& chunk) const {
+    const std::vector<RowTypeField>& wanted = function_.result_columns;
+    const bool is_whole =
+        chunk.columns.size() == 1 && chunk.columns[0].type().oid == function_.result_type.oid;
+    const bool wants_whole = wanted.size() == 1 && wanted[0].type.oid == function_.result_type.oid;
+    return wants_whole ? !is_whole && wanted[0].type.oid == type_oid::kRecord : is_whole;
+}
+
+Result<std::vector<Value>> ResultRows::reshaped(const Chunk& chunk, std::size_t at) const {
+    std::vector<Value> row;
+    if (chunk.columns.size() != 1 || chunk.columns[0].type().oid != function_.result_type.oid) {
+        RecordBuilder builder(chunk.columns.size());
+        for (std::size_t i = 0; i < chunk.columns.size(); ++i)
+            builder.add(given_[i].name, chunk.columns[i], at);
+        row.push_back(Value::of<std::string_view>(function_.result_type, builder.bytes()));
+    } else if (chunk.columns[0].is_null(at)) {
+        for (const RowTypeField& column : function_.result_columns)
+            row.push_back(Value::null(column.type));
+    } else {
+        row = row_of_record(chunk.columns[0].value(at)).values;
+    }
+    TRY(check(row.size()));
+    return row;
+}
+
 Result<bool> ResultRows::push(Chunk& chunk) {
+    if (!function_.program.is_plpgsql && is_reshaped(chunk)) {
+        for (std::size_t at = 0; at < chunk.size; ++at) TRY(add(TRY(reshaped(chunk, at))));
+        return true;
+    }
     TRY(check(chunk.columns.size()));
     bool same = true;
     for (std::size_t i = 0; i < chunk.columns.size(); ++i)
-        same = same && chunk.columns[i].type().oid == function_.result_columns[i].type.oid;
+        same = same && chunk.columns[i].type().oid == function_.result_columns[i].type.oid &&
+               function_.result_columns[i].type.typmod < 0;
     if (same) {
         TRY(function_.rows->add(chunk));
         return true;
