@@ -1,6 +1,7 @@
 #include "catalog/published_types.h"
 
 #include <mutex>
+#include <set>
 #include <unordered_map>
 
 #include "types/own/own_types.h"
@@ -33,31 +34,49 @@ std::vector<RowTypeField> fields_of(const std::vector<ColumnDescriptor>& columns
 
 class Publisher {
   public:
-    void publish(const Catalog& catalog, bool is_committed) {
+    const DraftTypes* publish(const Catalog& catalog, bool is_committed) {
         std::lock_guard lock(mutex_);
+        DraftTypes drafts;
         for (const auto& [oid, relation] : catalog.relations()) {
             if (relation->row_type == kInvalidOid) continue;
             Known now{relation->name, {}, fields_of(relation->columns), {}};
-            if (!is_news(relation->row_type, now, is_committed)) continue;
+            if (!is_news(relation->row_type, now, is_committed)) {
+                add_draft(relation->row_type, relation->row_array(), now, drafts);
+                continue;
+            }
             publish_type(make_row_type(relation->row_type, relation->name, relation->row_array(),
                                        now.fields));
             publish_type(make_array_type(relation->row_array(), type_info(relation->row_type)));
         }
         // In the order of their making: a domain comes behind what it is made of.
-        for (const auto& [oid, type] : catalog.types()) one(*type, is_committed);
+        for (const auto& [oid, type] : catalog.types()) one(*type, is_committed, drafts);
+        return drafts.by_oid.empty() ? nullptr : &*draft_sets_.insert(std::move(drafts)).first;
     }
 
   private:
-    void one(const TypeDescriptor& type, bool is_committed) {
+    void one(const TypeDescriptor& type, bool is_committed, DraftTypes& drafts) {
         Known now{type.name, {}, fields_of(type.attributes), type.base};
         for (const EnumLabel& label : type.labels) now.labels.push_back({label.name, label.place});
-        if (!is_news(type.oid, now, is_committed)) return;
-        publish_type(type.kind == 'e'
-                         ? make_enum_type(type.oid, type.name, type.array, now.labels)
+        if (!is_news(type.oid, now, is_committed)) {
+            if (type.kind == 'c') add_draft(type.oid, type.array, now, drafts);
+            return;
+        }
+        publish_type(type.kind == 'e' ? make_enum_type(type.oid, type.name, type.array, now.labels)
                      : type.kind == 'c'
                          ? make_row_type(type.oid, type.name, type.array, now.fields)
                          : make_domain_type(type.oid, type.name, type.array, type.base));
         publish_type(make_array_type(type.array, type_info(type.oid)));
+    }
+
+    void add_draft(Oid oid, Oid array, const Known& now, DraftTypes& drafts) {
+        if (same(known_.at(oid), now)) return;
+        auto& made = drafts_[oid];
+        auto draft = std::ranges::find_if(made, [&](const auto& type) {
+            return type->name == now.name && row_type_fields(*type) == now.fields;
+        });
+        if (draft == made.end())
+            draft = made.insert(draft, draft_type(make_row_type(oid, now.name, array, now.fields)));
+        drafts.by_oid[oid] = draft->get();
     }
 
     bool is_news(Oid oid, const Known& now, bool is_committed) {
@@ -76,13 +95,15 @@ class Publisher {
 
     std::mutex mutex_;
     std::unordered_map<Oid, Known> known_;
+    std::unordered_map<Oid, std::vector<std::unique_ptr<const TypeInfo>>> drafts_;
+    std::set<DraftTypes> draft_sets_;
 };
 
 }  // namespace
 
-void publish_types(const Catalog& catalog, bool is_committed) {
+const DraftTypes* publish_types(const Catalog& catalog, bool is_committed) {
     static auto* const publisher = new Publisher;
-    publisher->publish(catalog, is_committed);
+    return publisher->publish(catalog, is_committed);
 }
 
 }  // namespace aerolith

@@ -1,11 +1,13 @@
 #pragma once
 
 #include "catalog/catalog.h"
+#include "types/own/draft_types.h"
 
 namespace aerolith {
 
 /// Makes the catalog's types known to the process (types/type_info.h). Of a catalog with changes that
 /// may still be undone only what nobody else can have: types that were not known before.
-void publish_types(const Catalog& catalog, bool is_committed);
+/// The row types that it has changed are returned (null: none), and stay as published ones do.
+const DraftTypes* publish_types(const Catalog& catalog, bool is_committed);
 
 }  // namespace aerolith

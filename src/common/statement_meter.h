@@ -9,6 +9,8 @@
 
 namespace aerolith {
 
+struct DraftTypes;
+
 /// A running statement as its allocations see it. One for all that works for it, on whatever
 /// threads.
 struct StatementUse {
@@ -16,6 +18,8 @@ struct StatementUse {
     /// Allocated less freed since the statement began; up to 1 MB behind.
     std::atomic<std::int64_t> bytes{0};
     std::string_view text{};  // of the statement, while it runs
+    /// Types that its transaction has changed; null: none.
+    std::atomic<const DraftTypes*> draft_types{nullptr};
 };
 
 /// Counts what a fiber allocates for a statement, and ends it in the middle of whatever it does

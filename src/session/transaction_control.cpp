@@ -94,10 +94,11 @@ Status SessionImpl::read_catalog() {
         if (own_catalog_ == now) return {};
         transaction_->advance_command();
         catalog_ = TRY(store_->load(parts_.storage->transactions().visible()));
-        publish_types(*catalog_, false);
+        use_.draft_types = publish_types(*catalog_, false);
         own_catalog_ = now;
     } else {
         if (catalog_ && catalog_generation_ == parts_.catalogs.generation()) return {};
+        use_.draft_types = nullptr;
         std::uint64_t generation = 0;
         catalog_ = TRY(committed_catalog(generation));
         catalog_generation_ = generation;
@@ -197,6 +198,7 @@ void SessionImpl::finish_transaction(bool committed) noexcept {
     const bool is_own_catalog = own_catalog_changes_ || (catalog_ && catalog_->version() == 0);
     if (is_own_catalog) catalog_generation_ = 0;
     own_catalog_changes_ = false;
+    use_.draft_types = nullptr;
     own_catalog_.reset();
     store_.reset();
     transaction_.reset();

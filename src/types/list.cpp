@@ -6,7 +6,9 @@
 #include <vector>
 
 #include "common/assert.h"
+#include "common/statement_meter.h"
 #include "types/behaviours.h"
+#include "types/own/draft_types.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -216,7 +218,15 @@ PublishedTypes& published() {
 }  // namespace
 
 const TypeInfo* find_type(Oid oid) {
-    return oid < kOidLimit ? table().by_oid[oid] : published().find(oid);
+    if (oid < kOidLimit) return table().by_oid[oid];
+    const StatementUse* use = StatementMeter::running_use();
+    const DraftTypes* drafts = use ? use->draft_types.load() : nullptr;
+    return drafts && drafts->by_oid.contains(oid) ? drafts->by_oid.at(oid) : published().find(oid);
+}
+
+std::unique_ptr<const TypeInfo> draft_type(std::unique_ptr<TypeInfo> type) {
+    settle(*type);
+    return type;
 }
 
 const TypeInfo& publish_type(std::unique_ptr<TypeInfo> type) {

@@ -1,6 +1,7 @@
 #include "session/routines/compile.h"
 
 #include "parser/plpgsql/plpgsql.h"
+#include "planner/bind/polymorphic.h"
 #include "session/routines/kept_rows.h"
 #include "session/routines/plpgsql/compiler.h"
 #include "session/routines/plpgsql/result_rows.h"

@@ -115,9 +115,12 @@ Result<RoutineCalls::ProgramPtr> RoutineCalls::program_of(const Routine& routine
                                                           std::vector<Oid> types) {
     const FunctionDescriptor& function = routine.descriptor;
     Compiled& known = compiled_[{function.oid, types}];
-    if (known.program && is_same(known.source, function)) return known.program;
+    const std::uint64_t catalog = session_.catalog().number();
+    if (known.program && known.catalog == catalog && is_same(known.source, function))
+        return known.program;
     known.program = TRY(compile(function, std::move(types), sql_, false));
     known.source = function;
+    known.catalog = catalog;
     return known.program;
 }
 
@@ -138,6 +141,8 @@ Status RoutineCalls::give_arguments(Activation& function, std::vector<Value> arg
             std::ranges::find(program.arguments, output) != program.arguments.end();
         if (!is_input && !variable.is_record)
             function.values[variable.slot] = Value::null(variable.type);
+        else if (!is_input && type_info(variable.type.oid).kind == 'c')
+            TRY(function.assign(output, Value::null(variable.type)));
     }
     function.set_found(false);
     return {};
@@ -489,6 +494,7 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
 }
 
 Status RoutineCalls::check(const FunctionDescriptor& function) {
+    const Caller caller(session_, function);
     TRY(compile(function, function.input_types(), sql_, true));
     return {};
 }

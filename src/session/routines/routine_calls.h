@@ -44,6 +44,7 @@ class RoutineCalls {
     using ProgramPtr = std::shared_ptr<plpgsql::Program>;
     struct Compiled {
         FunctionDescriptor source;
+        std::uint64_t catalog = 0;  // its variables have the types of that one
         ProgramPtr program;
     };
     struct Domain {
