@@ -1,6 +1,6 @@
 # Sourced by the benchmarks with $binary and $work, an empty folder: starts a PostgreSQL 15 and our server, and stops both and
 # removes the folder at the end. Sets host and port by server (`pg`, `ours`) and our_pid.
-pg_bin=/usr/lib/postgresql/15/bin
+pg_bin=${PG_BIN:-/usr/lib/postgresql/15/bin}
 as_postgres() { if [ "$(id -u)" = 0 ]; then runuser -u postgres -- "$@"; else "$@"; fi; }
 free_port() { python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'; }
 sql() { psql -h "${host[$1]}" -p "${port[$1]}" -U postgres -XqAt -v ON_ERROR_STOP=1 "${@:2}" postgres; }
