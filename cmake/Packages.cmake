@@ -27,6 +27,7 @@ aerolith_package(rocksdb HEADER rocksdb/db.h LIBRARIES ${ROCKSDB_LIBRARY} snappy
 target_link_libraries(pkg_rocksdb INTERFACE Threads::Threads ${CMAKE_DL_LIBS})
 aerolith_package(simdjson HEADER simdjson.h LIBRARIES simdjson)
 aerolith_package(stemmer HEADER libstemmer.h LIBRARIES stemmer)
+aerolith_package(crypt HEADER crypt.h LIBRARIES crypt)
 aerolith_package(pcre2 HEADER pcre2.h LIBRARIES pcre2-8)
 aerolith_package(date HEADER date/tz.h LIBRARIES date-tz)
 # As the package was built: the layout of its classes depends on it.

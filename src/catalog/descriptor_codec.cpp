@@ -25,7 +25,7 @@ constexpr std::uint8_t kDetailsFormat = 9;
 constexpr std::uint8_t kMaterializedViewsFormat = 10;
 /// Before it there were no triggers, functions or types of one's own.
 constexpr std::uint8_t kProgramsFormat = 11;
-/// Before it there was no row-level security, and no default privileges.
+/// Before it there was no row-level security, and no default privileges or extensions.
 constexpr std::uint8_t kPoliciesFormat = 12;
 
 /// One list of fields serves both directions: `fields(archive, descriptor)` visits them in stored
@@ -131,6 +131,12 @@ void fields(A& a, D& d) {
 }
 
 template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, ExtensionDescriptor>
+void fields(A& a, D& d) {
+    a(d.oid), a(d.name), a(d.schema), a(d.owner), a(d.comment), a(d.functions);
+}
+
+template <class A, class D>
 requires std::is_same_v<std::remove_const_t<D>, DatabaseDescriptor>
 void fields(A& a, D& d) {
     a(d.oid), a(d.name), a(d.owner), a(d.allow_connections), a(d.is_template),
@@ -138,7 +144,7 @@ void fields(A& a, D& d) {
     a(d.acl), a(d.comment);
     a.since(kPlacementFormat, d.settings);
     a.since(kDetailsFormat, d.plpgsql);
-    a.since(kPoliciesFormat, d.default_acls);
+    a.since(kPoliciesFormat, d.default_acls), a.since(kPoliciesFormat, d.extensions);
 }
 
 template <class A, class D>
@@ -314,7 +320,7 @@ void Reader::each(T& item) {
 
 /// The oldest that can hold it: a cluster's nodes may run different programs for a while.
 std::uint8_t format_of(const DatabaseDescriptor& database) {
-    if (!database.default_acls.empty()) return kPoliciesFormat;
+    if (!database.default_acls.empty() || !database.extensions.empty()) return kPoliciesFormat;
     if (database.plpgsql != DatabaseDescriptor().plpgsql) return kDetailsFormat;
     return database.settings.empty() ? kReplicasFormat : kPlacementFormat;
 }

@@ -19,6 +19,16 @@ using IndexId = std::uint32_t;
 
 /// What is known of a database, schema, relation or role. Immutable once published; shared by
 /// pointer.
+/// What CREATE EXTENSION has made of an AvailableExtension.
+struct ExtensionDescriptor {
+    Oid oid = kInvalidOid;
+    std::string name;
+    Oid schema = kInvalidOid;
+    Oid owner = kInvalidOid;
+    std::string comment;
+    std::vector<Oid> functions;
+};
+
 struct DatabaseDescriptor {
     Oid oid = kInvalidOid;
     std::string name;
@@ -32,6 +42,7 @@ struct DatabaseDescriptor {
     /// The comment on the extension plpgsql; nullopt: it was dropped.
     std::optional<std::string> plpgsql = "PL/pgSQL procedural language";
     std::vector<DefaultAcl> default_acls;
+    std::vector<ExtensionDescriptor> extensions;
 };
 
 /// What every object of a schema has.

@@ -1,4 +1,4 @@
-aerolith_library(functions DEPENDS aerolith_types aerolith_parser pkg_pcre2 pkg_stemmer OpenSSL::Crypto)
+aerolith_library(functions DEPENDS aerolith_types aerolith_parser pkg_pcre2 pkg_stemmer pkg_crypt OpenSSL::Crypto)
 include(${CMAKE_SOURCE_DIR}/cmake/StopWords.cmake)
 aerolith_stop_words(${CMAKE_CURRENT_BINARY_DIR}/generated/stop_words.inc)
 target_include_directories(aerolith_functions PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)

@@ -36,6 +36,8 @@ Families all_families() {
         regex_functions(),
         regex_search_functions(),
         digest_functions(),
+        crypto_functions(),
+        uuid_functions(),
         encoding_functions(),
         conversion_functions(),
         inet_functions(),

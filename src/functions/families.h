@@ -22,6 +22,8 @@ std::span<const FunctionSpec> full_text_query_functions();
 std::span<const FunctionSpec> full_text_rank_functions();
 std::span<const FunctionSpec> full_text_text_functions();
 std::span<const FunctionSpec> digest_functions();
+std::span<const FunctionSpec> crypto_functions();
+std::span<const FunctionSpec> uuid_functions();
 std::span<const FunctionSpec> encoding_functions();
 std::span<const FunctionSpec> conversion_functions();
 std::span<const FunctionSpec> inet_functions();

@@ -3,6 +3,7 @@
 #include "executor/statements/drop_absent.h"
 #include "executor/statements/drop_index.h"
 #include "executor/statements/drop_plan.h"
+#include "executor/statements/extension.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
@@ -131,6 +132,7 @@ Result<std::string> drop_objects(const ast::DropStatement& statement, StatementC
             continue;
         }
         TRY(require_owner_of((*object)->head, (*object)->kind, context));
+        TRY(check_not_of_extension(**object, context));
         found.push_back(std::move(**object));
     }
     DropPlan plan(context);
@@ -158,6 +160,12 @@ Result<std::string> execute_drop(const ast::Statement& syntax, StatementContext&
         for (const ast::ObjectReference& object : statement.objects)
             TRY(drop_schema_named(object, statement, context));
         return std::string("DROP SCHEMA");
+    }
+    if (statement.object_type == ast::ObjectType::kExtension) {
+        for (const ast::ObjectReference& object : statement.objects)
+            TRY(drop_extension(object.name.base(), statement.if_exists,
+                               statement.behavior == ast::DropBehavior::kCascade, context));
+        return std::string("DROP EXTENSION");
     }
     if (is_schema_object(statement.object_type)) return drop_objects(statement, context);
     if (is_table_part(statement.object_type)) return drop_table_part(statement, context);

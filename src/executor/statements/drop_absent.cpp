@@ -1,6 +1,5 @@
 #include "executor/statements/drop_absent.h"
 
-#include "executor/statements/extension.h"
 #include "executor/statements/names.h"
 #include "functions/registry.h"
 #include "types/type_info.h"
@@ -21,7 +20,7 @@ constexpr AbsentKind kAbsentKinds[] = {
     {ObjectType::kForeignTable, "foreign table", "DROP FOREIGN TABLE", true},
     {ObjectType::kType, "type", "DROP TYPE", true},
     {ObjectType::kDomain, "type", "DROP DOMAIN", true},
-    {ObjectType::kExtension, "extension", "DROP EXTENSION"},
+
     {ObjectType::kConversion, "conversion", "DROP CONVERSION", true},
     {ObjectType::kStatistics, "statistics object", "DROP STATISTICS", true},
     {ObjectType::kLanguage, "language", "DROP LANGUAGE"},
@@ -66,8 +65,7 @@ class AbsentObject {
                 return missing(SqlState::kInvalidSchemaName, fmt::format("schema \"{}\"", schema),
                                if_exists);
         }
-        if (kind_.type == ObjectType::kExtension)
-            return drop_extension(object_.name.base(), if_exists, context_);
+
         if (is_routine()) return drop_routine(if_exists);
         const TypeInfo* type = find_type_by_name(object_.name.base());
         if (kind_.word == "type" && type) {

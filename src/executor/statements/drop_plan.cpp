@@ -1,6 +1,7 @@
 #include "executor/statements/drop_plan.h"
 
 #include "executor/statements/default_privileges.h"
+#include "executor/statements/extension.h"
 #include "executor/statements/names.h"
 #include "executor/statements/referencing.h"
 #include "executor/statements/stored_expressions.h"
@@ -25,6 +26,9 @@ Status erase_schema(const SchemaDescriptor& schema, StatementContext& context) {
         return Status();
     };
     TRY(change_default_acls(forget, context));
+    std::vector<ExtensionDescriptor> extensions = extensions_of(context);
+    if (std::erase_if(extensions, [&](const auto& each) { return each.schema == schema.oid; }) > 0)
+        TRY(put_extensions(std::move(extensions), context));
     TRY(context.store().release_name(ObjectClass::kSchema, kInvalidOid, schema.name));
     TRY(context.store().erase(ObjectClass::kSchema, schema.oid));
     return context.catalog_changed();
@@ -346,7 +350,9 @@ Status DropPlan::settle(bool cascade, std::string_view what) {
     std::vector<std::string> lines;
     for (std::size_t i = items_.size(); i-- > 0;) {
         const Item& item = items_[i];
-        if (item.named) continue;
+        const bool is_part =
+            !item.object && item.relation && (item.column != 0 || !item.removal.empty());
+        if (item.named || (is_part && seen_.contains({item.relation->oid, 0}))) continue;
         lines.push_back(cascade ? "drop cascades to " + item.text
                                 : fmt::format("{} depends on {}", item.text, item.on));
     }

@@ -1,8 +1,11 @@
 #include "executor/statements/extension.h"
 
 #include "executor/statements/authorize.h"
+#include "executor/statements/drop_plan.h"
 #include "executor/statements/handlers.h"
+#include "executor/statements/names.h"
 #include "executor/statements/required_version.h"
+#include "functions/extensions/extensions.h"
 #include "parser/ast/create_extension.h"
 
 namespace aerolith {
@@ -32,18 +35,94 @@ Status require_superuser(StatementContext& context) {
     return error(SqlState::kInsufficientPrivilege, "must be owner of extension {}", kPlpgsql);
 }
 
+Status require_owner(const ExtensionDescriptor& extension, StatementContext& context) {
+    if (authority_of(context).owns(context.current_role(), extension.owner)) return {};
+    return error(SqlState::kInsufficientPrivilege, "must be owner of extension {}", extension.name);
+}
+
+Result<Oid> put_member(const AvailableExtension::Function& source, Oid schema,
+                       StatementContext& context) {
+    FunctionDescriptor function;
+    function.oid = TRY(context.new_oid());
+    function.schema = schema;
+    function.name = source.name;
+    function.owner = kBootstrapRole;
+    function.language = "sql";
+    for (Oid type : source.arguments) function.parameters.emplace_back().type = type;
+    function.result = source.result;
+    function.volatility = static_cast<char>(source.volatility);
+    function.parallel = 's';
+    function.cost = 1;
+    function.body = fmt::format("SELECT {}", source.expression);
+    if (!TRY(context.store().claim_name(ObjectClass::kFunction, schema, routine_key(function),
+                                        function.oid)))
+        return error(SqlState::kDuplicateFunction,
+                     "function \"{}\" already exists with same argument types", function.name);
+    TRY(context.store().put(function));
+    return function.oid;
+}
+
+Status install(const AvailableExtension& source, std::string_view schema,
+               StatementContext& context) {
+    const DatabaseDescriptor& database = *context.catalog().databases().at(context.database());
+    if (!(authority_of(context).on(context.current_role(), database) & privilege::kCreate))
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied to create extension \"{}\"", source.name)
+            .hint("Must have CREATE privilege on current database to create this extension.");
+    ast::RelationName name;
+    name.schema = schema;
+    name.name = source.name;
+    if (schema.starts_with("pg_")) return not_supported("an extension in a schema of the system");
+    std::vector<ExtensionDescriptor> all = extensions_of(context);
+    ExtensionDescriptor& made = all.emplace_back();
+    made.oid = TRY(context.new_oid());
+    made.name = source.name;
+    made.schema = TRY(creation_schema(name, context));
+    made.owner = context.current_role();
+    made.comment = source.comment;
+    for (const AvailableExtension::Function& function : source.functions)
+        made.functions.push_back(TRY(put_member(function, made.schema, context)));
+    return put_extensions(std::move(all), context);
+}
+
 }  // namespace
+
+std::vector<ExtensionDescriptor> extensions_of(StatementContext& context) {
+    return context.catalog().databases().at(context.database())->extensions;
+}
+
+Status put_extensions(std::vector<ExtensionDescriptor> extensions, StatementContext& context) {
+    DatabaseDescriptor database = *context.catalog().databases().at(context.database());
+    database.extensions = std::move(extensions);
+    TRY(context.store().put(database));
+    return context.catalog_changed();
+}
+
+Status check_not_of_extension(const SchemaObject& object, StatementContext& context) {
+    for (const ExtensionDescriptor& extension : extensions_of(context))
+        if (std::ranges::count(extension.functions, object.head.oid) > 0)
+            return error(SqlState::kDependentObjectsStillExist,
+                         "cannot drop {} because extension {} requires it", object.text(),
+                         extension.name)
+                .hint(fmt::format("You can drop extension {} instead.", extension.name));
+    return {};
+}
 
 Result<std::string> execute_create_extension(const ast::Statement& syntax,
                                              StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateExtensionStatement>();
     const std::string tag = "CREATE EXTENSION";
-    if (statement.name != kPlpgsql) {
+    const std::vector<AvailableExtension> available = available_extensions();
+    const auto source = std::ranges::find(available, statement.name, &AvailableExtension::name);
+    const bool is_language = statement.name == kPlpgsql;
+    if (!is_language && source == available.end()) {
         return error(SqlState::kFeatureNotSupported, "extension \"{}\" is not available",
                      statement.name)
-            .hint("The only extension that can be made is plpgsql.");
+            .hint("pg_available_extensions lists those that are.");
     }
-    if (has_plpgsql(context)) {
+    if (is_language ? has_plpgsql(context)
+                    : std::ranges::count(extensions_of(context), statement.name,
+                                         &ExtensionDescriptor::name) > 0) {
         if (!statement.if_not_exists) {
             return error(SqlState::kDuplicateObject, "extension \"{}\" already exists",
                          statement.name);
@@ -52,22 +131,41 @@ Result<std::string> execute_create_extension(const ast::Statement& syntax,
                        fmt::format("extension \"{}\" already exists, skipping", statement.name));
         return tag;
     }
-    if (!statement.schema.empty() && statement.schema != "pg_catalog") {
+    if (is_language && !statement.schema.empty() && statement.schema != "pg_catalog") {
         return error(SqlState::kFeatureNotSupported,
                      "extension \"{}\" must be installed in schema \"pg_catalog\"", kPlpgsql);
     }
-    if (!statement.version.empty() && statement.version != "1.0") {
+    if (!statement.version.empty() &&
+        statement.version != (is_language ? "1.0" : source->version)) {
         return error(SqlState::kInvalidParameterValue,
                      "extension \"{}\" has no installation script nor update path for version "
                      "\"{}\"",
-                     kPlpgsql, statement.version);
+                     statement.name, statement.version);
+    }
+    if (!is_language) {
+        TRY(install(*source, statement.schema, context));
+        return tag;
     }
     TRY(require_superuser(context));
     TRY(put_plpgsql(DatabaseDescriptor().plpgsql, context));
     return tag;
 }
 
-Status drop_extension(std::string_view name, bool if_exists, StatementContext& context) {
+Status drop_extension(std::string_view name, bool if_exists, bool cascade,
+                      StatementContext& context) {
+    std::vector<ExtensionDescriptor> all = extensions_of(context);
+    if (const auto found = std::ranges::find(all, name, &ExtensionDescriptor::name);
+        found != all.end()) {
+        TRY(require_owner(*found, context));
+        DropPlan plan(context);
+        for (Oid function : found->functions)
+            if (const RoutinePtr member = context.catalog().routines().find(function))
+                plan.add_object(object_of(member->descriptor, context));
+        TRY(plan.settle(cascade, "extension " + found->name));
+        all.erase(found);
+        TRY(put_extensions(std::move(all), context));
+        return plan.execute();
+    }
     if (name != kPlpgsql || !has_plpgsql(context)) {
         if (!if_exists) return no_such_extension(name);
         context.notice(Severity::kNotice,
@@ -79,6 +177,13 @@ Status drop_extension(std::string_view name, bool if_exists, StatementContext& c
 }
 
 Status comment_on_extension(std::string_view name, std::string text, StatementContext& context) {
+    std::vector<ExtensionDescriptor> all = extensions_of(context);
+    if (const auto found = std::ranges::find(all, name, &ExtensionDescriptor::name);
+        found != all.end()) {
+        TRY(require_owner(*found, context));
+        found->comment = std::move(text);
+        return put_extensions(std::move(all), context);
+    }
     if (name != kPlpgsql || !has_plpgsql(context)) return no_such_extension(name);
     TRY(require_superuser(context));
     return put_plpgsql(std::move(text), context);

@@ -1,14 +1,20 @@
 #pragma once
 
-#include "executor/statements/statement_context.h"
+#include "executor/statements/objects.h"
 
+// Those of functions/extensions, and plpgsql: dumps and migrations make that again, drop it and
+// comment on it, but nothing hangs on it except its line in pg_extension and pg_language.
 namespace aerolith {
 
-// The only extension there is, beside our own: dumps and migrations make it again, drop it and
-// comment on it. Nothing hangs on it but its line in pg_extension and pg_language.
+/// Of this database, without plpgsql.
+std::vector<ExtensionDescriptor> extensions_of(StatementContext& context);
+Status put_extensions(std::vector<ExtensionDescriptor> extensions, StatementContext& context);
+/// 2BP01 for a member of one.
+Status check_not_of_extension(const SchemaObject& object, StatementContext& context);
 
-/// 42704 for another one.
-Status drop_extension(std::string_view name, bool if_exists, StatementContext& context);
+/// 42704 for one that was not made.
+Status drop_extension(std::string_view name, bool if_exists, bool cascade,
+                      StatementContext& context);
 Status comment_on_extension(std::string_view name, std::string text, StatementContext& context);
 
 }  // namespace aerolith

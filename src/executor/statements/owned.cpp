@@ -1,6 +1,7 @@
 #include "executor/statements/authorize.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/drop_plan.h"
+#include "executor/statements/extension.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/large_object.h"
 #include "parser/ast/role.h"
@@ -101,6 +102,15 @@ class Owned {
             plan.add_object(object);
             names.push_back(object.text());
         }
+        std::vector<ExtensionDescriptor> extensions = extensions_of(context_);
+        auto is_dropped = [&](const ExtensionDescriptor& extension) {
+            if (!roles_.contains(extension.owner)) return false;
+            for (const SchemaObject& object : schema_objects())
+                if (std::ranges::count(extension.functions, object.head.oid) > 0)
+                    plan.add_object(object);
+            return true;
+        };
+        const bool drops_extensions = std::erase_if(extensions, is_dropped) > 0;
         std::vector<SchemaDescriptor> schemas = all(context_.catalog().schemas());
         std::erase_if(schemas, [&](const SchemaDescriptor& schema) {
             return !roles_.contains(schema.owner) ||
@@ -111,6 +121,7 @@ class Owned {
             names.push_back("schema " + schema.name);
         }
         TRY(plan.settle(cascade, names.size() == 1 ? names[0] : ""));
+        if (drops_extensions) TRY(put_extensions(std::move(extensions), context_));
         TRY(plan.execute());
         for (const SchemaDescriptor& schema : schemas) TRY(erase_schema(schema, context_));
         LargeObjectStore store(context_);
@@ -144,8 +155,14 @@ class Owned {
             TRY(change(owner, acl));
             return before != std::pair(owner, acl);
         };
-        for (DatabaseDescriptor& database : all(context_.catalog().databases()))
-            if (TRY(changes(database.owner, database.acl))) TRY(context_.store().put(database));
+        for (DatabaseDescriptor& database : all(context_.catalog().databases())) {
+            bool changed = TRY(changes(database.owner, database.acl));
+            std::optional<Acl> none;
+            for (ExtensionDescriptor& extension : database.extensions)
+                if (database.oid == context_.database())
+                    changed |= TRY(changes(extension.owner, none));
+            if (changed) TRY(context_.store().put(database));
+        }
         for (SchemaDescriptor& schema : all(context_.catalog().schemas()))
             if (TRY(changes(schema.owner, schema.acl))) TRY(context_.store().put(schema));
         for (RelationDescriptor& relation : all(context_.catalog().relations())) {

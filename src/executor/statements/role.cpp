@@ -3,6 +3,7 @@
 #include "executor/statements/authorize.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/drop_plan.h"
+#include "executor/statements/extension.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/large_object.h"
 #include "executor/statements/names.h"
@@ -56,6 +57,8 @@ Result<std::vector<std::string>> objects_of(Oid role, StatementContext& context)
     }
     for (const DefaultAcl& entry : default_acls(context))
         add(entry.oid, entry.role, entry.acl, describe(entry, context.catalog()));
+    for (const ExtensionDescriptor& extension : extensions_of(context))
+        add(extension.oid, extension.owner, {}, "extension " + extension.name);
     auto add_object = [&](const auto& descriptor) {
         add(descriptor.oid, descriptor.owner, descriptor.acl,
             object_of(descriptor, context).text());

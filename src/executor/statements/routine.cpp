@@ -6,6 +6,7 @@
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
 #include "executor/statements/stored_expressions.h"
+#include "planner/bind/polymorphic.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
 

@@ -277,16 +277,29 @@ class TypeChange {
     StatementContext& context_;
 };
 
+/// Whether values of `type` are values of the domain, or with `as_parts` have such in them.
+bool has_values_of(Oid domain, Oid type, bool as_parts, const Catalog& catalog) {
+    if (type == domain || type < kFirstUserOid) return type == domain;
+    const TypeInfo& info = type_info(type);
+    auto has = [&](Oid inner) { return has_values_of(domain, inner, as_parts, catalog); };
+    if (info.kind == 'd') return has(catalog.types().find(type)->base.oid);
+    return as_parts &&
+           (has(info.element) || std::ranges::any_of(row_type_fields(info), [&](const auto& field) {
+                return has(field.type.oid);
+            }));
+}
+
 /// ADD CONSTRAINT, SET NOT NULL: what is stored has to meet them.
 Status check_stored_values(const TypeDescriptor& domain, StatementContext& context) {
     for (const auto& [oid, relation] : context.catalog().relations()) {
         for (const ColumnDescriptor& column : relation->columns) {
             if (column.dropped || !relation->has_rows()) continue;
-            if (column.type.oid == domain.array)
+            if (!has_values_of(domain.oid, column.type.oid, true, context.catalog())) continue;
+            if (!has_values_of(domain.oid, column.type.oid, false, context.catalog()))
                 return error(SqlState::kFeatureNotSupported,
                              "cannot alter type \"{}\" because column \"{}.{}\" uses it",
                              domain.name, relation->name, column.name);
-            if (column.type.oid != domain.oid) continue;
+
             const std::string table =
                 quoted_name(context.catalog().schema(relation->schema)->name) + "." +
                 quoted_name(relation->name);

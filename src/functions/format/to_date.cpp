@@ -2,6 +2,7 @@
 #include "functions/format/template_reader.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
+#include "types/datetime/calendar.h"
 #include "types/datetime/zone.h"
 
 namespace aerolith {

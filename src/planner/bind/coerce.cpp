@@ -193,7 +193,7 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
         ExprPtr value = TRY(coerce(std::move(expr), base_type(to), context, location));
         return as_domain(std::move(value), to, is_explicit);
     }
-    if (expr->kind == ExprKind::kRow && type_info(to.oid).kind == 'c')
+    if (expr->kind == ExprKind::kRow && from == type_oid::kRecord && type_info(to.oid).kind == 'c')
         return coerce_row(std::move(expr), to, context);
     if (expr->kind == ExprKind::kArray && type_info(from).element == type_oid::kRecord &&
         type_info(to.oid).element != kInvalidOid) {

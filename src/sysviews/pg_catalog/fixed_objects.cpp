@@ -41,18 +41,6 @@ Oid extension_of_server(SessionImpl& session) {
     return has_plpgsql(session) ? kPlpgsqlExtension : kAerolithExtension;
 }
 
-Status produce_pg_extension(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_extension", emit);
-    const bool plpgsql = has_plpgsql(context.session);
-    row.set("oid", extension_of_server(context.session))
-        .set("extname", plpgsql ? "plpgsql" : "aerolith")
-        .set("extowner", kBootstrapRole);
-    return row.set("extnamespace", plpgsql ? kPgCatalogSchema : kAerolithSchema)
-        .set("extrelocatable", false)
-        .set("extversion", "1.0")
-        .emit();
-}
-
 Status produce_pg_collation(SystemViewContext&, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_collation", emit);
     auto common = [&](Oid oid, const char* name, char provider) -> RowBuilder& {

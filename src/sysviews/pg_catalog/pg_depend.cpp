@@ -1,5 +1,6 @@
 #include <set>
 
+#include "executor/statements/extension.h"
 #include "functions/registry.h"
 #include "session/session_impl.h"
 #include "sysviews/facts.h"
@@ -156,6 +157,13 @@ Status emit_rule_uses(RowBuilder& row, const Catalog& catalog, const RelationDes
 Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_depend", emit);
     TRY(emit_extension(row, extension_of_server(context.session)));
+    for (const ExtensionDescriptor& extension : extensions_of(context.session)) {
+        TRY(emit_dependency(
+            row, {kClassOfExtensions, extension.oid, extension.schema, 0, 'n', kClassOfSchemas}));
+        for (Oid function : extension.functions)
+            TRY(emit_dependency(
+                row, {kClassOfProcedures, function, extension.oid, 0, 'e', kClassOfExtensions}));
+    }
     const Catalog& catalog = context.session.catalog();
     for (const auto& [oid, relation] : catalog.relations()) {
         if (relation->sequence && relation->sequence->owner_table != kInvalidOid) {

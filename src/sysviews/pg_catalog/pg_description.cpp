@@ -1,4 +1,5 @@
 #include "executor/catalog/large_object_store.h"
+#include "executor/statements/extension.h"
 #include "session/catalog_functions/comments.h"
 #include "session/session_impl.h"
 #include "sysviews/row_builder.h"
@@ -20,9 +21,15 @@ Status produce_pg_description(SystemViewContext& context, const VirtualTable::Em
         row.set("objoid", object.oid).set("classoid", kLargeObjectClass).set("objsubid", 0);
         return row.set("description", object.comment).emit();
     }));
+    constexpr Oid kClassOfExtensions = 3079;
+    for (const ExtensionDescriptor& extension : extensions_of(session)) {
+        if (extension.comment.empty()) continue;
+        row.set("objoid", extension.oid).set("classoid", kClassOfExtensions).set("objsubid", 0);
+        TRY(row.set("description", extension.comment).emit());
+    }
     const auto& plpgsql = session.catalog().find_database(session.database_name())->plpgsql;
     if (!plpgsql || plpgsql->empty()) return {};
-    constexpr Oid kClassOfExtensions = 3079;
+
     return row.set("objoid", kPlpgsqlExtension)
         .set("classoid", kClassOfExtensions)
         .set("objsubid", 0)
