@@ -140,7 +140,9 @@ const TypeInfo* Binder::find_own_type(const ast::ObjectName& name) const {
         return relation ? find_type(relation->row_type) : nullptr;
     };
     if (name.qualified()) {
-        const SchemaDescriptor* schema = catalog.find_schema(name.parts[name.parts.size() - 2]);
+        std::string_view written = name.parts[name.parts.size() - 2];
+        if (written == "pg_temp") written = environment_.temporary_schema;
+        const SchemaDescriptor* schema = catalog.find_schema(written);
         return schema ? in_schema(schema->oid) : nullptr;
     }
     for (Oid schema : environment_.search_path)

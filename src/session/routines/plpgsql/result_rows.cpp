@@ -33,19 +33,26 @@ Status ResultRows::add(std::vector<Value> row) {
     return function_.rows->add(chunk);
 }
 
+bool ResultRows::is_whole(const Chunk& chunk) const {
+    if (chunk.columns.size() != 1) return false;
+    const Oid given = base_type(chunk.columns[0].type()).oid;
+    return given == type_oid::kRecord ||
+           (given == base_type(function_.result_type).oid && type_info(given).kind == 'c');
+}
+
 /// The query of a SQL function may give a row as its columns or as one value, and its caller may ask
 /// for the other.
 bool ResultRows::is_reshaped(const Chunk& chunk) const {
     const std::vector<RowTypeField>& wanted = function_.result_columns;
-    const bool is_whole =
-        chunk.columns.size() == 1 && chunk.columns[0].type().oid == function_.result_type.oid;
+
     const bool wants_whole = wanted.size() == 1 && wanted[0].type.oid == function_.result_type.oid;
-    return wants_whole ? !is_whole && wanted[0].type.oid == type_oid::kRecord : is_whole;
+    return wants_whole ? !is_whole(chunk) && wanted[0].type.oid == type_oid::kRecord
+                       : is_whole(chunk);
 }
 
 Result<std::vector<Value>> ResultRows::reshaped(const Chunk& chunk, std::size_t at) const {
     std::vector<Value> row;
-    if (chunk.columns.size() != 1 || chunk.columns[0].type().oid != function_.result_type.oid) {
+    if (!is_whole(chunk)) {
         RecordBuilder builder(chunk.columns.size());
         for (std::size_t i = 0; i < chunk.columns.size(); ++i)
             builder.add(given_[i].name, chunk.columns[i], at);

@@ -17,6 +17,7 @@ class ResultRows final : public RowSink {
     Result<bool> push(Chunk& chunk) override;
 
   private:
+    bool is_whole(const Chunk& chunk) const;
     bool is_reshaped(const Chunk& chunk) const;
     Result<std::vector<Value>> reshaped(const Chunk& chunk, std::size_t at) const;
 
