@@ -33,7 +33,7 @@ statement
     | truncateStatement
     | grantStatement
     | revokeStatement
-    | ownedStatement
+    | reassignStatement
     | commentStatement
     | vacuumStatement
     | analyzeStatement
@@ -70,5 +70,5 @@ alterStatement
     ;
 
 dropStatement
-    : K_DROP ( dropDatabase | dropRole | dropObjects | dropOnRelation | dropFunctions | unsupportedDrop )
+    : K_DROP ( dropDatabase | dropRole | dropOwned | dropObjects | dropOnRelation | dropFunctions | unsupportedDrop )
     ;

@@ -17,7 +17,5 @@ alterRole
     ;
 alterGroup : K_GROUP roleSpec (K_RENAME K_TO word | (K_ADD | K_DROP) K_USER roleList) ;
 dropRole : (K_ROLE | K_USER | K_GROUP) ifExists? roleList ;
-ownedStatement
-    : K_DROP K_OWNED K_BY roleList dropBehavior?
-    | K_REASSIGN K_OWNED K_BY roleList K_TO roleSpec
-    ;
+dropOwned : K_OWNED K_BY roleList dropBehavior? ;
+reassignStatement : K_REASSIGN K_OWNED K_BY roleList K_TO roleSpec ;

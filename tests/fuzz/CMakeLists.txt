@@ -2,6 +2,10 @@
 if(NOT AEROLITH_FUZZ)
   return()
 endif()
+# Their allocations and fibers ask for GCC's word, which clang 14 does not say.
+foreach(library aerolith_common aerolith_runtime)
+  target_compile_definitions(${library} PRIVATE __SANITIZE_ADDRESS__)
+endforeach()
 function(fuzz_target name)
   cmake_parse_arguments(F "" "" "SOURCES;DEPENDS" ${ARGN})
   add_executable(${name} ${name}.cpp ${F_SOURCES})

@@ -122,9 +122,15 @@ std::string_view json_kind(std::string_view json) {
     return json_kind_name(kind_of_json(json));
 }
 
+Status strip_json_members(std::string_view value, std::string& out) {
+    return strip_json_nulls(value, false, out);
+}
+
 constexpr FunctionSpec kJsonTextFunctions[] = {
 
-    function(3261, "json_strip_nulls(json, boolean = false) -> json", vectorise<strip_json_nulls>,
+    function(15150, "json_strip_nulls(json, boolean) -> json", vectorise<strip_json_nulls>,
+             "Without members, and if true elements, that are null.", {}),
+    function(3261, "json_strip_nulls(json) -> json", vectorise<strip_json_members>,
              "Without members that are null.",
              {"SELECT json_strip_nulls('{\"a\": 1, \"b\": null}')", "{\"a\":1}"}),
     internal(3947, "json_object_field(json, text) -> json", vectorise<json_part<member>>),

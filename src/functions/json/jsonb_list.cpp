@@ -375,6 +375,10 @@ Result<float> jsonb_to_float(Bytes bytes) {
     return numeric_to_float4(TRY(number_for(bytes, "real")));
 }
 
+Status strip_jsonb_members(std::string_view value, std::string& out) {
+    return strip_nulls(value, false, out);
+}
+
 constexpr FunctionSpec kJsonbFunctions[] = {
 
     internal(3478, "jsonb_object_field(jsonb, text) -> jsonb", vectorise<jsonb_field>),
@@ -408,7 +412,9 @@ constexpr FunctionSpec kJsonbFunctions[] = {
     function(3579, "jsonb_insert(jsonb, text[], jsonb, boolean = false) -> jsonb",
              vectorise<insert_path>, "With a value inserted at a path.",
              {"SELECT jsonb_insert('[0,2]', '{1}', '1', false)", "[0, 1, 2]"}),
-    function(3262, "jsonb_strip_nulls(jsonb, boolean = false) -> jsonb", vectorise<strip_nulls>,
+    function(15151, "jsonb_strip_nulls(jsonb, boolean) -> jsonb", vectorise<strip_nulls>,
+             "Without members, and if true elements, that are null.", {}),
+    function(3262, "jsonb_strip_nulls(jsonb) -> jsonb", vectorise<strip_jsonb_members>,
              "Without object members that are null.",
              {"SELECT jsonb_strip_nulls('{\"a\":1,\"b\":null}')", "{\"a\": 1}"}),
     function(3306, "jsonb_pretty(jsonb) -> text", vectorise<jsonb_pretty>,

@@ -14,6 +14,8 @@ const ast::Statement* TreeBuilder::drop(Cursor c) {
             return drop_database(body);
         case sql::RuleDropRole:
             return drop_role(body);
+        case sql::RuleDropOwned:
+            return owned(body);
         case sql::RuleDropObjects:
             return drop_objects(body);
         case sql::RuleDropOnRelation:

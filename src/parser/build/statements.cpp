@@ -35,7 +35,7 @@ const ast::Statement* TreeBuilder::statement(std::uint32_t node) {
             return grant(body, true);
         case sql::RuleRevokeStatement:
             return grant(body, false);
-        case sql::RuleOwnedStatement:
+        case sql::RuleReassignStatement:
             return owned(body);
         case sql::RuleCommentStatement:
             return comment(body);
