@@ -108,7 +108,8 @@ void tables_may_change_meanwhile(Cluster& cluster) {
 void needs_no_leader(Cluster& cluster) {
     const int leader = cluster.leader(1), follower = other_than(leader);
     ConnectionPtr reader = connect(cluster, follower, true);
-    const Answer before = answer_of(*reader, "SELECT sum(v) FROM t");
+    // Not the reader's: it may be behind, and a read of a moment is not.
+    const Answer before = answer_of(*connect(cluster, follower, false), "SELECT sum(v) FROM t");
     const Answer moment = answer_of(*reader, "SELECT clock_timestamp()");
     answer_of(*reader, "UPDATE t SET v = v + 1000");
     cluster.signal(leader, SIGSTOP);
