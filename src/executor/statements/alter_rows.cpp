@@ -31,6 +31,7 @@ Status TableAlteration::adopt(const RelationDescriptor& renewed) {
     for (std::size_t i = 0; i < placed.indexes.size(); ++i)
         placed.indexes[i].storage = renewed.indexes[i].storage;
     placed.was_copied = true;
+    placed.copy.reset();  // a command may have read the definition anew
     TRY(save(placed));
     return verify_references();
 }
