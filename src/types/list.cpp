@@ -252,7 +252,7 @@ std::span<const TypeInfo* const> all_types() {
 std::string format_type(Type type) {
     const TypeInfo* info = find_type(type.oid);
     if (!info) return type.oid == kInvalidOid ? "-" : "???";
-    bool is_array = info->name.starts_with('_');
+    bool is_array = info->element != kInvalidOid && info->name.starts_with('_');
     if (is_array) info = find_type(info->element);
     std::string name(info->sql_name);
     if (type.typmod >= 0 && info->print_typmod) {

@@ -16,7 +16,8 @@ Result<ExprPtr> Binder::bind_array(const ast::ArrayExpr& array, const Scope& sco
         elements.push_back(inner ? TRY(bind_array(*inner, scope, place, wanted))
                                  : TRY(bind_expr(*element, scope, place)));
         all.push_back(elements.back().get());
-        nested = nested || type_info(elements.back()->type.oid).name.starts_with('_');
+        const TypeInfo& type = type_info(elements.back()->type.oid);
+        nested = nested || (type.element != kInvalidOid && type.name.starts_with('_'));
     }
     if (nested) {
         // Inner arrays are dimensions of one array, whose type they all have.
