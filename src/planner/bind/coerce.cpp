@@ -44,9 +44,9 @@ CoercionPathway find_pathway(Oid from, Oid to, CastContext context) {
     const TypeInfo* source = find_type(from);
     const TypeInfo* target = find_type(to);
     if (!source || !target) return {};
-    if ((from == type_oid::kRecord && target->kind == 'c') ||
-        (source->kind == 'c' && to == type_oid::kRecord))
-        return {Pathway::kRelabel};
+    if (source->kind == 'c' && to == type_oid::kRecord) return {Pathway::kRelabel};
+    // What fields a record has is known only when it is there.
+    if (from == type_oid::kRecord && target->kind == 'c') return {Pathway::kInOut};
     if (target->element == type_oid::kRecord && source->element &&
         type_info(source->element).kind == 'c')
         return {Pathway::kElements};
