@@ -5,7 +5,7 @@ parser grammar SqlParser;
 options { tokenVocab = SqlLexer; superClass = ParserBase; }
 
 import Keywords, Names, Types, Expressions, SqlJson, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
-       Sequence, Routine, Trigger, Policy, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
+       Sequence, Routine, Definition, Trigger, Policy, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
        Prepare, Cursor, Notify, Call, Unsupported;
 
 @parser::postinclude {
@@ -60,15 +60,16 @@ statement
 createStatement
     : K_CREATE ( createDatabase | createSchema | createTable | createIndex | createView | createMaterializedView
                | createSequence | createRoutine | createTrigger | createPolicy | createType | createDomain | createRole
-               | createExtension | unsupportedCreate )
+               | createExtension | createAggregate | createOperator | createCast | unsupportedCreate )
     ;
 
 alterStatement
     : K_ALTER ( alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterType
-              | alterDomain | alterRole | alterGroup
+              | alterDomain | alterAggregate | alterOperator | alterRole | alterGroup
               | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | unsupportedAlter )
     ;
 
 dropStatement
-    : K_DROP ( dropDatabase | dropRole | dropOwned | dropObjects | dropOnRelation | dropFunctions | unsupportedDrop )
+    : K_DROP ( dropDatabase | dropRole | dropOwned | dropObjects | dropOnRelation | dropFunctions | dropOperators | dropCast
+             | unsupportedDrop )
     ;

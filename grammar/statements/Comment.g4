@@ -10,9 +10,9 @@ commentTarget
     | K_CONSTRAINT word K_ON K_DOMAIN? name
     | (K_TRIGGER | K_POLICY | K_RULE) word K_ON name
     | (K_FUNCTION | K_PROCEDURE | K_ROUTINE | K_AGGREGATE) functionReference
-    | K_OPERATOR anyOperator LP (typeName | K_NONE) COMMA (typeName | K_NONE) RP
+    | K_OPERATOR operatorReference
     | K_OPERATOR (K_CLASS | K_FAMILY) name K_USING word
     | K_LARGE K_OBJECT signedNumber
-    | K_CAST LP typeName K_AS typeName RP
+    | K_CAST castTypes
     | K_TRANSFORM K_FOR typeName K_LANGUAGE word
     ;

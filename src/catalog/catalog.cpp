@@ -3,6 +3,7 @@
 #include <atomic>
 
 #include "catalog/own_schema.h"
+#include "functions/registry.h"
 
 namespace aerolith {
 namespace {
@@ -57,6 +58,24 @@ RelationPtr Catalog::relation(Oid oid) const {
 RelationPtr Catalog::relation_of_type(Oid row_type) const {
     auto found = row_types_.find(row_type);
     return found == row_types_.end() ? nullptr : relation(found->second);
+}
+
+Oid Catalog::catalog_of(Oid object) const {
+    Oid found = kInvalidOid;
+    with_object(object, [&](const auto& descriptor) { found = descriptor.kCatalog; });
+    return found;
+}
+
+const ScalarFunction* Catalog::function(Oid oid) const {
+    const RoutinePtr routine = routines().find(oid);
+    return routine ? &routine->scalar : Registry::instance().scalar(oid);
+}
+
+const CastSpec* Catalog::cast(Oid source, Oid target) const {
+    const CastSpec* built_in = Registry::instance().find_cast(source, target);
+    if (built_in || casts().empty()) return built_in;
+    const auto own = casts().find(kInvalidOid, cast_name(source, target));
+    return own ? &own->spec : nullptr;
 }
 
 Catalog::IndexPlace Catalog::find_index(Oid schema, std::string_view name) const {

@@ -7,10 +7,8 @@
 #include <vector>
 
 #include "catalog/descriptors.h"
-#include "catalog/object_table.h"
-#include "catalog/routine.h"
+#include "catalog/object_kinds.h"
 #include "catalog/statistics.h"
-#include "catalog/type_descriptor.h"
 
 namespace aerolith {
 
@@ -60,8 +58,31 @@ class Catalog {
     TableStatisticsPtr statistics(Oid table) const;
 
     /// By OID, and by schema and name.
-    const ObjectTable<Routine>& routines() const { return routines_; }
-    const ObjectTable<TypeDescriptor>& types() const { return types_; }
+    template <class Object>
+    const ObjectTable<Object>& objects() const {
+        return std::get<ObjectTable<Object>>(objects_);
+    }
+    const ObjectTable<Routine>& routines() const { return objects<Routine>(); }
+    const ObjectTable<TypeDescriptor>& types() const { return objects<TypeDescriptor>(); }
+    const ObjectTable<OwnOperator>& operators() const { return objects<OwnOperator>(); }
+    const ObjectTable<CastDescriptor>& casts() const { return objects<CastDescriptor>(); }
+    /// Calls `visit(descriptor)` for the objects of all kinds of ObjectTables.
+    void for_each_object(auto&& visit) const {
+        for_each_table(objects_, [&](const auto& table) {
+            for (const auto& [oid, object] : table) visit(descriptor_of(*object));
+        });
+    }
+    /// The same for one of them, if it is there.
+    void with_object(Oid oid, auto&& visit) const {
+        for_each_table(objects_, [&](const auto& table) {
+            if (const auto object = table.find(oid)) visit(descriptor_of(*object));
+        });
+    }
+    /// The system table that shows such an object; invalid: there is none with this OID.
+    Oid catalog_of(Oid object) const;
+    /// Built in, or made by somebody; null: none.
+    const ScalarFunction* function(Oid oid) const;
+    const CastSpec* cast(Oid source, Oid target) const;
     /// The relation whose rows have this type; null: none.
     RelationPtr relation_of_type(Oid row_type) const;
 
@@ -75,8 +96,15 @@ class Catalog {
     void add(SchemaPtr schema);
     void add(RolePtr role);
     void add(RelationPtr relation);
-    void add(RoutinePtr routine) { routines_.add(std::move(routine)); }
-    void add(TypePtr type) { types_.add(std::move(type)); }
+    template <ObjectDescriptor Descriptor>
+    void add(Descriptor descriptor) {
+        for_each_kind([&]<class Table>(Table& table) {
+            if constexpr (std::is_same_v<typename Table::Descriptor, Descriptor>)
+                table.add(std::move(descriptor));
+        });
+    }
+    /// Calls `visit` for each ObjectTable.
+    void for_each_kind(auto&& visit) { for_each_table(objects_, visit); }
     void remove_database(Oid oid);
     void remove_schema(Oid oid);
     void remove_role(Oid oid);
@@ -94,6 +122,10 @@ class Catalog {
     std::uint64_t read_at() const { return read_at_; }
 
   private:
+    static void for_each_table(auto& tables, auto&& visit) {
+        std::apply([&](auto&... table) { (visit(table), ...); }, tables);
+    }
+
     std::map<Oid, DatabasePtr> databases_;
     std::map<Oid, SchemaPtr> schemas_;
     std::map<Oid, RolePtr> roles_;
@@ -102,8 +134,7 @@ class Catalog {
     std::map<Oid, Oid> index_tables_;
     std::map<std::pair<Oid, std::string>, Oid, std::less<>> index_names_;
     std::map<Oid, Oid> row_types_;
-    ObjectTable<Routine> routines_;
-    ObjectTable<TypeDescriptor> types_;
+    ObjectTables objects_;
     std::map<Oid, TableStatisticsPtr> statistics_;
     ObjectNumber number_;
     std::uint64_t version_ = 0;

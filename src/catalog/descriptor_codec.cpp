@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint8_t kFormat = 12, kOldestFormat = 3;
+constexpr std::uint8_t kFormat = 14, kOldestFormat = 3;
 /// Before it tables had no sharding.
 constexpr std::uint8_t kShardingFormat = 4;
 /// Before it all nodes had all tables.
@@ -27,6 +27,8 @@ constexpr std::uint8_t kMaterializedViewsFormat = 10;
 constexpr std::uint8_t kProgramsFormat = 11;
 /// Before it there was no row-level security, and no default privileges or extensions.
 constexpr std::uint8_t kPoliciesFormat = 12;
+/// Before it there were no aggregates, operators, casts or event triggers of one's own.
+constexpr std::uint8_t kOperatorsFormat = 14;
 
 /// One list of fields serves both directions: `fields(archive, descriptor)` visits them in stored
 /// order.
@@ -251,12 +253,41 @@ void fields(A& a, D& d) {
 }
 
 template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, AggregateMethod>
+void fields(A& a, D& d) {
+    a(d.state), a(d.initial), a(d.transition), a(d.inverse), a(d.final), a(d.final_extra);
+    a(d.final_modify), a(d.space);
+}
+
+template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, AggregateDefinition>
+void fields(A& a, D& d) {
+    a.each(d.plain), a.each(d.moving), a(d.combine), a(d.sort_operator);
+}
+
+template <class A, class D>
 requires std::is_same_v<std::remove_const_t<D>, FunctionDescriptor>
 void fields(A& a, D& d) {
     head_fields(a, d);
     a(d.kind), a(d.language), a(d.parameters), a(d.result), a(d.returns_set), a(d.volatility);
     a(d.strict), a(d.security_definer), a(d.leakproof), a(d.parallel), a(d.cost), a(d.rows);
     a(d.settings), a(d.body), a(d.has_standard_body), a(d.depends_on);
+    a.since(kOperatorsFormat, d.aggregate);
+}
+
+template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, OperatorDescriptor>
+void fields(A& a, D& d) {
+    head_fields(a, d);
+    a(d.left), a(d.right), a(d.result), a(d.function), a(d.commutator.schema), a(d.commutator.name);
+    a(d.negator.schema), a(d.negator.name), a(d.restriction), a(d.join), a(d.hashes), a(d.merges);
+}
+
+template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, CastDescriptor>
+void fields(A& a, D& d) {
+    head_fields(a, d);
+    a(d.spec.source), a(d.spec.target), a(d.spec.context), a(d.spec.method), a(d.spec.function);
 }
 
 template <class A, class D>
@@ -344,14 +375,15 @@ std::uint8_t format_of(const RelationDescriptor& relation) {
     if (!std::ranges::all_of(relation.indexes, &IndexDescriptor::valid)) return kValidIndexFormat;
     return relation.placement.empty() ? kReplicasFormat : kPlacementFormat;
 }
-std::uint8_t format_of(const FunctionDescriptor&) {
-    return kProgramsFormat;
+std::uint8_t format_of(const FunctionDescriptor& function) {
+    return function.aggregate ? kOperatorsFormat : kProgramsFormat;
 }
 std::uint8_t format_of(const TypeDescriptor&) {
     return kProgramsFormat;
 }
-std::uint8_t format_of(const auto&) {
-    return kReplicasFormat;
+template <class D>
+std::uint8_t format_of(const D&) {
+    return ObjectDescriptor<D> ? kOperatorsFormat : kReplicasFormat;
 }
 
 template <class D>
@@ -393,11 +425,9 @@ std::string encode_descriptor(const RelationDescriptor& relation) {
 std::string encode_descriptor(const LargeObjectDescriptor& object) {
     return encode(object);
 }
-std::string encode_descriptor(const FunctionDescriptor& function) {
-    return encode(function);
-}
-std::string encode_descriptor(const TypeDescriptor& type) {
-    return encode(type);
+template <ObjectDescriptor Descriptor>
+std::string encode_descriptor(const Descriptor& object) {
+    return encode(object);
 }
 
 Result<DatabaseDescriptor> decode_database(std::string_view bytes) {
@@ -415,11 +445,18 @@ Result<RelationDescriptor> decode_relation(std::string_view bytes) {
 Result<LargeObjectDescriptor> decode_large_object(std::string_view bytes) {
     return decode<LargeObjectDescriptor>(bytes);
 }
-Result<FunctionDescriptor> decode_function(std::string_view bytes) {
-    return decode<FunctionDescriptor>(bytes);
+template <ObjectDescriptor Descriptor>
+Result<Descriptor> decode_object(std::string_view bytes) {
+    return decode<Descriptor>(bytes);
 }
-Result<TypeDescriptor> decode_type(std::string_view bytes) {
-    return decode<TypeDescriptor>(bytes);
-}
+
+#define OBJECT_KIND(Descriptor)                                \
+    template std::string encode_descriptor(const Descriptor&); \
+    template Result<Descriptor> decode_object(std::string_view)
+OBJECT_KIND(FunctionDescriptor);
+OBJECT_KIND(TypeDescriptor);
+OBJECT_KIND(OperatorDescriptor);
+OBJECT_KIND(CastDescriptor);
+#undef OBJECT_KIND
 
 }  // namespace aerolith

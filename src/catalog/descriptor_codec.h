@@ -4,9 +4,8 @@
 #include <string_view>
 
 #include "catalog/descriptors.h"
-#include "catalog/function_descriptor.h"
 #include "catalog/large_object.h"
-#include "catalog/type_descriptor.h"
+#include "catalog/object_kinds.h"
 
 namespace aerolith {
 
@@ -17,15 +16,15 @@ std::string encode_descriptor(const SchemaDescriptor& schema);
 std::string encode_descriptor(const RoleDescriptor& role);
 std::string encode_descriptor(const RelationDescriptor& relation);
 std::string encode_descriptor(const LargeObjectDescriptor& object);
-std::string encode_descriptor(const FunctionDescriptor& function);
-std::string encode_descriptor(const TypeDescriptor& type);
+template <ObjectDescriptor Descriptor>
+std::string encode_descriptor(const Descriptor& object);
 
 Result<DatabaseDescriptor> decode_database(std::string_view bytes);
 Result<SchemaDescriptor> decode_schema(std::string_view bytes);
 Result<RoleDescriptor> decode_role(std::string_view bytes);
 Result<RelationDescriptor> decode_relation(std::string_view bytes);
 Result<LargeObjectDescriptor> decode_large_object(std::string_view bytes);
-Result<FunctionDescriptor> decode_function(std::string_view bytes);
-Result<TypeDescriptor> decode_type(std::string_view bytes);
+template <ObjectDescriptor Descriptor>
+Result<Descriptor> decode_object(std::string_view bytes);
 
 }  // namespace aerolith

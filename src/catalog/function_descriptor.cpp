@@ -16,4 +16,13 @@ std::vector<FunctionParameter> FunctionDescriptor::outputs() const {
     return columns;
 }
 
+std::vector<Oid> FunctionDescriptor::needs() const {
+    if (!aggregate) return {};
+    std::vector<Oid> objects{aggregate->combine, aggregate->sort_operator};
+    for (const AggregateMethod* method : {&aggregate->plain, &aggregate->moving})
+        objects.insert(objects.end(),
+                       {method->state, method->transition, method->inverse, method->final});
+    return objects;
+}
+
 }  // namespace aerolith

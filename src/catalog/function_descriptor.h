@@ -14,11 +14,32 @@ struct FunctionParameter {
     bool is_output() const { return mode == 'o' || mode == 'b' || mode == 't'; }
 };
 
-/// A function or procedure that CREATE FUNCTION has made.
+/// How an aggregate comes from its rows to its value.
+struct AggregateMethod {
+    Oid state = kInvalidOid;             // its type
+    std::optional<std::string> initial;  // as text; nullopt: NULL
+    Oid transition = kInvalidOid;        // gives the next state, of a state and a row
+    Oid inverse = kInvalidOid;           // takes a row out again
+    Oid final = kInvalidOid;             // gives the value; invalid: that is the state
+    bool final_extra = false;            // it also takes a NULL for each argument
+    char final_modify = 'r';             // pg_aggregate.aggfinalmodify
+    std::int32_t space = 0;              // pg_aggregate.aggtransspace
+};
+
+/// What CREATE AGGREGATE was given. All but `plain` are other ways to the same value, which are kept
+/// for dumps.
+struct AggregateDefinition {
+    AggregateMethod plain, moving;
+    Oid combine = kInvalidOid;
+    Oid sort_operator = kInvalidOid;
+};
+
+/// A function, procedure or aggregate that somebody has made.
 struct FunctionDescriptor : ObjectHead {
     static constexpr char kClass = 'f';  // on disk: never change
+    static constexpr Oid kCatalog = 1255;  // pg_proc
 
-    char kind = 'f';  // pg_proc.prokind: f function, p procedure
+    char kind = 'f';  // pg_proc.prokind: f function, p procedure, a aggregate
     std::string language;
     std::vector<FunctionParameter> parameters;
     Oid result = kInvalidOid;
@@ -34,10 +55,13 @@ struct FunctionDescriptor : ObjectHead {
     std::string body;
     bool has_standard_body = false;  // RETURN or BEGIN ATOMIC
     std::vector<ObjectUse> depends_on;
+    std::optional<AggregateDefinition> aggregate;
 
     std::vector<Oid> input_types() const;
     /// OUT, INOUT and TABLE parameters, whose values make the result.
     std::vector<FunctionParameter> outputs() const;
+    /// Beside the types of its parameters and result.
+    std::vector<Oid> needs() const;
 };
 
 }  // namespace aerolith

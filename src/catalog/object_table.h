@@ -11,14 +11,13 @@
 
 namespace aerolith {
 
-inline const ObjectHead& head_of(const ObjectHead& object) {
-    return object;
-}
-/// Of what holds a descriptor.
+/// Of a descriptor, or of what holds one.
 template <class Object>
-requires requires(const Object& object) { object.descriptor; }
-const ObjectHead& head_of(const Object& object) {
-    return object.descriptor;
+const auto& descriptor_of(const Object& object) {
+    if constexpr (std::is_base_of_v<ObjectHead, Object>)
+        return object;
+    else
+        return object.descriptor;
 }
 
 /// All objects of one kind. Several may have one name, as functions do.
@@ -26,6 +25,7 @@ template <class Object>
 class ObjectTable {
   public:
     using Ptr = std::shared_ptr<const Object>;
+    using Descriptor = std::decay_t<decltype(descriptor_of(std::declval<Object>()))>;
 
     /// Null: none.
     Ptr find(Oid oid) const {
@@ -42,8 +42,9 @@ class ObjectTable {
         std::vector<Ptr> found = named(schema, name);
         return found.empty() ? nullptr : found.front();
     }
-    void add(Ptr object) {
-        const ObjectHead& head = head_of(*object);
+    void add(Descriptor descriptor) {
+        Ptr object = std::make_shared<const Object>(std::move(descriptor));
+        const ObjectHead& head = descriptor_of(*object);
         remove(head.oid);
         by_name_.emplace(std::pair(head.schema, head.name), head.oid);
         by_oid_[head.oid] = std::move(object);
@@ -51,7 +52,7 @@ class ObjectTable {
     void remove(Oid oid) {
         auto found = by_oid_.find(oid);
         if (found == by_oid_.end()) return;
-        const ObjectHead& head = head_of(*found->second);
+        const ObjectHead& head = descriptor_of(*found->second);
         auto [at, last] = by_name_.equal_range(std::pair(head.schema, head.name));
         while (at != last && at->second != oid) ++at;
         if (at != last) by_name_.erase(at);

@@ -45,6 +45,8 @@ Routine::Routine(FunctionDescriptor made)
     set_spec.volatility = spec.volatility;
     set_spec.nulls = spec.nulls;
     set = {&set_spec, scalar.signature, this};
+    aggregate_spec.oid = descriptor.oid;
+    aggregate = {&aggregate_spec, scalar.signature};
 }
 
 }  // namespace aerolith

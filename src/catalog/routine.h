@@ -28,6 +28,9 @@ struct Routine : std::enable_shared_from_this<Routine> {
     std::vector<std::pair<std::string_view, Oid>> columns;
     SetFunctionSpec set_spec;
     SetFunction set;  // for calls in FROM, and wherever it returns a set
+    /// Of an aggregate. The spec has no kernels: see executor/aggregate/own_aggregate.h.
+    AggregateSpec aggregate_spec;
+    AggregateFunction aggregate;
 
   private:
     std::vector<FunctionParameter> outputs_;  // all with names

@@ -21,6 +21,7 @@ struct DomainCheck {
 /// An enum, composite type or domain.
 struct TypeDescriptor : ObjectHead {
     static constexpr char kClass = 'y';  // on disk: never change
+    static constexpr Oid kCatalog = 1247;  // pg_type
 
     char kind = 'e';          // pg_type.typtype: e, c, d
     Oid array = kInvalidOid;  // the type of arrays of it
@@ -35,6 +36,8 @@ struct TypeDescriptor : ObjectHead {
     std::string default_sql;
     std::vector<DomainCheck> checks;
     std::vector<ObjectUse> depends_on;
+
+    std::vector<Oid> needs() const { return {}; }
 };
 
 using TypePtr = std::shared_ptr<const TypeDescriptor>;

@@ -219,7 +219,7 @@ TEST_CASE("errors have PostgreSQL's texts and places") {
 TEST_CASE("what is not built yet is known by name") {
     Parser parser;
     constexpr std::pair<std::string_view, std::string_view> kCases[] = {
-        {"create or replace aggregate f(int) (sfunc = g, stype = int)", "CREATE AGGREGATE"},
+        {"create operator family f using btree", "CREATE OPERATOR FAMILY"},
         {"create publication p for table t", "CREATE PUBLICATION"},
         {"create event trigger t on ddl_command_end execute function f()", "CREATE EVENT TRIGGER"},
         {"create rule r as on insert to t do (select 1; select 2)", "CREATE RULE"},

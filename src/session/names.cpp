@@ -1,6 +1,7 @@
 #include "session/names.h"
 
 #include <optional>
+#include <sstream>
 
 #include "functions/registry.h"
 #include "functions/text/text_functions.h"
@@ -13,6 +14,8 @@
 
 namespace aerolith {
 namespace {
+
+constexpr Oid kRegoperator = 2204;
 
 template <class Functions>
 const Signature* find_signature(const Functions& functions, Oid oid) {
@@ -70,10 +73,12 @@ class SessionNames final : public ObjectNames {
                 return schema ? quoted(schema->name) : std::string();
             }
             default: {
-                const OperatorSpec* spec = type == type_oid::kRegoper
-                                               ? Registry::instance().find_operator(object)
-                                               : nullptr;
-                return spec ? std::string(spec->name) : std::string();
+                const auto own = session_.catalog().operators().find(object);
+                const OperatorSpec* spec =
+                    own ? &own->spec : Registry::instance().find_operator(object);
+                if (!spec || (type != type_oid::kRegoper && type != kRegoperator)) return {};
+                return type == kRegoperator ? shown_names(session_).operator_signature(*spec)
+                                            : shown_names(session_).operator_name(*spec);
             }
         }
     }
@@ -103,6 +108,9 @@ class SessionNames final : public ObjectNames {
                 return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
                              parts.back());
             }
+            case type_oid::kRegoper:
+            case kRegoperator:
+                return find_operator(name);
             default:
                 return not_supported(fmt::format("the name \"{}\" as an object identifier", name));
         }
@@ -112,6 +120,41 @@ class SessionNames final : public ObjectNames {
     std::string quoted(std::string_view name) const {
         return quoted_name(name, session_.format().quotes_all_names);
     }
+    /// Of "f(integer, text)"; NONE is an invalid one.
+    Result<std::vector<Oid>> types_in_brackets(std::string_view text) {
+        const std::size_t open = text.find('(');
+        std::vector<Oid> types;
+        std::string_view list = text.substr(open + 1, text.rfind(')') - open - 1);
+        while (!list.empty()) {
+            const std::size_t comma = std::min(list.find(','), list.size());
+            std::string_view type = list.substr(0, comma);
+            while (type.starts_with(' ')) type.remove_prefix(1);
+            types.push_back(type == "NONE" || type == "none" ? kInvalidOid
+                                                             : TRY(find_type_named(type)));
+            list.remove_prefix(std::min(list.size(), comma + 1));
+        }
+        return types;
+    }
+
+    Result<Oid> find_operator(std::string_view text) {
+        const std::size_t open = text.find('(');
+        const std::vector<std::string> parts = TRY(split_name(text.substr(0, open)));
+        const RoutineScope scope{session_.catalog(), session_.search_path()};
+        std::vector<const OperatorSpec*> found =
+            scope.operators(parts.size() > 1 ? parts[parts.size() - 2] : "", parts.back());
+        if (open != std::string_view::npos) {
+            const std::vector<Oid> types = TRY(types_in_brackets(text));
+            std::erase_if(found, [&](const OperatorSpec* spec) {
+                return types != std::vector{spec->left, spec->right};
+            });
+        }
+        if (found.empty())
+            return error(SqlState::kUndefinedFunction, "operator does not exist: {}", text);
+        if (found.size() > 1)
+            return error(SqlState::kAmbiguousFunction, "more than one operator named {}", text);
+        return found[0]->oid;
+    }
+
     /// Of the functions that somebody has made; nothing: none is called so.
     Result<std::optional<Oid>> find_routine(std::string_view text) {
         const std::size_t open = text.find('(');
@@ -121,15 +164,7 @@ class SessionNames final : public ObjectNames {
             parts.size() > 1 ? std::string_view(parts[parts.size() - 2]) : std::string_view(),
             parts.back());
         if (open != std::string_view::npos) {
-            std::vector<Oid> types;
-            std::string_view list = text.substr(open + 1, text.rfind(')') - open - 1);
-            while (!list.empty()) {
-                const std::size_t comma = std::min(list.find(','), list.size());
-                std::string_view type = list.substr(0, comma);
-                while (type.starts_with(' ')) type.remove_prefix(1);
-                types.push_back(TRY(find_type_named(type)));
-                list.remove_prefix(std::min(list.size(), comma + 1));
-            }
+            const std::vector<Oid> types = TRY(types_in_brackets(text));
             std::erase_if(found, [&](const RoutinePtr& routine) {
                 return routine->descriptor.input_types() != types;
             });
@@ -219,6 +254,13 @@ std::string function_name(Oid oid) {
 
 std::string function_signature(Oid oid) {
     const Signature* signature = function_signature_of(oid);
+    Signature of_type;
+    if (const TypeFunction* known = signature ? nullptr : find_type_function(oid)) {
+        of_type.name = known->name;
+        std::istringstream numbers{std::string(known->arguments)};
+        for (Oid type = kInvalidOid; numbers >> type;) of_type.arguments.push_back(type);
+        signature = &of_type;
+    }
     if (!signature) return {};
     std::string text(signature->name);
     text += '(';

@@ -127,7 +127,7 @@ Result<PreparedPtr> SessionImpl::try_prepare(const RawStatement& raw, std::strin
 namespace {
 
 /// Converts the only column, or fails as an assignment would.
-Status convert_result(BoundStatement& bound, Type wanted, EvalContext& eval) {
+Status convert_result(BoundStatement& bound, Type wanted, BindEnvironment& environment) {
     if (bound.fields.size() != 1) {
         return error(SqlState::kSyntaxError, "query returned {} column{}", bound.fields.size(),
                      bound.fields.size() == 1 ? "" : "s");
@@ -135,7 +135,8 @@ Status convert_result(BoundStatement& bound, Type wanted, EvalContext& eval) {
     ResultField& field = bound.fields.front();
     if (field.type == wanted || wanted.oid == type_oid::kRecord) return {};
     ParameterTypes parameters({}, false);
-    const Coercer coercer(eval, parameters);
+    const Coercer coercer(environment.eval, parameters,
+                          {environment.catalog, environment.search_path, keep_in(bound.routines)});
     // What SQL has no assignment for, PL/pgSQL converts through its text when it has the value.
     if (!coercer.can_coerce(field.type.oid, wanted.oid, CastContext::kAssignment)) return {};
     if (bound.plan->kind == LogicalKind::kProject) {
@@ -173,7 +174,8 @@ Status SessionImpl::plan_prepared(Prepared& prepared) {
     environment.ignores_policies = prepared.internal;
     BoundStatement bound = TRY(bind_statement(*prepared.raw->statement, environment,
                                               prepared.parameters, prepared.more_parameters));
-    if (prepared.wanted.oid != kInvalidOid) TRY(convert_result(bound, prepared.wanted, eval_));
+    if (prepared.wanted.oid != kInvalidOid)
+        TRY(convert_result(bound, prepared.wanted, environment));
     if (prepared.fixed_result && prepared.plan && !same_types(prepared.fields, bound.fields))
         return Error(SqlState::kFeatureNotSupported, "cached plan must not change result type");
     prepared.parameters = bound.parameters;

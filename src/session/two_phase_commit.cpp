@@ -61,11 +61,11 @@ Result<bool> SessionImpl::uses_temporary_objects() {
         }
         // Of functions and types: what was made or dropped.
         const Catalog& other = catalog == before ? *catalog_ : *before;
-        for (const auto& [oid, routine] : catalog->routines())
-            if (schema && routine->descriptor.schema == schema->oid && !other.routines().find(oid))
-                return true;
-        for (const auto& [oid, type] : catalog->types())
-            if (schema && type->schema == schema->oid && !other.types().find(oid)) return true;
+        bool differs = false;
+        catalog->for_each_object([&](const ObjectHead& object) {
+            differs |= schema && object.schema == schema->oid && !other.catalog_of(object.oid);
+        });
+        if (differs) return true;
     }
     return false;
 }

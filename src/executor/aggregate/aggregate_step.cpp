@@ -6,7 +6,8 @@ AggregateSteps::AggregateSteps(const std::vector<ExprPtr>& aggregates, ExecConte
     for (const ExprPtr& expr : aggregates) {
         AggregateStep step;
         step.call = &expr->get<AggregateCall>();
-        step.spec = step.call->function->spec;
+        step.own = OwnAggregate::of(*step.call->function, *expr, context);
+        step.spec = step.own ? &OwnAggregate::kSpec : step.call->function->spec;
         step.result = expr->type;
         step.arguments = make_evaluators(expr->children, context);
         if (step.call->filter) step.filter = make_evaluator(*step.call->filter, context);
@@ -30,7 +31,12 @@ AggregateSteps::AggregateSteps(const std::vector<ExprPtr>& aggregates, ExecConte
 
 std::byte* AggregateSteps::new_states(Arena& arena) const {
     auto* base = static_cast<std::byte*>(arena.allocate(std::max<std::size_t>(state_bytes_, 16)));
-    for (const AggregateStep& step : steps_) step.spec->initialise(base + step.state_offset);
+    for (const AggregateStep& step : steps_) {
+        if (step.own)
+            step.own->initialise(base + step.state_offset);
+        else
+            step.spec->initialise(base + step.state_offset);
+    }
     return base;
 }
 

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 
+#include "executor/aggregate/own_aggregate.h"
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_table.h"
 
@@ -10,6 +11,7 @@ namespace aerolith {
 /// One aggregate of the select list, ready to run.
 struct AggregateStep {
     const AggregateSpec* spec = nullptr;
+    std::shared_ptr<const OwnAggregate> own;  // null: built in
     const AggregateCall* call = nullptr;
     Type result;
     std::vector<Type> argument_types;

@@ -19,6 +19,19 @@ Result<DescriptorKey> parse_descriptor_key(std::string_view key) {
     return DescriptorKey{static_cast<ObjectClass>(key[8]), load_big<Oid>(key.data() + 9)};
 }
 
+Status add_object(ObjectClass object_class, std::string_view row, Catalog& catalog) {
+    Status added;
+    catalog.for_each_kind([&]<class Table>(Table& table) {
+        using Descriptor = typename Table::Descriptor;
+        if (static_cast<char>(object_class) != Descriptor::kClass) return;
+        if (Result<Descriptor> decoded = decode_object<Descriptor>(row); decoded.ok())
+            table.add(std::move(*decoded));
+        else
+            added = decoded.take_error();
+    });
+    return added;
+}
+
 Status add_row(std::string_view key, std::string_view row, Catalog& catalog) {
     DescriptorKey parsed = TRY(parse_descriptor_key(key));
     switch (parsed.object_class) {
@@ -34,18 +47,14 @@ Status add_row(std::string_view key, std::string_view row, Catalog& catalog) {
         case ObjectClass::kRelation:
             catalog.add(std::make_shared<const RelationDescriptor>(TRY(decode_relation(row))));
             break;
-        case ObjectClass::kFunction:
-            catalog.add(std::make_shared<const Routine>(TRY(decode_function(row))));
-            break;
-        case ObjectClass::kType:
-            catalog.add(std::make_shared<const TypeDescriptor>(TRY(decode_type(row))));
-            break;
         case ObjectClass::kStatistics:
             // Those of a type that is gone are of no use; ANALYZE makes new ones.
             if (Result<TableStatistics> statistics = decode_statistics(row); statistics.ok())
                 catalog.set_statistics(
                     parsed.oid, std::make_shared<const TableStatistics>(std::move(*statistics)));
             break;
+        default:
+            return add_object(parsed.object_class, row, catalog);
     }
     return {};
 }
@@ -167,12 +176,6 @@ Status CatalogStore::put(const RoleDescriptor& role) {
 }
 Status CatalogStore::put(const RelationDescriptor& relation) {
     return write(ObjectClass::kRelation, relation.oid, encode_descriptor(relation));
-}
-Status CatalogStore::put(const FunctionDescriptor& function) {
-    return write(ObjectClass::kFunction, function.oid, encode_descriptor(function));
-}
-Status CatalogStore::put(const TypeDescriptor& type) {
-    return write(ObjectClass::kType, type.oid, encode_descriptor(type));
 }
 Status CatalogStore::put(Oid table, const TableStatistics& statistics) {
     return write(ObjectClass::kStatistics, table, encode_statistics(statistics));

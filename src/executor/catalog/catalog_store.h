@@ -1,6 +1,7 @@
 #pragma once
 
 #include "catalog/catalog.h"
+#include "catalog/descriptor_codec.h"
 #include "txn/transaction.h"
 
 namespace aerolith {
@@ -12,7 +13,7 @@ namespace aerolith {
 //   names        index 2: database (u32 BE) class (u8) parent (u32 BE) name 00
 //                -> object (u32 LE)
 //   class        d database | u role | s schema | r relation (its indexes have names only)
-//                | t statistics | f function | y type
+//                | t statistics | the kClass of a descriptor of catalog/object_kinds.h
 inline constexpr IndexId kDescriptorIndex = 1;
 inline constexpr IndexId kNameIndex = 2;
 inline constexpr IndexId kFirstUserIndex = 16384;
@@ -26,6 +27,11 @@ enum class ObjectClass : char {
     kFunction = FunctionDescriptor::kClass,
     kType = TypeDescriptor::kClass,
 };
+
+template <ObjectDescriptor Descriptor>
+constexpr ObjectClass class_of(const Descriptor&) {
+    return static_cast<ObjectClass>(Descriptor::kClass);
+}
 
 /// Reads and changes catalog rows through a transaction, so that DDL commits, rolls back and locks
 /// like data.
@@ -53,8 +59,9 @@ class CatalogStore {
     Status put(const SchemaDescriptor& schema);
     Status put(const RoleDescriptor& role);
     Status put(const RelationDescriptor& relation);
-    Status put(const FunctionDescriptor& function);
-    Status put(const TypeDescriptor& type);
+    Status put(const ObjectDescriptor auto& object) {
+        return write(class_of(object), object.oid, encode_descriptor(object));
+    }
     Status put(Oid table, const TableStatistics& statistics);
     Status erase(ObjectClass object_class, Oid oid);
     /// Of descriptors so far: what was loaded before the last one is out of date.

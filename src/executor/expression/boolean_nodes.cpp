@@ -103,7 +103,7 @@ class DistinctNode final : public Evaluator {
     DistinctNode(const Expr& equality, ExecContext& context)
         : left_(make_evaluator(*equality.children[0], context)),
           right_(make_evaluator(*equality.children[1], context)),
-          kernel_(equality.call().function->spec->kernel),
+          equals_(*equality.call().function),
           context_(context) {}
 
     Result<Vector> evaluate(const Chunk& chunk) override {
@@ -111,19 +111,20 @@ class DistinctNode final : public Evaluator {
         sides.push_back(TRY(left_->evaluate(chunk)));
         sides.push_back(TRY(right_->evaluate(chunk)));
         Vector equal({type_oid::kBool});
-        TRY(kernel_(context_.eval, sides, chunk.size, equal));
+        TRY(call_function(equals_, context_.eval, sides, chunk.size, equal));
         Vector out({type_oid::kBool});
         bool* to = out.data<bool>();
         for (std::size_t row = 0; row < chunk.size; ++row) {
             bool a = sides[0].is_null(row), b = sides[1].is_null(row);
-            to[row] = a || b ? a != b : !equal.at(row).as<bool>();
+            to[row] = a || b ? a != b : equal.is_null(row) || !equal.at(row).as<bool>();
+            if (!a && !b && equal.is_null(row)) out.set_null(row);
         }
         return out;
     }
 
   private:
     EvaluatorPtr left_, right_;
-    ScalarKernel kernel_;
+    const ScalarFunction& equals_;
     ExecContext& context_;
 };
 

@@ -4,6 +4,7 @@
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/large_object.h"
+#include "executor/statements/objects.h"
 #include "executor/statements/required_version.h"
 #include "txn/cluster_node.h"
 #include "txn/prepared/prepared_transaction.h"
@@ -186,6 +187,9 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
         TRY(inside.load(context.storage().transactions().visible()));
     for (const auto& [relation_oid, relation] : contents->relations())
         TRY(erase_relation(*relation, inside, context));
+    std::vector<SchemaObject> made;
+    contents->for_each_object([&](const auto& each) { made.push_back(object_of(each, context)); });
+    for (const SchemaObject& object : made) TRY(erase_object(object, inside));
     LargeObjectStore objects(context, oid);
     TRY(objects.for_each(
         [&](const LargeObjectDescriptor& object) { return objects.erase(object.oid); }));

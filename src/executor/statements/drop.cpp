@@ -119,18 +119,26 @@ Status drop_schema_named(const ast::ObjectReference& object, const ast::DropStat
     return erase_schema(dropped, context);
 }
 
-/// Functions and types.
+/// Those of catalog/object_kinds.h.
 Result<std::string> drop_objects(const ast::DropStatement& statement, StatementContext& context) {
     std::vector<SchemaObject> found;
     std::string tag = TRY(drop_absent(statement, {}, context));
     for (const ast::ObjectReference& reference : statement.objects) {
         Result<std::optional<SchemaObject>> object =
             find_object(statement.object_type, reference, context);
-        if (!object.ok() && !statement.if_exists) return object.take_error();
+        if (!object.ok() &&
+            (!statement.if_exists || object.error().state() != SqlState::kUndefinedObject))
+            return object.take_error();
         if (!object.ok() || !*object) {
             TRY(drop_absent(statement, {&reference, 1}, context));
             continue;
         }
+        if (const RoutinePtr routine = context.catalog().routines().find((*object)->head.oid);
+            routine && routine->descriptor.aggregate &&
+            statement.object_type == ast::ObjectType::kFunction)
+            return error(SqlState::kWrongObjectType, "\"{}\" is an aggregate function",
+                         written_name(reference.name))
+                .hint("Use DROP AGGREGATE to drop aggregate functions.");
         TRY(require_owner_of((*object)->head, (*object)->kind, context));
         TRY(check_not_of_extension(**object, context));
         found.push_back(std::move(**object));

@@ -1,6 +1,7 @@
 #include "executor/statements/drop_absent.h"
 
 #include "executor/statements/names.h"
+#include "executor/statements/objects.h"
 #include "functions/registry.h"
 #include "types/type_info.h"
 
@@ -42,13 +43,9 @@ constexpr AbsentKind kAbsentKinds[] = {
     {ObjectType::kProcedure, "procedure", "DROP PROCEDURE", true},
     {ObjectType::kRoutine, "routine", "DROP ROUTINE", true},
     {ObjectType::kAggregate, "aggregate", "DROP AGGREGATE", true},
+    {ObjectType::kOperator, "operator", "DROP OPERATOR", true},
+    {ObjectType::kCast, "cast", "DROP CAST"},
 };
-
-std::string joined_name(const ast::ObjectName& name) {
-    std::string text;
-    for (std::string_view part : name.parts) text += (text.empty() ? "" : ".") + std::string(part);
-    return text;
-}
 
 /// What is missing of one object named in DROP, in PostgreSQL's words.
 class AbsentObject {
@@ -66,6 +63,8 @@ class AbsentObject {
                                if_exists);
         }
 
+        if (kind_.type == ObjectType::kOperator || kind_.type == ObjectType::kCast)
+            return drop_by_types(if_exists);
         if (is_routine()) return drop_routine(if_exists);
         const TypeInfo* type = find_type_by_name(object_.name.base());
         if (kind_.word == "type" && type) {
@@ -77,7 +76,7 @@ class AbsentObject {
             kind_.type == ObjectType::kMaterializedView || kind_.type == ObjectType::kForeignTable;
         if (relation) TRY(check_other_relation());
         return missing(relation ? SqlState::kUndefinedTable : SqlState::kUndefinedObject,
-                       fmt::format("{} \"{}\"", kind_.word, joined_name(object_.name)), if_exists);
+                       fmt::format("{} \"{}\"", kind_.word, written_name(object_.name)), if_exists);
     }
 
   private:
@@ -117,11 +116,20 @@ class AbsentObject {
                        if_exists);
     }
 
+    Status drop_by_types(bool if_exists) {
+        Error absent = missing_object(kind_.type, object_, context_);
+        if (!if_exists) return absent;
+        if (absent.state() == SqlState::kUndefinedFunction)
+            return missing(absent.state(), "operator " + written_name(object_.name), true);
+        context_.notice(Severity::kNotice, absent.diagnostic().message + ", skipping");
+        return {};
+    }
+
     Status drop_routine(bool if_exists) {
         if (is_built_in()) return not_supported("dropping a built-in function");
         if (!object_.arguments_given && !if_exists) {
             return error(SqlState::kUndefinedFunction, "could not find a {} named \"{}\"",
-                         kind_.word, joined_name(object_.name));
+                         kind_.word, written_name(object_.name));
         }
         std::string types;
         BindEnvironment environment = context_.bind_environment();
@@ -135,14 +143,15 @@ class AbsentObject {
                     return missing(SqlState::kInvalidSchemaName,
                                    fmt::format("schema \"{}\"", name->name.parts[0]), true);
                 return missing(SqlState::kUndefinedObject,
-                               fmt::format("type \"{}\"", joined_name(name->name)), true);
+                               fmt::format("type \"{}\"", written_name(name->name)), true);
             }
             if (!types.empty()) types += if_exists ? "," : ", ";
-            types += if_exists ? joined_name(name->name) : format_type({type->oid});
+            types += if_exists ? written_name(name->name) : format_type({type->oid});
             for (std::size_t i = 0; if_exists && i < name->array_bounds.size(); ++i) types += "[]";
         }
+        if (types.empty() && kind_.type == ObjectType::kAggregate && !if_exists) types = "*";
         return missing(SqlState::kUndefinedFunction,
-                       fmt::format("{} {}({})", kind_.word, joined_name(object_.name), types),
+                       fmt::format("{} {}({})", kind_.word, written_name(object_.name), types),
                        if_exists);
     }
     bool is_built_in() const {

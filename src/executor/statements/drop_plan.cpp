@@ -207,11 +207,22 @@ DropPlan::Item DropPlan::column_item(const RelationPtr& relation, const ColumnDe
                         CatalogNames{context_.catalog(), {}}.relation(relation->oid), name)};
 }
 
+void DropPlan::find_needing(Oid needed, const std::string& on, std::vector<Item>& found) const {
+    if (needed == kInvalidOid) return;
+    context_.catalog().for_each_object([&](const auto& descriptor) {
+        if (std::ranges::count(descriptor.needs(), needed) == 0) return;
+        SchemaObject user = object_of(descriptor, context_);
+        found.push_back({nullptr, 0, descriptor.oid, false, user.text(), on, std::move(user)});
+    });
+}
+
 /// Columns, functions and other types that are made of a type or of its arrays.
 void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
                                   std::vector<Item>& found) const {
     const Catalog& catalog = context_.catalog();
     auto is_used = [&](Oid used) { return used != kInvalidOid && (used == type || used == array); };
+    find_needing(type, on, found);
+    find_needing(array, on + "[]", found);
     for (const auto& [number, relation] : catalog.relations()) {
         for (const ColumnDescriptor& column : relation->columns)
             if (!column.dropped && relation->has_rows() && is_used(column.type.oid))
@@ -254,6 +265,8 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
     for (const auto& [number, relation] : catalog.relations()) find_parts(relation, object, found);
     if (const TypePtr type = catalog.types().find(oid))
         find_users_of_type(oid, type->array, on, found);
+    else
+        find_needing(oid, on, found);
     // With the column goes its default.
     std::erase_if(found, [&](const Item& item) {
         return item.removal.empty() && item.column > 0 &&
@@ -282,13 +295,11 @@ void DropPlan::add_schema(const SchemaDescriptor& schema) {
         if (relation->schema == schema.oid && !owned)
             inside.push_back({relation, 0, oid, false, describe(*relation), on});
     }
-    auto add = [&](const auto& descriptor) {
+    context_.catalog().for_each_object([&](const auto& descriptor) {
         if (descriptor.schema != schema.oid) return;
         SchemaObject object = object_of(descriptor, context_);
         inside.push_back({nullptr, 0, descriptor.oid, false, object.text(), on, std::move(object)});
-    };
-    for (const auto& [oid, routine] : context_.catalog().routines()) add(routine->descriptor);
-    for (const auto& [oid, type] : context_.catalog().types()) add(*type);
+    });
     visit_all(std::move(inside));
 }
 
@@ -403,7 +414,7 @@ Status DropPlan::execute_parts() {
         TRY(find_utility(statement.kind)(statement, context_));
     }
     for (const Item& item : items_)
-        if (item.object) TRY(erase_object(*item.object, context_));
+        if (item.object) TRY(erase_object(*item.object, context_.store()));
     return context_.catalog_changed();
 }
 

@@ -43,6 +43,7 @@ class DropPlan {
     void find_users(const SchemaObject& object, std::vector<Item>& found);
     void find_parts(const RelationPtr& relation, const SchemaObject& object,
                     std::vector<Item>& found);
+    void find_needing(Oid needed, const std::string& on, std::vector<Item>& found) const;
     void find_users_of_type(Oid type, Oid array, const std::string& on,
                             std::vector<Item>& found) const;
     Item column_item(const RelationPtr& relation, const ColumnDescriptor& column,

@@ -23,6 +23,13 @@ Result<std::string> execute_create_routine(const ast::Statement& statement,
                                            StatementContext& context);
 Result<std::string> execute_alter_routine(const ast::Statement& statement,
                                           StatementContext& context);
+Result<std::string> execute_create_aggregate(const ast::Statement& statement,
+                                             StatementContext& context);
+Result<std::string> execute_create_operator(const ast::Statement& statement,
+                                            StatementContext& context);
+Result<std::string> execute_alter_operator(const ast::Statement& statement,
+                                           StatementContext& context);
+Result<std::string> execute_create_cast(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_create_trigger(const ast::Statement& statement,
                                            StatementContext& context);
 Result<std::string> execute_owned(const ast::Statement& statement, StatementContext& context);

@@ -1,6 +1,7 @@
 #include "executor/statements/objects.h"
 
 #include "executor/statements/authorize.h"
+#include "executor/statements/definitions.h"
 #include "executor/statements/names.h"
 #include "executor/statements/stored_expressions.h"
 #include "functions/text/text_functions.h"
@@ -13,13 +14,7 @@ using ast::ObjectType;
 
 bool is_routine_type(ObjectType type) {
     return type == ObjectType::kFunction || type == ObjectType::kProcedure ||
-           type == ObjectType::kRoutine;
-}
-
-std::string full_name(const ast::ObjectName& name) {
-    std::string text;
-    for (std::string_view part : name.parts) text += (text.empty() ? "" : ".") + std::string(part);
-    return text;
+           type == ObjectType::kRoutine || type == ObjectType::kAggregate;
 }
 
 bool is_visible(Oid schema, StatementContext& context) {
@@ -43,6 +38,21 @@ std::vector<RoutinePtr> routines_named(const ast::ObjectName& name, StatementCon
 
 }  // namespace
 
+std::string written_name(const ast::ObjectName& name) {
+    return fmt::format("{}", fmt::join(name.parts, "."));
+}
+
+Result<std::vector<Oid>> types_named(ast::List<const ast::TypeName*> names,
+                                     StatementContext& context) {
+    BindEnvironment environment = context.bind_environment();
+    ParameterTypes parameters;
+    Binder binder(environment, parameters);
+    std::vector<Oid> types;
+    for (const ast::TypeName* name : names)
+        types.push_back(name ? TRY(binder.bind_type_name(*name)).oid : kInvalidOid);
+    return types;
+}
+
 std::string describe_routine(const FunctionDescriptor& function) {
     std::string text = quoted_name(function.name) + "(";
     for (Oid type : function.input_types())
@@ -62,33 +72,47 @@ SchemaObject object_of(const TypeDescriptor& type, StatementContext& context) {
     return {ObjectClass::kType, type, "type", shown_name(type, context), type.name};
 }
 
+SchemaObject object_of(Oid oid, StatementContext& context) {
+    SchemaObject object;
+    context.catalog().with_object(oid,
+                                  [&](const auto& found) { object = object_of(found, context); });
+    return object;
+}
+
+std::vector<SchemaObject> all_objects(StatementContext& context) {
+    std::vector<SchemaObject> objects;
+    context.catalog().for_each_object(
+        [&](const auto& each) { objects.push_back(object_of(each, context)); });
+    return objects;
+}
+
 bool is_schema_object(ObjectType type) {
-    return is_routine_type(type) || type == ObjectType::kType || type == ObjectType::kDomain;
+    return is_routine_type(type) || type == ObjectType::kType || type == ObjectType::kDomain ||
+           type == ObjectType::kOperator || type == ObjectType::kCast;
 }
 
 std::string alter_tag(ObjectType type) {
-    return type == ObjectType::kProcedure ? "ALTER PROCEDURE"
-           : type == ObjectType::kRoutine ? "ALTER ROUTINE"
-           : type == ObjectType::kType    ? "ALTER TYPE"
-           : type == ObjectType::kDomain  ? "ALTER DOMAIN"
-           : type == ObjectType::kTrigger ? "ALTER TRIGGER"
-           : type == ObjectType::kPolicy  ? "ALTER POLICY"
-                                          : "ALTER FUNCTION";
+    return type == ObjectType::kProcedure   ? "ALTER PROCEDURE"
+           : type == ObjectType::kRoutine   ? "ALTER ROUTINE"
+           : type == ObjectType::kType      ? "ALTER TYPE"
+           : type == ObjectType::kAggregate ? "ALTER AGGREGATE"
+           : type == ObjectType::kOperator  ? "ALTER OPERATOR"
+           : type == ObjectType::kDomain    ? "ALTER DOMAIN"
+           : type == ObjectType::kTrigger   ? "ALTER TRIGGER"
+           : type == ObjectType::kPolicy    ? "ALTER POLICY"
+                                            : "ALTER FUNCTION";
 }
 
 Result<std::optional<SchemaObject>> find_object(ObjectType type,
                                                 const ast::ObjectReference& reference,
                                                 StatementContext& context) {
+    if (type == ObjectType::kOperator) return find_operator_object(reference, context);
+    if (type == ObjectType::kCast) return find_cast_object(reference, context);
     if (is_routine_type(type)) {
         const std::vector<RoutinePtr> named = routines_named(reference.name, context);
         if (named.empty()) return std::optional<SchemaObject>();
         std::vector<RoutinePtr> fitting;
-        std::vector<Oid> types;
-        BindEnvironment environment = context.bind_environment();
-        ParameterTypes parameters;
-        Binder binder(environment, parameters);
-        for (const ast::TypeName* name : reference.argument_types)
-            types.push_back(TRY(binder.bind_type_name(*name)).oid);
+        const std::vector<Oid> types = TRY(types_named(reference.argument_types, context));
         for (const RoutinePtr& routine : named) {
             const FunctionDescriptor& function = routine->descriptor;
             const char wrong_kind = type == ObjectType::kProcedure  ? 'f'
@@ -104,7 +128,7 @@ Result<std::optional<SchemaObject>> find_object(ObjectType type,
         if (fitting.size() > 1)
             return error(SqlState::kAmbiguousFunction, "{} name \"{}\" is not unique",
                          type == ObjectType::kProcedure ? "procedure" : "function",
-                         full_name(reference.name))
+                         written_name(reference.name))
                 .hint(fmt::format("Specify the argument list to select the {} unambiguously.",
                                   type == ObjectType::kProcedure ? "procedure" : "function"));
         if (fitting.empty()) return std::optional<SchemaObject>();
@@ -114,6 +138,9 @@ Result<std::optional<SchemaObject>> find_object(ObjectType type,
             (type == ObjectType::kFunction && is_procedure))
             return error(SqlState::kWrongObjectType, "{} is not a {}", describe_routine(function),
                          is_procedure ? "function" : "procedure");
+        if (type == ObjectType::kAggregate && !function.aggregate)
+            return error(SqlState::kWrongObjectType, "function {} is not an aggregate",
+                         describe_routine(function));
         return std::optional(object_of(function, context));
     }
     if (type != ObjectType::kType && type != ObjectType::kDomain)
@@ -130,7 +157,7 @@ Result<std::optional<SchemaObject>> find_object(ObjectType type,
     }
     if (!found) return std::optional<SchemaObject>();
     if (type == ObjectType::kDomain && found->kind != 'd')
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a domain", full_name(name));
+        return error(SqlState::kWrongObjectType, "\"{}\" is not a domain", written_name(name));
     return std::optional(object_of(*found, context));
 }
 
@@ -138,23 +165,34 @@ Result<SchemaObject> get_object(ObjectType type, const ast::ObjectReference& ref
                                 StatementContext& context) {
     std::optional<SchemaObject> found = TRY(find_object(type, reference, context));
     if (found) return std::move(*found);
-    if (!is_routine_type(type))
-        return error(SqlState::kUndefinedObject, "type \"{}\" does not exist",
-                     full_name(reference.name));
-    const std::string_view word = type == ObjectType::kProcedure ? "procedure"
-                                  : type == ObjectType::kRoutine ? "routine"
-                                                                 : "function";
+    return missing_object(type, reference, context);
+}
+
+Error missing_object(ObjectType type, const ast::ObjectReference& reference,
+                     StatementContext& context) {
+    const std::string name = written_name(reference.name);
+    if (type == ObjectType::kType || type == ObjectType::kDomain)
+        return error(SqlState::kUndefinedObject, "type \"{}\" does not exist", name);
+    Result<std::vector<Oid>> types = types_named(reference.argument_types, context);
+    if (!types.ok()) return types.take_error();
+    std::vector<std::string> shown;
+    for (Oid each : *types)
+        shown.push_back(each == kInvalidOid ? "" : shown_type_name(each, context));
+    if (type == ObjectType::kOperator)
+        return error(SqlState::kUndefinedFunction, "operator does not exist: {}{}{} {}", shown[0],
+                     shown[0].empty() ? "" : " ", name, shown[1]);
+    if (type == ObjectType::kCast)
+        return error(SqlState::kUndefinedObject, "cast from type {} to type {} does not exist",
+                     shown[0], shown[1]);
+    const std::string_view word = type == ObjectType::kProcedure   ? "procedure"
+                                  : type == ObjectType::kRoutine   ? "routine"
+                                  : type == ObjectType::kAggregate ? "aggregate"
+                                                                   : "function";
     if (!reference.arguments_given)
-        return error(SqlState::kUndefinedFunction, "could not find a {} named \"{}\"", word,
-                     full_name(reference.name));
-    std::string types;
-    BindEnvironment environment = context.bind_environment();
-    ParameterTypes parameters;
-    Binder binder(environment, parameters);
-    for (const ast::TypeName* name : reference.argument_types)
-        types += (types.empty() ? "" : ", ") + format_type({TRY(binder.bind_type_name(*name)).oid});
-    return error(SqlState::kUndefinedFunction, "{} {}({}) does not exist", word,
-                 full_name(reference.name), types);
+        return error(SqlState::kUndefinedFunction, "could not find a {} named \"{}\"", word, name);
+    if (type == ObjectType::kAggregate && shown.empty()) shown.emplace_back("*");
+    return error(SqlState::kUndefinedFunction, "{} {}({}) does not exist", word, name,
+                 fmt::join(shown, ", "));
 }
 
 Result<RoutinePtr> find_routine(const ast::ObjectReference& reference, ObjectType type,
@@ -165,21 +203,20 @@ Result<RoutinePtr> find_routine(const ast::ObjectReference& reference, ObjectTyp
 
 Status require_owner_of(const ObjectHead& object, std::string_view kind,
                         StatementContext& context) {
+    if (const auto cast = context.catalog().casts().find(object.oid))
+        return require_owner_of_cast(cast->spec, context);
     if (authority_of(context).owns(context.current_role(), object.owner)) return {};
     return error(SqlState::kInsufficientPrivilege, "must be owner of {} {}", kind, object.name);
 }
 
 Status change_head(const SchemaObject& object, const std::function<void(ObjectHead&)>& change,
                    StatementContext& context) {
-    if (object.object_class == ObjectClass::kFunction) {
-        FunctionDescriptor changed = context.catalog().routines().find(object.head.oid)->descriptor;
+    Status put;
+    context.catalog().with_object(object.head.oid, [&](auto changed) {
         change(changed);
-        TRY(context.store().put(changed));
-    } else {
-        TypeDescriptor changed = *context.catalog().types().find(object.head.oid);
-        change(changed);
-        TRY(context.store().put(changed));
-    }
+        put = context.store().put(changed);
+    });
+    TRY(std::move(put));
     return context.catalog_changed();
 }
 
@@ -194,19 +231,21 @@ Status move_object(const SchemaObject& object, Oid schema, std::string_view name
                      "{} {} already exists in schema \"{}\"", object.kind, name,
                      descriptor ? descriptor->name : "");
     }
-    const auto put = [&](auto changed) {
+    Catalog renamed = context.catalog();
+    Status put;
+    context.catalog().with_object(object.head.oid, [&](auto changed) {
         changed.schema = schema;
         changed.name = name;
-        return put_renamed(changed, context);
-    };
-    return object.object_class == ObjectClass::kFunction
-               ? put(context.catalog().routines().find(object.head.oid)->descriptor)
-               : put(*context.catalog().types().find(object.head.oid));
+        put = context.store().put(changed);
+        renamed.add(std::move(changed));
+    });
+    TRY(std::move(put));
+    return reprint_renamed(renamed, object.head.name, context);
 }
 
-Status erase_object(const SchemaObject& object, StatementContext& context) {
-    TRY(context.store().release_name(object.object_class, object.head.schema, object.key));
-    return context.store().erase(object.object_class, object.head.oid);
+Status erase_object(const SchemaObject& object, CatalogStore& store) {
+    TRY(store.release_name(object.object_class, object.head.schema, object.key));
+    return store.erase(object.object_class, object.head.oid);
 }
 
 }  // namespace aerolith

@@ -7,10 +7,9 @@
 #include "parser/ast/object.h"
 #include "parser/ast/routine.h"
 
-/// What statements do with functions and types alike: find them, and change what all objects have.
+/// What statements do with the objects of catalog/object_kinds.h alike: find them, and change what all objects have.
 namespace aerolith {
 
-/// A function, procedure or type.
 struct SchemaObject {
     ObjectClass object_class = ObjectClass::kFunction;
     ObjectHead head;
@@ -23,8 +22,13 @@ struct SchemaObject {
 
 SchemaObject object_of(const FunctionDescriptor& function, StatementContext& context);
 SchemaObject object_of(const TypeDescriptor& type, StatementContext& context);
+SchemaObject object_of(const OperatorDescriptor& op, StatementContext& context);
+SchemaObject object_of(const CastDescriptor& cast, StatementContext& context);
+/// REQUIRES: it is there.
+SchemaObject object_of(Oid oid, StatementContext& context);
+std::vector<SchemaObject> all_objects(StatementContext& context);
 
-/// The function or type that a statement names; nothing: it has none of that kind, or there is none.
+/// The object that a statement names; nothing: it has none of that kind, or there is none.
 Result<std::optional<SchemaObject>> find_object(ast::ObjectType type,
                                                 const ast::ObjectReference& reference,
                                                 StatementContext& context);
@@ -32,6 +36,9 @@ Result<std::optional<SchemaObject>> find_object(ast::ObjectType type,
 Result<SchemaObject> get_object(ast::ObjectType type, const ast::ObjectReference& reference,
                                 StatementContext& context);
 bool is_schema_object(ast::ObjectType type);
+/// Of an object that find_object() does not find.
+Error missing_object(ast::ObjectType type, const ast::ObjectReference& reference,
+                     StatementContext& context);
 /// "ALTER FUNCTION"
 std::string alter_tag(ast::ObjectType type);
 /// Stores it with another head; its names stay taken as they are.
@@ -41,7 +48,24 @@ Status change_head(const SchemaObject& object, const std::function<void(ObjectHe
 Status move_object(const SchemaObject& object, Oid schema, std::string_view name,
                    StatementContext& context);
 /// Takes it and its name away.
-Status erase_object(const SchemaObject& object, StatementContext& context);
+Status erase_object(const SchemaObject& object, CatalogStore& store);
+/// Gives it an OID and takes its name. False: another has that.
+template <ObjectDescriptor Descriptor>
+Result<bool> put_new_object(Descriptor& object, StatementContext& context) {
+    object.oid = TRY(context.new_oid());
+    if (!TRY(context.store().claim_name(class_of(object), object.schema,
+                                        object_of(object, context).key, object.oid)))
+        return false;
+    TRY(context.store().put(object));
+    TRY(context.catalog_changed());
+    return true;
+}
+
+/// "s.name", as it was written.
+std::string written_name(const ast::ObjectName& name);
+/// Null stands for none, and gives an invalid OID.
+Result<std::vector<Oid>> types_named(ast::List<const ast::TypeName*> names,
+                                     StatementContext& context);
 
 /// "f(integer)"
 std::string describe_routine(const FunctionDescriptor& function);

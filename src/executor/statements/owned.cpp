@@ -49,15 +49,6 @@ class Owned {
         return objects;
     }
 
-    std::vector<SchemaObject> schema_objects() const {
-        std::vector<SchemaObject> objects;
-        for (const auto& [oid, routine] : context_.catalog().routines())
-            objects.push_back(object_of(routine->descriptor, context_));
-        for (const auto& [oid, type] : context_.catalog().types())
-            objects.push_back(object_of(*type, context_));
-        return objects;
-    }
-
     bool has_policy_for_roles(const RelationDescriptor& table) const {
         return std::ranges::any_of(table.policies, [&](const PolicyDescriptor& policy) {
             return std::ranges::find_first_of(policy.roles, roles_) != policy.roles.end();
@@ -97,7 +88,7 @@ class Owned {
             plan.add_relation(relation);
             names.push_back(plan.describe(*relation));
         }
-        for (const SchemaObject& object : schema_objects()) {
+        for (const SchemaObject& object : all_objects(context_)) {
             if (!roles_.contains(object.head.owner)) continue;
             plan.add_object(object);
             names.push_back(object.text());
@@ -105,7 +96,7 @@ class Owned {
         std::vector<ExtensionDescriptor> extensions = extensions_of(context_);
         auto is_dropped = [&](const ExtensionDescriptor& extension) {
             if (!roles_.contains(extension.owner)) return false;
-            for (const SchemaObject& object : schema_objects())
+            for (const SchemaObject& object : all_objects(context_))
                 if (std::ranges::count(extension.functions, object.head.oid) > 0)
                     plan.add_object(object);
             return true;
@@ -176,7 +167,7 @@ class Owned {
                 TRY(context_.store().put(relation));
         }
         TRY(context_.catalog_changed());
-        for (SchemaObject& object : schema_objects()) {
+        for (SchemaObject& object : all_objects(context_)) {
             if (TRY(changes(object.head.owner, object.head.acl)))
                 TRY(change_head(
                     object, [&](ObjectHead& head) { head = object.head; }, context_));

@@ -59,12 +59,8 @@ Result<std::vector<std::string>> objects_of(Oid role, StatementContext& context)
         add(entry.oid, entry.role, entry.acl, describe(entry, context.catalog()));
     for (const ExtensionDescriptor& extension : extensions_of(context))
         add(extension.oid, extension.owner, {}, "extension " + extension.name);
-    auto add_object = [&](const auto& descriptor) {
-        add(descriptor.oid, descriptor.owner, descriptor.acl,
-            object_of(descriptor, context).text());
-    };
-    for (const auto& [oid, routine] : context.catalog().routines()) add_object(routine->descriptor);
-    for (const auto& [oid, type] : context.catalog().types()) add_object(*type);
+    for (const SchemaObject& object : all_objects(context))
+        add(object.head.oid, object.head.owner, object.head.acl, object.text());
     TRY(LargeObjectStore(context).for_each([&](const LargeObjectDescriptor& object) -> Status {
         add(object.oid, object.owner, object.acl, fmt::format("large object {}", object.oid));
         return {};

@@ -2,6 +2,7 @@
 
 #include "executor/statements/authorize.h"
 #include "executor/statements/default_privileges.h"
+#include "executor/statements/definitions.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
@@ -65,6 +66,12 @@ class RoutineMaker {
             return invalid("no function body specified").take_error();
         if (function_.returns_set && function_.rows == 0) function_.rows = 1000;
         return std::move(function_);
+    }
+
+    Result<std::vector<FunctionParameter>> parameters() {
+        for (const ast::RoutineParameter& parameter : statement_.parameters)
+            TRY(add_parameter(parameter));
+        return std::move(function_.parameters);
     }
 
   private:
@@ -194,15 +201,19 @@ Error in_statement(Error failure, const std::string& body, int body_location) {
 Status check_replaced(const FunctionDescriptor& before, const FunctionDescriptor& after) {
     if (before.kind != after.kind) {
         return error(SqlState::kWrongObjectType, "cannot change routine kind")
-            .detail(fmt::format("\"{}\" is a {}.", before.name,
-                                before.kind == 'p' ? "procedure" : "function"));
+            .detail(fmt::format("\"{}\" is {}.", before.name,
+                                before.kind == 'p'   ? "a procedure"
+                                : before.kind == 'a' ? "an aggregate function"
+                                                     : "a function"));
     }
     if (before.result != after.result || before.returns_set != after.returns_set) {
         return Error(SqlState::kInvalidFunctionDefinition,
                      before.kind == 'p' ? "cannot change whether a procedure has output parameters"
                                         : "cannot change return type of existing function")
             .hint(fmt::format("Use DROP {} {} first.",
-                              before.kind == 'p' ? "PROCEDURE" : "FUNCTION",
+                              before.kind == 'p'   ? "PROCEDURE"
+                              : before.kind == 'a' ? "AGGREGATE"
+                                                   : "FUNCTION",
                               describe_routine(before)));
     }
     const std::vector<FunctionParameter> old_outputs = before.outputs(), outputs = after.outputs();
@@ -307,20 +318,23 @@ Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor
     return {};
 }
 
-Result<std::string> execute_create_routine(const ast::Statement& syntax,
-                                           StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateRoutineStatement>();
-    const Oid schema = TRY(creation_schema(relation_name(statement.name), context));
-    FunctionDescriptor function = TRY(RoutineMaker(statement, context).make());
-    function.schema = schema;
+Result<std::vector<FunctionParameter>> make_parameters(ast::List<ast::RoutineParameter> parameters,
+                                                       StatementContext& context) {
+    ast::CreateRoutineStatement statement;
+    statement.parameters = parameters;
+    return RoutineMaker(statement, context).parameters();
+}
+
+Status put_routine(FunctionDescriptor& function, bool replace, StatementContext& context) {
     function.owner = context.current_role();
     function.acl = initial_acl(AclKind::kFunction, function.owner, function.schema, context);
     RoutinePtr replaced;
-    for (const RoutinePtr& known : context.catalog().routines().named(schema, function.name))
+    for (const RoutinePtr& known :
+         context.catalog().routines().named(function.schema, function.name))
         if (known->descriptor.input_types() == function.input_types()) replaced = known;
     if (replaced) {
         const FunctionDescriptor& before = replaced->descriptor;
-        if (!statement.replace)
+        if (!replace)
             return error(SqlState::kDuplicateFunction,
                          "function \"{}\" already exists with same argument types", function.name);
         TRY(require_owner_of(before, "function", context));
@@ -331,13 +345,22 @@ Result<std::string> execute_create_routine(const ast::Statement& syntax,
         function.comment = before.comment;
     } else {
         function.oid = TRY(context.new_oid());
-        if (!TRY(context.store().claim_name(ObjectClass::kFunction, schema, key_of(function),
-                                            function.oid)))
+        if (!TRY(context.store().claim_name(ObjectClass::kFunction, function.schema,
+                                            key_of(function), function.oid)))
             return error(SqlState::kDuplicateFunction,
                          "function \"{}\" already exists with same argument types", function.name);
     }
     TRY(context.store().put(function));
-    TRY(context.catalog_changed());
+    return context.catalog_changed();
+}
+
+Result<std::string> execute_create_routine(const ast::Statement& syntax,
+                                           StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateRoutineStatement>();
+    const Oid schema = TRY(creation_schema(relation_name(statement.name), context));
+    FunctionDescriptor function = TRY(RoutineMaker(statement, context).make());
+    function.schema = schema;
+    TRY(put_routine(function, statement.replace, context));
     // Its body may call itself.
     if (Status checked = context.check_routine(function); !checked.ok())
         return in_statement(checked.take_error(), function.body, statement.body_location);
@@ -348,6 +371,9 @@ Result<std::string> execute_alter_routine(const ast::Statement& syntax, Statemen
     const auto& statement = syntax.as<ast::AlterRoutineStatement>();
     const RoutinePtr routine = TRY(find_routine(statement.routine, statement.object_type, context));
     TRY(require_owner_of(routine->descriptor, "function", context));
+    if (routine->descriptor.aggregate)
+        return error(SqlState::kWrongObjectType, "\"{}\" is an aggregate function",
+                     written_name(statement.routine.name));
     FunctionDescriptor changed = routine->descriptor;
     for (const ast::RoutineOption& option : statement.options)
         TRY(apply_routine_option(option, changed, routine->is_procedure(), context));

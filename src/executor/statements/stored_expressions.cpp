@@ -218,25 +218,15 @@ Status put_renamed(const SchemaDescriptor& changed, StatementContext& context) {
     return Reprinter(renamed, {old_name}, context).reprint_all();
 }
 
-Status put_renamed(const FunctionDescriptor& changed, StatementContext& context) {
-    const std::string old_name = context.catalog().routines().find(changed.oid)->descriptor.name;
-    Catalog renamed = context.catalog();
-    renamed.add(std::make_shared<const Routine>(changed));
-    TRY(context.store().put(changed));
-    return Reprinter(renamed, {old_name}, context).reprint_all();
-}
-
-Status put_renamed(const TypeDescriptor& changed, StatementContext& context) {
-    const std::string old_name = context.catalog().types().find(changed.oid)->name;
-    Catalog renamed = context.catalog();
-    renamed.add(std::make_shared<const TypeDescriptor>(changed));
-    TRY(context.store().put(changed));
+Status reprint_renamed(const Catalog& renamed, const std::string& old_name,
+                       StatementContext& context) {
     return Reprinter(renamed, {old_name}, context).reprint_all();
 }
 
 Result<bool> names_object(std::string_view sql, const RelationDescriptor* table,
                           const ObjectHead& object, StatementContext& context) {
-    if (sql.find(longest_word(object.name)) == std::string_view::npos) return false;
+    const bool has_name = !context.catalog().casts().find(object.oid);
+    if (has_name && sql.find(longest_word(object.name)) == std::string_view::npos) return false;
     BindEnvironment binding = context.bind_environment();
     const CatalogNames names{context.catalog(), {}};
     const FormatSettings format;

@@ -31,8 +31,9 @@ Result<RelationDescriptor> with_stored_sql(const RelationDescriptor& table,
 /// the old one.
 Status put_renamed(const RelationDescriptor& changed, StatementContext& context);
 Status put_renamed(const SchemaDescriptor& changed, StatementContext& context);
-Status put_renamed(const FunctionDescriptor& changed, StatementContext& context);
-Status put_renamed(const TypeDescriptor& changed, StatementContext& context);
+/// `renamed`: the catalog as it will be.
+Status reprint_renamed(const Catalog& renamed, const std::string& old_name,
+                       StatementContext& context);
 
 /// Whether an expression, over `table` where that is not null, needs a function or type.
 Result<bool> names_object(std::string_view sql, const RelationDescriptor* table,

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "executor/aggregate/own_aggregate.h"
 #include "executor/operators/operator.h"
 #include "executor/spill/spool_pages.h"
 
@@ -98,6 +99,7 @@ class FrameCursor {
 /// One window function call, ready to run.
 struct WindowCallStep {
     const WindowCall* call = nullptr;
+    std::shared_ptr<const OwnAggregate> own;  // null: built in
     Type result;
     std::vector<std::size_t> arguments;  // columns of the partition
     std::size_t filter = SIZE_MAX;

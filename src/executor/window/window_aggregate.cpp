@@ -10,7 +10,7 @@ class WindowAggregateRun final : public WindowCallRun {
     WindowAggregateRun(const WindowCallStep& step, WindowPartition& partition,
                        const FrameClause& frames, ExecContext& context)
         : step_(step),
-          spec_(*step.call->aggregate->spec),
+          spec_(step.own ? OwnAggregate::kSpec : *step.call->aggregate->spec),
           context_(context),
           frames_(frames, partition),
           rows_(partition.rows()) {}
@@ -45,7 +45,10 @@ class WindowAggregateRun final : public WindowCallRun {
         arena_.clear();
         state_ =
             static_cast<std::byte*>(arena_.allocate(std::max<std::size_t>(16, spec_.state_size)));
-        spec_.initialise(state_);
+        if (step_.own)
+            step_.own->initialise(state_);
+        else
+            spec_.initialise(state_);
     }
 
     Status add(RowRange range) {

@@ -27,6 +27,8 @@ class WindowOperator final : public Operator {
             WindowCallStep step;
             step.call = &expr->get<WindowCall>();
             step.result = expr->type;
+            if (step.call->aggregate)
+                step.own = OwnAggregate::of(*step.call->aggregate, *expr, context);
             for (const ExprPtr& argument : expr->children)
                 step.arguments.push_back(add_computed(*argument));
             if (step.call->filter) step.filter = add_computed(*step.call->filter);

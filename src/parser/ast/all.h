@@ -14,6 +14,7 @@
 #include "parser/ast/create_view.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/database.h"
+#include "parser/ast/definition.h"
 #include "parser/ast/dml.h"
 #include "parser/ast/drop.h"
 #include "parser/ast/explain.h"

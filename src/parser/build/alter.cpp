@@ -17,7 +17,10 @@ const ast::Statement* TreeBuilder::alter(Cursor c) {
         case sql::RuleAlterSequence:
             return alter_sequence(body);
         case sql::RuleAlterRoutine:
+        case sql::RuleAlterAggregate:
             return alter_routine(body);
+        case sql::RuleAlterOperator:
+            return alter_operator(body);
         case sql::RuleAlterTrigger:
             return alter_trigger(body);
         case sql::RuleAlterPolicy:

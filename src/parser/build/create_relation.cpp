@@ -23,6 +23,12 @@ const ast::Statement* TreeBuilder::create(Cursor c, int location) {
             return create_sequence(body);
         case sql::RuleCreateRoutine:
             return create_routine(body);
+        case sql::RuleCreateAggregate:
+            return create_aggregate(body);
+        case sql::RuleCreateOperator:
+            return create_operator(body);
+        case sql::RuleCreateCast:
+            return create_cast(body);
         case sql::RuleCreateTrigger:
             return create_trigger(body);
         case sql::RuleCreatePolicy:

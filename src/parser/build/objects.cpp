@@ -22,6 +22,9 @@ const ast::Statement* TreeBuilder::drop(Cursor c) {
             return drop_on_relation(body);
         case sql::RuleDropFunctions:
             return drop_functions(body);
+        case sql::RuleDropOperators:
+        case sql::RuleDropCast:
+            return drop_operators_or_cast(body);
         default:
             return unsupported("DROP", body, location);
     }
@@ -97,6 +100,10 @@ ObjectType TreeBuilder::object_type(Cursor& c) {
             return ObjectType::kRoutine;
         case sql::K_AGGREGATE:
             return ObjectType::kAggregate;
+        case sql::K_OPERATOR:
+            return ObjectType::kOperator;
+        case sql::K_CAST:
+            return ObjectType::kCast;
         case sql::K_TRIGGER:
             return ObjectType::kTrigger;
         case sql::K_POLICY:
@@ -253,7 +260,8 @@ const ast::Statement* TreeBuilder::comment(Cursor c) {
 
 void TreeBuilder::comment_target(Cursor c, ast::CommentStatement& comment) {
     ast::ObjectReference& object = comment.object;
-    if (c.is(sql::K_OPERATOR) || c.is(sql::K_CAST) || c.is(sql::K_TRANSFORM)) {
+    if ((c.is(sql::K_OPERATOR) && !c.skipped(sql::K_OPERATOR).is_rule()) ||
+        c.is(sql::K_TRANSFORM)) {
         refuse(not_supported("COMMENT ON " + upper(raw(c.token())), place(c.token())));
     }
     if (c.accept(sql::K_CONSTRAINT)) {
@@ -280,6 +288,10 @@ void TreeBuilder::comment_target(Cursor c, ast::CommentStatement& comment) {
         case ObjectType::kRoutine:
         case ObjectType::kAggregate:
             object = function_reference(c.enter());
+            return;
+        case ObjectType::kOperator:
+        case ObjectType::kCast:
+            object = reference_by_types(c.enter());
             return;
         case ObjectType::kType:
         case ObjectType::kDomain: {

@@ -59,7 +59,7 @@ ast::RoutineType TreeBuilder::routine_type(Cursor c) {
 ast::RoutineParameter TreeBuilder::routine_parameter(Cursor c) {
     ast::RoutineParameter parameter;
     parameter.location = place(c.token());
-    for (; !c.is_rule(sql::RuleRoutineType);) {
+    while (!c.is_rule(sql::RuleRoutineType) && !c.is_rule(sql::RuleTypeName)) {
         if (!c.is_rule(sql::RuleParameterMode)) {
             parameter.name = ident(c);
             continue;
@@ -71,7 +71,8 @@ ast::RoutineParameter TreeBuilder::routine_parameter(Cursor c) {
                                                     : ast::ParameterMode::kIn;
         if (mode.accept(sql::K_IN) && !mode.done()) parameter.mode = ast::ParameterMode::kInOut;
     }
-    parameter.type = routine_type(c.enter());
+    parameter.type = c.is_rule(sql::RuleTypeName) ? ast::RoutineType{type_name(c.enter())}
+                                                  : routine_type(c.enter());
     if (c.done()) return parameter;
     c.skip();
     parameter.default_value = expr_next(c);

@@ -368,6 +368,17 @@ class TreeBuilder {
     const ast::Statement* create_trigger(Cursor c);
     const ast::Statement* alter_trigger(Cursor c);
 
+    // definitions.cpp: aggregates, operators, casts
+    const ast::Statement* create_aggregate(Cursor c);
+    const ast::Statement* create_operator(Cursor c);
+    const ast::Statement* create_cast(Cursor c);
+    const ast::Statement* alter_operator(Cursor c);
+    const ast::Statement* drop_operators_or_cast(Cursor c);
+    ast::List<ast::Option> definition(Cursor c);
+    ast::Option definition_item(Cursor c);
+    /// Of an operator, or a cast.
+    ast::ObjectReference reference_by_types(Cursor c);
+
     // policies.cpp
     const ast::Statement* create_policy(Cursor c);
     const ast::Statement* alter_policy(Cursor c);

@@ -96,19 +96,28 @@ Result<ResolvedCall> Binder::resolve_call(const ast::ObjectName& name,
     const Routine* routine = resolved.scalar ? resolved.scalar->routine
                              : resolved.set  ? resolved.set->routine
                                              : nullptr;
-    if (!routine) return resolved;
-    const FunctionDescriptor& function = routine->descriptor;
+    if (resolved.aggregate)
+        routine = environment_.catalog.routines().find(resolved.aggregate->spec->oid).get();
+    if (routine) TRY(use_routine(*routine));
+    return resolved;
+}
+
+Status Binder::use_routine(const Routine& routine) {
+    const FunctionDescriptor& function = routine.descriptor;
     const Authority authority(environment_.catalog, environment_.database_oid);
     const Oid role = reader();
     const Acl acl = effective_acl(function.acl, AclKind::kFunction, function.owner);
     if (role != kInvalidOid &&
         !(authority.granted(role, acl, AclKind::kFunction) & privilege::kExecute)) {
         return error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
-                     routine->is_procedure() ? "procedure" : "function", function.name);
+                     function.aggregate       ? "aggregate"
+                     : routine.is_procedure() ? "procedure"
+                                              : "function",
+                     function.name);
     }
-    if (std::ranges::none_of(routines_, [&](const auto& known) { return known.get() == routine; }))
-        routines_.push_back(routine->shared_from_this());
-    return resolved;
+    if (std::ranges::none_of(routines_, [&](const auto& known) { return known.get() == &routine; }))
+        routines_.push_back(routine.shared_from_this());
+    return {};
 }
 
 Result<ExprPtr> Binder::bind_function(const ast::FunctionCall& call, const Scope& scope,
@@ -147,13 +156,11 @@ Result<ExprPtr> Binder::bind_function(const ast::FunctionCall& call, const Scope
             }
         }
     }
-    if (call.star && name != "count") {
-        auto missing = resolve_call(call.name, arguments, false, call.location);
-        if (!missing.ok()) return missing.take_error();
+    if (call.star &&
+        TRY(resolve_call(call.name, arguments, false, call.location)).kind != CallKind::kAggregate)
         return error(SqlState::kWrongObjectType,
-                     "{}(*) must be used to call a parameterless aggregate function", name)
+                     "{0}(*) specified, but {0} is not an aggregate function", name)
             .at(call.location);
-    }
     if (name == "overlaps" && arguments.size() == 4) {
         // A length instead of an end.
         for (std::size_t i : {std::size_t{1}, std::size_t{3}}) {

@@ -23,11 +23,8 @@ Result<ExprPtr> Binder::bind_bool(const ast::BoolExpr& expr, const Scope& scope,
 Result<ExprPtr> Binder::bind_operator(const ast::Operator& op, const Scope& scope,
                                       ExprPlace place) {
     using Kind = ast::OperatorKind;
-    if (op.name.qualified() && op.name.parts[0] != "pg_catalog") {
-        return error(SqlState::kUndefinedFunction, "operator does not exist: {}", op.name.base())
-            .at(op.location);
-    }
     std::string_view name = op.name.base();
+    const std::string full_name = operator_text(op.name);
     switch (op.op_kind) {
         case Kind::kIn:
             return bind_in_list(op, scope, place);
@@ -40,8 +37,8 @@ Result<ExprPtr> Binder::bind_operator(const ast::Operator& op, const Scope& scop
         case Kind::kAll: {
             ExprPtr scalar = TRY(bind_expr(*op.left, scope, place));
             ExprPtr array = TRY(bind_expr(*op.right, scope, place));
-            return bind_any_all(std::move(scalar), std::move(array), name, op.op_kind == Kind::kAll,
-                                op.location);
+            return bind_any_all(std::move(scalar), std::move(array), full_name,
+                                op.op_kind == Kind::kAll, op.location);
         }
         default:
             break;
@@ -91,7 +88,17 @@ Result<ExprPtr> Binder::bind_operator(const ast::Operator& op, const Scope& scop
         negated.push_back(std::move(distinct));
         return make_expr(ExprKind::kNot, {type_oid::kBool}, std::move(negated), op.location);
     }
-    return make_operator(name, std::move(left), std::move(right), coercer_, op.location);
+    const std::size_t known_routines = routines_.size();
+    ExprPtr call = TRY(make_operator(full_name, std::move(left), std::move(right), coercer_,
+                                     op.location, OperatorUse::kWritten));
+    const Routine* routine = call->call().function->routine;
+    ExprPtr inlined = routine ? inline_call(*routine, call->children, op.location) : nullptr;
+    if (!inlined) return call;
+    if (routines_.size() > known_routines)
+        if (const auto first = routines_.begin() + static_cast<std::ptrdiff_t>(known_routines);
+            first->get() == routine)
+            routines_.erase(first);
+    return inlined;
 }
 
 Result<ExprPtr> Binder::bind_row_comparison(std::string_view name, const ast::RowExpr& left,
@@ -192,9 +199,9 @@ Result<ExprPtr> Binder::bind_any_all(ExprPtr scalar, ExprPtr array, std::string_
                                      int location) {
     if (array->type.oid == type_oid::kUnknown) {
         // An untyped literal is an array of what the operator takes.
-        const Oid wanted =
-            TRY(resolve_operator(name, scalar->type.oid, type_oid::kUnknown, coercer_, location))
-                .argument_types.back();
+        const Oid wanted = TRY(resolve_operator(name, scalar->type.oid, type_oid::kUnknown,
+                                                coercer_, location, OperatorUse::kWritten))
+                               .argument_types.back();
         const Oid element = wanted == type_oid::kRecord ? scalar->type.oid : wanted;
         Oid array_type = type_info(element).array;
         if (array_type != kInvalidOid)
@@ -205,8 +212,8 @@ Result<ExprPtr> Binder::bind_any_all(ExprPtr scalar, ExprPtr array, std::string_
         return error(SqlState::kWrongObjectType, "op ANY/ALL (array) requires array on right side")
             .at(location);
     }
-    ResolvedScalar resolved =
-        TRY(resolve_operator(name, scalar->type.oid, element, coercer_, location));
+    ResolvedScalar resolved = TRY(resolve_operator(name, scalar->type.oid, element, coercer_,
+                                                   location, OperatorUse::kWritten));
     if (resolved.result != type_oid::kBool) {
         return error(SqlState::kWrongObjectType,
                      "op ANY/ALL (array) requires operator to yield boolean")

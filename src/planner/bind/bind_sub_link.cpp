@@ -89,7 +89,8 @@ Result<ExprPtr> Binder::bind_sub_link(const ast::SubLink& link, const Scope& sco
             ExprPtr right = make_column(column.id, column.type, link.location);
             ExprPtr left = TRY(bind_expr(*tests[i], scope, place));
             parts.push_back(TRY(
-                make_operator(name, std::move(left), std::move(right), coercer_, link.location)));
+                make_operator(link.operator_name.empty() ? "=" : operator_text(link.operator_name),
+                              std::move(left), std::move(right), coercer_, link.location)));
         }
         if (set_calls_.count > calls.count) return set_in_row_comparison(link.location);
         if (parts.size() == 1)

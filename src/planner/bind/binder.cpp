@@ -6,7 +6,11 @@
 namespace aerolith {
 
 Binder::Binder(BindEnvironment& environment, ParameterTypes& parameters)
-    : environment_(environment), parameters_(parameters), coercer_(environment.eval, parameters) {}
+    : environment_(environment),
+      parameters_(parameters),
+      coercer_(environment.eval, parameters,
+               {environment.catalog, environment.search_path,
+                [this](const Routine& routine) { return use_routine(routine); }}) {}
 
 Result<BoundStatement> Binder::bind(const ast::Statement& statement) {
     BoundStatement bound;

@@ -83,6 +83,7 @@ enum class ExprPlace : std::uint8_t {
 class Binder {
   public:
     Binder(BindEnvironment& environment, ParameterTypes& parameters);
+    Binder(const Binder&) = delete;
 
     Result<BoundStatement> bind(const ast::Statement& statement);
 
@@ -397,6 +398,8 @@ class Binder {
     Result<ResolvedCall> resolve_call(const ast::ObjectName& name,
                                       std::span<const ExprPtr> arguments, bool variadic_call,
                                       int location);
+    /// 42501 unless the reader may call it.
+    Status use_routine(const Routine& routine);
     Result<ExprPtr> bind_stored_default(const FunctionParameter& parameter);
     Result<ExprPtr> bind_aggregate(const ast::FunctionCall& call, ResolvedCall& resolved,
                                    std::vector<ExprPtr> arguments, const Scope& scope,

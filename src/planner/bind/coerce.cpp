@@ -26,11 +26,11 @@ bool allowed(CastContext needed, CastContext context) {
 
 /// PostgreSQL's find_coercion_pathway: the cast table, then I/O conversion to and from string
 /// types.
-CoercionPathway find_pathway(Oid from, Oid to, CastContext context) {
+CoercionPathway find_pathway(Oid from, Oid to, CastContext context, const Catalog& catalog) {
     from = base_type({from}).oid;
     to = base_type({to}).oid;
     if (from == to) return {Pathway::kRelabel};
-    if (const CastSpec* cast = Registry::instance().find_cast(from, to)) {
+    if (const CastSpec* cast = catalog.cast(from, to)) {
         if (!allowed(cast->context, context)) return {};
         switch (cast->method) {
             case CastMethod::kBinary:
@@ -62,7 +62,7 @@ CoercionPathway find_pathway(Oid from, Oid to, CastContext context) {
     // int2vector and oidvector become arrays, but nothing becomes them.
     bool from_elements = source->element != kInvalidOid && source->category == 'A';
     if (from_elements && is_true_array(*target)) {
-        CoercionPathway element = find_pathway(source->element, target->element, context);
+        CoercionPathway element = find_pathway(source->element, target->element, context, catalog);
         if (element.pathway != Pathway::kNone) return {Pathway::kElements};
     }
     return {};
@@ -113,6 +113,12 @@ ExprPtr with_domain_checks(ExprPtr value) {
                                                           : std::move(value);
 }
 
+bool is_binary_coercible(Oid from, Oid to, const Catalog& catalog) {
+    return from == to || to == type_oid::kAny ||
+           (!is_domain(to) &&
+            find_pathway(from, to, CastContext::kImplicit, catalog).pathway == Pathway::kRelabel);
+}
+
 bool is_string_type(Oid oid) {
     const TypeInfo* info = find_type(oid);
     return info && info->category == 'S';
@@ -153,6 +159,14 @@ Result<std::vector<Oid>> ParameterTypes::finish() const {
     return types_;
 }
 
+Result<const ScalarFunction*> Coercer::use_function(Oid oid) const {
+    const ScalarFunction* function = scope_.catalog.function(oid);
+    if (!function)
+        return error(SqlState::kUndefinedFunction, "function with OID {} does not exist", oid);
+    if (function->routine) TRY(scope_.use(*function->routine));
+    return function;
+}
+
 bool Coercer::can_coerce(Oid from, Oid to, CastContext context) const {
     if (from == to || to == type_oid::kAny || from == type_oid::kUnknown) return true;
     if (is_any_range(to)) return is_range_like(from, to);
@@ -161,7 +175,7 @@ bool Coercer::can_coerce(Oid from, Oid to, CastContext context) const {
         const bool is_array = type_info(from).category == 'A';
         return is_array ? !is_any_nonarray(to) : !is_any_array(to);
     }
-    return find_pathway(from, to, context).pathway != Pathway::kNone;
+    return find_pathway(from, to, context, scope_.catalog).pathway != Pathway::kNone;
 }
 
 Result<ExprPtr> Coercer::coerce_unknown_constant(ExprPtr expr, Type to) const {
@@ -238,8 +252,9 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
         expr->type = {to.oid};
         return apply_typmod(std::move(expr), to, is_explicit);
     }
-    CoercionPathway pathway = from == type_oid::kUnknown ? CoercionPathway{Pathway::kInOut}
-                                                         : find_pathway(from, to.oid, context);
+    CoercionPathway pathway = from == type_oid::kUnknown
+                                  ? CoercionPathway{Pathway::kInOut}
+                                  : find_pathway(from, to.oid, context, scope_.catalog);
     ExprPtr converted;
     std::vector<ExprPtr> child;
     child.push_back(std::move(expr));
@@ -266,8 +281,7 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
             break;
         }
         case Pathway::kFunction: {
-            const ScalarFunction* function = Registry::instance().scalar(pathway.function);
-            ASSERT(function);
+            const ScalarFunction* function = TRY(use_function(pathway.function));
             // Cast functions may also take the modifier and whether the cast is explicit.
             if (function->signature.arguments.size() >= 2)
                 child.push_back(make_constant(Value::int4(to.typmod)));

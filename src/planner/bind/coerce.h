@@ -3,6 +3,7 @@
 #include <span>
 #include <string_view>
 
+#include "catalog/catalog.h"
 #include "common/result.h"
 #include "functions/function.h"
 #include "planner/logical/expr.h"
@@ -26,9 +27,31 @@ class ParameterTypes {
     bool may_grow_;
 };
 
+/// Where casts and operators are looked for beside the built-in ones.
+struct CatalogScope {
+    const Catalog& catalog;
+    const std::vector<Oid>& search_path;
+    /// Of a function that an expression is to call: it has to be kept as long as that, and may be
+    /// refused.
+    std::function<Status(const Routine&)> use;
+};
+
+/// For CatalogScope::use, where nobody's rights count.
+inline auto keep_in(std::vector<RoutinePtr>& routines) {
+    return [&routines](const Routine& routine) {
+        routines.push_back(routine.shared_from_this());
+        return Status();
+    };
+}
+
 class Coercer {
   public:
-    Coercer(EvalContext& eval, ParameterTypes& parameters) : eval_(eval), parameters_(parameters) {}
+    Coercer(EvalContext& eval, ParameterTypes& parameters, CatalogScope scope)
+        : eval_(eval), parameters_(parameters), scope_(std::move(scope)) {}
+
+    const CatalogScope& scope() const { return scope_; }
+    /// That of a cast or an operator, for a call.
+    Result<const ScalarFunction*> use_function(Oid function) const;
 
     /// Whether a value of type `from` may become `to` in this context, without doing it.
     bool can_coerce(Oid from, Oid to, CastContext context) const;
@@ -51,6 +74,7 @@ class Coercer {
     Result<ExprPtr> apply_typmod(ExprPtr expr, Type to, bool is_explicit) const;
     /// Casts of constants stay casts: for trees that are printed.
     void keep_form() { keep_form_ = true; }
+    bool keeps_form() const { return keep_form_; }
 
   private:
     Result<ExprPtr> coerce_row(ExprPtr row, Type to, CastContext context) const;
@@ -58,9 +82,12 @@ class Coercer {
 
     EvalContext& eval_;
     ParameterTypes& parameters_;
+    CatalogScope scope_;
     bool keep_form_ = false;
 };
 
+/// Whether a value of one type is one of the other as it is.
+bool is_binary_coercible(Oid from, Oid to, const Catalog& catalog);
 bool is_string_type(Oid oid);
 /// What a function or operator call resolved to.
 struct ResolvedScalar {

@@ -48,6 +48,20 @@ void add_candidates(const List& functions, CallKind kind, std::string_view schem
     }
 }
 
+ResolvedCall call_of(const Routine& routine) {
+    ResolvedCall call;
+    if (routine.descriptor.aggregate) {
+        call.kind = CallKind::kAggregate;
+        call.aggregate = &routine.aggregate;
+    } else if (routine.descriptor.returns_set) {
+        call.kind = CallKind::kSet;
+        call.set = &routine.set;
+    } else {
+        call.scalar = &routine.scalar;
+    }
+    return call;
+}
+
 /// Declared types stretched to the number of arguments given; false when the counts cannot meet.
 bool expand(const Signature& signature, std::size_t count, bool variadic_call,
             CandidateSignature& out, ResolvedCall& call) {
@@ -179,9 +193,7 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
     for (const RoutinePtr& routine :
          routines ? routines->named(schema, name) : std::vector<RoutinePtr>()) {
         FunctionCandidate candidate;
-        candidate.call.kind = routine->descriptor.returns_set ? CallKind::kSet : CallKind::kScalar;
-        candidate.call.scalar = routine->descriptor.returns_set ? nullptr : &routine->scalar;
-        candidate.call.set = routine->descriptor.returns_set ? &routine->set : nullptr;
+        candidate.call = call_of(*routine);
         candidate.signature = &routine->scalar.signature;
         candidate.schema = routine->descriptor.schema;
         all.push_back(candidate);
@@ -226,99 +238,6 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
     }
     if (left.size() != 1) return function_ambiguous(name, actual, location);
     return finish(left.front());
-}
-
-Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid right,
-                                        const Coercer& coercer, int location) {
-    const Registry& registry = Registry::instance();
-    // Rows of all types compare as records.
-    const auto plain = [](Oid type) {
-        const Oid base = base_type({type}).oid;
-        const TypeInfo* info = base < kFirstUserOid ? nullptr : find_type(base);
-        return info && info->kind == 'c' ? type_oid::kRecord : base;
-    };
-    left = plain(left);
-    right = plain(right);
-    bool prefix = left == kInvalidOid;
-    std::vector<const OperatorSpec*> specs;
-    for (const OperatorSpec* spec : registry.operators(name)) {
-        if ((spec->left == kInvalidOid) == prefix) specs.push_back(spec);
-    }
-    std::vector<Oid> actual;
-    if (!prefix) actual.push_back(left);
-    actual.push_back(right);
-    auto declared_of = [&](const OperatorSpec& spec) {
-        std::vector<Oid> declared;
-        if (!prefix) declared.push_back(spec.left);
-        declared.push_back(spec.right);
-        return declared;
-    };
-    // A literal beside a typed operand is first taken to be of that type.
-    std::vector<Oid> guess = actual;
-    if (!prefix && left == type_oid::kUnknown && right != type_oid::kUnknown) guess[0] = right;
-    if (!prefix && right == type_oid::kUnknown && left != type_oid::kUnknown) guess[1] = left;
-    const OperatorSpec* chosen = nullptr;
-    for (const OperatorSpec* spec : specs) {
-        if (declared_of(*spec) == guess) chosen = spec;
-    }
-    if (!chosen) {
-        std::vector<CandidateSignature> candidates;
-        for (std::size_t i = 0; i < specs.size(); ++i) {
-            std::vector<Oid> declared = declared_of(*specs[i]);
-            Oid result = specs[i]->result;
-            std::vector<Oid> settled = declared;
-            bool has_unknown = std::ranges::find(actual, type_oid::kUnknown) != actual.end();
-            if (!has_unknown && !resolve_polymorphic(settled, result, actual)) continue;
-            candidates.push_back({std::move(declared), i});
-        }
-        candidates = select_candidates(std::move(candidates), actual, coercer);
-        std::string text =
-            prefix ? fmt::format("{} {}", name, format_type({right}))
-                   : fmt::format("{} {} {}", format_type({left}), name, format_type({right}));
-        if (candidates.empty()) {
-            return error(SqlState::kUndefinedFunction, "operator does not exist: {}", text)
-                .hint(prefix ? "No operator matches the given name and argument type. You might "
-                               "need to add an explicit type cast."
-                             : "No operator matches the given name and argument types. You might "
-                               "need to add explicit type casts.")
-                .at(location);
-        }
-        if (candidates.size() > 1) {
-            return error(SqlState::kAmbiguousFunction, "operator is not unique: {}", text)
-                .hint(
-                    "Could not choose a best candidate operator. You might need to add explicit "
-                    "type casts.")
-                .at(location);
-        }
-        chosen = specs[candidates.front().index];
-    }
-    ResolvedScalar resolved;
-    resolved.op = chosen;
-    resolved.function = registry.scalar(chosen->function);
-    ASSERT(resolved.function);
-    resolved.argument_types = declared_of(*chosen);
-    resolved.result = chosen->result;
-    if (!resolve_polymorphic(resolved.argument_types, resolved.result, actual)) {
-        return error(SqlState::kDatatypeMismatch,
-                     "could not determine polymorphic type because input has type unknown")
-            .at(location);
-    }
-    return resolved;
-}
-
-Result<ExprPtr> make_operator(std::string_view name, ExprPtr left, ExprPtr right,
-                              const Coercer& coercer, int location) {
-    ResolvedScalar resolved = TRY(resolve_operator(name, left ? left->type.oid : kInvalidOid,
-                                                   right->type.oid, coercer, location));
-    std::vector<ExprPtr> children;
-    if (left)
-        children.push_back(
-            TRY(coercer.coerce_argument(std::move(left), resolved.argument_types.front())));
-    children.push_back(
-        TRY(coercer.coerce_argument(std::move(right), resolved.argument_types.back())));
-    ExprPtr call = make_expr(ExprKind::kFunction, {resolved.result}, std::move(children), location);
-    call->payload = FunctionCall{resolved.function, resolved.op, false, false, false};
-    return call;
 }
 
 }  // namespace aerolith

@@ -3,6 +3,7 @@
 #include <string_view>
 
 #include "catalog/catalog.h"
+#include "parser/ast/node.h"
 #include "planner/bind/coerce.h"
 
 namespace aerolith {
@@ -23,13 +24,16 @@ struct ResolvedCall {
     Oid variadic_element = kInvalidOid;
 };
 
-/// Where functions that somebody has made are looked for.
+/// Where functions and operators that somebody has made are looked for.
 struct RoutineScope {
     const Catalog& catalog;
     std::span<const Oid> search_path;
 
     /// Those called so; `schema` empty: in the order of the search path.
     std::vector<RoutinePtr> named(std::string_view schema, std::string_view name) const;
+    /// Likewise, without those that one of an earlier schema hides. Built-in ones are among them.
+    std::vector<const OperatorSpec*> operators(std::string_view schema,
+                                               std::string_view name) const;
 };
 
 /// `name` as written, for messages. Fails with 42883 or 42725 in PostgreSQL's words. `routines`:
@@ -39,13 +43,24 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
                                       const Coercer& coercer, int location,
                                       const RoutineScope* routines = nullptr);
 
-/// left may be null for a prefix operator.
+/// "s.+" or "+": a name as the functions below take it.
+std::string operator_text(const ast::ObjectName& name);
+
+/// Whether the query has the operator in it, or a construct that compares by it: CASE, NULLIF,
+/// BETWEEN and so on. These have no place to say a schema, so they also look in that of their
+/// operands' type.
+enum class OperatorUse : std::uint8_t { kWritten, kImplied };
+
+/// left may be null for a prefix operator. In a tree that is run an operator of the catalog is but a
+/// call of its function.
 Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid right,
-                                        const Coercer& coercer, int location);
+                                        const Coercer& coercer, int location,
+                                        OperatorUse use = OperatorUse::kImplied);
 
 /// The call of an operator with its arguments converted.
 Result<ExprPtr> make_operator(std::string_view name, ExprPtr left, ExprPtr right,
-                              const Coercer& coercer, int location);
+                              const Coercer& coercer, int location,
+                              OperatorUse use = OperatorUse::kImplied);
 
 /// The type of a set function's column in a call.
 Type set_column_type(Oid declared, const Signature& function,

@@ -82,6 +82,22 @@ std::string CatalogNames::routine(const FunctionDescriptor& known) const {
     return in_schema(function, is_found);
 }
 
+std::string CatalogNames::operator_name(const OperatorSpec& op) const {
+    if (catalog.operators().empty() ||
+        std::ranges::count(RoutineScope{catalog, search_path}.operators({}, op.name), op.oid,
+                           &OperatorSpec::oid) > 0)
+        return std::string(op.name);
+    const auto own = catalog.operators().find(op.oid);
+    const SchemaDescriptor* schema =
+        catalog.schema(own ? own->descriptor.schema : kPgCatalogSchema);
+    return fmt::format("{}.{}", schema ? quoted(schema->name) : "", op.name);
+}
+
+std::string CatalogNames::operator_signature(const OperatorSpec& op) const {
+    return fmt::format("{}({},{})", operator_name(op),
+                       op.left == kInvalidOid ? "NONE" : type({op.left}), type({op.right}));
+}
+
 std::string CatalogNames::column(Oid oid, std::int16_t number) const {
     if (number < 1) return {};
     auto at = static_cast<std::size_t>(number) - 1;

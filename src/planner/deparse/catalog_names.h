@@ -27,6 +27,10 @@ struct CatalogNames {
     std::string type(Type type) const;
     /// Without its arguments.
     std::string routine(const FunctionDescriptor& function) const;
+    /// "+", "s.+"
+    std::string operator_name(const OperatorSpec& op) const;
+    /// "s.+(integer,text)"
+    std::string operator_signature(const OperatorSpec& op) const;
 
   private:
     std::string in_schema(const ObjectHead& object, bool is_found) const;

@@ -30,7 +30,7 @@ class Deparser {
     std::string print(const Expr& expr, bool show_implicit);
     /// `columns`: names of the result where they are not the query's own (a view's); null: its own.
     std::string print(const QueryRecord& query, const std::vector<std::string>* columns);
-    /// Functions and types printed so far that somebody has made, and relations that constants name
+    /// Functions, operators, casts and types printed so far that somebody has made, and relations that constants name
     /// (nextval('s'::regclass)).
     const std::set<Oid>& named() const { return named_; }
 
@@ -53,6 +53,9 @@ class Deparser {
     void put_call(const Expr& expr, bool show_implicit);
     void put_function(const Expr& expr);
     void put_name(const Signature& function, const Routine* routine = nullptr);
+    /// Name and arguments.
+    void put_aggregate_head(const AggregateFunction& function, const Expr& expr, bool distinct);
+    std::string shown_operator(const OperatorSpec& op);
     std::string shown_type(Type type);
     bool put_sql_syntax(const Expr& expr, std::string_view name);
     void put_operator(std::string_view name, const Expr& expr);

@@ -22,6 +22,27 @@ void Deparser::put_name(const Signature& function, const Routine* routine) {
     out_ += names_.quoted(function.name);
 }
 
+std::string Deparser::shown_operator(const OperatorSpec& op) {
+    if (op.oid >= kFirstUserOid) named_.insert(op.oid);
+    const std::string name = names_.operator_name(op);
+    return name == op.name ? name : "OPERATOR(" + name + ")";
+}
+
+void Deparser::put_aggregate_head(const AggregateFunction& function, const Expr& expr,
+                                  bool distinct) {
+    const RoutinePtr routine = names_.catalog.routines().find(function.spec->oid);
+    put_name(function.signature, routine.get());
+    out_ += distinct ? "(DISTINCT " : "(";
+    if (expr.children.empty()) out_ += '*';
+    for (const ExprPtr& argument : expr.children) {
+        if (argument != expr.children.front()) out_ += ", ";
+        if (routine && function.signature.variadic_element != kInvalidOid &&
+            argument == expr.children.back())
+            out_ += "VARIADIC ";
+        put(*argument, true);
+    }
+}
+
 void Deparser::put_function(const Expr& expr) {
     const FunctionCall& call = expr.call();
     std::string_view name = call.function->signature.name;
@@ -112,9 +133,9 @@ void Deparser::put_keys(const std::vector<SortKey>& keys) {
 void Deparser::put_aggregate(const Expr& expr) {
     const auto& call = expr.get<AggregateCall>();
     if (put_json(expr)) return put_filter(call);
-    put_name(call.function->signature);
-    out_ += '(';
     if (call.function->spec->ordered_set) {
+        put_name(call.function->signature);
+        out_ += '(';
         // The sorted arguments are the last ones.
         std::size_t direct = expr.children.size() - call.order.size();
         for (std::size_t i = 0; i < direct; ++i) {
@@ -126,9 +147,7 @@ void Deparser::put_aggregate(const Expr& expr) {
         out_ += ')';
         return put_filter(call);
     }
-    if (call.distinct) out_ += "DISTINCT ";
-    if (call.star) out_ += '*';
-    put_list(expr.children);
+    put_aggregate_head(*call.function, expr, call.distinct);
     if (!call.order.empty()) out_ += " ORDER BY ";
     put_keys(call.order);
     out_ += ')';
@@ -151,7 +170,7 @@ void Deparser::put_subquery(const Expr& expr) {
         bool row =
             call.comparison->kind == ExprKind::kAnd || call.comparison->kind == ExprKind::kOr;
         const Expr& first = row ? *call.comparison->children.front() : *call.comparison;
-        std::string_view op = first.call().op->name;
+        const std::string op = shown_operator(*first.call().op);
         if (row) {
             out_ += '(';
             for (std::size_t i = 0; i < call.comparison->children.size(); ++i) {

@@ -57,7 +57,8 @@ void Deparser::put_constant(const Value& value, TypeLabel label) {
 
 /// A minus before a number is part of the number.
 bool Deparser::put_negated_number(const Expr& expr) {
-    if (expr.call().op->name != std::string_view("-") || expr.children.size() != 1) return false;
+    const OperatorSpec& op = *expr.call().op;
+    if (op.name != "-" || op.oid >= kFirstUserOid || expr.children.size() != 1) return false;
     const Expr& number = *expr.children.front();
     if (!number.is_constant() || number.value().is_null()) return false;
     Type type = number.type;

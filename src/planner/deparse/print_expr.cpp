@@ -35,6 +35,11 @@ void Deparser::put_list(const std::vector<ExprPtr>& list, std::size_t from) {
 }
 
 void Deparser::put(const Expr& expr, bool show_implicit) {
+    // CASE, NULLIF and IS DISTINCT FROM need an operator that they do not name.
+    for (const ExprPtr& child : expr.children)
+        if (child && child->kind == ExprKind::kFunction && child->call().op &&
+            child->call().op->oid >= kFirstUserOid)
+            named_.insert(child->call().op->oid);
     switch (expr.kind) {
         case ExprKind::kConstant:
             return put_constant(expr.value(), TypeLabel::kWhenNeeded);
@@ -172,6 +177,7 @@ bool Deparser::put_between(const Expr& expr, const Expr& parent) {
     auto is_bound = [](const Expr& test, std::string_view inside, std::string_view outside,
                        bool within) {
         return test.kind == ExprKind::kFunction && test.call().op &&
+               test.call().op->oid < kFirstUserOid &&
                test.call().op->name == (within ? inside : outside);
     };
     bool within = expr.kind == ExprKind::kAnd;
@@ -211,7 +217,7 @@ void Deparser::put_call(const Expr& expr, bool show_implicit) {
     const FunctionCall& call = expr.call();
     if (call.is_cast) return put_cast(expr, show_implicit);
     if (!call.op) return put_function(expr);
-    if (!put_negated_number(expr)) put_operator(call.op->name, expr);
+    if (!put_negated_number(expr)) put_operator(shown_operator(*call.op), expr);
 }
 
 void Deparser::put_operator(std::string_view name, const Expr& expr) {
@@ -229,6 +235,9 @@ void Deparser::put_operator(std::string_view name, const Expr& expr) {
 
 void Deparser::put_cast(const Expr& expr, bool show_implicit) {
     const Expr& operand = cast_operand(expr);
+    if (const auto own = names_.catalog.casts().find(
+            kInvalidOid, cast_name(base_type(operand.type).oid, base_type(expr.type).oid)))
+        named_.insert(own->oid);
     // A cast written over ARRAY[] would be read as one of the elements; left out it comes back by
     // itself.
     bool returns = names_.canonical() && operand.kind == ExprKind::kArray;
@@ -269,7 +278,8 @@ void Deparser::put_any_all(const Expr& expr) {
     const auto& call = expr.get<AnyAllCall>();
     open();
     put_paren(*expr.children[0], true, expr);
-    out_ += fmt::format(" {} {} (", call.op ? call.op->name : "=", call.all ? "ALL" : "ANY");
+    out_ +=
+        fmt::format(" {} {} (", call.op ? shown_operator(*call.op) : "=", call.all ? "ALL" : "ANY");
     put_paren(*expr.children[1], true, expr);
     // A subquery here would read as a set of rows.
     if (expr.children[1]->kind == ExprKind::kSubquery)

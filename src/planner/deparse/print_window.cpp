@@ -5,10 +5,13 @@ namespace aerolith {
 void Deparser::put_window_call(const Expr& expr) {
     const auto& call = expr.get<WindowCall>();
     if (!put_json(expr)) {
-        put_name(call.aggregate ? call.aggregate->signature : call.function->signature);
-        out_ += '(';
-        if (call.star) out_ += '*';
-        put_list(expr.children);
+        if (call.aggregate) {
+            put_aggregate_head(*call.aggregate, expr, false);
+        } else {
+            put_name(call.function->signature);
+            out_ += '(';
+            put_list(expr.children);
+        }
         out_ += ')';
     }
     if (call.filter) {

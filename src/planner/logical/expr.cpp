@@ -238,6 +238,9 @@ Volatility volatility_of(const Expr& expr) {
             case ExprKind::kFunction:
                 raise(node.call().function->spec->volatility);
                 break;
+            case ExprKind::kAnyAll:
+                raise(node.get<AnyAllCall>().comparison->spec->volatility);
+                break;
             case ExprKind::kSetFunction:
                 raise(node.get<const SetFunction*>()->spec->volatility);
                 break;

@@ -39,6 +39,8 @@ bool node_runs_anywhere(const Expr& node) {
             return spec.volatility == Volatility::kImmutable ||
                    (spec.by_format && converts_anywhere(node));
         }
+        case ExprKind::kAnyAll:
+            return !node.get<AnyAllCall>().comparison->routine;
         case ExprKind::kInOut:
             return converts_anywhere(node);
         case ExprKind::kParameter:

@@ -1,5 +1,6 @@
 #include "session/catalog_functions/comments.h"
 
+#include "catalog/virtual_table.h"
 #include "executor/catalog/large_object_store.h"
 #include "session/catalog_functions/list.h"
 #include "session/session_impl.h"
@@ -32,9 +33,8 @@ std::vector<CommentRow> comments_in(const Catalog& catalog, bool shared) {
         for (const PolicyDescriptor& policy : relation->policies)
             add(policy.oid, kPolicyClass, 0, policy.comment);
     }
-    for (const auto& [oid, routine] : catalog.routines())
-        add(oid, kFunctionClass, 0, routine->descriptor.comment);
-    for (const auto& [oid, type] : catalog.types()) add(oid, kTypeClass, 0, type->comment);
+    catalog.for_each_object(
+        [&](const auto& object) { add(object.oid, object.kCatalog, 0, object.comment); });
     return rows;
 }
 
@@ -42,16 +42,8 @@ namespace {
 
 Value find_comment(SessionImpl& session, const std::vector<Value>& arguments, bool shared,
                    std::int32_t column, std::string_view catalog_name) {
-    static constexpr std::pair<std::string_view, Oid> kClasses[] = {
-        {"pg_class", kRelationClass},    {"pg_proc", kFunctionClass},
-        {"pg_type", kTypeClass},         {"pg_trigger", kTriggerClass},
-        {"pg_namespace", kSchemaClass},  {"pg_constraint", kConstraintClass},
-        {"pg_database", kDatabaseClass}, {"pg_authid", kRoleClass},
-        {"pg_policy", kPolicyClass}};
-    Oid wanted = kInvalidOid;
-    for (const auto& [name, oid] : kClasses) {
-        if (name == catalog_name) wanted = oid;
-    }
+    const VirtualTable* table = VirtualTables::find("pg_catalog", catalog_name);
+    const Oid wanted = table ? table->oid : kInvalidOid;
     auto object = static_cast<Oid>(arguments[0].as<std::int32_t>());
     for (const CommentRow& row : comments_in(session.catalog(), shared)) {
         bool in_class = catalog_name.empty() || row.class_oid == wanted;

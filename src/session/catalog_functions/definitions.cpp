@@ -1,5 +1,6 @@
 #include "session/catalog_functions/definitions.h"
 
+#include "executor/statements/objects.h"
 #include "planner/deparse/catalog_names.h"
 #include "planner/deparse/stored_sql.h"
 #include "session/catalog_functions/list.h"
@@ -133,6 +134,15 @@ Result<Value> get_nothing(SessionImpl&, const std::vector<Value>&) {
     return no_text();
 }
 
+/// Of the objects of catalog/object_kinds.h.
+Result<Value> describe_object(SessionImpl& session, const std::vector<Value>& arguments) {
+    const auto catalog = static_cast<Oid>(arguments[0].as<std::int32_t>()),
+               object = static_cast<Oid>(arguments[1].as<std::int32_t>());
+    if (catalog == kInvalidOid || session.catalog().catalog_of(object) != catalog)
+        return Value::null({type_oid::kText});
+    return Value::text(object_of(object, session).text());
+}
+
 constexpr CatalogFunction kDefinitionFunctions[] = {
     {"pg_get_indexdef", get_index_definition},
     {"pg_get_constraintdef", get_constraint_definition},
@@ -143,7 +153,7 @@ constexpr CatalogFunction kDefinitionFunctions[] = {
     {"pg_get_partkeydef", get_nothing},
     {"pg_get_partition_constraintdef", get_nothing},
     {"pg_get_statisticsobjdef_columns", get_nothing},
-    {"pg_describe_object", get_nothing},
+    {"pg_describe_object", describe_object},
 };
 
 /// "name=value" as WITH (...) takes it: values that are no plain words are quoted.

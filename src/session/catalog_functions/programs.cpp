@@ -111,6 +111,8 @@ Result<Value> get_function_definition(SessionImpl& session, const std::vector<Va
         return no_text();
     }
     const FunctionDescriptor& function = routine->descriptor;
+    if (function.aggregate)
+        return error(SqlState::kWrongObjectType, "\"{}\" is an aggregate function", function.name);
     const std::string_view kind = function.kind == 'p' ? "PROCEDURE" : "FUNCTION";
     std::string text =
         fmt::format("CREATE OR REPLACE {} {}.{}({})\n", kind,

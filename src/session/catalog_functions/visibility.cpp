@@ -40,18 +40,30 @@ Result<Value> type_is_visible(SessionImpl& session, const std::vector<Value>& ar
                           shown_type(session, {oid}).find('.') == std::string::npos);
 }
 
-/// Operators all live in pg_catalog.
+Result<Value> operator_is_visible(SessionImpl& session, const std::vector<Value>& arguments) {
+    const auto own =
+        session.catalog().operators().find(static_cast<Oid>(arguments[0].as<std::int32_t>()));
+    return Value::boolean(!own || shown_names(session).operator_name(own->spec) == own->spec.name);
+}
+
+/// Of what is all in pg_catalog.
 Result<Value> is_visible(SessionImpl&, const std::vector<Value>&) {
     return Value::boolean(true);
 }
 
 constexpr CatalogFunction kVisibilityFunctions[] = {
-    {"pg_table_is_visible", table_is_visible},       {"pg_type_is_visible", type_is_visible},
-    {"pg_function_is_visible", function_is_visible}, {"pg_operator_is_visible", is_visible},
-    {"pg_opclass_is_visible", is_visible},           {"pg_opfamily_is_visible", is_visible},
-    {"pg_collation_is_visible", is_visible},         {"pg_conversion_is_visible", is_visible},
-    {"pg_ts_config_is_visible", is_visible},         {"pg_ts_dict_is_visible", is_visible},
-    {"pg_ts_parser_is_visible", is_visible},         {"pg_ts_template_is_visible", is_visible},
+    {"pg_table_is_visible", table_is_visible},
+    {"pg_type_is_visible", type_is_visible},
+    {"pg_function_is_visible", function_is_visible},
+    {"pg_operator_is_visible", operator_is_visible},
+    {"pg_opclass_is_visible", is_visible},
+    {"pg_opfamily_is_visible", is_visible},
+    {"pg_collation_is_visible", is_visible},
+    {"pg_conversion_is_visible", is_visible},
+    {"pg_ts_config_is_visible", is_visible},
+    {"pg_ts_dict_is_visible", is_visible},
+    {"pg_ts_parser_is_visible", is_visible},
+    {"pg_ts_template_is_visible", is_visible},
     {"pg_statistics_obj_is_visible", is_visible},
 };
 

@@ -36,7 +36,7 @@ Status check_result(const Prepared& last, Activation& function) {
         return mismatch(
             "Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.");
     ParameterTypes none;
-    const Coercer coercer(function.sql.eval(), none);
+    const Coercer coercer = function.sql.coercer(none);
     auto fits = [&](std::size_t i, Oid wanted) {
         return coercer.can_coerce(last.fields[i].type.oid, wanted, CastContext::kAssignment);
     };

@@ -13,7 +13,9 @@ namespace aerolith {
 
 ReadyExpression::ReadyExpression(std::shared_ptr<const Expr> expr) : expr_(std::move(expr)) {
     walk(*expr_, [&](const Expr& node) {
-        calls_routines_ |= node.kind == ExprKind::kFunction && node.call().function->routine;
+        calls_routines_ |=
+            (node.kind == ExprKind::kFunction && node.call().function->routine) ||
+            (node.kind == ExprKind::kAnyAll && node.get<AnyAllCall>().comparison->routine);
     });
 }
 
@@ -176,6 +178,12 @@ Result<FunctionSql::Fetched> FunctionSql::move(const std::string& cursor, std::s
     return fetched;
 }
 
+Coercer FunctionSql::coercer(ParameterTypes& parameters) {
+    return {session_.eval(),
+            parameters,
+            {session_.catalog(), session_.search_path(), keep_in(cast_functions_)}};
+}
+
 Result<Value> FunctionSql::convert(Value value, Type to) {
     const Type from = value.type();
     const bool same = from.oid == to.oid && (to.typmod < 0 || from.typmod == to.typmod);
@@ -189,10 +197,15 @@ Result<Value> FunctionSql::convert(Value value, Type to) {
         value = TRY(convert_row(value, {base.oid}));
         return base.oid == to.oid ? Result<Value>(std::move(value)) : convert(std::move(value), to);
     }
+    if (const std::uint64_t now = session_.catalog().number(); now != conversions_catalog_) {
+        conversions_.clear();
+        cast_functions_.clear();
+        conversions_catalog_ = now;
+    }
     auto& conversion = conversions_[{from.oid, {to.oid, to.typmod}}];
     if (!conversion) {
         ParameterTypes parameters({from.oid}, false);
-        Coercer coercer(session_.eval(), parameters);
+        const Coercer coercer = this->coercer(parameters);
         auto parameter = std::make_unique<Expr>(ExprKind::kParameter, Type{from.oid});
         parameter->payload = ParameterRef{0};
         const bool assigns = coercer.can_coerce(from.oid, to.oid, CastContext::kAssignment);
@@ -208,6 +221,7 @@ Result<Value> FunctionSql::convert(Value value, Type to) {
             std::make_shared<ReadyExpression>(std::shared_ptr<const Expr>(std::move(converted)));
     }
     const std::shared_ptr<ReadyExpression> kept = conversion;
+    const std::vector<RoutinePtr> called = cast_functions_;
     return kept->evaluate(*this, {std::move(value)});
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "executor/expression/evaluator.h"
+#include "planner/bind/coerce.h"
 #include "planner/bind/variables.h"
 #include "session/client.h"
 #include "session/portal.h"
@@ -83,6 +84,8 @@ class FunctionSql {
     Result<Fetched> move(const std::string& cursor, std::string_view verb,
                          const std::string& direction);
 
+    /// With the casts of the catalog as it is.
+    Coercer coercer(ParameterTypes& parameters);
     /// Assignment of PL/pgSQL: as SQL's, and through the text form where that has no way.
     Result<Value> convert(Value value, Type to);
     /// Of an expression on its own, as every statement has one; the session's again afterwards.
@@ -110,6 +113,8 @@ class FunctionSql {
     SessionImpl& session_;
     std::map<std::pair<Oid, std::pair<Oid, std::int32_t>>, std::shared_ptr<ReadyExpression>>
         conversions_;
+    std::uint64_t conversions_catalog_ = 0;   // whose casts they use
+    std::vector<RoutinePtr> cast_functions_;  // that they call
 };
 
 }  // namespace aerolith

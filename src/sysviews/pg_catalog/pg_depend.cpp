@@ -37,10 +37,9 @@ Status emit_dependency(RowBuilder& row, const Dependency& dependency) {
 
 /// An object that stored SQL names, with the catalog that it is in.
 Dependency use_of(const Catalog& catalog, Oid class_oid, Oid object, const ObjectUse& use) {
-    const Oid on_class = catalog.routines().find(use.relation) ? kClassOfProcedures
-                         : catalog.types().find(use.relation)  ? kClassOfTypes
-                                                               : kClassOfClasses;
-    return {class_oid, object, use.relation, use.column, 'n', on_class};
+    const Oid on_class = catalog.catalog_of(use.relation);
+    return {class_oid,  object, use.relation,
+            use.column, 'n',    on_class ? on_class : kClassOfClasses};
 }
 
 /// Built-in types need no mention; one of arrays counts as its elements'.
@@ -53,9 +52,21 @@ Status emit_type_use(RowBuilder& row, Oid class_oid, Oid object, Oid type,
     return emit_dependency(row, {class_oid, object, type, 0, 'n', kClassOfTypes});
 }
 
+/// What objects of all kinds have: a schema, and what they need.
+Status emit_needs(RowBuilder& row, const Catalog& catalog, Oid class_oid, const ObjectHead& object,
+                  const std::vector<Oid>& needs) {
+    if (object.schema != kInvalidOid)
+        TRY(emit_dependency(row, {class_oid, object.oid, object.schema, 0, 'n', kClassOfSchemas}));
+    for (Oid needed : std::set(needs.begin(), needs.end())) {
+        if (needed < kFirstUserOid) continue;
+        TRY(find_type(needed)
+                ? emit_type_use(row, class_oid, object.oid, needed)
+                : emit_dependency(row, use_of(catalog, class_oid, object.oid, {needed, 0})));
+    }
+    return {};
+}
+
 Status emit_routine(RowBuilder& row, const Catalog& catalog, const FunctionDescriptor& function) {
-    TRY(emit_dependency(
-        row, {kClassOfProcedures, function.oid, function.schema, 0, 'n', kClassOfSchemas}));
     std::set<Oid> types{function.result};
     for (const FunctionParameter& parameter : function.parameters) types.insert(parameter.type);
     for (Oid type : types) TRY(emit_type_use(row, kClassOfProcedures, function.oid, type));
@@ -65,7 +76,6 @@ Status emit_routine(RowBuilder& row, const Catalog& catalog, const FunctionDescr
 }
 
 Status emit_type(RowBuilder& row, const Catalog& catalog, const TypeDescriptor& type) {
-    TRY(emit_dependency(row, {kClassOfTypes, type.oid, type.schema, 0, 'n', kClassOfSchemas}));
     TRY(emit_dependency(row, {kClassOfTypes, type.array, type.oid, 0, 'i', kClassOfTypes}));
     if (type.kind == 'd') TRY(emit_type_use(row, kClassOfTypes, type.oid, type.base.oid));
     for (const DomainCheck& check : type.checks)
@@ -210,7 +220,12 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
     for (const auto& [oid, routine] : catalog.routines())
         TRY(emit_routine(row, catalog, routine->descriptor));
     for (const auto& [oid, type] : catalog.types()) TRY(emit_type(row, catalog, *type));
-    return {};
+    Status emitted;
+    catalog.for_each_object([&](const auto& object) {
+        if (emitted.ok())
+            emitted = emit_needs(row, catalog, object.kCatalog, object, object.needs());
+    });
+    return emitted;
 }
 
 }  // namespace aerolith

@@ -50,6 +50,7 @@ Status emit_procedure(RowBuilder& row, const ProcedureFacts& facts) {
 
 Oid language_of(const FunctionDescriptor& function) {
     constexpr Oid kSql = 14;
+    if (function.aggregate) return kInternalLanguage;
     return function.language == "sql" ? kSql : kPlpgsqlLanguage;
 }
 
@@ -143,53 +144,6 @@ Status produce_pg_proc(SystemViewContext& context, const VirtualTable::Emit& emi
     for (const TypeFunction& function : type_functions()) TRY(emit_type_function(row, function));
     for (const auto& [oid, routine] : context.session.catalog().routines())
         TRY(emit_routine(row, context.session, *routine));
-    return {};
-}
-
-Status produce_pg_aggregate(SystemViewContext&, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_aggregate", emit);
-    for (const AggregateFunction& function : Registry::instance().all_aggregates()) {
-        row.set("aggfnoid", function.spec->oid)
-            .set("aggkind", 'n')
-            .set("aggfinalmodify", 'r')
-            .set("aggmfinalmodify", 'r');
-        TRY(row.emit());
-    }
-    return {};
-}
-
-Status produce_pg_operator(SystemViewContext&, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_operator", emit);
-    for (const OperatorSpec& spec : Registry::instance().all_operators()) {
-        bool is_equality = spec.kind == OperatorSpec::Kind::kEqual;
-        row.set("oid", spec.oid)
-            .set("oprname", spec.name)
-            .set("oprnamespace", kPgCatalogSchema)
-            .set("oprowner", kBootstrapRole);
-        row.set("oprkind", spec.left == kInvalidOid ? 'l' : 'b')
-            .set("oprcanmerge", is_equality)
-            .set("oprcanhash", is_equality);
-        row.set("oprleft", spec.left)
-            .set("oprright", spec.right)
-            .set("oprresult", spec.result)
-            .set("oprcom", spec.commutator);
-        TRY(row.set("oprnegate", spec.negator).set("oprcode", spec.function).emit());
-    }
-    return {};
-}
-
-Status produce_pg_cast(SystemViewContext&, const VirtualTable::Emit& emit) {
-    RowBuilder row("pg_catalog", "pg_cast", emit);
-    Oid oid = 10000;
-    for (const CastSpec& spec : Registry::instance().all_casts()) {
-        row.set("oid", ++oid)
-            .set("castsource", spec.source)
-            .set("casttarget", spec.target)
-            .set("castfunc", spec.function);
-        TRY(row.set("castcontext", static_cast<char>(spec.context))
-                .set("castmethod", static_cast<char>(spec.method))
-                .emit());
-    }
     return {};
 }
 

@@ -54,13 +54,13 @@ Status produce_pg_shdepend(SystemViewContext& context, const VirtualTable::Emit&
             if (!column.dropped) TRY(emit_roles(row, object, relation->owner, column.acl));
         }
     }
-    constexpr Oid kClassOfFunctions = 1255, kClassOfTypes = 1247;
-    for (const auto& [oid, routine] : catalog.routines()) {
-        const FunctionDescriptor& function = routine->descriptor;
-        TRY(emit_roles(row, {here, kClassOfFunctions, oid}, function.owner, function.acl));
-    }
-    for (const auto& [oid, type] : catalog.types())
-        TRY(emit_roles(row, {here, kClassOfTypes, oid}, type->owner, type->acl));
+    Status emitted;
+    catalog.for_each_object([&](const auto& object) {
+        if (emitted.ok() && object.owner != kInvalidOid)
+            emitted =
+                emit_roles(row, {here, object.kCatalog, object.oid}, object.owner, object.acl);
+    });
+    TRY(std::move(emitted));
     return LargeObjectStore(context.session).for_each([&](const LargeObjectDescriptor& object) {
         return emit_roles(row, {here, kLargeObjectClass, object.oid}, object.owner, object.acl);
     });

@@ -37,11 +37,13 @@ bool is_number(std::string_view text) {
     return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
+constexpr Oid kRegoperator = 2204;
+
 /// An OID alias type reads and prints names where a session gives them.
 template <Oid type>
 Result<Datum> parse_registered(std::string_view text, std::int32_t, const FormatSettings& settings,
                                std::string&) {
-    if (text == "-") return Datum::of(std::int32_t{0});
+    if (text == "-" && type != type_oid::kRegoper) return Datum::of(std::int32_t{0});
     ObjectNames* names = is_number(text) ? nullptr : ObjectNames::of(settings);
     if (names) return Datum::of(static_cast<std::int32_t>(TRY(names->find(type, text))));
     return Datum::of(static_cast<std::int32_t>(TRY(parse_unsigned(text, "oid"))));
@@ -58,7 +60,8 @@ void print_oid(Datum value, const FormatSettings&, std::string& out) {
 template <Oid type>
 void print_registered(Datum value, const FormatSettings& settings, std::string& out) {
     if (unsigned_of(value) == 0) {
-        out += '-';
+        // A minus is the name of operators.
+        out += type == type_oid::kRegoper || type == kRegoperator ? '0' : '-';
         return;
     }
     std::string name;
@@ -212,7 +215,7 @@ static void describe_registered_as(TypeInfo& type) {
 }
 
 void describe_registered(TypeInfo& type) {
-    constexpr Oid kRegoperator = 2204, kRegcollation = 4191;
+    constexpr Oid kRegcollation = 4191;
     describe_oid(type);
     describe_registered_as<type_oid::kRegproc, type_oid::kRegprocedure, type_oid::kRegoper,
                            kRegoperator, type_oid::kRegclass, type_oid::kRegtype,

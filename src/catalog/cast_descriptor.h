@@ -1,0 +1,22 @@
+#pragma once
+
+#include "catalog/descriptors.h"
+#include "functions/function.h"
+
+namespace aerolith {
+
+/// Has no schema and no owner; its name is cast_name().
+struct CastDescriptor : ObjectHead {
+    static constexpr char kClass = 'c';    // on disk: never change
+    static constexpr Oid kCatalog = 2605;  // pg_cast
+
+    CastSpec spec{};
+
+    std::vector<Oid> needs() const { return {spec.source, spec.target, spec.function}; }
+};
+
+inline std::string cast_name(Oid source, Oid target) {
+    return std::to_string(source) + " " + std::to_string(target);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <tuple>
+
+#include "catalog/cast_descriptor.h"
+#include "catalog/object_table.h"
+#include "catalog/operator_descriptor.h"
+#include "catalog/routine.h"
+#include "catalog/type_descriptor.h"
+
+namespace aerolith {
+
+/// The kinds of objects that are stored, dropped, renamed, owned and commented on by the same code
+/// (docs/adding-a-catalogue-object.md). Each descriptor is an ObjectHead, and has
+///   kClass    its letter in keys
+///   kCatalog  the OID of the system table that shows it
+///   needs()   the functions, types and operators that it goes with; may hold built-in and invalid OIDs
+using ObjectTables = std::tuple<ObjectTable<Routine>, ObjectTable<TypeDescriptor>,
+                                ObjectTable<OwnOperator>, ObjectTable<CastDescriptor>>;
+
+template <class Descriptor>
+concept ObjectDescriptor = requires {
+    Descriptor::kCatalog;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,181 @@
+#include "functions/registry.h"
+#include "planner/bind/resolve.h"
+#include "types/own/own_types.h"
+
+namespace aerolith {
+namespace {
+
+bool is_own_operator(const OperatorSpec* spec) {
+    return spec->oid >= kFirstUserOid;
+}
+
+/// Those with so many operands.
+std::vector<const OperatorSpec*> operators_named(std::string_view name, Oid left, Oid right,
+                                                 const CatalogScope& scope, OperatorUse use) {
+    const std::size_t dot = name.rfind('.');
+    const std::string_view schema = dot == name.npos ? std::string_view() : name.substr(0, dot);
+    std::vector<Oid> path;
+    if (!scope.catalog.operators().empty()) path = scope.search_path;
+    if (use == OperatorUse::kImplied && !path.empty())
+        for (Oid operand : {left, right})
+            if (const TypePtr type = scope.catalog.types().find(base_type({operand}).oid))
+                path.push_back(type->schema);
+    std::vector<const OperatorSpec*> specs =
+        RoutineScope{scope.catalog, path}.operators(schema, name.substr(dot + 1));
+    std::erase_if(specs, [&](const OperatorSpec* spec) {
+        return (spec->left == kInvalidOid) != (left == kInvalidOid);
+    });
+    return specs;
+}
+
+/// The one that is a call of this function; null: none.
+const OperatorSpec* built_in_operator_of(Oid function) {
+    const std::span<const OperatorSpec> all = Registry::instance().all_operators();
+    const auto found = std::ranges::find(all, function, &OperatorSpec::function);
+    return found == all.end() ? nullptr : &*found;
+}
+
+}  // namespace
+
+std::string operator_text(const ast::ObjectName& name) {
+    if (!name.qualified()) return std::string(name.base());
+    return fmt::format("{}.{}", name.parts[name.parts.size() - 2], name.base());
+}
+
+std::vector<const OperatorSpec*> RoutineScope::operators(std::string_view schema,
+                                                         std::string_view name) const {
+    const std::span<const OperatorSpec* const> built_in = Registry::instance().operators(name);
+    if (schema == "pg_catalog" || (schema.empty() && catalog.operators().empty()))
+        return {built_in.begin(), built_in.end()};
+    std::vector<const OperatorSpec*> all;
+    auto add = [&](const OperatorSpec* spec) {
+        const bool hidden = std::ranges::any_of(all, [&](const OperatorSpec* earlier) {
+            return earlier->left == spec->left && earlier->right == spec->right;
+        });
+        if (!hidden) all.push_back(spec);
+    };
+    auto add_schema = [&](Oid oid) {
+        if (oid == kPgCatalogSchema && all.empty())
+            all.assign(built_in.begin(), built_in.end());
+        else if (oid == kPgCatalogSchema)
+            std::ranges::for_each(built_in, add);
+        for (const auto& own : catalog.operators().named(oid, name)) add(&own->spec);
+    };
+    if (!schema.empty() && schema != "pg_temp") {
+        if (const SchemaDescriptor* found = catalog.find_schema(schema)) add_schema(found->oid);
+        return all;
+    }
+    if (schema.empty() && std::ranges::count(search_path, kPgCatalogSchema) == 0)
+        add_schema(kPgCatalogSchema);
+    for (Oid oid : search_path) {
+        const SchemaDescriptor* place = catalog.schema(oid);
+        if (place && place->name.starts_with(kTemporarySchema) != schema.empty()) add_schema(oid);
+    }
+    return all;
+}
+
+Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid right,
+                                        const Coercer& coercer, int location, OperatorUse use) {
+    const std::vector<const OperatorSpec*> specs =
+        operators_named(name, left, right, coercer.scope(), use);
+    const bool has_own = std::ranges::any_of(specs, is_own_operator);
+    const bool prefix = left == kInvalidOid;
+    // One that is made for a domain comes before those of its base type.
+    const OperatorSpec* chosen = nullptr;
+    if (has_own)
+        for (const OperatorSpec* spec : specs)
+            if (spec->left == (left == type_oid::kUnknown ? right : left) &&
+                spec->right == (right == type_oid::kUnknown ? left : right))
+                chosen = spec;
+    // Rows of all types compare as records.
+    const auto plain = [&](Oid type) {
+        const Oid base = base_type({type}).oid;
+        const TypeInfo* info = base < kFirstUserOid || has_own ? nullptr : find_type(base);
+        return info && info->kind == 'c' ? type_oid::kRecord : base;
+    };
+    left = plain(left);
+    right = plain(right);
+    std::vector<Oid> actual;
+    if (!prefix) actual.push_back(left);
+    actual.push_back(right);
+    auto declared_of = [&](const OperatorSpec& spec) {
+        std::vector<Oid> declared;
+        if (!prefix) declared.push_back(spec.left);
+        declared.push_back(spec.right);
+        return declared;
+    };
+    // A literal beside a typed operand is first taken to be of that type.
+    std::vector<Oid> guess = actual;
+    if (!prefix && left == type_oid::kUnknown && right != type_oid::kUnknown) guess[0] = right;
+    if (!prefix && right == type_oid::kUnknown && left != type_oid::kUnknown) guess[1] = left;
+    for (const OperatorSpec* spec : specs) {
+        if (!chosen && declared_of(*spec) == guess) chosen = spec;
+    }
+    if (!chosen) {
+        std::vector<CandidateSignature> candidates;
+        for (std::size_t i = 0; i < specs.size(); ++i) {
+            std::vector<Oid> declared = declared_of(*specs[i]);
+            Oid result = specs[i]->result;
+            std::vector<Oid> settled = declared;
+            bool has_unknown = std::ranges::find(actual, type_oid::kUnknown) != actual.end();
+            if (!has_unknown && !resolve_polymorphic(settled, result, actual)) continue;
+            candidates.push_back({std::move(declared), i});
+        }
+        candidates = select_candidates(std::move(candidates), actual, coercer);
+        std::string text =
+            prefix ? fmt::format("{} {}", name, format_type({right}))
+                   : fmt::format("{} {} {}", format_type({left}), name, format_type({right}));
+        if (candidates.empty()) {
+            return error(SqlState::kUndefinedFunction, "operator does not exist: {}", text)
+                .hint(prefix ? "No operator matches the given name and argument type. You might "
+                               "need to add an explicit type cast."
+                             : "No operator matches the given name and argument types. You might "
+                               "need to add explicit type casts.")
+                .at(location);
+        }
+        if (candidates.size() > 1) {
+            return error(SqlState::kAmbiguousFunction, "operator is not unique: {}", text)
+                .hint(
+                    "Could not choose a best candidate operator. You might need to add explicit "
+                    "type casts.")
+                .at(location);
+        }
+        chosen = specs[candidates.front().index];
+    }
+    ResolvedScalar resolved;
+    resolved.op = !is_own_operator(chosen) || coercer.keeps_form()
+                      ? chosen
+                      : built_in_operator_of(chosen->function);
+    resolved.function = TRY(coercer.use_function(chosen->function));
+    resolved.argument_types = declared_of(*chosen);
+    resolved.result = chosen->result;
+    if (!resolve_polymorphic(resolved.argument_types, resolved.result, actual)) {
+        return error(SqlState::kDatatypeMismatch,
+                     "could not determine polymorphic type because input has type unknown")
+            .at(location);
+    }
+    if (use == OperatorUse::kImplied && is_own_operator(chosen) &&
+        resolved.result != type_oid::kBool)
+        return error(SqlState::kDatatypeMismatch,
+                     "operator {} must return type boolean, not type {}", name,
+                     format_type({resolved.result}))
+            .at(location);
+    return resolved;
+}
+
+Result<ExprPtr> make_operator(std::string_view name, ExprPtr left, ExprPtr right,
+                              const Coercer& coercer, int location, OperatorUse use) {
+    ResolvedScalar resolved = TRY(resolve_operator(name, left ? left->type.oid : kInvalidOid,
+                                                   right->type.oid, coercer, location, use));
+    std::vector<ExprPtr> children;
+    if (left)
+        children.push_back(
+            TRY(coercer.coerce_argument(std::move(left), resolved.argument_types.front())));
+    children.push_back(
+        TRY(coercer.coerce_argument(std::move(right), resolved.argument_types.back())));
+    ExprPtr call = make_expr(ExprKind::kFunction, {resolved.result}, std::move(children), location);
+    call->payload = FunctionCall{resolved.function, resolved.op, false, false, false};
+    return call;
+}
+
+}  // namespace aerolith

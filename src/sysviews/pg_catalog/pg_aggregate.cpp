@@ -1,0 +1,42 @@
+#include "functions/registry.h"
+#include "session/session_impl.h"
+#include "sysviews/row_builder.h"
+#include "sysviews/sources.h"
+
+namespace aerolith {
+namespace {
+
+/// `prefix`: of the columns' names.
+void set_method(RowBuilder& row, const std::string& prefix, const AggregateMethod& method) {
+    row.set(prefix + "transfn", method.transition)
+        .set(prefix + "finalfn", method.final)
+        .set(prefix + "finalextra", method.final_extra)
+        .set(prefix + "finalmodify", method.final_modify)
+        .set(prefix + "transtype", method.state)
+        .set(prefix + "transspace", method.space);
+    if (method.initial) row.set(prefix + "initval", *method.initial);
+}
+
+Status emit_aggregate(RowBuilder& row, Oid oid, const AggregateDefinition& aggregate) {
+    row.set("aggfnoid", oid).set("aggkind", 'n');
+    set_method(row, "agg", aggregate.plain);
+    set_method(row, "aggm", aggregate.moving);
+    return row.set("aggminvtransfn", aggregate.moving.inverse)
+        .set("aggcombinefn", aggregate.combine)
+        .set("aggsortop", aggregate.sort_operator)
+        .emit();
+}
+
+}  // namespace
+
+Status produce_pg_aggregate(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_aggregate", emit);
+    for (const AggregateFunction& function : Registry::instance().all_aggregates())
+        TRY(emit_aggregate(row, function.spec->oid, {}));
+    for (const auto& [oid, routine] : context.session.catalog().routines())
+        if (const auto& aggregate = routine->descriptor.aggregate)
+            TRY(emit_aggregate(row, oid, *aggregate));
+    return {};
+}
+
+}  // namespace aerolith
