@@ -28,6 +28,8 @@ struct Prepared {
     bool more_parameters = false;  // types of parameters beyond those given are deduced
     std::vector<ResultField> fields;
     bool returns_rows = false;
+    bool is_for_cursor = false;
+    std::vector<Oid> positioned;  // see BoundStatement
     ast::StatementKind kind = ast::StatementKind::kSelect;
     PhysicalPlanPtr plan;
     std::vector<TableUse> tables;
@@ -64,12 +66,18 @@ struct Portal {
     std::string tag;
     bool answers_rows = false;
     bool is_cursor = false;  // DECLARE
+    bool is_positioned = false;  // WHERE CURRENT OF may name it
     bool holdable = false;
     bool is_read_by_loop = false;  // of a procedure, which may end the transaction meanwhile
     bool scrollable = false;
     std::uint64_t rows_sent = 0;
     std::uint64_t number = 0;  // ascending in the order of their making
     std::int64_t creation_time = 0;
+    /// In each of the statement's `positioned`, of the row that it is on; nothing: it is on none.
+    std::optional<std::vector<Value>> places;
+
+    /// For all rows that come from its plan: it is on the last one, and they lose their places.
+    Chunk& pass(Chunk& chunk);
 };
 
 using PortalPtr = std::shared_ptr<Portal>;

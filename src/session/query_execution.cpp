@@ -172,6 +172,7 @@ Status SessionImpl::plan_prepared(Prepared& prepared) {
     BindEnvironment environment = bind_environment();
     environment.variables = prepared.variables;
     environment.ignores_policies = prepared.internal;
+    environment.is_for_cursor = prepared.is_for_cursor;
     BoundStatement bound = TRY(bind_statement(*prepared.raw->statement, environment,
                                               prepared.parameters, prepared.more_parameters));
     if (prepared.wanted.oid != kInvalidOid)
@@ -180,6 +181,7 @@ Status SessionImpl::plan_prepared(Prepared& prepared) {
         return Error(SqlState::kFeatureNotSupported, "cached plan must not change result type");
     prepared.parameters = bound.parameters;
     prepared.fields = bound.fields;
+    prepared.positioned = bound.positioned;
     prepared.returns_rows = bound.returns_rows;
     prepared.tables = bound.tables;
     prepared.accesses = bound.accesses;
@@ -433,6 +435,8 @@ Status SessionImpl::run_query(Portal& portal, Client& client) {
 
 Status SessionImpl::open_cursor(Portal& portal) {
     Prepared& prepared = *portal.statement;
+    if (portal.is_positioned && !std::exchange(prepared.is_for_cursor, true))
+        prepared.catalog_number = prepared.catalog_version = 0;  // to be planned anew
     TRY(prepare_to_run(prepared));
     std::shared_ptr<ExecContext> context = TRY(open_exec_context(prepared, portal.parameters));
     transaction_->pin(context->snapshot);
@@ -456,6 +460,7 @@ Result<bool> SessionImpl::run_portal(Portal& portal, std::uint64_t max_rows, Cli
     std::uint64_t sent = 0;
     while (max_rows == 0 || sent < max_rows) {
         Chunk rows = TRY(fetch_rows(*portal.run, max_rows == 0 ? kVectorSize : max_rows - sent));
+        portal.pass(rows);
         if (rows.size == 0) {
             portal.done = true;
             TRY(client.complete(query_tag(prepared.kind, sent)));

@@ -149,7 +149,7 @@ Result<ExprPtr> Binder::bind_expr(const ast::Expr& expr, const Scope& scope, Exp
         case ast::ExprKind::kMultiAssign:
             return not_supported("assignment of a row to several columns", expr.location);
         case ast::ExprKind::kCurrentOf:
-            return not_supported("WHERE CURRENT OF", expr.location);
+            return bind_current_of(expr.as<ast::CurrentOf>(), scope);
     }
     UNREACHABLE();
 }

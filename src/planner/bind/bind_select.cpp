@@ -307,6 +307,7 @@ Result<Binder::SelectOutput> Binder::bind_plain_select(const ast::SelectStatemen
                      "aggregate functions are not allowed in a recursive query's recursive term")
             .at(level.first_aggregate);
     }
+    if (&select == cursor_query_) add_row_places(select, level);
     std::vector<OutputColumn> columns;
     for (std::size_t i = 0; i < level.visible_targets; ++i)
         columns.push_back(level.targets[i].column);

@@ -17,9 +17,12 @@ Result<BoundStatement> Binder::bind(const ast::Statement& statement) {
     switch (statement.kind) {
         case ast::StatementKind::kSelect: {
             top_with_ = statement.as<ast::SelectStatement>().with;
+            if (environment_.is_for_cursor) cursor_query_ = &statement.as<ast::SelectStatement>();
             SelectOutput output =
                 TRY(bind_select(statement.as<ast::SelectStatement>(), nullptr, true));
             bound.plan = std::move(output.plan);
+            output.columns.resize(output.columns.size() - positioned_.size());
+            bound.positioned = positioned_;
             bound.fields = fields_of(output.columns);
             bound.returns_rows = true;
             break;

@@ -7,6 +7,7 @@
 
 #include "catalog/catalog.h"
 #include "catalog/system_columns.h"
+#include "parser/ast/expressions.h"
 #include "parser/ast/json.h"
 #include "parser/ast/merge.h"
 #include "parser/ast/select.h"
@@ -44,6 +45,8 @@ struct BindEnvironment {
     std::vector<Oid> inlined = {};
     /// Of what is only looked at, and of the checks of constraints, which have to see all rows.
     bool ignores_policies = false;
+    /// See BoundStatement::positioned.
+    bool is_for_cursor = false;
 };
 
 /// Where an expression stands: decides what it may contain and how errors word it.
@@ -185,6 +188,9 @@ class Binder {
                        std::vector<SortKey> ties, const Scope& scope);
     Status convert_unknown_column(LogicalOp& plan, OutputColumn& column, Oid type,
                                   std::string_view context);
+    // bind_current_of.cpp
+    void add_row_places(const ast::SelectStatement& select, Level& level);
+    Result<ExprPtr> bind_current_of(const ast::CurrentOf& current, const Scope& scope);
     // bind_locking.cpp
     Status check_locking(const ast::SelectStatement& select, const Level& level);
     Status bind_locking(Scope& scope, LogicalPtr& plan);
@@ -562,6 +568,8 @@ class Binder {
     std::map<ColumnId, Source> sources_;
     std::vector<RelationAccess> accesses_;  // in the order they are named
     std::vector<RoutinePtr> routines_;
+    const ast::SelectStatement* cursor_query_ = nullptr;
+    std::vector<Oid> positioned_;
     Oid changed_target_ =
         kInvalidOid;  // named next in FROM as the target of UPDATE or DELETE, not to be read
     Oid check_as_ = kInvalidOid;  // the role that reads, inside a view

@@ -44,6 +44,9 @@ struct BoundStatement {
     std::vector<TableUse> tables;
     std::vector<RelationAccess> accesses;
     std::vector<Oid> parameters;
+    /// Of a cursor's query: the tables that WHERE CURRENT OF can change. Behind `fields` the plan has
+    /// a column for each, the ctid of its row.
+    std::vector<Oid> positioned;
     std::vector<RoutinePtr> routines;  // that the plan points to
     ExprPtr as_of;                     // AS OF SYSTEM TIME of the whole statement; null: none
     ColumnId next_column = 0;          // first id the statement has not used

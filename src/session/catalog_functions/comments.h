@@ -16,8 +16,8 @@ struct CommentRow {
 };
 
 inline constexpr Oid kRelationClass = 1259, kSchemaClass = 2615, kConstraintClass = 2606,
-                     kDatabaseClass = 1262, kRoleClass = 1260, kFunctionClass = 1255,
-                     kTypeClass = 1247, kTriggerClass = 2620, kPolicyClass = 3256;
+                     kDatabaseClass = 1262, kRoleClass = 1260, kTriggerClass = 2620,
+                     kPolicyClass = 3256;
 
 /// Comments of the database's own objects, or with `shared` of databases and roles.
 std::vector<CommentRow> comments_in(const Catalog& catalog, bool shared);

@@ -15,7 +15,7 @@ const CallByName& calls() {
     static const CallByName instance = [] {
         CallByName all;
         for (auto family :
-             {definition_functions(), program_functions(), visibility_functions(),
+             {definition_functions(), program_functions(), cursor_calls(), visibility_functions(),
               privilege_functions(), comment_functions(), sequence_functions(), node_functions(),
               signal_functions(), advisory_lock_calls(), lookup_functions(),
               index_property_functions(), cluster_calls(), digest_calls(), failure_calls(),

@@ -112,7 +112,8 @@ std::vector<std::size_t> FunctionSql::call_outputs() {
 }
 
 Result<std::string> FunctionSql::open(PreparedPtr prepared, std::vector<Value> variables,
-                                      std::string name, std::optional<bool> scroll) {
+                                      std::string name, std::optional<bool> scroll,
+                                      bool is_positioned) {
     if (name.empty()) name = session_.new_cursor_name();
     if (session_.portals().contains(name))
         return error(SqlState::kDuplicateCursor, "cursor \"{}\" already in use", name);
@@ -121,6 +122,7 @@ Result<std::string> FunctionSql::open(PreparedPtr prepared, std::vector<Value> v
     portal->statement = std::move(prepared);
     portal->parameters = std::move(variables);
     portal->is_cursor = true;
+    portal->is_positioned = is_positioned;
     portal->scrollable = scroll.value_or(false);
     portal->no_scroll = scroll && !*scroll;
     portal->creation_time = session_.eval().clock_time();
@@ -138,7 +140,10 @@ Result<Chunk> FunctionSql::fetch(const std::string& cursor, std::uint64_t rows) 
     if (found == session_.portals().end())
         return error(SqlState::kInvalidCursorName, "cursor \"{}\" does not exist", cursor);
     const PortalPtr portal = found->second;  // it may be closed meanwhile
-    if (portal->run) return session_.fetch_rows(*portal->run, rows);
+    if (portal->run) {
+        Chunk next = TRY(session_.fetch_rows(*portal->run, rows));
+        return std::move(portal->pass(next));
+    }
     // Its transaction has ended, and it was read to the end for that.
     CursorRows& kept = *portal->rows;
     const std::uint64_t first = kept.position() + 1;
@@ -147,6 +152,7 @@ Result<Chunk> FunctionSql::fetch(const std::string& cursor, std::uint64_t rows) 
     TRY(kept.send(first, 1, std::min<std::uint64_t>(rows, kVectorSize), [&](Chunk& chunk) {
         if (all.size > 0) return Status();  // of the next page: another time
         all = chunk;
+        portal->pass(all);
         kept.move_to(kept.position() + chunk.size);
         return Status();
     }));

@@ -70,7 +70,7 @@ class FunctionSql {
     /// A cursor over the query with the values that the variables have now. `name` empty: one of its
     /// own. Gives its name.
     Result<std::string> open(PreparedPtr prepared, std::vector<Value> variables, std::string name,
-                             std::optional<bool> scroll);
+                             std::optional<bool> scroll, bool is_positioned);
     /// A loop reads it on when the procedure has ended its transaction.
     void keep_beyond_transaction(const std::string& cursor);
     Result<Chunk> fetch(const std::string& cursor, std::uint64_t rows);

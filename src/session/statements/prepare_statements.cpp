@@ -139,7 +139,7 @@ Result<std::string> execute_declare_cursor(const ast::Statement& syntax, std::st
     portal->parameters = session.utility_parameters();
     portal->statement = TRY(session.make_prepared(raw, "", types_of(portal->parameters)));
     portal->name = statement.name;
-    portal->is_cursor = true;
+    portal->is_cursor = portal->is_positioned = true;
     portal->holdable = statement.hold;
     portal->scrollable = statement.scroll;
     portal->no_scroll = statement.no_scroll;
@@ -231,9 +231,17 @@ Result<std::string> fetch_from_rows(const ast::FetchStatement& statement, Portal
     if (!statement.is_move) {
         const auto formats = formats_of_fetch(portal);
         TRY(client.describe_rows(portal.statement->fields, formats));
-        TRY(portal.rows->send(movement.first, movement.step, movement.count,
-                              [&](Chunk& rows) { return client.send_rows(rows, formats); }));
+        TRY(portal.rows->send(movement.first, movement.step, movement.count, [&](Chunk& rows) {
+            return client.send_rows(portal.pass(rows), formats);
+        }));
     }
+    portal.places.reset();
+    if (!portal.statement->positioned.empty() && movement.place >= 1 &&
+        movement.place <= portal.rows->size())
+        TRY(portal.rows->send(movement.place, 1, 1, [&](Chunk& row) {
+            portal.pass(row);
+            return Status();
+        }));
     return fmt::format("{} {}", statement.is_move ? "MOVE" : "FETCH", movement.count);
 }
 
@@ -269,7 +277,7 @@ Result<std::string> execute_fetch(const ast::Statement& syntax, std::string_view
     std::uint64_t moved = 0;
     while (portal->run && moved < wanted) {
         Chunk rows = TRY(portal->run->fetch(std::min<std::uint64_t>(wanted - moved, kVectorSize)));
-        if (rows.size == 0) break;
+        if (portal->pass(rows).size == 0) break;
         moved += rows.size;
         if (relative && moved < wanted) continue;
         if (relative)

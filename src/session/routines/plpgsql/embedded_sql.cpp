@@ -193,14 +193,14 @@ Error EmbeddedSql::with_statement(Error failure) const {
 }
 
 Result<std::string> EmbeddedSql::open(Activation& function, std::string name,
-                                      std::optional<bool> scroll) {
+                                      std::optional<bool> scroll, bool is_positioned) {
     const PreparedPtr prepared = TRY(prepare(function));
     if (!prepared->returns_rows)
         return Error(SqlState::kInvalidCursorDefinition, "cannot open this statement as a cursor");
     Names names(*this, function);
     prepared->variables = &names;
     Result<std::string> opened =
-        function.sql.open(prepared, function.values, std::move(name), scroll);
+        function.sql.open(prepared, function.values, std::move(name), scroll, is_positioned);
     prepared->variables = nullptr;
     return opened;
 }

@@ -98,7 +98,7 @@ class QueryLoop final : public LoopStep {
         } else {
             TRY(query.use(function, [&](EmbeddedSql& sql, Activation& values) -> Status {
                 fields = fields_of(*TRY(sql.prepare(values)));
-                portal = TRY(sql.open(values, "", false));
+                portal = TRY(sql.open(values, "", false, false));
                 return {};
             }));
         }
@@ -118,9 +118,9 @@ class QueryLoop final : public LoopStep {
     Result<Flow> each_row(Activation& function, const std::string& portal,
                           const std::vector<RowTypeField>& fields) {
         bool found = false;
-        // Where the loop may end the transaction, what its query does is not done ahead.
-        std::uint64_t ahead = function.in_procedure ? 1 : 10;
-        for (;; ahead = function.in_procedure ? 1 : 50) {
+        // Where the loop may end the transaction, or ask where its cursor is, nothing is read ahead.
+        const bool one_by_one = function.in_procedure || cursor;
+        for (std::uint64_t ahead = one_by_one ? 1 : 10;; ahead = one_by_one ? 1 : 50) {
             const Chunk rows = TRY(function.sql.fetch(portal, ahead));
             if (rows.size == 0) break;
             for (std::size_t at = 0; at < rows.size; ++at) {

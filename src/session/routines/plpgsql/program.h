@@ -148,7 +148,8 @@ class EmbeddedSql {
     /// A variable that it could name; null: none is called so.
     const std::uint32_t* find(std::string_view name) const;
     /// A cursor over its rows, with the values of this moment; gives the cursor's name.
-    Result<std::string> open(Activation& function, std::string name, std::optional<bool> scroll);
+    Result<std::string> open(Activation& function, std::string name, std::optional<bool> scroll,
+                             bool is_positioned = true);
 
   private:
     class Names;
