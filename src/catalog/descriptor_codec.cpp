@@ -135,7 +135,7 @@ void fields(A& a, D& d) {
 template <class A, class D>
 requires std::is_same_v<std::remove_const_t<D>, ExtensionDescriptor>
 void fields(A& a, D& d) {
-    a(d.oid), a(d.name), a(d.schema), a(d.owner), a(d.comment), a(d.functions);
+    a(d.oid), a(d.name), a(d.schema), a(d.owner), a(d.comment), a(d.members);
 }
 
 template <class A, class D>
@@ -308,6 +308,7 @@ void fields(A& a, D& d) {
     head_fields(a, d);
     a(d.kind), a(d.array), a(d.labels), a(d.relation), a(d.attributes), a(d.base), a(d.not_null);
     a(d.default_sql), a(d.checks), a(d.depends_on);
+    a.since(kOperatorsFormat, d.implementation);
 }
 
 template <class A, class D>
@@ -378,8 +379,8 @@ std::uint8_t format_of(const RelationDescriptor& relation) {
 std::uint8_t format_of(const FunctionDescriptor& function) {
     return function.aggregate ? kOperatorsFormat : kProgramsFormat;
 }
-std::uint8_t format_of(const TypeDescriptor&) {
-    return kProgramsFormat;
+std::uint8_t format_of(const TypeDescriptor& type) {
+    return type.implementation.empty() ? kProgramsFormat : kOperatorsFormat;
 }
 template <class D>
 std::uint8_t format_of(const D&) {

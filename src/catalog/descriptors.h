@@ -26,7 +26,7 @@ struct ExtensionDescriptor {
     Oid schema = kInvalidOid;
     Oid owner = kInvalidOid;
     std::string comment;
-    std::vector<Oid> functions;
+    std::vector<Oid> members;  // of catalog/object_kinds.h
 };
 
 struct DatabaseDescriptor {

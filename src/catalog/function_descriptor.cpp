@@ -2,6 +2,15 @@
 
 namespace aerolith {
 
+AggregateDefinition& FunctionDescriptor::make_aggregate() {
+    kind = 'a';
+    language = "internal";
+    body = "aggregate_dummy";
+    volatility = 'i';
+    cost = 1;
+    return aggregate.emplace();
+}
+
 std::vector<Oid> FunctionDescriptor::input_types() const {
     std::vector<Oid> types;
     for (const FunctionParameter& parameter : parameters)

@@ -57,6 +57,8 @@ struct FunctionDescriptor : ObjectHead {
     std::vector<ObjectUse> depends_on;
     std::optional<AggregateDefinition> aggregate;
 
+    /// Sets what all aggregates have alike.
+    AggregateDefinition& make_aggregate();
     std::vector<Oid> input_types() const;
     /// OUT, INOUT and TABLE parameters, whose values make the result.
     std::vector<FunctionParameter> outputs() const;

@@ -4,6 +4,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "catalog/citext/citext.h"
 #include "types/own/own_types.h"
 
 namespace aerolith {
@@ -62,6 +63,7 @@ class Publisher {
             return;
         }
         publish_type(type.kind == 'e' ? make_enum_type(type.oid, type.name, type.array, now.labels)
+                     : type.kind == 'b' ? make_citext_type(type.oid, type.name, type.array)
                      : type.kind == 'c'
                          ? make_row_type(type.oid, type.name, type.array, now.fields)
                          : make_domain_type(type.oid, type.name, type.array, type.base));

@@ -18,12 +18,12 @@ struct DomainCheck {
     bool validated = true;
 };
 
-/// An enum, composite type or domain.
+/// An enum, composite type, domain, or the type of an extension.
 struct TypeDescriptor : ObjectHead {
     static constexpr char kClass = 'y';  // on disk: never change
     static constexpr Oid kCatalog = 1247;  // pg_type
 
-    char kind = 'e';          // pg_type.typtype: e, c, d
+    char kind = 'e';          // pg_type.typtype: e, c, d, b
     Oid array = kInvalidOid;  // the type of arrays of it
     // Of an enum:
     std::vector<EnumLabel> labels;  // in their order
@@ -36,6 +36,8 @@ struct TypeDescriptor : ObjectHead {
     std::string default_sql;
     std::vector<DomainCheck> checks;
     std::vector<ObjectUse> depends_on;
+    /// Of a base type: which code it has, whatever it is called. "citext" is the only one.
+    std::string implementation;
 
     std::vector<Oid> needs() const { return {}; }
 };

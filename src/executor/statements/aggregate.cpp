@@ -42,13 +42,8 @@ class AggregateMaker {
         read_options();
         TRY(check_options());
         function_.name = statement_.name.base();
-        function_.kind = 'a';
-        function_.language = "internal";
-        function_.body = "aggregate_dummy";
-        function_.volatility = 'i';
-        function_.cost = 1;
         TRY(read_parameters());
-        AggregateDefinition& aggregate = function_.aggregate.emplace();
+        AggregateDefinition& aggregate = function_.make_aggregate();
         function_.result = TRY(read_method("", aggregate.plain));
         if (option("mstype")) TRY(read_moving(aggregate.moving));
         if (option("combinefunc")) {

@@ -1,11 +1,12 @@
 #include "executor/statements/extension.h"
 
+#include "catalog/available_extensions.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/drop_plan.h"
+#include "executor/statements/extension_members.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/required_version.h"
-#include "functions/extensions/extensions.h"
 #include "parser/ast/create_extension.h"
 
 namespace aerolith {
@@ -40,28 +41,6 @@ Status require_owner(const ExtensionDescriptor& extension, StatementContext& con
     return error(SqlState::kInsufficientPrivilege, "must be owner of extension {}", extension.name);
 }
 
-Result<Oid> put_member(const AvailableExtension::Function& source, Oid schema,
-                       StatementContext& context) {
-    FunctionDescriptor function;
-    function.oid = TRY(context.new_oid());
-    function.schema = schema;
-    function.name = source.name;
-    function.owner = kBootstrapRole;
-    function.language = "sql";
-    for (Oid type : source.arguments) function.parameters.emplace_back().type = type;
-    function.result = source.result;
-    function.volatility = static_cast<char>(source.volatility);
-    function.parallel = 's';
-    function.cost = 1;
-    function.body = fmt::format("SELECT {}", source.expression);
-    if (!TRY(context.store().claim_name(ObjectClass::kFunction, schema, routine_key(function),
-                                        function.oid)))
-        return error(SqlState::kDuplicateFunction,
-                     "function \"{}\" already exists with same argument types", function.name);
-    TRY(context.store().put(function));
-    return function.oid;
-}
-
 Status install(const AvailableExtension& source, std::string_view schema,
                StatementContext& context) {
     const DatabaseDescriptor& database = *context.catalog().databases().at(context.database());
@@ -80,8 +59,7 @@ Status install(const AvailableExtension& source, std::string_view schema,
     made.schema = TRY(creation_schema(name, context));
     made.owner = context.current_role();
     made.comment = source.comment;
-    for (const AvailableExtension::Function& function : source.functions)
-        made.functions.push_back(TRY(put_member(function, made.schema, context)));
+    made.members = TRY(put_members(source, made.schema, context));
     return put_extensions(std::move(all), context);
 }
 
@@ -100,7 +78,7 @@ Status put_extensions(std::vector<ExtensionDescriptor> extensions, StatementCont
 
 Status check_not_of_extension(const SchemaObject& object, StatementContext& context) {
     for (const ExtensionDescriptor& extension : extensions_of(context))
-        if (std::ranges::count(extension.functions, object.head.oid) > 0)
+        if (std::ranges::count(extension.members, object.head.oid) > 0)
             return error(SqlState::kDependentObjectsStillExist,
                          "cannot drop {} because extension {} requires it", object.text(),
                          extension.name)
@@ -158,9 +136,8 @@ Status drop_extension(std::string_view name, bool if_exists, bool cascade,
         found != all.end()) {
         TRY(require_owner(*found, context));
         DropPlan plan(context);
-        for (Oid function : found->functions)
-            if (const RoutinePtr member = context.catalog().routines().find(function))
-                plan.add_object(object_of(member->descriptor, context));
+        for (Oid member : found->members)
+            if (context.catalog().catalog_of(member)) plan.add_object(object_of(member, context));
         TRY(plan.settle(cascade, "extension " + found->name));
         all.erase(found);
         TRY(put_extensions(std::move(all), context));

@@ -97,7 +97,7 @@ class Owned {
         auto is_dropped = [&](const ExtensionDescriptor& extension) {
             if (!roles_.contains(extension.owner)) return false;
             for (const SchemaObject& object : all_objects(context_))
-                if (std::ranges::count(extension.functions, object.head.oid) > 0)
+                if (std::ranges::count(extension.members, object.head.oid) > 0)
                     plan.add_object(object);
             return true;
         };

@@ -8,24 +8,41 @@
 namespace aerolith {
 
 /// What CREATE EXTENSION can make: SQL functions under the names that PostgreSQL's extension has,
-/// which call built-in ones and are inlined.
+/// which call built-in ones and are inlined; and a type with what belongs to it.
 struct AvailableExtension {
+    /// Stands for the extension's type, which gets its OID when it is made.
+    static constexpr Oid kOwnType = 1;
+
     struct Function {
         std::string_view name;
         std::vector<Oid> arguments;
         Oid result = kInvalidOid;
         std::string_view expression;  // over $1, $2, ...
         Volatility volatility = Volatility::kImmutable;
+        bool returns_set = false;
+        bool strict = false;
     };
+    /// Gives a truth.
+    struct Operator {
+        std::string_view name;
+        Oid left, right;
+        Oid function;  // built in; takes the operands as they are
+    };
+    /// Of one argument, whose type its state and value have.
+    struct Aggregate {
+        std::string_view name;
+        std::string_view transition;  // one of `functions`
+    };
+
     std::string_view name, version, comment;
     std::vector<Function> functions;
+    std::string_view type = {};  // see TypeDescriptor::implementation; empty: it has none
+    std::vector<Operator> operators = {};
+    std::vector<CastSpec> casts = {};
+    std::vector<Aggregate> aggregates = {};
 };
 
 AvailableExtension pgcrypto_extension();
 AvailableExtension uuid_ossp_extension();
-
-inline std::vector<AvailableExtension> available_extensions() {
-    return {pgcrypto_extension(), uuid_ossp_extension()};
-}
 
 }  // namespace aerolith

@@ -170,9 +170,9 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
     for (const ExtensionDescriptor& extension : extensions_of(context.session)) {
         TRY(emit_dependency(
             row, {kClassOfExtensions, extension.oid, extension.schema, 0, 'n', kClassOfSchemas}));
-        for (Oid function : extension.functions)
-            TRY(emit_dependency(
-                row, {kClassOfProcedures, function, extension.oid, 0, 'e', kClassOfExtensions}));
+        for (Oid member : extension.members)
+            TRY(emit_dependency(row, {context.session.catalog().catalog_of(member), member,
+                                      extension.oid, 0, 'e', kClassOfExtensions}));
     }
     const Catalog& catalog = context.session.catalog();
     for (const auto& [oid, relation] : catalog.relations()) {

@@ -1,5 +1,5 @@
+#include "catalog/available_extensions.h"
 #include "executor/statements/extension.h"
-#include "functions/extensions/extensions.h"
 #include "session/session_impl.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"

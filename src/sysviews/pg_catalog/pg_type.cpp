@@ -113,6 +113,12 @@ Status emit_row_type(RowBuilder& row, const RelationDescriptor& relation) {
 Status emit_own_type(RowBuilder& row, SessionImpl& session, const TypeDescriptor& type) {
     if (type.kind == 'd') {
         TRY(emit_domain(row, session, type));
+    } else if (type.kind == 'b') {
+        const TypeInfo& info = type_info(type.oid);
+        own_part(row, type,
+                 {type.oid, type.name, 'b', info.category, *find_type_io(type_oid::kText),
+                  info.length, info.alignment});
+        TRY(row.set("typcollation", info.collation).set("typarray", type.array).emit());
     } else {
         const bool is_enum = type.kind == 'e';
         own_part(row, type,

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "catalog/citext/citext.h"
+#include "functions/extensions/extensions.h"
+
+namespace aerolith {
+
+inline std::vector<AvailableExtension> available_extensions() {
+    return {citext_extension(), pgcrypto_extension(), uuid_ossp_extension()};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,109 @@
+#include "catalog/citext/citext.h"
+#include "functions/registry.h"
+#include "types/own/own_types.h"
+
+namespace aerolith {
+namespace {
+
+using type_oid::kText, type_oid::kTextArray;
+constexpr Oid kCitext = AvailableExtension::kOwnType;
+
+std::vector<AvailableExtension::Function> citext_functions() {
+    constexpr Volatility kImmutable = Volatility::kImmutable;
+    const std::vector<Oid> two{kCitext, kCitext}, with_text{kCitext, kCitext, kText};
+// A flag that comes later wins: 'c' asks for the case to count.
+#define SEARCH(function, flags) \
+    "pg_catalog." function "($1::pg_catalog.text, $2::pg_catalog.text, " flags ")"
+#define FLAGS(n) "'i' OPERATOR(pg_catalog.||) $" #n
+// The second argument as a pattern that matches nothing else.
+#define LITERALLY "'***=' OPERATOR(pg_catalog.||) $2::pg_catalog.text"
+#define LOWER(n) "pg_catalog.lower($" #n "::pg_catalog.text)"
+    return {
+        {"citext_smaller", two, kCitext,
+         "CASE WHEN " LOWER(1) " OPERATOR(pg_catalog.<) " LOWER(2) " THEN $1 ELSE $2 END",
+         kImmutable, false, true},
+        {"citext_larger", two, kCitext,
+         "CASE WHEN " LOWER(1) " OPERATOR(pg_catalog.>) " LOWER(2) " THEN $1 ELSE $2 END",
+         kImmutable, false, true},
+        {"regexp_match", two, kTextArray, SEARCH("regexp_match", "'i'")},
+        {"regexp_match", with_text, kTextArray, SEARCH("regexp_match", FLAGS(3))},
+        {"regexp_matches", two, kTextArray, SEARCH("regexp_matches", "'i'"), kImmutable, true},
+        {"regexp_matches", with_text, kTextArray, SEARCH("regexp_matches", FLAGS(3)), kImmutable,
+         true},
+        {"regexp_replace", with_text, kText, SEARCH("regexp_replace", "$3, 'i'")},
+        {"regexp_replace",
+         {kCitext, kCitext, kText, kText},
+         kText,
+         SEARCH("regexp_replace", "$3, " FLAGS(4))},
+        {"regexp_split_to_array", two, kTextArray, SEARCH("regexp_split_to_array", "'i'")},
+        {"regexp_split_to_array", with_text, kTextArray, SEARCH("regexp_split_to_array", FLAGS(3))},
+        {"regexp_split_to_table", two, kText, SEARCH("regexp_split_to_table", "'i'"), kImmutable,
+         true},
+        {"regexp_split_to_table", with_text, kText, SEARCH("regexp_split_to_table", FLAGS(3)),
+         kImmutable, true},
+        {"strpos", two, type_oid::kInt4, "pg_catalog.strpos(" LOWER(1) ", " LOWER(2) ")"},
+        {"replace",
+         {kCitext, kCitext, kCitext},
+         kText,
+         "pg_catalog.regexp_replace($1::pg_catalog.text, " LITERALLY
+         ", $3::pg_catalog.text, 'gi')"},
+        {"split_part",
+         {kCitext, kCitext, type_oid::kInt4},
+         kText,
+         "(pg_catalog.regexp_split_to_array($1::pg_catalog.text, " LITERALLY ", 'i'))[$3]"},
+        {"translate", with_text, kText,
+         "pg_catalog.translate(pg_catalog.translate($1::pg_catalog.text, " LOWER(
+             2) ", $3), "
+                "pg_catalog.upper($2::pg_catalog.text), $3)"},
+    };
+#undef SEARCH
+#undef FLAGS
+#undef LITERALLY
+#undef LOWER
+}
+
+std::vector<AvailableExtension::Operator> citext_operators() {
+    const Registry& registry = Registry::instance();
+    std::vector<AvailableExtension::Operator> operators;
+    // Those of enums go by the order of whatever type they are given, and indexes serve them.
+    for (std::string_view name : {"=", "<>", "<", "<=", ">", ">="})
+        operators.push_back(
+            {name, kCitext, kCitext, registry.find_operator(name, kAnyEnum, kAnyEnum)->function});
+    constexpr std::pair<std::string_view, std::string_view> kMatches[] = {
+        {"~", "~*"}, {"!~", "!~*"}, {"~~", "~~*"}, {"!~~", "!~~*"}};
+    for (const auto& [with_case, without] : kMatches)
+        for (std::string_view name : {with_case, without})
+            for (Oid pattern : {kCitext, kText})
+                operators.push_back({name, kCitext, pattern,
+                                     registry.find_operator(without, kText, kText)->function});
+    return operators;
+}
+
+std::vector<CastSpec> citext_casts() {
+    using enum CastContext;
+    constexpr Oid kInet = 869;
+    std::vector<CastSpec> casts{{kCitext, kText, kImplicit, CastMethod::kBinary},
+                                {kCitext, type_oid::kVarchar, kImplicit, CastMethod::kBinary},
+                                {kCitext, type_oid::kBpchar, kAssignment, CastMethod::kBinary},
+                                {kText, kCitext, kAssignment, CastMethod::kBinary},
+                                {type_oid::kVarchar, kCitext, kAssignment, CastMethod::kBinary}};
+    for (Oid source : {type_oid::kBpchar, type_oid::kBool, kInet})
+        if (const CastSpec* to_text = Registry::instance().find_cast(source, kText))
+            casts.push_back({source, kCitext, kAssignment, to_text->method, to_text->function});
+    return casts;
+}
+
+}  // namespace
+
+AvailableExtension citext_extension() {
+    return {"citext",
+            "1.6",
+            "data type for case-insensitive character strings",
+            citext_functions(),
+            "citext",
+            citext_operators(),
+            citext_casts(),
+            {{"min", "citext_smaller"}, {"max", "citext_larger"}}};
+}
+
+}  // namespace aerolith
