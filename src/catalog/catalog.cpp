@@ -108,13 +108,14 @@ void Catalog::add(RolePtr role) {
 
 void Catalog::add(RelationPtr relation) {
     remove_relation(relation->oid);
-    relation_names_[{relation->schema, relation->name}] = relation->oid;
-    if (relation->row_type != kInvalidOid) row_types_[relation->row_type] = relation->oid;
+    const Oid oid = relation->oid;
+    relation_names_.set({relation->schema, relation->name}, oid);
+    if (relation->row_type != kInvalidOid) row_types_.set(relation->row_type, oid);
     for (const IndexDescriptor& index : relation->indexes) {
-        index_tables_[index.oid] = relation->oid;
-        index_names_[{relation->schema, index.name}] = index.oid;
+        index_tables_.set(index.oid, oid);
+        index_names_.set({relation->schema, index.name}, index.oid);
     }
-    relations_[relation->oid] = std::move(relation);
+    relations_.set(oid, std::move(relation));
 }
 
 void Catalog::remove_database(Oid oid) {
@@ -137,7 +138,7 @@ void Catalog::remove_relation(Oid oid) {
         index_tables_.erase(index.oid);
         index_names_.erase({old.schema, index.name});
     }
-    relations_.erase(found);
+    relations_.erase(oid);
 }
 
 }  // namespace aerolith

@@ -89,7 +89,7 @@ class Catalog {
     const std::map<Oid, DatabasePtr>& databases() const { return databases_; }
     const std::map<Oid, SchemaPtr>& schemas() const { return schemas_; }
     const std::map<Oid, RolePtr>& roles() const { return roles_; }
-    const std::map<Oid, RelationPtr>& relations() const { return relations_; }
+    const SharedMap<Oid, RelationPtr>& relations() const { return relations_; }
 
     /// Building: only before the catalog is published.
     void add(DatabasePtr database);
@@ -110,8 +110,9 @@ class Catalog {
     void remove_role(Oid oid);
     void remove_relation(Oid oid);
     void set_statistics(Oid table, TableStatisticsPtr statistics) {
-        statistics_[table] = std::move(statistics);
+        statistics_.set(table, std::move(statistics));
     }
+    void remove_statistics(Oid table) { statistics_.erase(table); }
     void set_version(std::uint64_t version) { version_ = version; }
     /// Plans name the version they were made for; 0: of one transaction only.
     std::uint64_t version() const { return version_; }
@@ -129,13 +130,13 @@ class Catalog {
     std::map<Oid, DatabasePtr> databases_;
     std::map<Oid, SchemaPtr> schemas_;
     std::map<Oid, RolePtr> roles_;
-    std::map<Oid, RelationPtr> relations_;
-    std::map<std::pair<Oid, std::string>, Oid, std::less<>> relation_names_;
-    std::map<Oid, Oid> index_tables_;
-    std::map<std::pair<Oid, std::string>, Oid, std::less<>> index_names_;
-    std::map<Oid, Oid> row_types_;
+    SharedMap<Oid, RelationPtr> relations_;
+    SharedMap<std::pair<Oid, std::string>, Oid> relation_names_;
+    SharedMap<Oid, Oid> index_tables_;
+    SharedMap<std::pair<Oid, std::string>, Oid> index_names_;
+    SharedMap<Oid, Oid> row_types_;
     ObjectTables objects_;
-    std::map<Oid, TableStatisticsPtr> statistics_;
+    SharedMap<Oid, TableStatisticsPtr> statistics_;
     ObjectNumber number_;
     std::uint64_t version_ = 0;
     std::uint64_t read_at_ = 0;

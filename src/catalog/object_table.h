@@ -1,13 +1,14 @@
 #pragma once
 
-#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "catalog/descriptors.h"
+#include "catalog/shared_map.h"
 
 namespace aerolith {
 
@@ -34,8 +35,12 @@ class ObjectTable {
     }
     std::vector<Ptr> named(Oid schema, std::string_view name) const {
         std::vector<Ptr> found;
-        auto [first, last] = by_name_.equal_range(std::pair(schema, std::string(name)));
-        for (; first != last; ++first) found.push_back(find(first->second));
+        if (empty()) return found;
+        for (auto at = by_name_.lower_bound({schema, std::string(name), kInvalidOid});
+             at != by_name_.end() && std::get<0>(at->first) == schema &&
+             std::get<1>(at->first) == name;
+             ++at)
+            found.push_back(at->second);
         return found;
     }
     Ptr find(Oid schema, std::string_view name) const {
@@ -46,17 +51,15 @@ class ObjectTable {
         Ptr object = std::make_shared<const Object>(std::move(descriptor));
         const ObjectHead& head = descriptor_of(*object);
         remove(head.oid);
-        by_name_.emplace(std::pair(head.schema, head.name), head.oid);
-        by_oid_[head.oid] = std::move(object);
+        by_name_.set({head.schema, head.name, head.oid}, object);
+        by_oid_.set(head.oid, object);
     }
     void remove(Oid oid) {
         auto found = by_oid_.find(oid);
         if (found == by_oid_.end()) return;
         const ObjectHead& head = descriptor_of(*found->second);
-        auto [at, last] = by_name_.equal_range(std::pair(head.schema, head.name));
-        while (at != last && at->second != oid) ++at;
-        if (at != last) by_name_.erase(at);
-        by_oid_.erase(found);
+        by_name_.erase({head.schema, head.name, oid});
+        by_oid_.erase(oid);
     }
 
     auto begin() const { return by_oid_.begin(); }
@@ -64,8 +67,8 @@ class ObjectTable {
     bool empty() const { return by_oid_.empty(); }
 
   private:
-    std::map<Oid, Ptr> by_oid_;
-    std::multimap<std::pair<Oid, std::string>, Oid> by_name_;
+    SharedMap<Oid, Ptr> by_oid_;
+    SharedMap<std::tuple<Oid, std::string, Oid>, Ptr> by_name_;
 };
 
 }  // namespace aerolith

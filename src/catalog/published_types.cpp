@@ -17,6 +17,7 @@ struct Known {
     std::vector<RowTypeField> fields;
     Type base;
     bool is_settled = false;
+    std::uint64_t read_at = 0;  // of the newest committed catalog that had it
 };
 
 bool same(const Known& left, const Known& right) {
@@ -35,29 +36,36 @@ std::vector<RowTypeField> fields_of(const std::vector<ColumnDescriptor>& columns
 
 class Publisher {
   public:
-    const DraftTypes* publish(const Catalog& catalog, bool is_committed) {
+    const DraftTypes* publish(const Catalog& catalog, bool is_committed,
+                              std::span<const Oid> changed, const DraftTypes* before) {
         std::lock_guard lock(mutex_);
-        DraftTypes drafts;
-        for (const auto& [oid, relation] : catalog.relations()) {
-            if (relation->row_type == kInvalidOid) continue;
-            Known now{relation->name, {}, fields_of(relation->columns), {}};
-            if (!is_news(relation->row_type, now, is_committed)) {
-                add_draft(relation->row_type, relation->row_array(), now, drafts);
-                continue;
-            }
-            publish_type(make_row_type(relation->row_type, relation->name, relation->row_array(),
-                                       now.fields));
-            publish_type(make_array_type(relation->row_array(), type_info(relation->row_type)));
-        }
+        read_at_ = catalog.read_at();
+        DraftTypes drafts = before ? *before : DraftTypes();
+        for (Oid oid : changed)
+            if (const RelationPtr relation = catalog.relation(oid))
+                one(*relation, is_committed, drafts);
         // In the order of their making: a domain comes behind what it is made of.
-        for (const auto& [oid, type] : catalog.types()) one(*type, is_committed, drafts);
+        for (Oid oid : changed)
+            if (const TypePtr type = catalog.types().find(oid)) one(*type, is_committed, drafts);
         return drafts.by_oid.empty() ? nullptr : &*draft_sets_.insert(std::move(drafts)).first;
     }
 
   private:
+    void one(const RelationDescriptor& relation, bool is_committed, DraftTypes& drafts) {
+        if (relation.row_type == kInvalidOid) return;
+        Known now{relation.name, {}, fields_of(relation.columns), {}};
+        drafts.by_oid.erase(relation.row_type);
+        if (!is_news(relation.row_type, now, is_committed))
+            return add_draft(relation.row_type, relation.row_array(), now, drafts);
+        publish_type(
+            make_row_type(relation.row_type, relation.name, relation.row_array(), now.fields));
+        publish_type(make_array_type(relation.row_array(), type_info(relation.row_type)));
+    }
+
     void one(const TypeDescriptor& type, bool is_committed, DraftTypes& drafts) {
         Known now{type.name, {}, fields_of(type.attributes), type.base};
         for (const EnumLabel& label : type.labels) now.labels.push_back({label.name, label.place});
+        drafts.by_oid.erase(type.oid);
         if (!is_news(type.oid, now, is_committed)) {
             if (type.kind == 'c') add_draft(type.oid, type.array, now, drafts);
             return;
@@ -83,19 +91,20 @@ class Publisher {
 
     bool is_news(Oid oid, const Known& now, bool is_committed) {
         const auto [known, is_new] = known_.try_emplace(oid, now);
-        known->second.is_settled |= is_new && is_committed;
-        if (is_new) return true;
-        if (same(known->second, now)) {
-            known->second.is_settled |= is_committed;
-            return false;
+        // Who has read an older catalog may come later.
+        if (is_committed && read_at_ < known->second.read_at) return false;
+        const bool differs =
+            !same(known->second, now) && (is_committed || !known->second.is_settled);
+        if (differs) known->second = now;
+        if (is_committed) {
+            known->second.is_settled = true;
+            known->second.read_at = read_at_;
         }
-        if (known->second.is_settled && !is_committed) return false;
-        known->second = now;
-        known->second.is_settled = is_committed;
-        return true;
+        return is_new || differs;
     }
 
     std::mutex mutex_;
+    std::uint64_t read_at_ = 0;  // of the catalog that is being published
     std::unordered_map<Oid, Known> known_;
     std::unordered_map<Oid, std::vector<std::unique_ptr<const TypeInfo>>> drafts_;
     std::set<DraftTypes> draft_sets_;
@@ -104,8 +113,16 @@ class Publisher {
 }  // namespace
 
 const DraftTypes* publish_types(const Catalog& catalog, bool is_committed) {
+    std::vector<Oid> all;
+    for (const auto& [oid, relation] : catalog.relations()) all.push_back(oid);
+    for (const auto& [oid, type] : catalog.types()) all.push_back(oid);
+    return publish_types(catalog, is_committed, all, nullptr);
+}
+
+const DraftTypes* publish_types(const Catalog& catalog, bool is_committed,
+                                std::span<const Oid> changed, const DraftTypes* drafts) {
     static auto* const publisher = new Publisher;
-    return publisher->publish(catalog, is_committed);
+    return publisher->publish(catalog, is_committed, changed, drafts);
 }
 
 }  // namespace aerolith

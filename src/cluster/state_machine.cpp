@@ -35,7 +35,7 @@ Status StateMachine::load() {
     applied_ = TRY(read(false));
     if (placement_) TRY(placement_->load(store_));
     if (origins_) origins_->missed();
-    show(applied_.commit, true);
+    show(applied_.commit, nullptr);
     return {};
 }
 
@@ -49,10 +49,10 @@ Status StateMachine::adopt(AppliedState state) {
 }
 
 /// Who reads the catalog in between does not keep it.
-void StateMachine::show(Timestamp timestamp, bool catalog,
+void StateMachine::show(Timestamp timestamp, const std::vector<std::string>* catalog_keys,
                         const std::vector<std::string_view>& notifications) {
-    catalog = catalog && catalog_hooks_.begin;
-    if (catalog) catalog_hooks_.begin();
+    const bool catalog = (!catalog_keys || !catalog_keys->empty()) && catalog_hooks_.begin;
+    if (catalog) catalog_hooks_.begin(catalog_keys);
     visible_.store(timestamp.value);
     if (catalog) catalog_hooks_.end();
     for (std::string_view told : notifications) {
@@ -118,7 +118,7 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     applied_ = std::move(next);
     const bool somebody_waits = origins_ && !context.origins().empty();
     if (somebody_waits) origins_->placed(context.origins());
-    show(applied_.commit, context.touches_catalog(), context.notifications());
+    show(applied_.commit, &context.catalog_keys(), context.notifications());
     if (somebody_waits) origins_->applied(context.origins());
     if (map_changed && on_shard_map_) on_shard_map_();
     tell_of_digests(context);

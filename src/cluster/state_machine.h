@@ -19,7 +19,9 @@ class Placement;
 
 /// Brackets the moment in which rows of system tables become visible.
 struct CatalogHooks {
-    std::function<void()> begin, end;
+    /// `keys`: of those rows; null: it may be any.
+    std::function<void(const std::vector<std::string>* keys)> begin;
+    std::function<void()> end;
 };
 
 /// What is to be done about digests of rows (commands/digests.h).
@@ -99,7 +101,7 @@ class StateMachine {
                         ApplyBatch& batch, std::set<std::uint64_t>& begun);
     void call_waiters();
     void tell_of_digests(const ApplyContext& context);
-    void show(Timestamp timestamp, bool catalog,
+    void show(Timestamp timestamp, const std::vector<std::string>* catalog_keys,
               const std::vector<std::string_view>& notifications = {});
 
     std::uint64_t group_;

@@ -16,35 +16,6 @@
 
 namespace aerolith {
 
-CatalogPtr CatalogCache::find(Oid database, std::uint64_t& generation) const {
-    std::lock_guard lock(mutex_);
-    // While a change commits nothing that is read now may be kept: 0 is no generation.
-    generation = changing_ > 0 ? 0 : generation_.load(std::memory_order_relaxed);
-    if (changing_ > 0) return nullptr;
-    auto found = catalogs_.find(database);
-    return found == catalogs_.end() ? nullptr : found->second;
-}
-
-void CatalogCache::store(Oid database, CatalogPtr catalog, std::uint64_t generation) {
-    std::lock_guard lock(mutex_);
-    if (changing_ == 0 && generation == generation_.load(std::memory_order_relaxed))
-        catalogs_[database] = std::move(catalog);
-}
-
-void CatalogCache::begin_change() {
-    std::lock_guard lock(mutex_);
-    ++changing_;
-    generation_.fetch_add(1, std::memory_order_release);
-    catalogs_.clear();
-}
-
-void CatalogCache::end_change() {
-    std::lock_guard lock(mutex_);
-    --changing_;
-    generation_.fetch_add(1, std::memory_order_release);
-    catalogs_.clear();
-}
-
 Result<std::int64_t> RowIdAllocator::next_row_id() {
     constexpr std::int64_t kBlock = 4096;
     for (;;) {
@@ -76,10 +47,21 @@ Result<std::shared_ptr<Catalog>> Instance::Parts::read_catalog(Oid database, Tim
 Result<CatalogPtr> Instance::Parts::catalog(Oid database) {
     std::uint64_t generation = 0;
     if (CatalogPtr cached = catalogs.find(database, generation)) return cached;
-    std::shared_ptr<Catalog> loaded =
-        TRY(read_catalog(database, storage->transactions().visible()));
+    // In this order: what is visible by now has been noted as changed before.
+    const Timestamp now = storage->transactions().visible();
+    const CatalogCache::Older older = catalogs.older(database);
+    std::shared_ptr<Catalog> loaded;
+    if (older.catalog && older.catalog->read_at() <= now.value) {
+        const std::unique_ptr<SessionSlot> slot = storage->transactions().attach_session(0);
+        const auto transaction = storage->transactions().begin(*slot, {.read_only = true});
+        CatalogStore store(*transaction, database);
+        loaded = TRY(store.load(now, *older.catalog, older.changed));
+        publish_types(*loaded, true, store.objects_at(older.changed), nullptr);
+    } else {
+        loaded = TRY(read_catalog(database, now));
+        publish_types(*loaded, true);
+    }
     loaded->set_version(generation);
-    publish_types(*loaded, true);
     catalogs.store(database, loaded, generation);
     return CatalogPtr(loaded);
 }
@@ -191,8 +173,9 @@ Instance::~Instance() = default;
 Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     Registry::instance();  // brings type jsonpath its language
     auto parts = std::make_unique<Parts>();
-    options.storage.catalog = {[catalogs = &parts->catalogs] { catalogs->begin_change(); },
-                               [catalogs = &parts->catalogs] { catalogs->end_change(); }};
+    options.storage.catalog = {
+        [catalogs = &parts->catalogs](const auto* keys) { catalogs->begin_change(keys); },
+        [catalogs = &parts->catalogs] { catalogs->end_change(); }};
     // Rows go from here on. A statement that may have missed some does not say that it succeeded:
     // see SessionImpl::check_end().
     options.storage.before_install = [parts = parts.get()] {

@@ -10,6 +10,7 @@
 #include "runtime/wait.h"
 #include "runtime/worker_pool.h"
 #include "session/activity.h"
+#include "session/catalog_cache.h"
 #include "session/cluster_sessions.h"
 #include "session/instance.h"
 #include "session/node_counters.h"
@@ -19,25 +20,6 @@
 namespace aerolith {
 
 class SessionImpl;
-
-/// Picture of the catalog that all sessions share while nobody changes it.
-class CatalogCache {
-  public:
-    /// Null when it has to be read; `generation` then goes back with store().
-    CatalogPtr find(Oid database, std::uint64_t& generation) const;
-    /// Kept only if no change came in between.
-    void store(Oid database, CatalogPtr catalog, std::uint64_t generation);
-    /// Brackets the commit of a transaction that changed the catalog: nothing is cached in between.
-    void begin_change();
-    void end_change();
-    std::uint64_t generation() const { return generation_.load(std::memory_order_acquire); }
-
-  private:
-    mutable std::mutex mutex_;
-    std::atomic<std::uint64_t> generation_{1};
-    int changing_ = 0;
-    std::map<Oid, CatalogPtr> catalogs_;
-};
 
 /// Row ids for tables without a primary key: blocks of a logged sequence, handed out in order.
 class RowIdAllocator final : public RowIdSource {

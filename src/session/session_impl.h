@@ -175,6 +175,7 @@ class SessionImpl final : public Session, public StatementContext, public Intern
     Result<std::string> define(const ast::Statement& statement, UtilityHandler handler);
     Status load_catalog();
     Status read_catalog();
+    Status read_own_changes(bool only_new);
     /// Of the newest catalog: what the transaction's snapshot is too old for.
     Status mark_newer_indexes();
     Status begin_block(const ast::Statement& statement);
@@ -359,8 +360,8 @@ class SessionImpl final : public Session, public StatementContext, public Intern
     /// What catalog_ was made of, as long as there are such changes; nothing: they were undone.
     struct OwnCatalog {
         std::uint64_t generation = 0;
-        std::uint64_t changes = 0;
-        bool operator==(const OwnCatalog&) const = default;
+        std::size_t changes = 0;  // of store_
+        CatalogPtr catalog;
     };
     std::optional<OwnCatalog> own_catalog_;
     std::uint64_t last_log_index_ = 0;  // of the last transaction that wrote, in a cluster

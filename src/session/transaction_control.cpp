@@ -90,12 +90,10 @@ Status SessionImpl::load_catalog() {
 
 Status SessionImpl::read_catalog() {
     if (own_catalog_changes_) {
-        const OwnCatalog now{parts_.catalogs.generation(), store_->changes()};
-        if (own_catalog_ == now) return {};
-        transaction_->advance_command();
-        catalog_ = TRY(store_->load(parts_.storage->transactions().visible()));
-        use_.draft_types = publish_types(*catalog_, false);
-        own_catalog_ = now;
+        const bool has_same_base =
+            own_catalog_ && own_catalog_->generation == parts_.catalogs.generation();
+        if (has_same_base && own_catalog_->changes == store_->changes().size()) return {};
+        TRY(read_own_changes(has_same_base));
     } else {
         if (catalog_ && catalog_generation_ == parts_.catalogs.generation()) return {};
         use_.draft_types = nullptr;
@@ -105,6 +103,27 @@ Status SessionImpl::read_catalog() {
     }
     TRY(mark_newer_indexes());
     resolve_search_path();
+    return {};
+}
+
+/// The new ones over what was read before, or all of them over what is committed.
+Status SessionImpl::read_own_changes(bool only_new) {
+    transaction_->advance_command();
+    OwnCatalog own = only_new ? *own_catalog_ : OwnCatalog();
+    std::vector<std::string> all;
+    if (!only_new) {
+        use_.draft_types = nullptr;
+        own.catalog = TRY(committed_catalog(own.generation));
+        all = transaction_->catalog_keys();
+    }
+    const std::span<const std::string> keys =
+        only_new ? store_->changes().subspan(own.changes) : all;
+    own.catalog = TRY(store_->with_own_changes(*own.catalog, keys));
+    own.changes = store_->changes().size();
+    use_.draft_types =
+        publish_types(*own.catalog, false, store_->objects_at(keys), use_.draft_types);
+    catalog_ = own.catalog;
+    own_catalog_ = std::move(own);
     return {};
 }
 
@@ -173,7 +192,6 @@ Status SessionImpl::commit_beside(const CatalogChange& change, CancelToken* canc
 }
 
 Status SessionImpl::refresh_catalog() {
-    own_catalog_.reset();
     return load_catalog();
 }
 
@@ -230,8 +248,9 @@ Status SessionImpl::commit_written() noexcept {
     options.synchronous = hot_.synchronous_commit;
     options.notifications =
         pending_notifications_.begin_commit(parts_.notifications, database_, process_id_, mailbox_);
-    bool changes_catalog = own_catalog_changes_;
-    if (changes_catalog) parts_.catalogs.begin_change();
+    const std::vector<std::string> catalog_keys = transaction_->catalog_keys();
+    const bool changes_catalog = own_catalog_changes_ || !catalog_keys.empty();
+    if (changes_catalog) parts_.catalogs.begin_change(&catalog_keys);
     Status committed = transaction_->commit(options);
     if (committed.ok() && transaction_->log_index() != 0)
         last_log_index_ = transaction_->log_index();

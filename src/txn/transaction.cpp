@@ -277,6 +277,18 @@ bool Transaction::changes_catalog() const {
     return has_written_in(catalog);
 }
 
+std::vector<std::string> Transaction::catalog_keys() const {
+    std::vector<std::string> keys;
+    if (!write_set_) return keys;
+    std::string end;
+    append_big(end, kPreparedIndexId);
+    for (const auto& [key, version] : write_set_->entries()) {
+        if (key >= end) break;
+        keys.emplace_back(key);
+    }
+    return keys;
+}
+
 SavepointId Transaction::savepoint() {
     savepoints_.push_back({next_savepoint_, write_set_ ? write_set_->position() : 0,
                            session_.locks_.position(), dropped_indexes_.size()});

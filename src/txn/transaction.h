@@ -146,6 +146,8 @@ class Transaction {
     bool has_writes() const { return write_set_ != nullptr; }
     bool has_written_in(const KeySpan& span) const;
     bool changes_catalog() const;
+    /// Those of the catalog that it has written, undone ones included.
+    std::vector<std::string> catalog_keys() const;
 
     // --- Locks, held to the end or to the rollback of the savepoint they were taken in
     Result<LockOutcome> lock_row(std::string_view key, RowLockMode mode,

@@ -63,14 +63,12 @@ class ApplyContext {
     Status write(WriteEffect effect, std::string_view key, std::string_view row, Timestamp commit) {
         const std::uint32_t index =
             key.size() >= 4 ? load_big<std::uint32_t>(key.data()) : kFirstUserIndexId;
-        if (index < kFirstUserIndexId)
-            touches_catalog_ |= index < kPreparedIndexId;
-        else if (placement_ && !placement_->applies_to(key))
-            return {};
+        if (index < kPreparedIndexId) catalog_keys_.emplace_back(key);
+        if (index >= kFirstUserIndexId && placement_ && !placement_->applies_to(key)) return {};
         return batch_.write(effect, key, row, commit);
     }
-    /// Whether rows of the catalog are among what was written.
-    bool touches_catalog() const { return touches_catalog_; }
+    /// Of the catalog's rows among what was written.
+    const std::vector<std::string>& catalog_keys() const { return catalog_keys_; }
     void put_state(std::string_view name, std::string_view value) { batch_.put_state(name, value); }
     void erase_state(std::string_view name) { batch_.erase_state(name); }
     /// As it was before the batch; nothing: there is none. Stays until the batch is written.
@@ -147,7 +145,7 @@ class ApplyContext {
     std::optional<std::string_view> shard_map_;
     std::function<void()> on_progress_;
     bool is_large_ = false;
-    bool touches_catalog_ = false;
+    std::vector<std::string> catalog_keys_;
     bool takes_digests_ = false;
     bool has_digests_ = false;
     Timestamp last_commit_;

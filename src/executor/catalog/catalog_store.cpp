@@ -1,12 +1,15 @@
 #include "executor/catalog/catalog_store.h"
 
-#include "catalog/descriptor_codec.h"
+#include <set>
+
 #include "catalog/published_types.h"
 #include "common/bytes.h"
 #include "executor/catalog/statistics_codec.h"
 
 namespace aerolith {
 namespace {
+
+constexpr std::size_t kDescriptorKeySize = 13;
 
 /// Class and OID at the end of a descriptor's key.
 struct DescriptorKey {
@@ -15,7 +18,8 @@ struct DescriptorKey {
 };
 
 Result<DescriptorKey> parse_descriptor_key(std::string_view key) {
-    if (key.size() != 13) return Error(SqlState::kDataCorrupted, "catalog key is damaged");
+    if (key.size() != kDescriptorKeySize)
+        return Error(SqlState::kDataCorrupted, "catalog key is damaged");
     return DescriptorKey{static_cast<ObjectClass>(key[8]), load_big<Oid>(key.data() + 9)};
 }
 
@@ -59,6 +63,44 @@ Status add_row(std::string_view key, std::string_view row, Catalog& catalog) {
     return {};
 }
 
+void remove_row(const DescriptorKey& key, Catalog& catalog) {
+    switch (key.object_class) {
+        case ObjectClass::kDatabase:
+            return catalog.remove_database(key.oid);
+        case ObjectClass::kRole:
+            return catalog.remove_role(key.oid);
+        case ObjectClass::kSchema:
+            return catalog.remove_schema(key.oid);
+        case ObjectClass::kRelation:
+            return catalog.remove_relation(key.oid);
+        case ObjectClass::kStatistics:
+            return catalog.remove_statistics(key.oid);
+        default:
+            catalog.for_each_kind([&](auto& table) { table.remove(key.oid); });
+    }
+}
+
+using CatalogRows = std::vector<std::pair<std::string, std::string>>;
+
+Status add_rows(const CatalogRows& rows, Catalog& catalog) {
+    std::vector<Oid> added;
+    CatalogRows typed;  // what needs the types of the others
+    for (const auto& [key, row] : rows) {
+        const DescriptorKey parsed = TRY(parse_descriptor_key(key));
+        if (parsed.object_class == ObjectClass::kFunction ||
+            parsed.object_class == ObjectClass::kStatistics) {
+            typed.emplace_back(key, row);
+        } else {
+            TRY(add_row(key, row, catalog));
+            added.push_back(parsed.oid);
+        }
+    }
+    std::ranges::sort(added);
+    publish_types(catalog, false, added, nullptr);
+    for (const auto& [key, row] : typed) TRY(add_row(key, row, catalog));
+    return {};
+}
+
 }  // namespace
 
 Oid CatalogStore::scope_of(ObjectClass object_class) const {
@@ -89,7 +131,7 @@ std::string CatalogStore::name_key(ObjectClass object_class, Oid parent,
 }
 
 Status CatalogStore::load_scope(const Snapshot& snapshot, Oid scope, Catalog& catalog) {
-    std::vector<std::pair<std::string, std::string>> typed;  // what needs the types of the others
+    CatalogRows rows;
     std::string prefix;
     append_big(prefix, kDescriptorIndex);
     append_big(prefix, scope);
@@ -99,17 +141,10 @@ Status CatalogStore::load_scope(const Snapshot& snapshot, Oid scope, Catalog& ca
     for (;;) {
         TRY(cursor->next(batch, 1024));
         if (batch.empty()) break;
-        for (std::size_t i = 0; i < batch.size(); ++i) {
-            const ObjectClass object_class = TRY(parse_descriptor_key(batch.key(i))).object_class;
-            if (object_class == ObjectClass::kFunction || object_class == ObjectClass::kStatistics)
-                typed.emplace_back(batch.key(i), batch.value(i));
-            else
-                TRY(add_row(batch.key(i), batch.value(i), catalog));
-        }
+        for (std::size_t i = 0; i < batch.size(); ++i)
+            rows.emplace_back(batch.key(i), batch.value(i));
     }
-    publish_types(catalog, false);
-    for (const auto& [key, row] : typed) TRY(add_row(key, row, catalog));
-    return {};
+    return add_rows(rows, catalog);
 }
 
 Result<std::shared_ptr<Catalog>> CatalogStore::load(Timestamp now) {
@@ -122,6 +157,61 @@ Result<std::shared_ptr<Catalog>> CatalogStore::load(Timestamp now) {
     transaction_.unpin(snapshot);
     TRY(std::move(loaded));
     return catalog;
+}
+
+// All that has changed goes before any of it comes again: objects may have exchanged their names.
+
+Result<std::shared_ptr<Catalog>> CatalogStore::load(Timestamp now, const Catalog& older,
+                                                    std::span<const std::string> keys) {
+    auto catalog = std::make_shared<Catalog>(older);
+    catalog->set_read_at(now.value);
+    const Snapshot snapshot{now, UINT32_MAX};
+    CatalogRows rows;
+    auto read = [&]() -> Status {
+        for (const std::string& key : keys) {
+            remove_row(TRY(parse_descriptor_key(key)), *catalog);
+            RowBuffer row;
+            if (TRY(transaction_.get(snapshot, key, row))) rows.emplace_back(key, row.view());
+        }
+        return {};
+    };
+    transaction_.pin(snapshot);
+    Status loaded = read();
+    transaction_.unpin(snapshot);
+    TRY(std::move(loaded));
+    TRY(add_rows(rows, *catalog));
+    return catalog;
+}
+
+Result<std::shared_ptr<Catalog>> CatalogStore::with_own_changes(const Catalog& before,
+                                                                std::span<const std::string> keys) {
+    auto catalog = std::make_shared<Catalog>(before);
+    catalog->set_version(0);
+    CatalogRows rows;
+    for (const std::string& key : keys) {
+        if (!is_in_catalog(key, database_)) continue;
+        RowBuffer row;
+        const LatestVersion latest = TRY(transaction_.latest(key, row));
+        if (latest.source != LatestVersion::Source::kOwn) continue;
+        remove_row(TRY(parse_descriptor_key(key)), *catalog);
+        if (!latest.deleted) rows.emplace_back(key, row.view());
+    }
+    TRY(add_rows(rows, *catalog));
+    return catalog;
+}
+
+bool CatalogStore::is_in_catalog(std::string_view key, Oid database) {
+    if (key.size() != kDescriptorKeySize || load_big<IndexId>(key.data()) != kDescriptorIndex)
+        return false;
+    const Oid scope = load_big<Oid>(key.data() + sizeof(IndexId));
+    return scope == kInvalidOid || scope == database;
+}
+
+std::vector<Oid> CatalogStore::objects_at(std::span<const std::string> keys) const {
+    std::set<Oid> objects;
+    for (const std::string& key : keys)
+        if (is_in_catalog(key, database_)) objects.insert(parse_descriptor_key(key)->oid);
+    return {objects.begin(), objects.end()};
 }
 
 Result<bool> CatalogStore::claim_name(ObjectClass object_class, Oid parent, std::string_view name,
@@ -161,7 +251,7 @@ Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view k
 Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view bytes) {
     std::string key = descriptor_key(object_class, oid);
     TRY(lock_unchanged(object_class, key));
-    ++changes_;
+    changes_.push_back(key);
     return transaction_.put(key, bytes, PutKind::kReplace);
 }
 
@@ -184,7 +274,7 @@ Status CatalogStore::put(Oid table, const TableStatistics& statistics) {
 Status CatalogStore::erase(ObjectClass object_class, Oid oid) {
     std::string key = descriptor_key(object_class, oid);
     TRY(lock_unchanged(object_class, key));
-    ++changes_;
+    changes_.push_back(key);
     return transaction_.erase(key);
 }
 

@@ -44,6 +44,17 @@ class CatalogStore {
     /// not follow the statement's snapshot either.
     Result<std::shared_ptr<Catalog>> load(Timestamp now);
 
+    /// The same, made of an older one. `keys`: at least those of all rows that have changed since.
+    Result<std::shared_ptr<Catalog>> load(Timestamp now, const Catalog& older,
+                                          std::span<const std::string> keys);
+    /// `catalog` with what the transaction has written under these keys.
+    Result<std::shared_ptr<Catalog>> with_own_changes(const Catalog& catalog,
+                                                      std::span<const std::string> keys);
+    /// Whether the key is that of a descriptor which the catalog of this database has.
+    static bool is_in_catalog(std::string_view key, Oid database);
+    /// Of the descriptors among these keys; ascending, each once.
+    std::vector<Oid> objects_at(std::span<const std::string> keys) const;
+
     /// The descriptors that are put from here on are made of those of a catalog read then. One that
     /// somebody else has changed since is not put or erased: 40001.
     void set_read_at(std::uint64_t timestamp) { read_at_ = timestamp; }
@@ -64,8 +75,8 @@ class CatalogStore {
     }
     Status put(Oid table, const TableStatistics& statistics);
     Status erase(ObjectClass object_class, Oid oid);
-    /// Of descriptors so far: what was loaded before the last one is out of date.
-    std::uint64_t changes() const { return changes_; }
+    /// Keys of the descriptors that were put or erased, in that order, undone ones included.
+    std::span<const std::string> changes() const { return changes_; }
 
   private:
     Oid scope_of(ObjectClass object_class) const;
@@ -78,7 +89,7 @@ class CatalogStore {
     Transaction& transaction_;
     Oid database_;
     std::uint64_t read_at_ = UINT64_MAX;
-    std::uint64_t changes_ = 0;
+    std::vector<std::string> changes_;
     std::optional<Timestamp> conflict_;
 };
 
