@@ -60,12 +60,12 @@ statement
 createStatement
     : K_CREATE ( createDatabase | createSchema | createTable | createIndex | createView | createMaterializedView
                | createSequence | createRoutine | createTrigger | createPolicy | createType | createDomain | createRole
-               | createExtension | createAggregate | createOperator | createCast | unsupportedCreate )
+               | createExtension | createAggregate | createOperator | createCast | createEventTrigger | unsupportedCreate )
     ;
 
 alterStatement
     : K_ALTER ( alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterType
-              | alterDomain | alterAggregate | alterOperator | alterRole | alterGroup
+              | alterDomain | alterAggregate | alterOperator | alterEventTrigger | alterRole | alterGroup
               | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | unsupportedAlter )
     ;
 

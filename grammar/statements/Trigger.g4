@@ -11,3 +11,12 @@ transitionTable : (K_OLD | K_NEW) (K_TABLE | K_ROW) K_AS? colId ;
 triggerArgument : STRING | signedNumber | colLabel ;
 
 alterTrigger : K_TRIGGER word K_ON name (K_RENAME K_TO word | K_NO? K_DEPENDS anyTokens) ;
+
+createEventTrigger
+    : K_EVENT K_TRIGGER word K_ON colLabel (K_WHEN eventFilter (K_AND eventFilter)*)?
+      K_EXECUTE (K_FUNCTION | K_PROCEDURE) functionName LP RP
+    ;
+eventFilter : colId K_IN LP STRING (COMMA STRING)* RP ;
+alterEventTrigger
+    : K_EVENT K_TRIGGER word (K_ENABLE (K_REPLICA | K_ALWAYS)? | K_DISABLE | K_RENAME K_TO word | K_OWNER K_TO roleSpec)
+    ;

@@ -291,6 +291,13 @@ void fields(A& a, D& d) {
 }
 
 template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, EventTriggerDescriptor>
+void fields(A& a, D& d) {
+    head_fields(a, d);
+    a(d.event), a(d.function), a(d.enabled), a(d.tags);
+}
+
+template <class A, class D>
 requires std::is_same_v<std::remove_const_t<D>, EnumLabel>
 void fields(A& a, D& d) {
     a(d.oid), a(d.name), a(d.place);
@@ -458,6 +465,7 @@ OBJECT_KIND(FunctionDescriptor);
 OBJECT_KIND(TypeDescriptor);
 OBJECT_KIND(OperatorDescriptor);
 OBJECT_KIND(CastDescriptor);
+OBJECT_KIND(EventTriggerDescriptor);
 #undef OBJECT_KIND
 
 }  // namespace aerolith

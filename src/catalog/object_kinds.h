@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "catalog/cast_descriptor.h"
+#include "catalog/event_trigger_descriptor.h"
 #include "catalog/object_table.h"
 #include "catalog/operator_descriptor.h"
 #include "catalog/routine.h"
@@ -15,8 +16,9 @@ namespace aerolith {
 ///   kClass    its letter in keys
 ///   kCatalog  the OID of the system table that shows it
 ///   needs()   the functions, types and operators that it goes with; may hold built-in and invalid OIDs
-using ObjectTables = std::tuple<ObjectTable<Routine>, ObjectTable<TypeDescriptor>,
-                                ObjectTable<OwnOperator>, ObjectTable<CastDescriptor>>;
+using ObjectTables =
+    std::tuple<ObjectTable<Routine>, ObjectTable<TypeDescriptor>, ObjectTable<OwnOperator>,
+               ObjectTable<CastDescriptor>, ObjectTable<EventTriggerDescriptor>>;
 
 template <class Descriptor>
 concept ObjectDescriptor = requires {

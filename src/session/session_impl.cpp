@@ -10,6 +10,7 @@
 
 #include "session/cancel_timer.h"
 #include "session/delayed_answer.h"
+#include "session/event_triggers/event_triggers.h"
 #include "session/routines/routine_calls.h"
 #include "session/statements/session_statements.h"
 #include "types/type_info.h"
@@ -320,7 +321,7 @@ Result<std::string> SessionImpl::run_utility(const ast::Statement& statement, st
                      "cannot execute {} in a read-only transaction", command_words(statement.kind));
     }
     first_statement_done_ = true;
-    return define(statement, handler);
+    return with_event_triggers(statement, *this, [&] { return define(statement, handler); });
 }
 
 /// What it has changed by a catalog that others have changed meanwhile is undone, and done again:

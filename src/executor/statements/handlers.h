@@ -32,6 +32,10 @@ Result<std::string> execute_alter_operator(const ast::Statement& statement,
 Result<std::string> execute_create_cast(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_create_trigger(const ast::Statement& statement,
                                            StatementContext& context);
+Result<std::string> execute_create_event_trigger(const ast::Statement& statement,
+                                                 StatementContext& context);
+Result<std::string> execute_alter_event_trigger(const ast::Statement& statement,
+                                                StatementContext& context);
 Result<std::string> execute_owned(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_policy(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_create_type(const ast::Statement& statement, StatementContext& context);

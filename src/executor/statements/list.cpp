@@ -23,6 +23,8 @@ constexpr UtilityEntry kUtilities[] = {
     {ast::StatementKind::kAlterOperator, execute_alter_operator},
     {ast::StatementKind::kCreateCast, execute_create_cast},
     {ast::StatementKind::kCreateTrigger, execute_create_trigger},
+    {ast::StatementKind::kCreateEventTrigger, execute_create_event_trigger},
+    {ast::StatementKind::kAlterEventTrigger, execute_alter_event_trigger},
     {ast::StatementKind::kPolicy, execute_policy},
     {ast::StatementKind::kCreateType, execute_create_type},
     {ast::StatementKind::kCreateDomain, execute_create_domain},

@@ -1,6 +1,7 @@
 #include "executor/statements/objects.h"
 
 #include "executor/statements/authorize.h"
+#include "executor/statements/command_tag.h"
 #include "executor/statements/definitions.h"
 #include "executor/statements/names.h"
 #include "executor/statements/stored_expressions.h"
@@ -88,19 +89,12 @@ std::vector<SchemaObject> all_objects(StatementContext& context) {
 
 bool is_schema_object(ObjectType type) {
     return is_routine_type(type) || type == ObjectType::kType || type == ObjectType::kDomain ||
-           type == ObjectType::kOperator || type == ObjectType::kCast;
+           type == ObjectType::kOperator || type == ObjectType::kCast ||
+           type == ObjectType::kEventTrigger;
 }
 
 std::string alter_tag(ObjectType type) {
-    return type == ObjectType::kProcedure   ? "ALTER PROCEDURE"
-           : type == ObjectType::kRoutine   ? "ALTER ROUTINE"
-           : type == ObjectType::kType      ? "ALTER TYPE"
-           : type == ObjectType::kAggregate ? "ALTER AGGREGATE"
-           : type == ObjectType::kOperator  ? "ALTER OPERATOR"
-           : type == ObjectType::kDomain    ? "ALTER DOMAIN"
-           : type == ObjectType::kTrigger   ? "ALTER TRIGGER"
-           : type == ObjectType::kPolicy    ? "ALTER POLICY"
-                                            : "ALTER FUNCTION";
+    return "ALTER " + std::string(object_words(type));
 }
 
 Result<std::optional<SchemaObject>> find_object(ObjectType type,
@@ -108,6 +102,11 @@ Result<std::optional<SchemaObject>> find_object(ObjectType type,
                                                 StatementContext& context) {
     if (type == ObjectType::kOperator) return find_operator_object(reference, context);
     if (type == ObjectType::kCast) return find_cast_object(reference, context);
+    if (type == ObjectType::kEventTrigger) {
+        const auto trigger = context.catalog().objects<EventTriggerDescriptor>().find(
+            kInvalidOid, reference.name.base());
+        return trigger ? std::optional(object_of(*trigger, context)) : std::nullopt;
+    }
     if (is_routine_type(type)) {
         const std::vector<RoutinePtr> named = routines_named(reference.name, context);
         if (named.empty()) return std::optional<SchemaObject>();
@@ -173,6 +172,8 @@ Error missing_object(ObjectType type, const ast::ObjectReference& reference,
     const std::string name = written_name(reference.name);
     if (type == ObjectType::kType || type == ObjectType::kDomain)
         return error(SqlState::kUndefinedObject, "type \"{}\" does not exist", name);
+    if (type == ObjectType::kEventTrigger)
+        return error(SqlState::kUndefinedObject, "event trigger \"{}\" does not exist", name);
     Result<std::vector<Oid>> types = types_named(reference.argument_types, context);
     if (!types.ok()) return types.take_error();
     std::vector<std::string> shown;
@@ -226,10 +227,11 @@ Status move_object(const SchemaObject& object, Oid schema, std::string_view name
     TRY(context.store().release_name(object.object_class, object.head.schema, object.key));
     if (!TRY(context.store().claim_name(object.object_class, schema, key, object.head.oid))) {
         const SchemaDescriptor* descriptor = context.catalog().schema(schema);
+        if (!descriptor)
+            return error(SqlState::kDuplicateObject, "{} \"{}\" already exists", object.kind, name);
         return error(object.object_class == ObjectClass::kFunction ? SqlState::kDuplicateFunction
                                                                    : SqlState::kDuplicateObject,
-                     "{} {} already exists in schema \"{}\"", object.kind, name,
-                     descriptor ? descriptor->name : "");
+                     "{} {} already exists in schema \"{}\"", object.kind, name, descriptor->name);
     }
     Catalog renamed = context.catalog();
     Status put;

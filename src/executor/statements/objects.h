@@ -24,6 +24,7 @@ SchemaObject object_of(const FunctionDescriptor& function, StatementContext& con
 SchemaObject object_of(const TypeDescriptor& type, StatementContext& context);
 SchemaObject object_of(const OperatorDescriptor& op, StatementContext& context);
 SchemaObject object_of(const CastDescriptor& cast, StatementContext& context);
+SchemaObject object_of(const EventTriggerDescriptor& trigger, StatementContext& context);
 /// REQUIRES: it is there.
 SchemaObject object_of(Oid oid, StatementContext& context);
 std::vector<SchemaObject> all_objects(StatementContext& context);

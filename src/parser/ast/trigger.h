@@ -1,6 +1,7 @@
 #pragma once
 
 #include "parser/ast/expr.h"
+#include "parser/ast/object.h"
 #include "parser/ast/statement.h"
 
 namespace aerolith::ast {
@@ -27,6 +28,24 @@ struct CreateTriggerStatement : StatementOf<StatementKind::kCreateTrigger> {
     bool is_constraint = false;
     RelationName referenced;
     bool deferrable = false, initially_deferred = false;
+};
+
+struct CreateEventTriggerStatement : StatementOf<StatementKind::kCreateEventTrigger> {
+    /// WHEN variable IN (values)
+    struct Filter {
+        std::string_view variable;
+        List<std::string_view> values;
+    };
+    std::string_view name;
+    std::string_view event;
+    List<Filter> filters;
+    ObjectName function;
+};
+
+/// ENABLE and DISABLE.
+struct AlterEventTriggerStatement : StatementOf<StatementKind::kAlterEventTrigger> {
+    ObjectReference trigger;
+    char enabled = 'O';  ///< pg_event_trigger.evtenabled
 };
 
 }  // namespace aerolith::ast

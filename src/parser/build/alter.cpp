@@ -23,6 +23,8 @@ const ast::Statement* TreeBuilder::alter(Cursor c) {
             return alter_operator(body);
         case sql::RuleAlterTrigger:
             return alter_trigger(body);
+        case sql::RuleAlterEventTrigger:
+            return alter_event_trigger(body);
         case sql::RuleAlterPolicy:
             return alter_policy(body);
         case sql::RuleAlterType:

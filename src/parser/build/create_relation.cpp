@@ -23,6 +23,8 @@ const ast::Statement* TreeBuilder::create(Cursor c, int location) {
             return create_sequence(body);
         case sql::RuleCreateRoutine:
             return create_routine(body);
+        case sql::RuleCreateEventTrigger:
+            return create_event_trigger(body);
         case sql::RuleCreateAggregate:
             return create_aggregate(body);
         case sql::RuleCreateOperator:

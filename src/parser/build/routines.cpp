@@ -325,4 +325,43 @@ const ast::Statement* TreeBuilder::alter_trigger(Cursor c) {
     return alter_object(ast::ObjectType::kTrigger, trigger, c, location);
 }
 
+const ast::Statement* TreeBuilder::create_event_trigger(Cursor c) {
+    auto* trigger = make<ast::CreateEventTriggerStatement>(place(c.token()));
+    object_type(c);
+    trigger->name = ident(c);
+    c.accept(sql::K_ON);
+    trigger->event = ident(c);
+    std::vector<ast::CreateEventTriggerStatement::Filter> filters;
+    while (c.accept(sql::K_WHEN) || c.accept(sql::K_AND)) {
+        Cursor filter = c.enter();
+        const std::string_view variable = ident(filter);
+        std::vector<std::string_view> values;
+        for (; !filter.done(); filter.skip())
+            if (filter.is(sql::STRING)) values.push_back(string_value(filter.token()));
+        filters.push_back({variable, list(values)});
+    }
+    trigger->filters = list(filters);
+    c.accept(sql::K_EXECUTE);
+    c.skip();
+    trigger->function = object_name(c.enter());
+    return trigger;
+}
+
+const ast::Statement* TreeBuilder::alter_event_trigger(Cursor c) {
+    const int location = place(c.token());
+    const ast::ObjectType kind = object_type(c);
+    ast::ObjectReference trigger;
+    trigger.location = place(c.token());
+    trigger.name = plain_name(ident(c), trigger.location);
+    if (!c.is(sql::K_DISABLE) && !c.accept(sql::K_ENABLE))
+        return alter_object(kind, trigger, c, location);
+    auto* alter = make<ast::AlterEventTriggerStatement>(location);
+    alter->trigger = trigger;
+    alter->enabled = c.is(sql::K_DISABLE)   ? 'D'
+                     : c.is(sql::K_REPLICA) ? 'R'
+                     : c.is(sql::K_ALWAYS)  ? 'A'
+                                            : 'O';
+    return alter;
+}
+
 }  // namespace aerolith::build

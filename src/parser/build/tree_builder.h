@@ -367,6 +367,8 @@ class TreeBuilder {
                                        Cursor& c, int location);
     const ast::Statement* create_trigger(Cursor c);
     const ast::Statement* alter_trigger(Cursor c);
+    const ast::Statement* create_event_trigger(Cursor c);
+    const ast::Statement* alter_event_trigger(Cursor c);
 
     // definitions.cpp: aggregates, operators, casts
     const ast::Statement* create_aggregate(Cursor c);

@@ -28,6 +28,7 @@ Result<Value> call_catalog_function(SessionImpl& session, std::string_view name,
 std::span<const CatalogFunction> definition_functions();
 std::span<const CatalogFunction> program_functions();
 std::span<const CatalogFunction> cursor_calls();
+std::span<const CatalogFunction> event_trigger_calls();
 std::span<const CatalogFunction> visibility_functions();
 std::span<const CatalogFunction> privilege_functions();
 std::span<const CatalogFunction> comment_functions();

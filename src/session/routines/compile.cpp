@@ -171,7 +171,7 @@ void declare_trigger_variables(Compiler& compiler) {
     program.new_row = compiler.declare("new", {type_oid::kRecord});
     program.old_row = compiler.declare("old", {type_oid::kRecord});
     for (std::string_view name : {"tg_name", "tg_when", "tg_level", "tg_op", "tg_relname",
-                                  "tg_table_name", "tg_table_schema", "tg_event", "tg_tag"})
+                                  "tg_table_name", "tg_table_schema"})
         program.trigger_facts[std::string(name)] =
             compiler.declare(std::string(name), {type_oid::kText});
     program.trigger_facts["tg_relid"] = compiler.declare("tg_relid", {type_oid::kOid});
@@ -202,6 +202,9 @@ Status read_plpgsql(const FunctionDescriptor& function, Compiler& compiler) {
                            : Variables::Conflict::kRefuse;
     program.found = compiler.declare("found", {type_oid::kBool});
     if (compiler.is_trigger) declare_trigger_variables(compiler);
+    if (function.result == kEventTriggerType)
+        for (const char* name : {"tg_event", "tg_tag"})
+            program.trigger_facts[name] = compiler.declare(name, {type_oid::kText});
     std::string body = function.body;
     for (char& c : body) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
     program.reads_trigger_facts = body.find("tg_") != std::string::npos;
@@ -217,13 +220,22 @@ Status read_plpgsql(const FunctionDescriptor& function, Compiler& compiler) {
 
 Result<std::shared_ptr<Program>> compile(const FunctionDescriptor& function, std::vector<Oid> types,
                                          FunctionSql& sql, bool checks) {
+    if (function.result == kTriggerType || function.result == kEventTriggerType) {
+        if (function.language == "sql")
+            return error(SqlState::kInvalidFunctionDefinition,
+                         "SQL functions cannot return type {}", format_type({function.result}));
+        if (function.result == kEventTriggerType && !function.parameters.empty())
+            return Error(SqlState::kInvalidFunctionDefinition,
+                         "event trigger functions cannot have declared arguments");
+    }
     auto program = std::make_shared<Program>();
     program->name = function.name + "(";
     for (Oid type : function.input_types())
         program->name += (program->name.ends_with('(') ? "" : ",") + format_type({type});
     program->name += ")";
-    Compiler compiler(*program, sql, function.returns_set, {function.result});
-    compiler.is_trigger = function.result == kTriggerType || function.result == kEventTriggerType;
+    Compiler compiler(*program, sql, function.returns_set,
+                      {function.result == kEventTriggerType ? type_oid::kVoid : function.result});
+    compiler.is_trigger = function.result == kTriggerType;
     compiler.checks = checks;
     declare_parameters(function, types, compiler);
     TRY(function.language == "sql" ? read_sql(function, compiler)

@@ -4,6 +4,7 @@
 #include "executor/spill/row_spool.h"
 #include "planner/physical/builder.h"
 #include "runtime/stack_depth.h"
+#include "session/event_triggers/event_triggers.h"
 #include "session/routines/compile.h"
 #include "session/routines/plpgsql/compiler.h"
 #include "session/session_impl.h"
@@ -215,6 +216,9 @@ Status RoutineCalls::call(const Routine& routine, std::span<const Vector> argume
     std::vector<Oid> types;
     for (const Vector& argument : arguments) types.push_back(argument.type().oid);
     const ProgramPtr program = TRY(program_of(routine, std::move(types)));
+    if (!program->trigger_facts.empty())
+        return Error(SqlState::kFeatureNotSupported,
+                     "trigger functions can only be called as triggers");
     const Type wanted = out.type();
     for (std::size_t row = 0; row < count; ++row) {
         TRY(session_.eval().check_interrupts());
@@ -491,6 +495,20 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
                                 row.size(), call.fields.size()));
     outcome.row = std::move(row);
     return outcome;
+}
+
+Status RoutineCalls::fire(const Routine& routine, const DdlEvent& event) {
+    const ProgramPtr program = TRY(program_of(routine, {}));
+    Activation function(*program, sql_);
+    function.result_type = {type_oid::kVoid};
+    TRY(give_arguments(function, {}));
+    for (const auto& [fact, text] :
+         {std::pair("tg_event", event.name), std::pair("tg_tag", event.tag)})
+        if (const auto found = program->trigger_facts.find(fact);
+            found != program->trigger_facts.end())
+            function.values[program->variables[found->second].slot] = Value::text(text);
+    const ScopedValue fired(event_, &event);
+    return run(*program, routine, function);
 }
 
 Status RoutineCalls::check(const FunctionDescriptor& function) {

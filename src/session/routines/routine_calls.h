@@ -13,6 +13,8 @@
 
 namespace aerolith {
 
+struct DdlEvent;
+
 /// Calls of the functions that a session's statements make; keeps what it has compiled.
 class RoutineCalls {
   public:
@@ -30,6 +32,10 @@ class RoutineCalls {
     /// The trigger's function, if its WHEN holds: gives the row that it wants in the place of the new
     /// one.
     Result<TriggerOutcome> fire(const TriggerCall& call);
+    /// The function of an event trigger.
+    Status fire(const Routine& routine, const DdlEvent& event);
+    /// The innermost that is being fired; null: none.
+    const DdlEvent* event() const { return event_; }
     /// Reads the body, as CREATE FUNCTION does before it takes it.
     Status check(const FunctionDescriptor& function);
     /// See EvalContext::check_domain().
@@ -79,6 +85,7 @@ class RoutineCalls {
     };
     std::map<Oid, Condition> conditions_;  // of triggers
     int trigger_depth_ = 0;
+    const DdlEvent* event_ = nullptr;
     int depth_ = 0;
     bool may_end_transaction_ = false;
 };

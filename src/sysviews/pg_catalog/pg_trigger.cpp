@@ -56,4 +56,15 @@ Status produce_pg_trigger(SystemViewContext& context, const VirtualTable::Emit& 
     return {};
 }
 
+Status produce_pg_event_trigger(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_event_trigger", emit);
+    for (const auto& [oid, trigger] : context.session.catalog().objects<EventTriggerDescriptor>()) {
+        row.set("oid", oid).set("evtname", trigger->name).set("evtevent", trigger->event);
+        if (!trigger->tags.empty()) row.set("evttags", array_text(trigger->tags));
+        row.set("evtowner", trigger->owner).set("evtfoid", trigger->function);
+        TRY(row.set("evtenabled", trigger->enabled).emit());
+    }
+    return {};
+}
+
 }  // namespace aerolith

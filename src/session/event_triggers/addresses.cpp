@@ -1,0 +1,186 @@
+#include "session/event_triggers/addresses.h"
+
+#include "executor/statements/names.h"
+#include "planner/deparse/catalog_names.h"
+#include "session/catalog_functions/comments.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+class AddressList {
+  public:
+    explicit AddressList(const Catalog& catalog) : catalog_(catalog), names_{catalog, {}} {}
+
+    void add(const SchemaDescriptor& schema) {
+        all.push_back({kSchemaClass,
+                       schema.oid,
+                       0,
+                       "schema",
+                       "",
+                       schema.name,
+                       quoted_name(schema.name),
+                       {schema.name},
+                       {},
+                       false,
+                       schema.comment});
+    }
+
+    void add(const RelationDescriptor& relation) {
+        const ObjectAddress whole =
+            in_schema(kRelationClass, relation, std::string(relation_kind_name(relation.kind)));
+        all.push_back(whole);
+        if (relation.row_type != kInvalidOid) {
+            add_type_part(relation.row_type);
+            add_type_part(relation.row_array());
+        }
+        for (const ColumnDescriptor& column : relation.columns) {
+            if (column.dropped) continue;
+            ObjectAddress& part = add_part(kRelationClass, relation.oid, whole.type + " column",
+                                           column.name, column.comment);
+            part.column = column.number;
+            part.identity = whole.identity + "." + quoted_name(column.name);
+            if (column.default_sql.empty() || column.identity) continue;
+            const std::string identity = "for " + part.identity;
+            add_part(kDefaultClass, column.default_oid, "default value", column.name, "").identity =
+                identity;
+        }
+        for (const ConstraintDescriptor& each : relation.constraints)
+            add_part(kConstraintClass, each.oid, "table constraint", each.name, each.comment);
+        for (const IndexDescriptor& index : relation.indexes) {
+            ObjectHead head{index.oid, relation.schema, index.name, kInvalidOid, {}, index.comment};
+            all.emplace_back(in_schema(kRelationClass, head, "index")).is_part = true;
+        }
+        for (const TriggerDescriptor& each : relation.triggers)
+            add_part(kTriggerClass, each.oid, "trigger", each.name, each.comment);
+        for (const PolicyDescriptor& each : relation.policies)
+            add_part(kPolicyClass, each.oid, "policy", each.name, each.comment);
+    }
+
+    void add(const FunctionDescriptor& function) {
+        add_with_arguments(in_schema(function.kCatalog, function,
+                                     function.kind == 'a'   ? "aggregate"
+                                     : function.kind == 'p' ? "procedure"
+                                                            : "function"),
+                           function.input_types());
+    }
+    void add(const OperatorDescriptor& op) {
+        ObjectAddress address = in_schema(op.kCatalog, op, "operator");
+        address.identity = quoted_name(address.schema) + "." + op.name;
+        add_with_arguments(std::move(address), {op.left, op.right});
+    }
+    void add(const TypeDescriptor& type) {
+        ObjectAddress& whole = all.emplace_back(in_schema(type.kCatalog, type, "type"));
+        whole.names = {whole.identity};
+        add_type_part(type.array);
+    }
+    void add(const CastDescriptor& cast) {
+        const std::string source = type_name(cast.spec.source),
+                          target = type_name(cast.spec.target);
+        all.push_back({cast.kCatalog,
+                       cast.oid,
+                       0,
+                       "cast",
+                       "",
+                       "",
+                       fmt::format("({} AS {})", source, target),
+                       {source},
+                       {target},
+                       false,
+                       cast.comment});
+    }
+    void add(const EventTriggerDescriptor&) {}
+
+    std::vector<ObjectAddress> all;
+
+  private:
+    static constexpr Oid kDefaultClass = 2604;
+
+    /// With its schema, unless SQL has words of its own for it.
+    std::string type_name(Oid type) const {
+        if (type == kInvalidOid) return "NONE";
+        const std::string name = names_.type({type});
+        const TypeInfo& info = type_info(type);
+        const TypeInfo& element = name.ends_with("[]") ? type_info(info.element) : info;
+        constexpr std::string_view kWords[] = {"numeric", "interval", "bit"};
+        const bool is_word =
+            element.sql_name != element.name || std::ranges::count(kWords, element.name);
+        return element.oid >= kFirstUserOid || is_word ? name : "pg_catalog." + name;
+    }
+
+    ObjectAddress in_schema(Oid catalog, const ObjectHead& object, std::string type) const {
+        const SchemaDescriptor* found = catalog_.schema(object.schema);
+        std::string schema = found ? found->name : "";
+        if (schema.starts_with(kTemporarySchema)) schema = "pg_temp";
+        return {catalog,
+                object.oid,
+                0,
+                std::move(type),
+                schema,
+                object.name,
+                quoted_name(schema) + "." + quoted_name(object.name),
+                {schema, object.name},
+                {},
+                false,
+                object.comment};
+    }
+
+    void add_with_arguments(ObjectAddress address, const std::vector<Oid>& types) {
+        for (Oid type : types) address.arguments.push_back(type_name(type));
+        address.name.clear();
+        address.identity += fmt::format("({})", fmt::join(address.arguments, ","));
+        all.push_back(std::move(address));
+    }
+
+    ObjectAddress& add_part(Oid catalog, Oid oid, std::string type, const std::string& name,
+                            const std::string& comment) {
+        const ObjectAddress& whole = all.front();
+        ObjectAddress part{catalog,
+                           oid,
+                           0,
+                           std::move(type),
+                           whole.schema,
+                           "",
+                           quoted_name(name) + " on " + whole.identity,
+                           whole.names,
+                           {},
+                           true,
+                           comment};
+        part.names.push_back(name);
+        return all.emplace_back(std::move(part));
+    }
+
+    /// The type of the rows of a relation, or that of arrays.
+    void add_type_part(Oid oid) {
+        const ObjectAddress& whole = all.front();
+        const bool is_array = type_info(oid).category == 'A';
+        const std::string identity = whole.identity + (is_array ? "[]" : "");
+        ObjectAddress part{TypeDescriptor::kCatalog,
+                           oid,
+                           0,
+                           "type",
+                           whole.schema,
+                           (is_array ? "_" : "") + whole.name,
+                           identity,
+                           {identity},
+                           {},
+                           true,
+                           ""};
+        all.push_back(std::move(part));
+    }
+
+    const Catalog& catalog_;
+    const CatalogNames names_;
+};
+
+}  // namespace
+
+std::vector<ObjectAddress> addresses_of(Oid oid, const Catalog& catalog) {
+    AddressList addresses(catalog);
+    if (const SchemaDescriptor* schema = catalog.schema(oid)) addresses.add(*schema);
+    if (const RelationPtr relation = catalog.relation(oid)) addresses.add(*relation);
+    catalog.with_object(oid, [&](const auto& object) { addresses.add(object); });
+    return std::move(addresses.all);
+}
+
+}  // namespace aerolith

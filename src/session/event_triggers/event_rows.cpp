@@ -1,0 +1,191 @@
+#include "session/event_triggers/event_rows.h"
+
+#include "executor/statements/command_tag.h"
+#include "functions/text/text_functions.h"
+#include "parser/ast/all.h"
+#include "session/event_triggers/addresses.h"
+#include "types/array/array.h"
+
+namespace aerolith {
+namespace {
+
+using Addresses = std::vector<ObjectAddress>;
+
+Value oid_column(Oid oid) {
+    return Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(oid));
+}
+
+Value text_or_null(std::string_view text) {
+    return text.empty() ? Value::null({type_oid::kText}) : Value::text(text);
+}
+
+Value text_array(const std::vector<std::string>& texts) {
+    ArrayBuilder array(type_oid::kText);
+    for (const std::string& text : texts) array.add(Datum::of(std::string_view(text)));
+    std::string bytes;
+    array.finish(bytes);
+    return Value::of<std::string_view>({type_oid::kTextArray}, bytes);
+}
+
+std::string in_capitals(std::string_view text) {
+    std::string capitals;
+    upper_text(text, capitals);
+    return capitals;
+}
+
+const ObjectAddress* same_in(const Addresses& addresses, const ObjectAddress& wanted) {
+    const auto found =
+        std::ranges::find_if(addresses, [&](const auto& each) { return each.is(wanted); });
+    return found == addresses.end() ? nullptr : &*found;
+}
+
+/// Whether the statement drops it by its name.
+bool is_named(const ObjectAddress& object, const CatalogDifference& difference) {
+    if (difference.tag == "DROP OWNED") return !object.is_part;
+    if (const auto* alter = difference.statement.try_as<ast::AlterTableStatement>())
+        return std::ranges::any_of(alter->commands, [&](const ast::AlterTableCommand& command) {
+            return command.name == object.names.back() &&
+                   ((command.kind == ast::AlterTableKind::kDropColumn && object.column != 0) ||
+                    (command.kind == ast::AlterTableKind::kDropConstraint &&
+                     object.type == "table constraint") ||
+                    (command.kind == ast::AlterTableKind::kDropDefault &&
+                     object.type == "default value"));
+        });
+    const auto* drop = difference.statement.try_as<ast::DropStatement>();
+    if (!drop) return false;
+    const std::string_view words =
+        drop->object_type == ast::ObjectType::kDomain ? "TYPE" : object_words(drop->object_type);
+    const bool is_of_kind = words == "ROUTINE" ? object.catalog == FunctionDescriptor::kCatalog
+                                               : in_capitals(object.type) == words;
+    return is_of_kind && std::ranges::any_of(drop->objects, [&](const ast::ObjectReference& named) {
+               const ast::ObjectName& name = named.name;
+               return name.empty() ||
+                      (name.base() == (object.name.empty() ? object.names.back() : object.name) &&
+                       (!name.qualified() || name.parts[name.parts.size() - 2] == object.schema));
+           });
+}
+
+bool is_owned_sequence(Oid oid, const Catalog& catalog) {
+    const RelationPtr relation = catalog.relation(oid);
+    return relation && relation->sequence && relation->sequence->owner_table != kInvalidOid;
+}
+
+/// Whether a part of a table is a default that names a sequence or function which has gone.
+bool has_lost_a_need(const ObjectAddress& part, Oid table, const CatalogDifference& difference) {
+    if (part.type != "default value") return false;
+    const ColumnDescriptor& column =
+        *difference.before.relation(table)->find_column(part.names.back());
+    return std::ranges::any_of(column.default_uses, [&](Oid used) {
+        return addresses_of(used, difference.after).empty();
+    });
+}
+
+std::vector<Value> command_row(const ObjectAddress& object, std::string_view tag,
+                               bool in_extension) {
+    return {oid_column(object.catalog),
+            oid_column(object.oid),
+            Value::int4(object.column),
+            Value::text(tag),
+            Value::text(object.type),
+            text_or_null(object.type == "policy" || object.type == "trigger" ? "" : object.schema),
+            Value::text(object.identity),
+            Value::boolean(in_extension)};
+}
+
+/// Of an object that was there before, the part that a statement is about; null: all of it.
+const ObjectAddress* changed_part(const Addresses& before, const Addresses& after,
+                                  const CatalogDifference& difference) {
+    const std::string_view tag = difference.tag;
+    const std::string kind = in_capitals(after.front().type);
+    const bool is_about_part = tag == "COMMENT" || tag.substr(tag.find(' ') + 1) != kind ||
+                               difference.statement.is<ast::RenameStatement>();
+    if (!is_about_part || before.front().identity != after.front().identity) return nullptr;
+    const auto* policy = difference.statement.try_as<ast::PolicyStatement>();
+    const auto* trigger = difference.statement.try_as<ast::CreateTriggerStatement>();
+    for (const ObjectAddress& part : after) {
+        const ObjectAddress* old = same_in(before, part);
+        const bool is_it =
+            policy    ? part.type == "policy" && part.names.back() == policy->name
+            : trigger ? part.type == "trigger" && part.names.back() == trigger->name
+                      : !old || old->identity != part.identity || old->comment != part.comment;
+        if (is_it) return &part;
+    }
+    return nullptr;
+}
+
+}  // namespace
+
+EventRows dropped_objects(const CatalogDifference& difference) {
+    EventRows named, others;
+    for (Oid oid : difference.objects) {
+        const Addresses before = addresses_of(oid, difference.before),
+                        after = addresses_of(oid, difference.after);
+        const bool whole_is_named =
+            after.empty() && !before.empty() && is_named(before.front(), difference);
+        for (const ObjectAddress& object : before) {
+            if (same_in(after, object) || (after.empty() && object.column != 0)) continue;
+            const bool original = is_named(object, difference);
+            const bool is_automatic =
+                is_owned_sequence(oid, difference.before) ||
+                (object.is_part && (after.empty() || difference.tag == "ALTER TABLE") &&
+                 !has_lost_a_need(object, oid, difference));
+            (original || whole_is_named ? named : others)
+                .push_back({oid_column(object.catalog), oid_column(object.oid),
+                            Value::int4(object.column), Value::boolean(original),
+                            Value::boolean(!original && !is_automatic),
+                            Value::boolean(object.schema == "pg_temp"), Value::text(object.type),
+                            text_or_null(object.schema), text_or_null(object.name),
+                            Value::text(object.identity), text_array(object.names),
+                            text_array(object.arguments)});
+        }
+    }
+    named.insert(named.end(), others.begin(), others.end());
+    return named;
+}
+
+EventRows ddl_commands(const CatalogDifference& difference) {
+    const std::string_view tag = difference.tag;
+    if (tag.starts_with("DROP")) return {};
+    if (const auto* grant = difference.statement.try_as<ast::GrantStatement>()) {
+        std::vector<Value> row = command_row({}, tag, false);
+        for (std::size_t of_object : {0u, 1u, 2u, 6u})
+            row[of_object] = Value::null(row[of_object].type());
+        row[4] = Value::text(object_words(grant->object_type));
+        return {row};
+    }
+    const bool in_extension = tag == "CREATE EXTENSION";
+    EventRows first, made, last;
+    bool has_altered = false;
+    for (Oid oid : difference.objects) {
+        const Addresses before = addresses_of(oid, difference.before),
+                        after = addresses_of(oid, difference.after);
+        if (after.empty()) continue;
+        const ObjectAddress& whole = after.front();
+        const bool is_serial = is_owned_sequence(oid, difference.after);
+        if (!before.empty()) {
+            // Others that are written have SQL that names it, or belong to it.
+            if ((is_serial && !tag.ends_with("SEQUENCE") && tag != "COMMENT") ||
+                std::exchange(has_altered, true))
+                continue;
+            const ObjectAddress* part = changed_part(before, after, difference);
+            made.push_back(command_row(part ? *part : whole, tag, in_extension));
+            continue;
+        }
+        const bool is_by_the_way = in_extension || is_serial || tag == "CREATE SCHEMA";
+        if (whole.type == "schema" && whole.name.starts_with(kTemporarySchema)) continue;
+        (is_serial ? first : made)
+            .push_back(command_row(
+                whole, is_by_the_way ? "CREATE " + in_capitals(whole.type) : std::string(tag),
+                in_extension));
+        if (is_serial && tag != "CREATE SEQUENCE")
+            last.push_back(command_row(whole, "ALTER SEQUENCE", in_extension));
+        for (const ObjectAddress& part : after)
+            if (part.type == "index")
+                made.push_back(command_row(part, "CREATE INDEX", in_extension));
+    }
+    for (const EventRows* rows : {&made, &last})
+        first.insert(first.end(), rows->begin(), rows->end());
+    return first;
+}
+
+}  // namespace aerolith

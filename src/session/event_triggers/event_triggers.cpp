@@ -1,0 +1,95 @@
+#include "session/event_triggers/event_triggers.h"
+
+#include <set>
+
+#include "executor/statements/command_tag.h"
+#include "session/catalog_functions/list.h"
+#include "session/routines/routine_calls.h"
+#include "session/session_impl.h"
+
+namespace aerolith {
+namespace {
+
+/// In the order of their names.
+Status fire_event(const DdlEvent& event, SessionImpl& session) {
+    const char role = session.settings().value("session_replication_role") == "replica" ? 'R' : 'O';
+    std::map<std::string, RoutinePtr> functions;
+    for (const auto& [oid, trigger] : session.catalog().objects<EventTriggerDescriptor>())
+        if (trigger->event == event.name && (trigger->enabled == 'A' || trigger->enabled == role) &&
+            (trigger->tags.empty() || std::ranges::count(trigger->tags, event.tag) > 0))
+            functions[trigger->name] = session.catalog().routines().find(trigger->function);
+    const SessionEval::Away away(static_cast<SessionEval&>(session.eval()),
+                                 *session.parts().workers);
+    for (const auto& [name, function] : functions) {
+        const FunctionSql::OwnSnapshot snapshot(session.routines().sql(), true);
+        if (function) TRY(session.routines().fire(*function, event));
+    }
+    return {};
+}
+
+/// Each once, where it was written first.
+std::vector<Oid> written_since(std::size_t first, const CatalogStore& store) {
+    std::vector<Oid> objects;
+    std::set<Oid> seen;
+    for (const std::string& key : store.changes().subspan(first))
+        for (Oid oid : store.objects_at({&key, 1}))
+            if (seen.insert(oid).second) objects.push_back(oid);
+    return objects;
+}
+
+/// With no arguments the number of rows, with a row and a column their value.
+Result<Value> event_value(SessionImpl& session, const std::vector<Value>& arguments,
+                          std::string_view event_name, std::string_view complaint) {
+    const DdlEvent* event = session.routines().event();
+    if (!event || (event->name != event_name && event_name == "sql_drop"))
+        return Error(SqlState::kEventTriggerProtocolViolated, std::string(complaint));
+    const std::size_t count = event->name == event_name ? event->rows.size() : 0;
+    if (arguments.empty()) return Value::int8(static_cast<std::int64_t>(count));
+    auto at = [&](std::size_t i) {
+        return static_cast<std::size_t>(arguments[i].as<std::int64_t>());
+    };
+    return event->rows.at(at(0)).at(at(1));
+}
+
+constexpr CatalogFunction kEventCalls[] = {
+    {"pg_event_trigger_dropped_objects",
+     [](SessionImpl& session, const std::vector<Value>& arguments) {
+         return event_value(session, arguments, "sql_drop",
+                            "pg_event_trigger_dropped_objects() can only be called in a sql_drop "
+                            "event trigger function");
+     }},
+    {"pg_event_trigger_ddl_commands",
+     [](SessionImpl& session, const std::vector<Value>& arguments) {
+         return event_value(
+             session, arguments, "ddl_command_end",
+             "pg_event_trigger_ddl_commands() can only be called in an event trigger function");
+     }},
+};
+
+}  // namespace
+
+Result<std::string> with_event_triggers(const ast::Statement& statement, SessionImpl& session,
+                                        const std::function<Result<std::string>()>& run) {
+    if (session.catalog().objects<EventTriggerDescriptor>().empty()) return run();
+    const std::string tag = event_tag(statement);
+    if (tag.empty()) return run();
+    TRY(session.transaction().begin_statement());
+    TRY(fire_event({"ddl_command_start", tag, {}}, session));
+    const Catalog before = session.catalog();
+    const std::uint64_t transaction = session.transaction_count();
+    const std::size_t known = session.store().changes().size();
+    std::string result = TRY(run());
+    const std::size_t first = transaction == session.transaction_count() ? known : 0;
+    const CatalogDifference difference{statement, tag, before, session.catalog(),
+                                       written_since(first, session.store())};
+    const EventRows dropped = dropped_objects(difference), commands = ddl_commands(difference);
+    if (!dropped.empty()) TRY(fire_event({"sql_drop", tag, dropped}, session));
+    TRY(fire_event({"ddl_command_end", tag, commands}, session));
+    return result;
+}
+
+std::span<const CatalogFunction> event_trigger_calls() {
+    return kEventCalls;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,22 @@
+-- Aggregates, operators, casts and event triggers, with what needs them: a dump has to make them first.
+CREATE EXTENSION citext;
+CREATE SCHEMA tools;
+CREATE TYPE tools.grade AS ENUM ('low', 'high');
+CREATE FUNCTION tools.grade_of(integer) RETURNS tools.grade LANGUAGE sql IMMUTABLE
+    AS $$SELECT (CASE WHEN $1 > 5 THEN 'high' ELSE 'low' END)::tools.grade$$;
+CREATE CAST (integer AS tools.grade) WITH FUNCTION tools.grade_of(integer) AS ASSIGNMENT;
+CREATE CAST (text AS tools.grade) WITH INOUT;
+CREATE FUNCTION tools.near(integer, integer) RETURNS boolean LANGUAGE sql IMMUTABLE AS 'SELECT abs($1 - $2) < 2';
+CREATE OPERATOR tools.~=~ (LEFTARG = integer, RIGHTARG = integer, FUNCTION = tools.near, COMMUTATOR = OPERATOR(tools.~=~),
+    RESTRICT = eqsel, JOIN = eqjoinsel);
+CREATE AGGREGATE tools.product (factor integer) (SFUNC = int4mul, STYPE = integer, INITCOND = '1', FINALFUNC = tools.grade_of);
+COMMENT ON AGGREGATE tools.product (integer) IS 'graded';
+COMMENT ON OPERATOR tools.~=~ (integer, integer) IS 'about';
+COMMENT ON CAST (integer AS tools.grade) IS 'above five';
+CREATE TABLE tools.mark (pupil citext PRIMARY KEY CHECK (pupil <> 'nobody'), points integer CHECK (NOT points OPERATOR(tools.~=~) 100));
+INSERT INTO tools.mark VALUES ('Ann', 3);
+CREATE VIEW tools.average AS
+    SELECT tools.product(points), max(points::tools.grade) FROM tools.mark WHERE points OPERATOR(tools.~=~) 4 AND pupil LIKE 'a%';
+CREATE FUNCTION tools.notice() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN NULL; END';
+CREATE EVENT TRIGGER dropping ON sql_drop WHEN TAG IN ('DROP TABLE', 'DROP VIEW') EXECUTE FUNCTION tools.notice();
+ALTER EVENT TRIGGER dropping ENABLE ALWAYS;
