@@ -9,6 +9,7 @@
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
 #include "executor/statements/role_rights.h"
+#include "parser/ast/grant.h"
 #include "planner/deparse/catalog_names.h"
 #include "security/scram.h"
 #include "types/type_info.h"
@@ -70,6 +71,27 @@ Result<std::vector<std::string>> objects_of(Oid role, StatementContext& context)
     return lines;
 }
 
+bool names_members(const ast::RoleOption& entry) {
+    return entry.option.name == "rolemembers" || entry.option.name == "adminmembers";
+}
+
+/// ROLE, ADMIN and USER, once the role is there: as GRANT and REVOKE do it.
+Status change_members(const std::string& role, ast::List<ast::RoleOption> options, bool adds,
+                      StatementContext& context) {
+    ast::Privilege granted;
+    granted.name = role;
+    for (const ast::RoleOption& entry : options) {
+        if (!names_members(entry)) continue;
+        ast::GrantRoleStatement grant;
+        grant.is_grant = adds;
+        grant.granted_roles = {&granted, 1};
+        grant.grantees = entry.roles;
+        grant.admin_option = entry.option.name == "adminmembers";
+        TRY(execute_grant_role(grant, context));
+    }
+    return {};
+}
+
 Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, StatementContext& context) {
     const ast::Option& option = entry.option;
     bool on = option.integer != 0;
@@ -115,6 +137,8 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
             TRY(check_may_grant(*group, context));
             role.member_of.push_back({group->oid, context.current_role(), false});
         }
+    } else if (names_members(entry)) {
+        // See change_members().
     } else if (option.name == "sysid") {
         context.notice(Severity::kNotice, "SYSID can no longer be specified");
     } else {
@@ -143,6 +167,7 @@ Result<std::string> execute_create_role(const ast::Statement& syntax, StatementC
     }
     TRY(context.store().put(role));
     TRY(context.catalog_changed());
+    TRY(change_members(role.name, statement.options, true, context));
     return std::string("CREATE ROLE");
 }
 
@@ -154,6 +179,7 @@ Result<std::string> execute_alter_role(const ast::Statement& syntax, StatementCo
         TRY(apply_option(option, changed, context));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
+    TRY(change_members(changed.name, statement.options, statement.action > 0, context));
     return std::string("ALTER ROLE");
 }
 

@@ -2,13 +2,66 @@
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
-#include "parser/ast/create_schema.h"
+#include "functions/text/text_functions.h"
+#include "parser/ast/all.h"
 
 namespace aerolith {
+namespace {
+
+/// Of the relation that a statement makes, or makes something for; empty: it says none.
+std::string_view schema_of_element(const ast::Statement& element) {
+    if (const auto* sequence = element.try_as<ast::CreateSequenceStatement>())
+        return sequence->sequence.schema;
+    if (const auto* table = element.try_as<ast::CreateTableStatement>())
+        return table->relation.schema;
+    if (const auto* view = element.try_as<ast::CreateViewStatement>()) return view->view.schema;
+    if (const auto* index = element.try_as<ast::CreateIndexStatement>())
+        return index->relation.schema;
+    if (const auto* trigger = element.try_as<ast::CreateTriggerStatement>())
+        return trigger->table.schema;
+    return {};
+}
+
+/// By their kinds, so that each finds what it is about.
+Status run_elements(ast::List<const ast::Statement*> elements, StatementContext& context) {
+    using enum ast::StatementKind;
+    constexpr ast::StatementKind kOrder[] = {kCreateSequence, kCreateTable,   kCreateView,
+                                             kCreateIndex,    kCreateTrigger, kGrant};
+    for (const ast::Statement* element : elements)
+        if (std::ranges::count(kOrder, element->kind) == 0)
+            return not_supported("this statement inside CREATE SCHEMA", element->location);
+    for (ast::StatementKind kind : kOrder)
+        for (const ast::Statement* element : elements)
+            if (element->kind == kind) TRY(find_utility(kind)(*element, context));
+    return {};
+}
+
+Status make_elements(ast::List<const ast::Statement*> elements, const SchemaDescriptor& schema,
+                     StatementContext& context) {
+    if (schema.owner != context.current_role())
+        return not_supported("CREATE SCHEMA with schema elements for another role");
+    for (const ast::Statement* element : elements)
+        if (const std::string_view said = schema_of_element(*element);
+            !said.empty() && said != schema.name)
+            return error(SqlState::kInvalidSchemaDefinition,
+                         "CREATE specifies a schema ({}) different from the one being created ({})",
+                         said, schema.name);
+    EvalContext& eval = context.eval();
+    const std::string path = TRY(eval.setting("search_path", false));
+    TRY(eval.set_setting("search_path",
+                         quoted_name(schema.name) + (path.empty() ? "" : ", " + path), true));
+    Status made = run_elements(elements, context);
+    TRY(eval.set_setting("search_path", path, true));
+    return made;
+}
+
+}  // namespace
 
 Result<std::string> execute_create_schema(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateSchemaStatement>();
-    if (!statement.elements.empty()) return not_supported("CREATE SCHEMA with schema elements");
+    if (statement.if_not_exists && !statement.elements.empty())
+        return Error(SqlState::kFeatureNotSupported,
+                     "CREATE SCHEMA IF NOT EXISTS cannot include schema elements");
     SchemaDescriptor schema;
     schema.owner = context.current_role();
     if (statement.owner && statement.owner->type == ast::RoleSpec::Type::kName) {
@@ -49,6 +102,7 @@ Result<std::string> execute_create_schema(const ast::Statement& syntax, Statemen
     }
     TRY(context.store().put(schema));
     TRY(context.catalog_changed());
+    if (!statement.elements.empty()) TRY(make_elements(statement.elements, schema, context));
     return std::string("CREATE SCHEMA");
 }
 
