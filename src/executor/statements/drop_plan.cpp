@@ -406,6 +406,11 @@ Status erase_relation(const RelationDescriptor& relation, CatalogStore& store,
 
 /// Parts of relations that stay, then functions and types.
 Status DropPlan::execute_parts() {
+    // A transaction that has written is not committed on the way by an ALTER TABLE.
+    for (const Item& item : items_)
+        if (const std::optional<SchemaObject>& object = item.object)
+            TRY(context_.store().release_name(object->object_class, object->head.schema,
+                                              object->key));
     for (const Item& item : items_) {
         if (item.removal.empty() || (item.relation && seen_.contains({item.relation->oid, 0})))
             continue;

@@ -57,6 +57,7 @@ bool may_alter_online(const ast::AlterTableStatement& statement, const RelationD
            !table.temporary &&
            context.transaction().isolation() == IsolationLevel::kReadCommitted &&
            std::ranges::any_of(statement.commands, may_write_rows) &&
+           !context.transaction().has_writes() &&  // as a part of a DROP, or behind a trigger
            std::ranges::none_of(statement.commands, places_rows) &&
            context.stored_bytes(table) >=
                number_setting(context.eval(), "aerolith.min_online_alter_size") &&
