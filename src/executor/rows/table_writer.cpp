@@ -1,20 +1,9 @@
 #include "executor/rows/table_writer.h"
 #include "executor/operators/lookup_ahead.h"
 #include "executor/rows/error_places.h"
-
-#include "types/type_info.h"
+#include "executor/rows/ordered_writer.h"
 
 namespace aerolith {
-namespace {
-
-std::string value_text(const Vector& column, std::size_t row, const FormatSettings& settings) {
-    if (column.is_null(row)) return "null";
-    std::string text;
-    type_info(column.type().oid).print(column.at(row), settings, text);
-    return text;
-}
-
-}  // namespace
 
 std::string failing_row(const Chunk& rows, std::size_t row, const FormatSettings& settings) {
     std::string text = "(";
@@ -31,6 +20,17 @@ std::string failing_row(const Chunk& rows, std::size_t row, const FormatSettings
     return text + ")";
 }
 
+TableWriter::TableWriter(const RelationPtr& table, ExecContext& context)
+    : format_(table_format(table)),
+      context_(context),
+      index_keys_(table, context),
+      claims_(*format_, context.transaction) {
+    for (const IndexDescriptor& index : format_->table().indexes) {
+        if (index.storage != table->storage)
+            indexes_.push_back(make_index_writer(indexed(), index));
+    }
+}
+
 /// The unique index whose keys are the table's own.
 const IndexDescriptor* TableWriter::key_index() const {
     for (const IndexDescriptor& index : format_->table().indexes) {
@@ -39,54 +39,8 @@ const IndexDescriptor* TableWriter::key_index() const {
     return nullptr;
 }
 
-Error TableWriter::duplicate(const IndexDescriptor& index, const Chunk& rows, std::size_t row,
-                             const std::vector<Value>& computed) const {
-    std::string names, values;
-    std::size_t next = 0;
-    const auto& live = format_->live_columns();
-    for (const IndexColumn& column : index.columns) {
-        if (!names.empty()) names += ", ", values += ", ";
-        if (column.number == 0) {
-            const Value& value = computed[next++];
-            names += column.expression_sql;
-            values += value_text(Vector::constant(value), 0, context_.eval.format());
-            continue;
-        }
-        auto position =
-            static_cast<std::size_t>(std::ranges::find(live, column.number) - live.begin());
-        names += format_->table().column(column.number).name;
-        values += value_text(rows.columns[position], row, context_.eval.format());
-    }
-    const RelationDescriptor& table = format_->table();
-    std::vector<std::int16_t> columns;
-    for (const IndexColumn& column : index.columns) columns.push_back(column.number);
-    const bool shown = context_.eval.may_show(table.oid, columns);
-    const bool excludes = table.excludes(index);
-    Error failure =
-        excludes ? error(SqlState::kExclusionViolation,
-                         "conflicting key value violates exclusion constraint \"{}\"", index.name)
-                 : error(SqlState::kUniqueViolation,
-                         "duplicate key value violates unique constraint \"{}\"", index.name);
-    if (excludes)
-        failure = std::move(failure).detail(
-            shown ? fmt::format("Key ({0})=({1}) conflicts with existing key ({0})=({1}).", names,
-                                values)
-                  : "Key conflicts with existing key.");
-    else if (shown)
-        failure =
-            std::move(failure).detail(fmt::format("Key ({})=({}) already exists.", names, values));
-    return std::move(failure)
-        .table(schema_of(table, context_.eval), table.name)
-        .constraint(index.name);
-}
-
-Status TableWriter::check_unique(const IndexDescriptor& index, const TableFormat::Entry& entry,
-                                 const Chunk& rows, std::size_t row,
-                                 const std::vector<Value>& computed) {
-    if (!entry.unique) return {};
-    std::string other;
-    if (TRY(claims_.entry_taken(entry.key, other))) return duplicate(index, rows, row, computed);
-    return {};
+Error TableWriter::duplicate_row(const IndexedRow& row) {
+    return OrderedWriter(indexed(), *key_index()).duplicate(row, {});
 }
 
 Result<std::optional<TableWriter::Conflict>> TableWriter::find_conflict(
@@ -220,7 +174,7 @@ void TableWriter::lock_entries_ahead(const Chunk& rows, const std::vector<std::s
         if (!index.unique || index.storage == format_->table().storage) continue;
         std::vector<std::string> entries;
         for (std::size_t row = 0; row < rows.size; ++row) {
-            // An error is for add_entry() to meet again.
+            // An error is for the index's writer to meet again.
             Result<IndexKeys::Values> computed = index_keys_.compute(index, rows, row);
             if (!computed.ok()) return;
             if (!computed->included) continue;
@@ -260,53 +214,30 @@ Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* ins
     bool fresh = format_->has_hidden_key() || TRY(all_new(keys));
     lock_entries_ahead(rows, keys);
     for (std::size_t row = 0; row < rows.size; ++row) {
-        if (!fresh && TRY(claims_.row_taken(keys[row])))
-            return duplicate(*key_index(), rows, row, {});
+        const IndexedRow after{rows, row, keys[row]};
+        if (!fresh && TRY(claims_.row_taken(keys[row]))) return duplicate_row(after);
         format_->encode_row(rows, row, row_bytes_);
         TRY(transaction.put(keys[row], row_bytes_, PutKind::kInsertNew));
         if (written_) written_->push_back({std::string(keys[row]), row_bytes_});
         TRY(note_change(keys[row]));
-        for (const IndexDescriptor& index : format_->table().indexes) {
-            if (index.storage != format_->table().storage)
-                TRY(add_entry(index, rows, row, keys[row]));
-        }
+        TRY(change_entries(nullptr, &after));
     }
     if (inserted) *inserted = std::move(keys);
     return {};
 }
 
-Status TableWriter::add_entry(const IndexDescriptor& index, const Chunk& rows, std::size_t row,
-                              std::string_view row_key) {
-    IndexKeys::Values computed = TRY(index_keys_.compute(index, rows, row));
-    if (!computed.included) return {};
-    TableFormat::Entry entry = format_->index_entry(index, rows, row, row_key, computed.values);
-    TRY(check_unique(index, entry, rows, row, computed.values));
-    return context_.transaction.put(entry.key, entry.value, PutKind::kInsertNew);
+Status TableWriter::change_entries(const IndexedRow* before, const IndexedRow* after) {
+    for (const auto& index : indexes_) TRY(index->change(before, after));
+    return {};
 }
 
-Result<bool> TableWriter::add_missing_entry(const IndexDescriptor& index, const Chunk& rows,
-                                            std::size_t row, std::string_view row_key,
-                                            WaitPolicy policy) {
-    Transaction& transaction = context_.transaction;
-    IndexKeys::Values computed = TRY(index_keys_.compute(index, rows, row));
-    if (!computed.included) return true;
-    TableFormat::Entry entry = format_->index_entry(index, rows, row, row_key, computed.values);
-    if (TRY(has_entry(index, entry, row_key))) return true;
-    if (entry.unique && TRY(transaction.lock_row(entry.key, RowLockMode::kUpdate, policy)) ==
-                            LockOutcome::kNotAvailable)
-        return false;
-    TRY(check_unique(index, entry, rows, row, computed.values));
-    TRY(transaction.put(entry.key, entry.value, PutKind::kInsertNew));
-    return true;
+void TableWriter::begin_load() {
+    for (const auto& index : indexes_) index->begin_load();
 }
 
-/// Until an index is valid a row may have no entry in it yet, and its key may be another row's.
-/// REQUIRES: the row is locked.
-Result<bool> TableWriter::has_entry(const IndexDescriptor& index, const TableFormat::Entry& entry,
-                                    std::string_view row_key) {
-    if (index.valid) return true;
-    if (!TRY(context_.transaction.latest(entry.key, buffer_)).exists()) return false;
-    return !entry.unique || TRY(format_->row_key_of(entry.key, buffer_.view())) == row_key;
+Status TableWriter::end_load() {
+    for (const auto& index : indexes_) TRY(index->end_load());
+    return {};
 }
 
 Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, const Chunk& new_rows,
@@ -316,9 +247,10 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
         key_ = old_key;
     else
         format_->encode_key(new_rows, row, 0, key_);
+    const IndexedRow before{old_rows, row, old_key}, after{new_rows, row, key_};
     bool moved = key_ != old_key;
     if (moved) {
-        if (TRY(claims_.row_taken(key_))) return duplicate(*key_index(), new_rows, row, {});
+        if (TRY(claims_.row_taken(key_))) return duplicate_row(after);
         TRY(transaction.erase(old_key, key_));
     }
     format_->encode_row(new_rows, row, row_bytes_);
@@ -326,47 +258,14 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
     if (written_) written_->push_back({key_, row_bytes_});
     TRY(note_change(old_key));
     if (moved) TRY(note_change(key_));
-    for (const IndexDescriptor& index : format_->table().indexes) {
-        if (index.storage != format_->table().storage)
-            TRY(update_entry(index, old_key, old_rows, new_rows, row));
-    }
-    return {};
-}
-
-Status TableWriter::update_entry(const IndexDescriptor& index, std::string_view old_key,
-                                 const Chunk& old_rows, const Chunk& new_rows, std::size_t row) {
-    Transaction& transaction = context_.transaction;
-    IndexKeys::Values old_values = TRY(index_keys_.compute(index, old_rows, row)),
-                      new_values = TRY(index_keys_.compute(index, new_rows, row));
-    TableFormat::Entry before, after;
-    if (old_values.included) {
-        before = format_->index_entry(index, old_rows, row, old_key, old_values.values);
-        if (!TRY(has_entry(index, before, old_key))) before = {};
-    }
-    if (new_values.included)
-        after = format_->index_entry(index, new_rows, row, key_, new_values.values);
-    if (before.key == after.key) {
-        if (before.value != after.value)
-            TRY(transaction.put(after.key, after.value, PutKind::kReplace));
-        return {};
-    }
-    if (!before.key.empty()) TRY(transaction.erase(before.key));
-    if (!new_values.included) return {};
-    TRY(check_unique(index, after, new_rows, row, new_values.values));
-    return transaction.put(after.key, after.value, PutKind::kInsertNew);
+    return change_entries(&before, &after);
 }
 
 Status TableWriter::erase(std::string_view key, const Chunk& rows, std::size_t row) {
     TRY(context_.transaction.erase(key));
     TRY(note_change(key));
-    for (const IndexDescriptor& index : format_->table().indexes) {
-        if (index.storage == format_->table().storage) continue;
-        IndexKeys::Values computed = TRY(index_keys_.compute(index, rows, row));
-        if (!computed.included) continue;
-        TableFormat::Entry entry = format_->index_entry(index, rows, row, key, computed.values);
-        if (TRY(has_entry(index, entry, key))) TRY(context_.transaction.erase(entry.key));
-    }
-    return {};
+    const IndexedRow before{rows, row, key};
+    return change_entries(&before, nullptr);
 }
 
 }  // namespace aerolith

@@ -3,8 +3,7 @@
 #include <set>
 
 #include "executor/context.h"
-#include "executor/rows/index_keys.h"
-#include "executor/rows/table_format.h"
+#include "executor/rows/index_writer.h"
 #include "executor/rows/unique_claims.h"
 
 namespace aerolith {
@@ -18,11 +17,8 @@ struct WrittenRow {
 /// columns.
 class TableWriter {
   public:
-    TableWriter(const RelationPtr& table, ExecContext& context)
-        : format_(table_format(table)),
-          context_(context),
-          index_keys_(table, context),
-          claims_(*format_, context.transaction) {}
+    TableWriter(const RelationPtr& table, ExecContext& context);
+    TableWriter(const TableWriter&) = delete;
 
     const TableFormat& format() const { return *format_; }
     /// What is inserted or updated from now on goes there, too.
@@ -54,15 +50,12 @@ class TableWriter {
     Status update(std::string_view old_key, const Chunk& old_rows, const Chunk& new_rows,
                   std::size_t row);
     Status erase(std::string_view key, const Chunk& rows, std::size_t row);
-    /// Adds one index's entry for a row that exists (CREATE INDEX).
-    Status add_entry(const IndexDescriptor& index, const Chunk& rows, std::size_t row,
-                     std::string_view row_key);
-    /// The same if the row has none yet (CREATE INDEX CONCURRENTLY). false: somebody else is
-    /// writing the entry's key, and `policy` is not to wait. REQUIRES: the row is locked.
-    Result<bool> add_missing_entry(const IndexDescriptor& index, const Chunk& rows, std::size_t row,
-                                   std::string_view row_key, WaitPolicy policy);
+    /// See IndexWriter.
+    void begin_load();
+    Status end_load();
 
   private:
+    IndexedTable indexed() { return {*format_, index_keys_, context_}; }
     /// For who copies the table's rows meanwhile.
     Status note_change(std::string_view row_key);
     /// Views into key_bytes_.
@@ -71,20 +64,15 @@ class TableWriter {
     /// Whether it pays to ask for locks of so many rows together.
     bool locks_ahead(std::size_t rows) const;
     void find_taken(const std::vector<std::string_view>& keys);
-    Status check_unique(const IndexDescriptor& index, const TableFormat::Entry& entry,
-                        const Chunk& rows, std::size_t row, const std::vector<Value>& computed);
-    Error duplicate(const IndexDescriptor& index, const Chunk& rows, std::size_t row,
-                    const std::vector<Value>& computed) const;
-    Status update_entry(const IndexDescriptor& index, std::string_view old_key,
-                        const Chunk& old_rows, const Chunk& new_rows, std::size_t row);
+    Status change_entries(const IndexedRow* before, const IndexedRow* after);
     const IndexDescriptor* key_index() const;
-    Result<bool> has_entry(const IndexDescriptor& index, const TableFormat::Entry& entry,
-                           std::string_view row_key);
+    Error duplicate_row(const IndexedRow& row);
 
     TableFormatPtr format_;
     ExecContext& context_;
     IndexKeys index_keys_;
     UniqueClaims claims_;
+    std::vector<std::unique_ptr<IndexWriter>> indexes_;
     RowBuffer buffer_;
     std::string key_, key_bytes_, row_bytes_, noted_;
     std::vector<WrittenRow>* written_ = nullptr;

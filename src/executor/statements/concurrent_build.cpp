@@ -4,7 +4,7 @@
 // it meanwhile.
 #include <boost/unordered/unordered_flat_set.hpp>
 
-#include "executor/rows/table_writer.h"
+#include "executor/rows/ordered_writer.h"
 #include "executor/statements/index_build.h"
 #include "executor/statements/table_rewrite.h"
 #include "runtime/jobs.h"
@@ -130,13 +130,14 @@ class ConcurrentBuild {
         const auto locked = TRY(lock_rows(keys, policy));
         TRY(context_.transaction().begin_statement());
         std::unique_ptr<ExecContext> exec = context_.make_exec_context();
-        TableWriter writer(table_, *exec);
+        IndexKeys computed(table_, *exec);
+        const TableFormatPtr format = table_format(table_);
+        OrderedWriter writer({*format, computed, *exec}, index_);
         auto add = [&](const Chunk& rows, const std::string_view* row_keys) -> Status {
             for (std::size_t row = 0; row < rows.size; ++row) {
                 // One that came meanwhile has its entry.
                 if (!locked.contains(row_keys[row])) continue;
-                Result<bool> added =
-                    writer.add_missing_entry(index_, rows, row, row_keys[row], policy);
+                Result<bool> added = writer.add_missing({rows, row, row_keys[row]}, policy);
                 if (!added.ok()) return while_building(added.take_error(), *table_, context_);
                 if (!*added) busy_.emplace_back(row_keys[row]);
             }

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "executor/rows/error_places.h"
-#include "executor/rows/table_writer.h"
+#include "executor/rows/index_writer.h"
 #include "executor/statements/row_places.h"
 #include "executor/statements/table_rewrite.h"
 #include "runtime/jobs.h"
@@ -14,12 +14,15 @@ namespace {
 Status fill_index(const RelationPtr& table, const IndexDescriptor& index, StatementContext& context,
                   Job& job) {
     std::unique_ptr<ExecContext> exec = context.make_exec_context();
-    TableWriter writer(table, *exec);
+    IndexKeys computed(table, *exec);
+    const TableFormatPtr format = table_format(table);
+    const auto writer = make_index_writer({*format, computed, *exec}, index);
     return scan_rows(table, context,
                      [&](const Chunk& rows, const std::string_view* keys) -> Status {
                          job.advance(rows.size);
                          for (std::size_t row = 0; row < rows.size; ++row) {
-                             Status added = writer.add_entry(index, rows, row, keys[row]);
+                             const IndexedRow indexed{rows, row, keys[row]};
+                             Status added = writer->change(nullptr, &indexed);
                              if (!added.ok())
                                  return while_building(added.take_error(), *table, context);
                          }

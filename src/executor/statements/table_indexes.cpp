@@ -1,4 +1,5 @@
 // Keys and other indexes of a table.
+#include "catalog/index_methods.h"
 #include "executor/statements/required_version.h"
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/table_builder.h"
@@ -19,16 +20,16 @@ std::string index_part_name(const ast::IndexElement& element) {
     return "expr";
 }
 
-/// What indexes of some methods cannot be in PostgreSQL. Here all of them are ordered.
 Status check_method(const IndexDescriptor& index, bool unique = false) {
-    if (index.method == "btree") return {};
+    const IndexMethod& method = method_of(index);
     auto refused = [&](std::string_view what) {
         return error(SqlState::kFeatureNotSupported, "access method \"{}\" does not support {}",
                      index.method, what);
     };
-    if (unique) return refused("unique indexes");
-    if (!index.included.empty()) return refused("included columns");
-    if (index.method == "hash" && index.columns.size() > 1) return refused("multicolumn indexes");
+    if (unique && !method.can_unique) return refused("unique indexes");
+    if (!index.included.empty() && !method.can_include) return refused("included columns");
+    if (index.columns.size() > 1 && !method.can_multi_column) return refused("multicolumn indexes");
+    if (method.can_order) return {};
     for (const IndexColumn& column : index.columns) {
         if (column.descending) return refused("ASC/DESC options");
         if (column.nulls_first) return refused("NULLS FIRST/LAST options");

@@ -1,0 +1,34 @@
+#include "catalog/index_methods.h"
+
+#include <algorithm>
+
+#include "common/assert.h"
+
+namespace aerolith {
+namespace {
+
+constexpr IndexMethod kIndexMethods[] = {
+    {.name = "btree",
+     .can_order = true,
+     .can_unique = true,
+     .can_include = true,
+     .can_exclude = true,
+     .can_multi_column = true},
+    {.name = "hash", .can_exclude = true},
+    {.name = "brin", .can_multi_column = true},
+};
+
+}  // namespace
+
+const IndexMethod* find_index_method(std::string_view name) {
+    const auto* found = std::ranges::find(kIndexMethods, name, &IndexMethod::name);
+    return found == std::end(kIndexMethods) ? nullptr : found;
+}
+
+const IndexMethod& method_of(const IndexDescriptor& index) {
+    const IndexMethod* method = find_index_method(index.method);
+    ASSERT(method);
+    return *method;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,93 @@
+#include "executor/rows/ordered_writer.h"
+
+#include "executor/rows/error_places.h"
+
+namespace aerolith {
+
+Error OrderedWriter::duplicate(const IndexedRow& row, const std::vector<Value>& computed) const {
+    std::string names, values;
+    std::size_t next = 0;
+    const auto& live = table_.format.live_columns();
+    for (const IndexColumn& column : index_.columns) {
+        if (!names.empty()) names += ", ", values += ", ";
+        if (column.number == 0) {
+            const Value& value = computed[next++];
+            names += column.expression_sql;
+            values += value_text(Vector::constant(value), 0, table_.context.eval.format());
+            continue;
+        }
+        auto position =
+            static_cast<std::size_t>(std::ranges::find(live, column.number) - live.begin());
+        names += table_.format.table().column(column.number).name;
+        values += value_text(row.rows.columns[position], row.row, table_.context.eval.format());
+    }
+    const RelationDescriptor& table = table_.format.table();
+    std::vector<std::int16_t> columns;
+    for (const IndexColumn& column : index_.columns) columns.push_back(column.number);
+    const bool shown = table_.context.eval.may_show(table.oid, columns);
+    const bool excludes = table.excludes(index_);
+    Error failure =
+        excludes ? error(SqlState::kExclusionViolation,
+                         "conflicting key value violates exclusion constraint \"{}\"", index_.name)
+                 : error(SqlState::kUniqueViolation,
+                         "duplicate key value violates unique constraint \"{}\"", index_.name);
+    if (excludes)
+        failure = std::move(failure).detail(
+            shown ? fmt::format("Key ({0})=({1}) conflicts with existing key ({0})=({1}).", names,
+                                values)
+                  : "Key conflicts with existing key.");
+    else if (shown)
+        failure =
+            std::move(failure).detail(fmt::format("Key ({})=({}) already exists.", names, values));
+    return std::move(failure)
+        .table(schema_of(table, table_.context.eval), table.name)
+        .constraint(index_.name);
+}
+
+Result<OrderedWriter::Entry> OrderedWriter::entry_of(const IndexedRow* row) {
+    if (!row) return Entry();
+    IndexKeys::Values computed = TRY(table_.computed.compute(index_, row->rows, row->row));
+    if (!computed.included) return Entry();
+    return Entry{table_.format.index_entry(index_, row->rows, row->row, row->key, computed.values),
+                 std::move(computed.values)};
+}
+
+/// Until an index is valid a row may have no entry in it yet, and its key may be another row's.
+/// REQUIRES: the row is locked.
+Result<bool> OrderedWriter::is_stored(const Entry& entry, std::string_view row_key) {
+    if (index_.valid) return true;
+    if (!TRY(table_.context.transaction.latest(entry.key, buffer_)).exists()) return false;
+    return !entry.unique || TRY(table_.format.row_key_of(entry.key, buffer_.view())) == row_key;
+}
+
+Status OrderedWriter::add(const Entry& entry, const IndexedRow& row) {
+    std::string other;
+    if (entry.unique && TRY(claims_.entry_taken(entry.key, other)))
+        return duplicate(row, entry.computed);
+    return table_.context.transaction.put(entry.key, entry.value, PutKind::kInsertNew);
+}
+
+Status OrderedWriter::change(const IndexedRow* before, const IndexedRow* after) {
+    Transaction& transaction = table_.context.transaction;
+    Entry old = TRY(entry_of(before));
+    const Entry fresh = TRY(entry_of(after));
+    if (!old.key.empty() && !TRY(is_stored(old, before->key))) old = {};
+    if (old.key == fresh.key) {
+        if (old.value == fresh.value) return {};
+        return transaction.put(fresh.key, fresh.value, PutKind::kReplace);
+    }
+    if (!old.key.empty()) TRY(transaction.erase(old.key));
+    return fresh.key.empty() ? Status() : add(fresh, *after);
+}
+
+Result<bool> OrderedWriter::add_missing(const IndexedRow& row, WaitPolicy policy) {
+    const Entry entry = TRY(entry_of(&row));
+    if (entry.key.empty() || TRY(is_stored(entry, row.key))) return true;
+    if (entry.unique && TRY(table_.context.transaction.lock_row(
+                            entry.key, RowLockMode::kUpdate, policy)) == LockOutcome::kNotAvailable)
+        return false;
+    TRY(add(entry, row));
+    return true;
+}
+
+}  // namespace aerolith
