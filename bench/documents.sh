@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Measures JSON documents against PostgreSQL 15 in the same run: loading documents of 1 kB, path filters and projections over all
-# of them (the median of several runs, in milliseconds), and one path of one document by its key at 8 clients.
-#   bench/documents.sh BINARY [documents, 100000] [runs, 5] [seconds of pgbench, 5]
+# of them (the median of several runs, in milliseconds), and one path of one document by its key at 8 clients. Then GIN
+# indexes over a log of events: build, size, look-ups and inserts.
+#   bench/documents.sh BINARY [documents, 100000] [runs, 5] [seconds of pgbench, 5] [events, 500000]
 # With PG_BIN, the folder of the programs of a PostgreSQL 17 or later, against that, and JSON_TABLE too.
 set -euo pipefail
-binary=$1 documents=${2:-100000} runs=${3:-5} seconds=${4:-5}
+binary=$1 documents=${2:-100000} runs=${3:-5} seconds=${4:-5} events=${5:-500000}
 work=$(mktemp -d /tmp/aerolith-documents.XXXXXX)
 . "$(dirname "$0")/servers.sh"
 
@@ -50,10 +51,46 @@ if [ "$(sql pg -c 'SHOW server_version_num')" -ge 170000 ]; then
     measure 'JSON_TABLE over an array' "SELECT count(sku), sum(price * count) FROM customer, JSON_TABLE(doc, '\$.items[*]' COLUMNS (sku text, price numeric, count int)) item"
 fi
 
-echo "\\set id random(1, $documents)
-SELECT jsonb_path_query_first(doc, '\$.items[2].price') FROM customer WHERE id = :id;" > "$work/one.sql"
-declare -A tps
+clients() {  # name, script
+    local server
+    local -A tps
+    echo "$2" > "$work/one.sql"
+    for server in pg ours; do
+        tps[$server]=$(pgbench -h "${host[$server]}" -p "${port[$server]}" -U postgres -n -T "$seconds" -c 8 -j 1 -M prepared -f "$work/one.sql" postgres | awk '/^tps/ { print $3 }')
+    done
+    report "$1, 8 clients" "${tps[ours]}" "${tps[pg]}" tps more
+}
+clients 'one path by key' "\\set id random(1, $documents)
+SELECT jsonb_path_query_first(doc, '\$.items[2].price') FROM customer WHERE id = :id;"
+
+# GIN: events of about 300 bytes, with members that are common, rare and each one's own.
+awk -v n="$events" 'BEGIN {
+    for (i = 1; i <= n; i++)
+        printf "%d\t{\"event\": \"e-%d\", \"time\": %d, \"kind\": \"kind %d\", \"user\": {\"id\": %d, \"country\": \"c%d\", \"plan\": \"%s\"}, \"page\": \"/shop/department-%d/item-%d\", \"tags\": [\"t%d\", \"t%d\", \"t%d\"], \"device\": {\"system\": \"s%d\", \"browser\": \"b%d\", \"mobile\": %s}, \"millis\": %d, \"status\": %d, \"agent\": \"Mozilla/5.0 (X11; Linux)\"}\n", \
+            i, i, 1700000000 + i * 3, i % 10, (i * 7919) % 50021, i % 97, i % 7 ? "free" : "paid", i % 40, (i * 31) % 9973, i % 13, 20 + i % 101, 200 + i % 1009, i % 5, i % 11, i % 3 ? "true" : "false", (i * 17) % 2003, i % 50 ? 200 : 500
+}' > "$work/events.tsv"
+printf '\n%-44s %12s %12s\n' "GIN, $events documents of $(($(wc -c < "$work/events.tsv") / events)) bytes" aerolith postgresql
+once() {  # name, statement
+    local server
+    local -A took
+    for server in pg ours; do took[$server]=$(sql $server -c '\timing on' -c "$2" | awk '/^Time: / { print $2 }'); done
+    report "$1" "${took[ours]}" "${took[pg]}" ms less
+}
+megabytes() { sql "$1" -c CHECKPOINT -c "SELECT pg_relation_size('event_doc') / 1e6"; }
 for server in pg ours; do
-    tps[$server]=$(pgbench -h "${host[$server]}" -p "${port[$server]}" -U postgres -n -T "$seconds" -c 8 -j 1 -M prepared -f "$work/one.sql" postgres | awk '/^tps/ { print $3 }')
+    sql $server -c 'CREATE TABLE event (id bigint PRIMARY KEY, doc jsonb)' -c "\copy event FROM '$work/events.tsv'" -c 'VACUUM ANALYZE event' \
+        -c "CREATE SEQUENCE event_id START $((events + 1))"
 done
-report 'one path by key, 8 clients' "${tps[ours]}" "${tps[pg]}" tps more
+for class in jsonb_path_ops jsonb_ops; do
+    for server in pg ours; do sql $server -c 'SET client_min_messages = warning' -c 'DROP INDEX IF EXISTS event_doc'; done
+    once "$class: build" "CREATE INDEX event_doc ON event USING gin (doc $class)"
+    report "$class: size" "$(megabytes ours)" "$(megabytes pg)" MB less
+    clients "$class: ten rows" "\\set id random(0, 50020)
+SELECT count(*) FROM event WHERE doc @> jsonb_build_object('user', jsonb_build_object('id', :id::int));"
+    measure "$class: three common members" "SELECT count(*) FROM event WHERE doc @> '{\"kind\": \"kind 3\", \"user\": {\"country\": \"c5\", \"plan\": \"paid\"}}'"
+    measure "$class: a path, 1 % of the rows" "SELECT count(*) FROM event WHERE doc @? '\$.tags[*] ? (@ == \"t77\")'"
+    measure "$class: 10 % of the rows" "SELECT count(*) FROM event WHERE doc @> '{\"kind\": \"kind 3\"}'"
+done
+once 'jsonb_ops: INSERT of a fifth more' "INSERT INTO event SELECT -id, doc FROM event WHERE id <= $((events / 5))"
+clients 'jsonb_ops: INSERT of a row' "\\set id random(1, $events)
+INSERT INTO event SELECT nextval('event_id'), doc FROM event WHERE id = :id;"

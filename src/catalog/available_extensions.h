@@ -6,7 +6,7 @@
 namespace aerolith {
 
 inline std::vector<AvailableExtension> available_extensions() {
-    return {citext_extension(), pgcrypto_extension(), uuid_ossp_extension()};
+    return {citext_extension(), pg_trgm_extension(), pgcrypto_extension(), uuid_ossp_extension()};
 }
 
 }  // namespace aerolith

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "catalog/index_methods.h"
 #include "common/bytes.h"
 
 namespace aerolith {
@@ -27,6 +28,8 @@ constexpr std::uint8_t kMaterializedViewsFormat = 10;
 constexpr std::uint8_t kProgramsFormat = 11;
 /// Before it there was no row-level security, and no default privileges or extensions.
 constexpr std::uint8_t kPoliciesFormat = 12;
+/// Before it all indexes were ordered.
+constexpr std::uint8_t kInvertedFormat = 13;
 /// Before it there were no aggregates, operators, casts or event triggers of one's own.
 constexpr std::uint8_t kOperatorsFormat = 14;
 
@@ -189,6 +192,7 @@ template <class A, class D>
 requires std::is_same_v<std::remove_const_t<D>, IndexColumn>
 void fields(A& a, D& d) {
     a(d.number), a(d.expression_sql), a(d.type), a(d.descending), a(d.nulls_first);
+    a.since(kInvertedFormat, d.operator_class);
 }
 
 template <class A, class D>
@@ -374,6 +378,8 @@ bool has_details(const RelationDescriptor& relation) {
            });
 }
 std::uint8_t format_of(const RelationDescriptor& relation) {
+    if (std::ranges::count(relation.indexes, IndexKind::kInverted, kind_of) > 0)
+        return kInvertedFormat;
     if (!relation.policies.empty() || relation.row_security || relation.forces_row_security)
         return kPoliciesFormat;
     if (!relation.triggers.empty()) return kProgramsFormat;

@@ -121,6 +121,7 @@ struct IndexColumn {
     Type type;
     bool descending = false;
     bool nulls_first = false;
+    std::string operator_class;  // of an inverted index; empty: the type's default
 };
 
 struct IndexDescriptor {
@@ -136,7 +137,7 @@ struct IndexDescriptor {
     std::string predicate_sql;
     std::vector<std::string> options;  // WITH (...), "name=value"
     std::string comment;
-    std::string method = "btree";  // what it was asked to be; all of them are ordered
+    std::string method = "btree";  // see index_methods.h
     /// pg_index.indisvalid: false while CREATE INDEX CONCURRENTLY fills it and after it has failed.
     /// Whoever writes rows keeps their entries, and nobody reads them.
     bool valid = true;

@@ -12,10 +12,10 @@ constexpr IndexMethod kIndexMethods[] = {
      .can_order = true,
      .can_unique = true,
      .can_include = true,
-     .can_exclude = true,
      .can_multi_column = true},
-    {.name = "hash", .can_exclude = true},
+    {.name = "hash"},
     {.name = "brin", .can_multi_column = true},
+    {.name = "gin", .kind = IndexKind::kInverted, .can_multi_column = true},
 };
 
 }  // namespace

@@ -8,7 +8,8 @@ namespace aerolith {
 
 /// How an index is stored, written and searched; see docs/adding-an-index-kind.md.
 enum class IndexKind : std::uint8_t {
-    kOrdered,  ///< an entry for each row, in the order of its columns
+    kOrdered,   ///< an entry for each row, in the order of its columns
+    kInverted,  ///< for each term that rows have, these rows
 };
 
 /// What CREATE INDEX ... USING names, and what PostgreSQL lets an index of that name be.
@@ -18,7 +19,6 @@ struct IndexMethod {
     bool can_order = false;  ///< DESC, NULLS FIRST
     bool can_unique = false;
     bool can_include = false;
-    bool can_exclude = false;
     bool can_multi_column = false;
 };
 

@@ -19,9 +19,10 @@ namespace aerolith {
 //   6  details of columns, indexes and tables that clients ask for, PL/pgSQL dropped
 //   7  transactions that are prepared
 //   8  materialized views
+//   9  inverted indexes
 
 inline constexpr std::uint32_t kOldestClusterVersion = 1;
-inline constexpr std::uint32_t kNewestClusterVersion = 8;
+inline constexpr std::uint32_t kNewestClusterVersion = 9;
 /// From here on commits say where the keys of their parts lie.
 inline constexpr std::uint32_t kPartKeysVersion = 3;
 /// Leaders whose programs speak it lock several tables in one go.
@@ -34,6 +35,8 @@ inline constexpr std::uint32_t kDetailsVersion = 6;
 inline constexpr std::uint32_t kPreparedTransactionsVersion = 7;
 /// From here on all can read their descriptors.
 inline constexpr std::uint32_t kMaterializedViewsVersion = 8;
+/// From here on all who change a row keep its terms.
+inline constexpr std::uint32_t kInvertedIndexesVersion = 9;
 
 class MvccStore;
 /// As the store's node has applied it. 55000: this program does not speak it.

@@ -1,5 +1,7 @@
 #include "functions/families.h"
 
+#include "functions/trigram/trigrams.h"
+
 namespace aerolith {
 
 Families all_families() {
@@ -38,6 +40,7 @@ Families all_families() {
         digest_functions(),
         crypto_functions(),
         uuid_functions(),
+        trigram_functions(),
         encoding_functions(),
         conversion_functions(),
         inet_functions(),

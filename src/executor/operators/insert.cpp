@@ -34,7 +34,11 @@ class InsertOperator final : public Operator, ModifyBase {
         const bool updates = node_.conflict == ConflictClause::Action::kUpdate;
         TRY(triggers_.before_statement(Change::kInsert));
         if (updates) TRY(triggers_.before_statement(Change::kUpdate));
+        // Functions and triggers that may read the table meanwhile make rows pass in turn.
+        const bool is_alone = !context_.in_turn && context_.ctes.empty() && !node_.has_returning;
+        if (is_alone && !updates) writer_.begin_load();
         TRY(child_->run(sink));
+        TRY(writer_.end_load());
         if (updates) TRY(triggers_.after_statement(Change::kUpdate));
         return triggers_.after_statement(Change::kInsert);
     }

@@ -1,4 +1,5 @@
 #include "executor/expression/evaluator.h"
+#include "executor/inverted/inverted_scan.h"
 #include "executor/operators/key_range.h"
 #include "executor/operators/lookup_ahead.h"
 #include "executor/operators/operators.h"
@@ -180,6 +181,7 @@ class VirtualScanOperator final : public Operator {
 }  // namespace
 
 OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context) {
+    if (node.search) return make_inverted_scan(node, context);
     return std::make_unique<ScanOperator>(node, context);
 }
 OperatorPtr make_virtual_scan(const PhysicalVirtualScan& node, ExecContext& context) {

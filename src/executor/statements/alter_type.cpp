@@ -51,11 +51,7 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
     column->type = type;
     if (!keeps_rows) column->missing_value.reset();
     TRY(check_default(*column));
-    for (IndexDescriptor& index : changed.indexes) {
-        for (IndexColumn& part : index.columns) {
-            if (part.number == number) part.type = type;
-        }
-    }
+    TRY(TableBuilder(changed, context_).retype_indexes());
     TRY(forget_statistics(number));
     TRY(save(changed));
     TRY(save(TRY(with_stored_sql(*table_, context_))));

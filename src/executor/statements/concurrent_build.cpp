@@ -4,8 +4,10 @@
 // it meanwhile.
 #include <boost/unordered/unordered_flat_set.hpp>
 
+#include "catalog/index_methods.h"
 #include "executor/rows/ordered_writer.h"
 #include "executor/statements/index_build.h"
+#include "executor/statements/inverted_build.h"
 #include "executor/statements/table_rewrite.h"
 #include "runtime/jobs.h"
 
@@ -20,6 +22,13 @@ class ConcurrentBuild {
 
     Status run() {
         TRY(in_transaction([&] { return wait_for_writers(); }));
+        if (kind_of(index_) == IndexKind::kInverted) {
+            return in_transaction([&]() -> Status {
+                TRY(hold_table());
+                TRY(renew_inverted(table_, index_, context_, job_));
+                return make_valid();
+            });
+        }
         std::string position;
         for (bool more = true; more;) {
             std::string next;

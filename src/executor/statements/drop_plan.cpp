@@ -1,5 +1,6 @@
 #include "executor/statements/drop_plan.h"
 
+#include "catalog/operator_classes/operator_class.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/extension.h"
 #include "executor/statements/names.h"
@@ -180,16 +181,26 @@ void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& objec
         add(constraint.oid, fmt::format("constraint {} on {}", name, describe(*relation)),
             fmt::format("ALTER TABLE {} DROP CONSTRAINT {} CASCADE", table, name));
     }
+    // An extension's operator class stands and falls with its functions.
+    auto has_class_of_it = [&](const IndexColumn& column) {
+        const ExtensionDescriptor* extension =
+            extension_of_class(column, *context_.catalog().databases().at(context_.database()));
+        return extension && std::ranges::count(extension->members, oid) > 0;
+    };
     for (const IndexDescriptor& index : relation->indexes) {
         const bool needs = uses(index.predicate_sql) ||
                            std::ranges::any_of(index.columns, [&](const IndexColumn& column) {
                                return uses(column.expression_sql);
                            });
-        if (!needs) continue;
+        const auto by_class = std::ranges::find_if(index.columns, has_class_of_it);
+        if (!needs && by_class == index.columns.end()) continue;
         const std::string name = quoted_name(index.name);
         const SchemaDescriptor* schema = context_.catalog().schema(relation->schema);
         add(index.oid, "index " + name,
             fmt::format("DROP INDEX {}.{}", quoted_name(schema->name), name));
+        if (!needs)
+            found.back().on = fmt::format("operator class {} for access method {}",
+                                          by_class->operator_class, index.method);
     }
 }
 

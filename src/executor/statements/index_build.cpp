@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "catalog/index_methods.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/index_writer.h"
+#include "executor/statements/inverted_build.h"
 #include "executor/statements/row_places.h"
 #include "executor/statements/table_rewrite.h"
 #include "runtime/jobs.h"
@@ -65,8 +67,10 @@ Error while_building(Error failure, const RelationDescriptor& table, StatementCo
 Status build_index(const RelationPtr& table, const IndexDescriptor& index,
                    StatementContext& context) {
     TRY(place_rows_of(*table, context));
-    return run_as_job("index build", index.name,
-                      [&](Job& job) { return fill_index(table, index, context, job); });
+    return run_as_job("index build", index.name, [&](Job& job) {
+        return kind_of(index) == IndexKind::kInverted ? build_inverted(table, index, context, job)
+                                                      : fill_index(table, index, context, job);
+    });
 }
 
 }  // namespace aerolith

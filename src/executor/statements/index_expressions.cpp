@@ -1,3 +1,5 @@
+#include "catalog/index_methods.h"
+#include "catalog/operator_classes/operator_class.h"
 #include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_builder.h"
 #include "types/type_info.h"
@@ -14,21 +16,24 @@ Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& elem
         return Error(SqlState::kInvalidObjectDefinition,
                      "functions in index expression must be marked IMMUTABLE");
     }
-    if (!type_info(bound->type.oid).encode_key) {
-        return error(SqlState::kUndefinedObject,
-                     "data type {} has no default operator class for access method \"btree\"",
-                     format_type({bound->type.oid}))
-            .hint(
-                "You must specify an operator class for the index or define a default operator "
-                "class for the data type.");
+    return IndexColumn{0,
+                       TRY(print_stored(*element.expr, &table_, ExprPlace::kIndex, context_)).text,
+                       bound->type};
+}
+
+Status TableBuilder::retype_indexes() {
+    BindEnvironment environment = context_.bind_environment();
+    ParameterTypes parameters({}, false);
+    for (IndexDescriptor& index : table_.indexes) {
+        const IndexExpressions bound =
+            TRY(Binder(environment, parameters).bind_index(table_, index, table_columns(table_)));
+        for (std::size_t i = 0; i < index.columns.size(); ++i) {
+            IndexColumn& part = index.columns[i];
+            part.type = part.number ? table_.column(part.number).type : bound.columns[i]->type;
+            if (kind_of(index) == IndexKind::kInverted) TRY(operator_class_of(part));
+        }
     }
-    IndexColumn part{0, TRY(print_stored(*element.expr, &table_, ExprPlace::kIndex, context_)).text,
-                     bound->type};
-    part.descending = element.direction == ast::SortDirection::kDescending;
-    part.nulls_first = element.nulls == ast::NullsOrder::kDefault
-                           ? part.descending
-                           : element.nulls == ast::NullsOrder::kFirst;
-    return part;
+    return {};
 }
 
 Status TableBuilder::add_predicate(IndexDescriptor& index, const ast::Expr& where) {

@@ -1,6 +1,8 @@
+#include "catalog/index_methods.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/index_build.h"
+#include "executor/statements/inverted_build.h"
 #include "executor/statements/names.h"
 #include "executor/statements/storage_clauses.h"
 #include "parser/ast/maintenance.h"
@@ -9,7 +11,8 @@ namespace aerolith {
 namespace {
 
 /// Index entries are written and read with their rows and never need to be built again, but for
-/// those of an index that CREATE INDEX CONCURRENTLY has left invalid.
+/// those of an index that CREATE INDEX CONCURRENTLY has left invalid. An inverted index gets
+/// smaller by it.
 class Reindexing {
   public:
     Reindexing(const ast::ReindexStatement& statement, StatementContext& context)
@@ -113,6 +116,8 @@ class Reindexing {
     }
 
     Status build_again(const RelationDescriptor& table, const IndexDescriptor& index) {
+        if (index.valid && kind_of(index) == IndexKind::kInverted)
+            return compact_inverted(table.oid, index.oid, WaitPolicy::kBlock, context_);
         if (index.valid) return {};
         TRY(context_.transaction().lock_relation(table.oid, RelationLockMode::kShare));
         TRY(context_.refresh_catalog());

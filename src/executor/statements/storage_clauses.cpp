@@ -16,6 +16,7 @@ struct Parameter {
     Kind kind;
     std::int64_t lowest = 0, highest = 0;
     std::int64_t standard = 0;
+    bool has_effect = false;
 };
 
 constexpr Parameter kTableParameters[] = {
@@ -52,6 +53,10 @@ constexpr Parameter kBtreeParameters[] = {
     {"deduplicate_items", Parameter::Kind::kBoolean, 0, 1, 1},
 };
 constexpr Parameter kHashParameters[] = {{"fillfactor", Parameter::Kind::kInteger, 10, 100, 75}};
+constexpr Parameter kGinParameters[] = {
+    {"fastupdate", Parameter::Kind::kBoolean, 0, 1, 1},
+    {"gin_pending_list_limit", Parameter::Kind::kInteger, 64, INT32_MAX, 0, true},
+};
 constexpr Parameter kBrinParameters[] = {
     {"pages_per_range", Parameter::Kind::kInteger, 1, 131072, 128},
     {"autosummarize", Parameter::Kind::kBoolean, 0, 1, 0},
@@ -119,7 +124,7 @@ Result<std::vector<std::string>> read_parameters(ast::List<ast::Option> options,
                              "parameter \"{}\" specified more than once", option.name);
         }
         std::string text = option_text(option);
-        if (!TRY(is_standard(*parameter, text))) {
+        if (!TRY(is_standard(*parameter, text)) && !parameter->has_effect) {
             context.notice(Severity::kWarning,
                            fmt::format("storage parameter \"{}\" has no effect", option.name));
         }
@@ -169,13 +174,15 @@ Result<std::vector<std::string>> table_storage(const StorageClauses& clauses,
 
 Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
                                                StatementContext& context) {
-    for (std::string_view known : {"gist", "gin", "spgist"}) {
+    for (std::string_view known : {"gist", "spgist"}) {
         if (clauses.access_method == known)
             return not_supported(fmt::format("access method \"{}\"", known));
     }
     TRY(check_tablespace(clauses.tablespace));
     if (clauses.access_method == "hash")
         return read_parameters(clauses.parameters, kHashParameters, context);
+    if (clauses.access_method == "gin")
+        return read_parameters(clauses.parameters, kGinParameters, context);
     if (clauses.access_method == "brin")
         return read_parameters(clauses.parameters, kBrinParameters, context);
     if (!clauses.access_method.empty() && clauses.access_method != "btree") {

@@ -33,6 +33,8 @@ class TableBuilder {
                            const RelationDescriptor& referenced);
     Status set_generation(ColumnDescriptor& column, const ast::Constraint& syntax);
     Result<IndexDescriptor> make_index(const ast::CreateIndexStatement& syntax);
+    /// After a column has got another type; fails when an index cannot do with it.
+    Status retype_indexes();
     /// OID of a sequence made for serial or identity, owned by the column.
     Result<RelationPtr> add_owned_sequence(ColumnDescriptor& column,
                                            const SequenceDescriptor& options,
@@ -43,7 +45,8 @@ class TableBuilder {
 
   private:
     Result<ColumnDescriptor*> column_named(std::string_view name, int location);
-    Result<IndexColumn> index_column(const ast::IndexElement& element);
+    Result<IndexColumn> index_column(const ast::IndexElement& element,
+                                     const IndexDescriptor& index);
     Result<IndexColumn> index_expression(const ast::IndexElement& element);
     Status add_predicate(IndexDescriptor& index, const ast::Expr& where);
     Result<std::vector<std::int16_t>> key_columns(const RelationDescriptor& table,

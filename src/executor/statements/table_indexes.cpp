@@ -1,5 +1,6 @@
 // Keys and other indexes of a table.
 #include "catalog/index_methods.h"
+#include "catalog/operator_classes/operator_class.h"
 #include "executor/statements/required_version.h"
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/table_builder.h"
@@ -37,6 +38,16 @@ Status check_method(const IndexDescriptor& index, bool unique = false) {
     return {};
 }
 
+Status check_has_order(Type type) {
+    if (type_info(type.oid).encode_key) return {};
+    return error(SqlState::kUndefinedObject,
+                 "data type {} has no default operator class for access method \"btree\"",
+                 format_type({type.oid}))
+        .hint(
+            "You must specify an operator class for the index or define a default operator "
+            "class for the data type.");
+}
+
 }  // namespace
 
 Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view column) {
@@ -69,14 +80,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
                          names[i], primary ? "primary key" : "unique")
                 .at(location);
         }
-        if (!type_info(part->type.oid).encode_key) {
-            return error(SqlState::kUndefinedObject,
-                         "data type {} has no default operator class for access method \"btree\"",
-                         format_type({part->type.oid}))
-                .hint(
-                    "You must specify an operator class for the index or define a default operator "
-                    "class for the data type.");
-        }
+        TRY(check_has_order(part->type));
         if (primary) part->not_null = true;
         constraint.columns.push_back(part->number);
         index.columns.push_back({part->number, "", part->type, false, false});
@@ -120,6 +124,9 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     index.options = TRY(
         index_storage({syntax.with_options, syntax.tablespace, syntax.access_method}, context_));
     if (!syntax.access_method.empty()) index.method = syntax.access_method;
+    if (kind_of(index) != IndexKind::kOrdered)
+        return error(SqlState::kFeatureNotSupported,
+                     "access method \"{}\" does not support exclusion constraints", index.method);
     index.oid = TRY(context_.new_oid());
     index.storage = TRY(context_.new_oid());
     index.unique = true;
@@ -130,7 +137,7 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
             return not_supported("an exclusion constraint with another operator than =",
                                  exclusion.element.location);
         }
-        index.columns.push_back(TRY(index_column(exclusion.element)));
+        index.columns.push_back(TRY(index_column(exclusion.element, index)));
         if (index.columns.back().number != 0)
             constraint.columns.push_back(index.columns.back().number);
         joined += (joined.empty() ? "" : "_") + index_part_name(exclusion.element);
@@ -161,30 +168,35 @@ void TableBuilder::place_rows() {
     }
 }
 
-Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element) {
-    if (element.expr) return index_expression(element);
-    if (!element.operator_class.empty() && !element.operator_class.base().ends_with("_ops")) {
-        return error(SqlState::kUndefinedObject,
-                     "operator class \"{}\" does not exist for access method \"btree\"",
-                     element.operator_class.base());
-    }
-    const ColumnDescriptor* column = table_.find_column(element.column);
-    if (!column)
+Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
+                                               const IndexDescriptor& index) {
+    IndexColumn part;
+    if (element.expr) {
+        part = TRY(index_expression(element));
+    } else if (const ColumnDescriptor* column = table_.find_column(element.column)) {
+        part = {column->number, "", column->type};
+    } else {
         return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", element.column)
             .at(element.location);
-    if (!type_info(column->type.oid).encode_key) {
-        return error(SqlState::kUndefinedObject,
-                     "data type {} has no default operator class for access method \"btree\"",
-                     format_type({column->type.oid}))
-            .hint(
-                "You must specify an operator class for the index or define a default operator "
-                "class for the data type.");
     }
-    IndexColumn part{column->number, "", column->type};
     part.descending = element.direction == ast::SortDirection::kDescending;
     part.nulls_first = element.nulls == ast::NullsOrder::kDefault
                            ? part.descending
                            : element.nulls == ast::NullsOrder::kFirst;
+    const std::string_view name =
+        element.operator_class.empty() ? std::string_view() : element.operator_class.base();
+    if (kind_of(index) == IndexKind::kInverted) {
+        part.operator_class = name;
+        const DatabaseDescriptor& database =
+            *context_.catalog().databases().at(context_.database());
+        if (TRY(operator_class_in(database, part))->is_default) part.operator_class.clear();
+        return part;
+    }
+    if (!name.empty() && !name.ends_with("_ops")) {
+        return error(SqlState::kUndefinedObject,
+                     "operator class \"{}\" does not exist for access method \"btree\"", name);
+    }
+    TRY(check_has_order(part.type));
     return part;
 }
 
@@ -194,11 +206,12 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
         TRY(index_storage({syntax.options, syntax.tablespace, syntax.access_method}, context_));
     index.oid = TRY(context_.new_oid());
     index.storage = TRY(context_.new_oid());
+    if (!syntax.access_method.empty()) index.method = syntax.access_method;
     index.unique = syntax.unique;
     index.nulls_not_distinct = syntax.nulls_not_distinct;
     std::string joined;
     for (const ast::IndexElement& element : syntax.elements) {
-        index.columns.push_back(TRY(index_column(element)));
+        index.columns.push_back(TRY(index_column(element, index)));
         joined += (joined.empty() ? "" : "_") + index_part_name(element);
     }
     if (syntax.where) TRY(add_predicate(index, *syntax.where));
@@ -210,8 +223,14 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
         index.included.push_back(column->number);
         joined += "_" + std::string(element.column);
     }
-    if (!syntax.access_method.empty()) index.method = syntax.access_method;
     TRY(check_method(index, index.unique));
+    if (kind_of(index) == IndexKind::kInverted) {
+        constexpr std::size_t kMostColumns = 32;
+        if (index.columns.size() > kMostColumns)
+            return error(SqlState::kTooManyColumns, "cannot use more than {} columns in an index",
+                         kMostColumns);
+        TRY(require_version(kInvertedIndexesVersion, "inverted indexes", context_));
+    }
     if (index.method != "btree")
         TRY(require_version(kDetailsVersion, "methods of indexes", context_));
     index.name = syntax.name.empty()

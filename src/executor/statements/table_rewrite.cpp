@@ -46,9 +46,15 @@ Status scan_rows(const RelationPtr& table, StatementContext& context,
 
 Status scan_rows(const RelationPtr& table, KeySpan span, StatementContext& context,
                  const std::function<Status(const Chunk&, const std::string_view*)>& each) {
-    const TableFormat format(table);
     const NewestRows newest(context);
-    auto cursor = TRY(context.transaction().scan(newest.snapshot(), std::move(span)));
+    return scan_rows(table, std::move(span), newest.snapshot(), context, each);
+}
+
+Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapshot,
+                 StatementContext& context,
+                 const std::function<Status(const Chunk&, const std::string_view*)>& each) {
+    const TableFormat format(table);
+    auto cursor = TRY(context.transaction().scan(snapshot, std::move(span)));
     KeyValueBatch batch;
     for (;;) {
         TRY(context.eval().check_interrupts());
@@ -63,12 +69,14 @@ Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementCo
                      const std::function<Result<Chunk>(const Chunk&)>& convert) {
     std::unique_ptr<ExecContext> exec = context.make_exec_context();
     TableWriter writer(to, *exec);
+    writer.begin_load();
     TRY(scan_rows(from, context, [&](const Chunk& rows, const std::string_view*) -> Status {
         const Chunk converted = TRY(convert(rows));
         Status inserted = writer.insert(converted);
         if (!inserted.ok()) return while_building(inserted.take_error(), *to, context);
         return {};
     }));
+    TRY(writer.end_load());
     drop_storage(*from, context);
     return {};
 }

@@ -19,6 +19,10 @@ Status scan_rows(
 Status scan_rows(
     const RelationPtr& table, KeySpan span, StatementContext& context,
     const std::function<Status(const Chunk& rows, const std::string_view* keys)>& each);
+/// The same as a snapshot shows them.
+Status scan_rows(
+    const RelationPtr& table, KeySpan span, const Snapshot& snapshot, StatementContext& context,
+    const std::function<Status(const Chunk& rows, const std::string_view* keys)>& each);
 /// Copies the rows of `from` into the storage of `to`, which has its own index ids; `convert` makes
 /// the new row's live columns from the old ones. The old storage is dropped at commit.
 Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementContext& context,

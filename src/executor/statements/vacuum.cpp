@@ -1,8 +1,10 @@
 #include "catalog/authority.h"
+#include "catalog/index_methods.h"
 #include "executor/rows/table_format.h"
 #include "executor/statements/analyze.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
+#include "executor/statements/inverted_build.h"
 #include "executor/statements/names.h"
 #include "executor/statements/row_copy.h"
 #include "executor/statements/storage_clauses.h"
@@ -108,6 +110,21 @@ bool may_vacuum(const RelationDescriptor& table, StatementContext& context) {
            authority.owns(context.current_role(), database->second->owner);
 }
 
+/// Each in a transaction of its own. Tables that were not named are not waited for.
+Status compact_inverted_indexes(const std::vector<RelationPtr>& tables, bool waits,
+                                StatementContext& context) {
+    if (context.transaction().read_only()) return {};
+    for (const RelationPtr& table : tables) {
+        for (const IndexDescriptor& index : table->indexes) {
+            if (kind_of(index) != IndexKind::kInverted || !may_vacuum(*table, context)) continue;
+            TRY(compact_inverted(table->oid, index.oid,
+                                 waits ? WaitPolicy::kBlock : WaitPolicy::kSkipLocked, context));
+            TRY(context.next_transaction());
+        }
+    }
+    return {};
+}
+
 /// The tables that are this role's and, once locked, still there; warns of the others. Without a
 /// name VACUUM takes no locks: it cleans what there is.
 Result<std::vector<RelationPtr>> lock_permitted(const std::vector<RelationPtr>& tables,
@@ -182,6 +199,9 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
             if (relation->has_rows()) tables.push_back(relation);
         }
     }
+    if (statement.is_vacuum)
+        TRY(compact_inverted_indexes(tables, !statement.relations.empty() && !options.skip_locked,
+                                     context));
     tables = TRY(lock_permitted(tables, statement, options, context));
     if (statement.is_vacuum && options.verbose) {
         for (const RelationPtr& table : tables) {

@@ -42,6 +42,7 @@ struct AvailableExtension {
     std::vector<Aggregate> aggregates = {};
 };
 
+AvailableExtension pg_trgm_extension();
 AvailableExtension pgcrypto_extension();
 AvailableExtension uuid_ossp_extension();
 

@@ -1,5 +1,6 @@
+#include "catalog/index_methods.h"
 #include "catalog/system_columns.h"
-#include "planner/physical/builder.h"
+#include "planner/physical/index_matching.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -41,11 +42,6 @@ bool reads_scan(const LogicalScan& scan, const Expr& expr) {
         if (read.contains(column.id)) return true;
     }
     return false;
-}
-
-bool usable_bound(const LogicalScan& scan, const Expr& expr) {
-    return !reads_scan(scan, expr) && volatility_of(expr) != Volatility::kVolatile &&
-           !contains_kind(expr, ExprKind::kSubquery);
 }
 
 /// Whether values of `bound` compare with keys of `column` as the key bytes do. Integers of other
@@ -225,7 +221,27 @@ bool usable(const LogicalScan& scan, const std::vector<ExprPtr>& conditions,
     });
 }
 
+AccessPath ordered_path(PathFinder& finder, const IndexDescriptor& index,
+                        const IndexExpressions* expressions) {
+    std::vector<KeyColumn> key;
+    for (std::size_t i = 0; i < index.columns.size(); ++i) {
+        const IndexColumn& column = index.columns[i];
+        key.push_back({column.number, column.descending, column.nulls_first, column.type,
+                       column.number ? nullptr : expressions->columns[i].get()});
+    }
+    AccessPath path = finder.find(key);
+    path.index = &index;
+    path.unique_lookup =
+        index.unique && path.range.equal.size() == key.size() && !path.range.last_is_array;
+    return path;
+}
+
 }  // namespace
+
+bool usable_bound(const LogicalScan& scan, const Expr& expr) {
+    return !reads_scan(scan, expr) && volatility_of(expr) != Volatility::kVolatile &&
+           !contains_kind(expr, ExprKind::kSubquery);
+}
 
 std::vector<AccessPath> access_paths(const LogicalScan& scan,
                                      const std::vector<ExprPtr>& conditions,
@@ -256,17 +272,17 @@ std::vector<AccessPath> access_paths(const LogicalScan& scan,
         const IndexExpressions* expressions = expressions_of(scan, index);
         if (index.storage == table.storage || !usable(scan, conditions, index, expressions))
             continue;
-        std::vector<KeyColumn> key;
-        for (std::size_t i = 0; i < index.columns.size(); ++i) {
-            const IndexColumn& column = index.columns[i];
-            key.push_back({column.number, column.descending, column.nulls_first, column.type,
-                           column.number ? nullptr : expressions->columns[i].get()});
+        switch (kind_of(index)) {
+            case IndexKind::kOrdered:
+                paths.push_back(ordered_path(finder, index, expressions));
+                break;
+            case IndexKind::kInverted:
+                if (auto path = inverted_path(scan, conditions, index, expressions, estimator)) {
+                    path->order = paths.front().order;  // rows come as they lie in the table
+                    paths.push_back(std::move(*path));
+                }
+                break;
         }
-        paths.push_back(finder.find(key));
-        paths.back().index = &index;
-        paths.back().unique_lookup = index.unique &&
-                                     paths.back().range.equal.size() == key.size() &&
-                                     !paths.back().range.last_is_array;
     }
     return paths;
 }

@@ -1,5 +1,6 @@
 #include <cmath>
 
+#include "catalog/index_methods.h"
 #include "planner/physical/builder.h"
 #include "types/type_info.h"
 #include "types/vector.h"
@@ -14,6 +15,16 @@ constexpr double kLoopRowCost = 0.02;
 constexpr double kAwayCost = 180;
 /// The same for one of many that are asked for together.
 constexpr double kAwayRowCost = 3;
+/// Of asking two rows what an inverted index could answer.
+constexpr double kSearchedPairCost = 0.2;
+
+/// Whether it is a scan of such a table, perhaps with conditions.
+bool has_inverted_index(const LogicalOp& op) {
+    if (op.kind == LogicalKind::kFilter) return has_inverted_index(op.child());
+    return op.kind == LogicalKind::kScan &&
+           std::ranges::count(static_cast<const LogicalScan&>(op).table->indexes,
+                              IndexKind::kInverted, kind_of) > 0;
+}
 
 bool contains_all(const std::set<ColumnId>& ids, const Expr& expr) {
     std::set<ColumnId> read;
@@ -94,7 +105,21 @@ PhysicalBuilder::Built PhysicalBuilder::build_join(const LogicalJoin& op) {
     if (op.lateral && op.join == JoinKind::kInner && takes_batches(op.child(1)))
         return {filtered(stack_on(std::move(left.node), op.child(1)), op.conditions), {}};
     if (op.lateral) return {nested_loop(op, std::move(left), plain), {}};
-    if (equi == 0 && loop_kind) return loop_over(left, plain);
+    if (equi == 0 && loop_kind) {
+        // Only an inverted index finds rows by other conditions than equality.
+        const double pairs = left.node->rows * estimator_.rows(op.child(1));
+        const double least = left.node->cost + pairs * kSearchedPairCost;
+        std::optional<Loop> by_left;
+        if (has_inverted_index(op.child(1))) by_left = lookup(op, op.join, op.child(1), *left.node);
+        if (by_left && by_left->cost >= least) by_left.reset();
+        if (op.join == JoinKind::kInner && has_inverted_index(op.child(0))) {
+            Built right = build(op.child(1), {});
+            const auto by_right = lookup(op, op.join, op.child(0), *right.node);
+            if (by_right && by_right->cost < (by_left ? by_left->cost : least))
+                return loop_over(right, *by_right);
+        }
+        return loop_over(left, by_left ? *by_left : plain);
+    }
     Built right = build(op.child(1), {});
     double hash_cost = left.node->cost + right.node->cost + right.node->rows * kHashBuildCost +
                        left.node->rows * kHashProbeCost;
@@ -228,7 +253,7 @@ std::optional<PhysicalBuilder::Loop> PhysicalBuilder::lookup(const LogicalJoin& 
     double best = -1;
     bool is_unique = false;
     for (const AccessPath& path : access_paths(scan, conditions, estimator_)) {
-        if (path.range.equal.empty()) continue;
+        if (path.search ? !methods_.inverted_scan : path.range.equal.empty()) continue;
         double matches = path.unique_lookup ? 1 : std::max(1.0, rows * path.selectivity);
         double cost =
             path.unique_lookup ? (path.index ? 4.5 : 2.5) : 4 + matches * (path.index ? 2.4 : 0.15);

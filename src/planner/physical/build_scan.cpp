@@ -1,6 +1,7 @@
 #include <cmath>
 
 #include "planner/physical/builder.h"
+#include "planner/physical/term_search.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -51,7 +52,7 @@ Choice cost_of(const LogicalScan& scan, AccessPath& path, double table_rows,
     for (bool reverse : {false, true}) {
         std::vector<WantedOrder::Key> have = path.order;
         ignore_null_order(scan, have, wanted, reverse);
-        if (!order_matches(have, wanted, reverse)) continue;
+        if (!order_matches(have, wanted, reverse) || (reverse && path.search)) continue;
         choice.ordered = true;
         choice.reverse = reverse;
         break;
@@ -74,21 +75,33 @@ bool reads_all(const AccessPath& path) {
     return !path.index && path.range.equal.empty() && !path.range.low && !path.range.high;
 }
 
+bool is_enabled(const AccessPath& path, const PlanMethods& methods) {
+    if (path.search) return methods.inverted_scan;
+    return reads_all(path) ? methods.seq_scan : methods.index_scan;
+}
+
+template <class Visit>
+void each_operand(TermCondition& condition, const Visit& visit) {
+    if (condition.operand) visit(condition.operand);
+    for (TermCondition& part : condition.parts) each_operand(part, visit);
+}
+
 }  // namespace
 
 PhysicalBuilder::Built PhysicalBuilder::build_scan(const LogicalScan& op,
                                                    std::vector<ExprPtr> conditions,
                                                    const WantedOrder& wanted) {
     double table_rows = estimator_.table_rows(op);
-    const std::vector<ExprPtr> none_used;
-    std::vector<AccessPath> paths =
-        access_paths(op, methods_.index_scan ? conditions : none_used, estimator_);
+    std::vector<AccessPath> paths = access_paths(op, conditions, estimator_);
+    if (!methods_.index_scan) {
+        std::erase_if(paths, [](const AccessPath& path) { return !path.search; });
+        std::ranges::move(access_paths(op, {}, estimator_), std::inserter(paths, paths.begin()));
+    }
     std::size_t best = 0;
     Choice chosen;
     for (std::size_t i = 0; i < paths.size(); ++i) {
         Choice choice = cost_of(op, paths[i], table_rows, wanted);
-        if (!(reads_all(paths[i]) ? methods_.seq_scan : methods_.index_scan))
-            choice.cost += kDisabledCost;
+        if (!is_enabled(paths[i], methods_)) choice.cost += kDisabledCost;
         // A unique lookup is taken whatever the statistics say.
         if (i == 0 || choice.cost < chosen.cost) best = i, chosen = choice;
     }
@@ -115,10 +128,18 @@ PhysicalBuilder::Built PhysicalBuilder::build_scan(const LogicalScan& op,
     scan->range.next_is_null = path.range.next_is_null;
     scan->range.next_not_null = path.range.next_not_null;
     double selectivity = estimator_.selectivity(conditions);
+    if (path.search) selectivity = std::min(selectivity, path.selectivity);
     for (std::size_t i = 0; i < conditions.size(); ++i) {
         bool consumed = std::ranges::find(path.consumed, i) != path.consumed.end();
         (consumed ? scan->index_conditions : scan->filter)
             .push_back(resolve(*conditions[i], scan->columns));
+    }
+    if (path.search) {
+        each_operand(path.search->condition,
+                     [&](ExprPtr& operand) { operand = resolve(*operand, none); });
+        path.search->other_conditions =
+            std::exchange(scan->filter, resolve_all(conditions, scan->columns));
+        scan->search = path.search;
     }
     scan->rows = std::max(1.0, table_rows * selectivity);
     if (path.unique_lookup) scan->rows = 1;

@@ -4,6 +4,7 @@
 
 #include "catalog/system_columns.h"
 #include "planner/physical/parallel.h"
+#include "planner/physical/term_search.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -206,6 +207,8 @@ class Explainer {
             node.table->name + (node.alias != node.table->name ? " " + node.alias : "");
         if (node.by_place) {
             title_ = "Tid Scan on " + target;
+        } else if (node.search) {
+            title_ = fmt::format("Inverted Index Scan using {} on {}", node.index->name, target);
         } else if (node.index || ranged || node.reverse) {
             const IndexDescriptor* key = node.index ? node.index : node.table->primary_key();
             title_ = fmt::format("Index Scan{} using {} on {}", node.reverse ? " Backward" : "",
@@ -214,7 +217,7 @@ class Explainer {
             title_ = parallel_prefix(node) + "Seq Scan on " + target;
         }
         add(details, node.by_place ? "TID Cond" : "Index Cond", node.index_conditions, names);
-        add(details, "Filter", node.filter, names);
+        add(details, "Filter", node.search ? node.search->other_conditions : node.filter, names);
         return names;
     }
 

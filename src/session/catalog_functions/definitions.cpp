@@ -1,5 +1,6 @@
 #include "session/catalog_functions/definitions.h"
 
+#include "catalog/operator_classes/operator_class.h"
 #include "executor/statements/objects.h"
 #include "planner/deparse/catalog_names.h"
 #include "planner/deparse/stored_sql.h"
@@ -40,7 +41,18 @@ std::string index_column_text(SessionImpl& session, const RelationDescriptor& ta
     return call ? text : "(" + text + ")";
 }
 
-std::string index_column_order(const IndexColumn& column) {
+std::string operator_class_text(SessionImpl& session, const IndexColumn& column) {
+    const Catalog& catalog = session.catalog();
+    const ExtensionDescriptor* extension =
+        extension_of_class(column, *catalog.databases().at(session.database()));
+    const SchemaDescriptor* schema = extension ? catalog.schema(extension->schema) : nullptr;
+    if (!schema || std::ranges::count(session.search_path(), schema->oid) > 0)
+        return column.operator_class;
+    return quoted(session, schema->name) + "." + column.operator_class;
+}
+
+std::string index_column_options(SessionImpl& session, const IndexColumn& column) {
+    if (!column.operator_class.empty()) return " " + operator_class_text(session, column);
     if (column.descending) return column.nulls_first ? " DESC" : " DESC NULLS LAST";
     return column.nulls_first ? " NULLS FIRST" : "";
 }
@@ -184,7 +196,7 @@ std::string index_definition(SessionImpl& session, const RelationDescriptor& tab
             index.method + " (";
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         text += (i ? ", " : "") + index_column_text(session, table, index.columns[i], pretty) +
-                index_column_order(index.columns[i]);
+                index_column_options(session, index.columns[i]);
     }
     text += ")";
     if (!index.included.empty())
@@ -238,7 +250,7 @@ std::string exclusion_definition(SessionImpl& session, const RelationDescriptor&
     std::string text = "EXCLUDE USING " + index.method + " (";
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         text += (i ? ", " : "") + index_column_text(session, table, index.columns[i], pretty) +
-                index_column_order(index.columns[i]) + " WITH =";
+                index_column_options(session, index.columns[i]) + " WITH =";
     }
     text += ")";
     if (!index.predicate_sql.empty())

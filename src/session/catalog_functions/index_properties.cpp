@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "catalog/index_methods.h"
 #include "session/catalog_functions/list.h"
 #include "session/session_impl.h"
 
@@ -20,6 +21,7 @@ const IndexDescriptor* find_index(SessionImpl& session, const Value& oid) {
 
 /// What an index can do less for the method it was asked to be of.
 bool lacks(const IndexDescriptor& index, std::string_view property) {
+    if (kind_of(index) == IndexKind::kInverted) return property != "bitmap_scan";
     const bool is_hash = index.method == "hash", is_brin = index.method == "brin";
     if (is_among(property, {"asc", "desc", "nulls_first", "nulls_last", "orderable", "returnable",
                             "search_array", "clusterable"}))

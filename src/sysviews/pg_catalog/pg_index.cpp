@@ -1,3 +1,5 @@
+#include "catalog/index_methods.h"
+#include "catalog/operator_classes/operator_class.h"
 #include "session/session_impl.h"
 #include "sysviews/fixed_rows.h"
 #include "sysviews/row_builder.h"
@@ -15,7 +17,9 @@ Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
     for (const IndexColumn& column : index.columns) {
         numbers.push_back(static_cast<Oid>(column.number));
         collations.push_back(type_info(column.type.oid).collation);
-        classes.push_back(default_operator_class(method, column.type.oid));
+        classes.push_back(kind_of(index) == IndexKind::kInverted
+                              ? TRY(operator_class_of(column))->oid
+                              : default_operator_class(method, column.type.oid));
         options.push_back((column.descending ? 1U : 0U) | (column.nulls_first ? 2U : 0U));
         if (column.number == 0)
             expressions += (expressions.empty() ? "" : ", ") + column.expression_sql;

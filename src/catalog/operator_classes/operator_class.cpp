@@ -1,0 +1,68 @@
+#include "catalog/operator_classes/operator_class.h"
+
+#include "types/own/own_types.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+constexpr const OperatorClass* kOperatorClasses[] = {&kArrayOps, &kJsonbOps, &kJsonbPathOps,
+                                                     &kTrigramOps, &kTsVectorOps};
+
+bool takes_type(const OperatorClass& candidate, const TypeInfo& type) {
+    if (candidate.type == type_oid::kText && type.oid == type_oid::kVarchar) return true;
+    if (candidate.type != type_oid::kAnyArray) return candidate.type == type.oid;
+    return type.category == 'A' && type.element != kInvalidOid;
+}
+
+Error no_such_class(std::string_view name) {
+    return error(SqlState::kUndefinedObject,
+                 "operator class \"{}\" does not exist for access method \"gin\"", name);
+}
+
+}  // namespace
+
+Result<const OperatorClass*> operator_class_of(const IndexColumn& column) {
+    const TypeInfo& type = type_info(base_type(column.type).oid);
+    const std::string& name = column.operator_class;
+    for (const OperatorClass* candidate : kOperatorClasses) {
+        if (name.empty() ? !candidate->is_default || !takes_type(*candidate, type)
+                         : candidate->name != name)
+            continue;
+        if (!takes_type(*candidate, type))
+            return error(SqlState::kDatatypeMismatch,
+                         "operator class \"{}\" does not accept data type {}", name,
+                         format_type({column.type.oid}));
+        if (candidate == &kArrayOps && !type_info(type.element).encode_key)
+            return error(SqlState::kUndefinedFunction,
+                         "could not identify a comparison function for type {}",
+                         format_type({type.element}));
+        return candidate;
+    }
+    if (!name.empty()) return no_such_class(name);
+    return error(SqlState::kUndefinedObject,
+                 "data type {} has no default operator class for access method \"gin\"",
+                 format_type({column.type.oid}))
+        .hint(
+            "You must specify an operator class for the index or define a default operator "
+            "class for the data type.");
+}
+
+const ExtensionDescriptor* extension_of_class(const IndexColumn& column,
+                                              const DatabaseDescriptor& database) {
+    const auto* named =
+        std::ranges::find(kOperatorClasses, column.operator_class, &OperatorClass::name);
+    if (named == std::end(kOperatorClasses)) return nullptr;
+    const auto found =
+        std::ranges::find(database.extensions, (*named)->extension, &ExtensionDescriptor::name);
+    return found == database.extensions.end() ? nullptr : &*found;
+}
+
+Result<const OperatorClass*> operator_class_in(const DatabaseDescriptor& database,
+                                               const IndexColumn& column) {
+    const OperatorClass* found = TRY(operator_class_of(column));
+    if (found->extension.empty() || extension_of_class(column, database)) return found;
+    return no_such_class(found->name);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,49 @@
+// Terms of a tsvector: each lexeme, and 00. Positions and weights are not in the index.
+#include "catalog/operator_classes/operator_class.h"
+#include "types/full_text/tsquery.h"
+#include "types/full_text/tsvector.h"
+
+namespace aerolith {
+namespace {
+
+constexpr Oid kTsVectorType = 3614;
+
+Status tsvector_terms(std::string_view value, TermList& out) {
+    fts::TsVector vector = TRY(fts::TsVector::decode(value));
+    for (fts::Lexeme& lexeme : vector.lexemes) out.add(lexeme.text += '\0');
+    return {};
+}
+
+TermQuery lexemes_needed(const fts::QueryNode& node) {
+    if (node.op == fts::Op::kNot) return TermQuery::all_rows();
+    if (node.op == fts::Op::kLexeme) {
+        if (node.is_prefix) return {TermQuery::Kind::kPrefix, node.text, {}, node.weights == 0};
+        return TermQuery::of(node.text + '\0', node.weights == 0);
+    }
+    TermQuery query = lexemes_needed(node.left());
+    if (node.op == fts::Op::kOr)
+        query.allow(lexemes_needed(node.right()));
+    else
+        query.require(lexemes_needed(node.right()));
+    query.is_exact &= node.op != fts::Op::kPhrase;
+    return query;
+}
+
+Result<TermQuery> tsvector_matches(std::string_view operand) {
+    const fts::TsQuery query = TRY(fts::TsQuery::decode(operand));
+    return query.nodes.empty() ? TermQuery::no_rows() : lexemes_needed(query.nodes.back());
+}
+
+constexpr TermOperator kTsVectorOperators[] = {
+    {3636, 0, tsvector_matches},  // @@
+    {3637, 1, tsvector_matches},
+    {3660, 0, tsvector_matches},  // @@@
+    {3661, 1, tsvector_matches},
+};
+
+}  // namespace
+
+const OperatorClass kTsVectorOps{"tsvector_ops", 10073,          kTsVectorType,
+                                 true,           tsvector_terms, kTsVectorOperators};
+
+}  // namespace aerolith

@@ -1,0 +1,195 @@
+#include "executor/inverted/posting_block.h"
+
+#include <algorithm>
+
+#include "common/bytes.h"
+
+namespace aerolith {
+namespace {
+
+constexpr std::size_t kPostingBlockBytes = 1024;
+
+/// Where the bytes begin that are taken for a number.
+std::size_t row_number_start(std::string_view row) {
+    return row.size() - std::min<std::size_t>(row.size(), 7);
+}
+
+std::uint64_t row_number(std::string_view row) {
+    if (row.size() >= 8) return load_big<std::uint64_t>(row.end() - 8) << 8 >> 8;
+    std::uint64_t number = 0;
+    for (char byte : row.substr(row_number_start(row)))
+        number = number << 8 | static_cast<unsigned char>(byte);
+    return number;
+}
+
+/// Carries from the last byte on, as far as there is something to carry.
+void add_to_row_number(std::string& row, std::int64_t difference) {
+    const std::size_t start = row_number_start(row);
+    for (std::size_t at = row.size(); difference != 0 && at > start; difference >>= 8) {
+        difference += static_cast<unsigned char>(row[--at]);
+        row[at] = static_cast<char>(difference);
+    }
+}
+
+std::size_t shared_bytes(std::string_view left, std::string_view right) {
+    return static_cast<std::size_t>(std::ranges::mismatch(left, right).in1 - left.begin());
+}
+
+bool differ_in_number(std::string_view left, std::string_view right) {
+    const std::size_t start = row_number_start(left);
+    return left.size() == right.size() &&
+           shared_bytes(left.substr(0, start), right.substr(0, start)) == start;
+}
+
+void append_sized(std::string& out, std::string_view bytes) {
+    append_varint(out, bytes.size());
+    out += bytes;
+}
+
+bool take_sized(std::string_view& in, std::string_view& bytes) {
+    std::uint64_t size = 0;
+    if (!take_varint(in, size) || size > in.size()) return false;
+    bytes = in.substr(0, size);
+    in.remove_prefix(size);
+    return true;
+}
+
+void append_posted_row(std::string& out, std::string_view before, std::string_view row) {
+    if (differ_in_number(before, row)) {
+        const std::uint64_t from = row_number(before), to = row_number(row);
+        return append_varint(out, (to >= from ? (to - from) << 1 : ((from - to) << 1) - 1) << 1);
+    }
+    const std::size_t shared = shared_bytes(before, row);
+    append_varint(out, shared << 1 | 1);
+    append_sized(out, row.substr(shared));
+}
+
+/// Keeps so many bytes of the text, and appends those that follow in the input.
+bool take_rest(std::string_view& in, std::uint64_t shared, std::string& text) {
+    std::string_view rest;
+    if (shared > text.size() || !take_sized(in, rest)) return false;
+    text.resize(shared);
+    text += rest;
+    return true;
+}
+
+}  // namespace
+
+void append_varint(std::string& out, std::uint64_t number) {
+    for (; number >= 0x80; number >>= 7) out += static_cast<char>(number | 0x80);
+    out += static_cast<char>(number);
+}
+
+bool take_varint(std::string_view& in, std::uint64_t& number) {
+    number = 0;
+    for (int shift = 0; shift < 64 && !in.empty(); shift += 7) {
+        const auto byte = static_cast<unsigned char>(in.front());
+        in.remove_prefix(1);
+        number |= std::uint64_t{byte & 0x7Fu} << shift;
+        if (byte < 0x80) return true;
+    }
+    return false;
+}
+
+Error damaged_postings() {
+    return Error(SqlState::kIndexCorrupted, "entry of an inverted index is damaged")
+        .hint("Please REINDEX it.");
+}
+
+void PostingBlockWriter::add(std::string_view term, std::string_view row) {
+    if (block_.size() + group_.size() >= kPostingBlockBytes) end_block();
+    if (block_.empty()) {
+        first_row_ = row;
+        append_sized(block_, row);
+    }
+    if (group_.empty() || term != term_) {
+        end_group();
+        const std::size_t shared = shared_bytes(term_, term);
+        append_varint(block_, shared);
+        append_sized(block_, term.substr(shared));
+        term_ = term;
+    }
+    append_posted_row(group_, group_.empty() ? first_row_ : row_, row);
+    row_ = row;
+}
+
+void PostingBlockWriter::end_group() {
+    if (!group_.empty()) append_sized(block_, group_);
+    group_.clear();
+}
+
+void PostingBlockWriter::end_block() {
+    end_group();
+    if (!block_.empty()) blocks_.push_back({term_ + row_, block_});
+    block_.clear();
+    term_.clear();
+}
+
+std::vector<PostingBlock> PostingBlockWriter::finish() {
+    end_block();
+    return std::exchange(blocks_, {});
+}
+
+void PostingBlockReader::open(std::string_view block) {
+    rest_ = block;
+    rows_ = {};
+    term_.clear();
+    is_single_ = false;
+    if (!take_sized(rest_, first_row_)) fail();
+}
+
+void PostingBlockReader::open_single(std::string_view term, std::string_view row) {
+    rest_ = rows_ = {};
+    term_ = term;
+    first_row_ = row;
+    is_single_ = true;
+}
+
+bool PostingBlockReader::fail() {
+    is_damaged_ = true;
+    rest_ = rows_ = {};
+    return false;
+}
+
+bool PostingBlockReader::next_term() {
+    is_at_first_row_ = true;
+    if (std::exchange(is_single_, false)) {
+        rows_ = std::string_view("\0", 1);
+        return true;
+    }
+    rows_ = {};
+    if (rest_.empty()) return false;
+    std::uint64_t shared = 0;
+    return (take_varint(rest_, shared) && take_rest(rest_, shared, term_) &&
+            take_sized(rest_, rows_)) ||
+           fail();
+}
+
+bool PostingBlockReader::next_row() {
+    if (rows_.empty()) return false;
+    if (std::exchange(is_at_first_row_, false)) row_ = first_row_;
+    std::uint64_t code = 0;
+    if (!take_varint(rows_, code)) return fail();
+    if (code & 1) return take_rest(rows_, code >> 1, row_) || fail();
+    const auto half = static_cast<std::int64_t>(code >> 2);
+    add_to_row_number(row_, code & 2 ? -half - 1 : half);
+    return true;
+}
+
+bool PostingBlockReader::next_row_from(std::string_view row) {
+    while (next_row()) {
+        if (row_ >= row) return true;
+        if (!differ_in_number(row_, row)) continue;
+        // Rows on the way are only added up.
+        const std::uint64_t distance = row_number(row) - row_number(row_);
+        std::uint64_t passed = 0, code = 0;
+        for (std::string_view rest = rows_; take_varint(rest, code); rows_ = rest) {
+            if ((code & 3) != 0 || passed + (code >> 2) >= distance) break;
+            passed += code >> 2;
+        }
+        add_to_row_number(row_, static_cast<std::int64_t>(passed));
+    }
+    return false;
+}
+
+}  // namespace aerolith

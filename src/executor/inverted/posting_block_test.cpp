@@ -1,0 +1,98 @@
+#include "executor/inverted/posting_block.h"
+
+#include <doctest/doctest.h>
+
+#include <random>
+#include <set>
+
+#include "common/bytes.h"
+
+namespace aerolith {
+namespace {
+
+using TestPostings = std::vector<std::pair<std::string, std::string>>;
+
+/// Rows are numbers near and far, and texts.
+TestPostings random_postings(std::mt19937_64& random, int count) {
+    std::set<std::pair<std::string, std::string>> postings;
+    for (int i = 0; i < count; ++i) {
+        std::string row;
+        if (random() % 4 == 0)
+            row.assign(1 + random() % 20, static_cast<char>(random()));
+        else
+            append_big(row, random() >> (random() % 8 * 8));
+        postings.emplace("term" + std::to_string(random() % (1 + random() % 500)) + '\0', row);
+    }
+    return {postings.begin(), postings.end()};
+}
+
+std::vector<PostingBlock> blocks_of(const TestPostings& postings) {
+    PostingBlockWriter writer;
+    for (const auto& [term, row] : postings) writer.add(term, row);
+    return writer.finish();
+}
+
+Status read_postings(std::string_view block, TestPostings& out) {
+    PostingBlockReader reader;
+    for (reader.open(block); reader.next_term();)
+        while (reader.next_row()) out.emplace_back(reader.term(), reader.row());
+    return reader.status();
+}
+
+TEST_CASE("posting blocks give back what was put in") {
+    std::mt19937_64 random(1);
+    for (int count : {0, 1, 50, 20'000}) {
+        const TestPostings postings = random_postings(random, count);
+        TestPostings read;
+        for (const PostingBlock& block : blocks_of(postings)) {
+            CHECK(read_postings(block.bytes, read).ok());
+            CHECK(block.last == read.back().first + read.back().second);
+        }
+        CHECK(read == postings);
+    }
+}
+
+TEST_CASE("posting blocks skip to the first row that is not below another") {
+    std::mt19937_64 random(3);
+    for (int round = 0; round < 200; ++round) {
+        TestPostings postings = random_postings(random, 60);
+        for (auto& posting : postings) posting.first = "term";
+        std::ranges::sort(postings);
+        postings.erase(std::unique(postings.begin(), postings.end()), postings.end());
+        const std::string bytes = blocks_of(postings).at(0).bytes;
+        const auto wanted = random_postings(random, 1).at(0).second;
+        const auto expected =
+            std::ranges::lower_bound(postings, std::pair{std::string("term"), wanted});
+        PostingBlockReader reader;
+        reader.open(bytes);
+        REQUIRE(reader.next_term());
+        REQUIRE(reader.next_row_from(wanted) == (expected != postings.end()));
+        if (expected != postings.end()) CHECK(reader.row() == expected->second);
+    }
+}
+
+TEST_CASE("posting blocks keep their bytes") {
+    const auto blocks = blocks_of(
+        {{"ab", "\x01\x05"}, {"ab", "\x01\x07"}, {"ac", "\x01\x04"}, {"ac", "\x01\x04z"}});
+    const char expected[] =
+        "\2\1\5"
+        "\0\2ab\2\0\x08"
+        "\1\1c\4\2\5\1z";
+    CHECK(blocks.at(0).bytes == std::string_view(expected, sizeof expected - 1));
+}
+
+TEST_CASE("posting blocks that are damaged are read within their bytes") {
+    std::mt19937_64 random(2);
+    const std::string sound = blocks_of(random_postings(random, 100)).at(0).bytes;
+    int refused = 0;
+    for (int round = 0; round < 5'000; ++round) {
+        std::string bytes = sound.substr(0, 1 + random() % sound.size());
+        bytes[random() % bytes.size()] = static_cast<char>(random());
+        TestPostings read;
+        refused += !read_postings(bytes, read).ok();
+    }
+    CHECK(refused > 0);
+}
+
+}  // namespace
+}  // namespace aerolith

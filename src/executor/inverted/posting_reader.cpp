@@ -1,0 +1,70 @@
+#include "executor/inverted/posting_reader.h"
+
+namespace aerolith {
+
+Result<bool> PostingReader::next_from(std::string_view row) {
+    // A block lies under its last posting: one that ends before the row need not be read.
+    if (is_in_term_ && !row.empty()) {
+        const std::string_view last = batch_.key(at_ - 1).substr(part_.prefix.size());
+        if (last.starts_with(term_) && last.substr(term_.size()) < row) {
+            is_in_term_ = false;
+            if (!TRY(open_block(row))) return false;
+        }
+    }
+    for (;;) {
+        if (is_in_term_ && block_.next_row_from(row)) return true;
+        is_in_term_ = false;
+        if (block_.next_term()) {
+            const int order = block_.term().substr(0, term_.size()).compare(term_);
+            if (order > 0) return false;
+            is_in_term_ = order == 0;
+            continue;
+        }
+        TRY(block_.status());
+        if (!TRY(open_block(row))) return false;
+    }
+}
+
+/// The next one that does not end before the row.
+Result<bool> PostingReader::open_block(std::string_view row) {
+    ((wanted_ = part_.prefix) += term_) += row;
+    while (at_ < batch_.size() && batch_.key(at_) < wanted_) ++at_;
+    if (at_ == batch_.size()) {
+        if (is_last_batch_) return false;
+        TRY(fetch(at_ == 0 ? wanted_
+                           : std::max(wanted_, KeySpan::of_key(batch_.key(at_ - 1)).end)));
+        if (batch_.empty()) return false;
+    }
+    const std::string_view posting = batch_.key(at_).substr(part_.prefix.size());
+    std::string_view value = batch_.value(at_);
+    ++at_, ++used_;
+    if (!part_.is_tail) {
+        block_.open(value);
+        return true;
+    }
+    std::uint64_t size = 0;
+    if (!take_varint(value, size) || size > posting.size()) return damaged_postings();
+    block_.open_single(posting.substr(0, posting.size() - size),
+                       posting.substr(posting.size() - size));
+    return true;
+}
+
+Status PostingReader::fetch(const std::string& start) {
+    TRY(context_.eval.check_interrupts());
+    const std::size_t most = part_.is_tail ? std::clamp<std::size_t>(used_ * 4, 32, 1024)
+                                           : std::clamp<std::size_t>(used_ * 2, 1, 16);
+    // The last block of a term in a run lies under a later one's key.
+    std::string end = prefix_end(part_.is_tail ? part_.prefix + std::string(term_) : part_.prefix);
+    auto cursor = TRY(context_.transaction.scan(context_.snapshot, {start, std::move(end)}));
+    TRY(cursor->next(batch_, most));
+    at_ = used_ = 0;
+    is_last_batch_ = batch_.empty();
+    if (is_last_batch_ || batch_.size() == most) return {};
+    // Only an empty batch says so, and SERIALIZABLE notes by it that the rest was read.
+    KeyValueBatch behind;
+    TRY(cursor->next(behind, 1));
+    is_last_batch_ = behind.empty();
+    return {};
+}
+
+}  // namespace aerolith

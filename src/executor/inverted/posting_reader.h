@@ -1,0 +1,41 @@
+#pragma once
+
+#include "executor/context.h"
+#include "executor/inverted/posting_block.h"
+#include "executor/inverted/posting_keys.h"
+
+namespace aerolith {
+
+/// Reads, at the statement's snapshot, the postings of one part whose terms begin with some bytes.
+/// It fetches more at a time while it uses what it gets, and goes to the store's key where it skips
+/// far. Between two fetches it holds nothing of the store, so a query may have thousands.
+class PostingReader {
+  public:
+    /// The part and the bytes outlive it.
+    PostingReader(const PostingPart& part, std::string_view term, ExecContext& context)
+        : part_(part), term_(term), context_(context) {}
+
+    /// To the next posting; false: there is none.
+    Result<bool> next() { return next_from({}); }
+    /// To the next whose row is not below this one. REQUIRES: the bytes are a whole term.
+    Result<bool> next_from(std::string_view row);
+    /// Until it moves.
+    std::string_view row() const { return block_.row(); }
+
+  private:
+    Result<bool> open_block(std::string_view row);
+    Status fetch(const std::string& start);
+
+    const PostingPart& part_;
+    const std::string_view term_;
+    ExecContext& context_;
+    KeyValueBatch batch_;
+    std::size_t at_ = 0;    // of the batch: the next to open
+    std::size_t used_ = 0;  // of the batch: how many were
+    bool is_last_batch_ = false;
+    bool is_in_term_ = false;
+    PostingBlockReader block_;
+    std::string wanted_;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,23 @@
+#pragma once
+
+#include "executor/statements/statement_context.h"
+#include "runtime/jobs.h"
+
+namespace aerolith {
+
+/// Fills an empty inverted index with one run. REQUIRES: nobody else can write to the table.
+Status build_inverted(const RelationPtr& table, const IndexDescriptor& index,
+                      StatementContext& context, Job& job);
+
+/// Puts one run of the rows that the transaction's snapshot shows in place of all that it shows of
+/// the index. Others go on writing, and no row is locked: what a row gains after the snapshot is in
+/// the tail, and if that key is erased here, the run has it. REQUIRES: all who write to the table
+/// after the snapshot know of the index.
+Status renew_inverted(const RelationPtr& table, const IndexDescriptor& index,
+                      StatementContext& context, Job& job);
+
+/// The same for VACUUM and REINDEX, once the table is locked SHARE UPDATE EXCLUSIVE. Nothing is done
+/// when `policy` is not to wait for that, or the index is gone or not valid.
+Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContext& context);
+
+}  // namespace aerolith

@@ -1,0 +1,113 @@
+#include "planner/physical/index_matching.h"
+#include "planner/physical/term_search.h"
+#include "types/own/own_types.h"
+
+namespace aerolith {
+namespace {
+
+/// Below casts that change nothing but the name of the type.
+const Expr& same_values(const Expr& expr) {
+    auto stored = [](Type type) {
+        const Oid base = base_type(type).oid;
+        return base == type_oid::kVarchar ? type_oid::kText : base;
+    };
+    const bool renames =
+        expr.kind == ExprKind::kRelabel && stored(expr.type) == stored(expr.children[0]->type);
+    return renames ? same_values(*expr.children[0]) : expr;
+}
+
+class TermMatcher {
+  public:
+    TermMatcher(const LogicalScan& scan, const IndexDescriptor& index,
+                const IndexExpressions* expressions)
+        : scan_(scan), index_(index), expressions_(expressions) {}
+
+    std::optional<TermCondition> match(const Expr& condition) const {
+        if (condition.kind == ExprKind::kAnd || condition.kind == ExprKind::kOr)
+            return match_parts(condition);
+        if (condition.kind == ExprKind::kFunction && condition.call().op)
+            return match_operator(condition, condition.call().op->oid, false);
+        if (condition.kind != ExprKind::kAnyAll) return std::nullopt;
+        const auto& call = condition.get<AnyAllCall>();
+        if (!call.op || call.all) return std::nullopt;
+        return match_operator(condition, call.op->oid, true);
+    }
+
+  private:
+    std::optional<TermCondition> match_parts(const Expr& condition) const {
+        TermCondition joined{.any = condition.kind == ExprKind::kOr};
+        for (const ExprPtr& child : condition.children) {
+            if (std::optional<TermCondition> part = match(*child))
+                joined.parts.push_back(std::move(*part));
+            else
+                joined.is_whole = false;
+        }
+        if (joined.parts.empty() || (joined.any && !joined.is_whole)) return std::nullopt;
+        return joined;
+    }
+
+    std::optional<TermCondition> match_operator(const Expr& call, Oid oid, bool any) const {
+        for (std::size_t column = 0; column < index_.columns.size(); ++column) {
+            const Result<const OperatorClass*> served = operator_class_of(index_.columns[column]);
+            if (!served.ok()) continue;
+            for (const TermOperator& op : (*served)->operators) {
+                if (op.oid != oid || (any && op.side != 0)) continue;
+                const Expr& operand = *call.children[1 - op.side];
+                if (is_column(*call.children[op.side], column) && usable_bound(scan_, operand) &&
+                    (any || narrows(op, operand)))
+                    return TermCondition{&op, column, operand.clone(), any};
+            }
+        }
+        return std::nullopt;
+    }
+
+    bool is_column(const Expr& expr, std::size_t column) const {
+        const Expr& inner = same_values(expr);
+        const std::int16_t number = index_.columns[column].number;
+        if (number == 0) return same_expr(inner, same_values(*expressions_->columns[column]));
+        return inner.kind == ExprKind::kColumn &&
+               std::ranges::any_of(scan_.columns, [&](const ScanColumn& scanned) {
+                   return scanned.id == inner.column() && scanned.number == number;
+               });
+    }
+
+    /// Of what is not a constant it is assumed.
+    static bool narrows(const TermOperator& op, const Expr& operand) {
+        if (!operand.is_constant() || operand.value().is_null()) return true;
+        const Result<TermQuery> query = op.query(operand.value().as<std::string_view>());
+        return query.ok() && !query->is_all_rows();
+    }
+
+    const LogicalScan& scan_;
+    const IndexDescriptor& index_;
+    const IndexExpressions* expressions_;
+};
+
+}  // namespace
+
+std::optional<AccessPath> inverted_path(const LogicalScan& scan,
+                                        const std::vector<ExprPtr>& conditions,
+                                        const IndexDescriptor& index,
+                                        const IndexExpressions* expressions,
+                                        const Estimator& estimator) {
+    AccessPath path;
+    path.index = &index;
+    path.search = std::make_shared<TermSearch>();
+    path.search->is_costly = std::ranges::count(index.columns, 0, &IndexColumn::number) > 0;
+    const TermMatcher matcher(scan, index, expressions);
+    for (std::size_t i = 0; i < conditions.size(); ++i) {
+        std::optional<TermCondition> served = matcher.match(*conditions[i]);
+        if (!served) continue;
+        path.search->condition.parts.push_back(std::move(*served));
+        path.consumed.push_back(i);
+        path.selectivity *= estimator.selectivity(*conditions[i]);
+    }
+    if (path.consumed.empty()) return std::nullopt;
+    // Nothing is known of how common terms are. Where they turn out to be, the scan goes through
+    // the table in its order and costs little more than one without the index.
+    constexpr double kMostAssumed = 0.01;
+    path.selectivity = std::min(path.selectivity, kMostAssumed);
+    return path;
+}
+
+}  // namespace aerolith
