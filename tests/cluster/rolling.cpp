@@ -177,12 +177,15 @@ void use_as_it_is(Cluster& cluster, int node, const std::string& labels) {
     execute(cluster, node, "ALTER DATABASE postgres SET lock_timeout = '1min'", labels);
 }
 
+constexpr const char* kInvertedIndex = "CREATE INDEX ON account USING gin ((ARRAY[balance]))";
+
 void finish_upgrade(Cluster& cluster) {
     execute(cluster, 2, "ALTER CLUSTER SET version TO latest");
     for (int node = 1; node <= kNodes; ++node)
         execute(cluster, node, fmt::format("ALTER NODE {} SET (zone = 'a')", node));
     execute(cluster, 3, "ALTER DATABASE postgres SET lock_timeout = '1min'");
     execute(cluster, 1, "CREATE TABLE placed (id int) WITH (replicas = 2, placement = 'zone=a')");
+    execute(cluster, 2, kInvertedIndex);
 }
 
 /// Without an older program the cluster is as one would have left it.
@@ -200,6 +203,7 @@ void run(const std::string& binary, int rounds, const std::string& older) {
     }
     const std::string labels = use_labels(cluster);
     expect(!older.empty() || labels == "55000", "a cluster at version 1 has labels");
+    if (older.empty()) execute(cluster, 1, kInvertedIndex, "55000");
     Load load(cluster);
     std::vector<std::jthread> clients;
     struct Stopper {

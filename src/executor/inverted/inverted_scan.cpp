@@ -62,18 +62,20 @@ class InvertedScan final : public Operator {
         for (std::size_t wanted = 64;; wanted = std::min(kVectorSize, wanted * 8)) {
             TRY(context_.eval.check_interrupts());
             TRY(rows->next(batch_, wanted));
-            if (batch_.empty() || !TRY(push_batch(query.is_exact, index, target))) return {};
+            if (batch_.empty() || !TRY(push_batch(query, index, target))) return {};
         }
     }
 
   private:
     /// false: the target wants no more.
-    Result<bool> push_batch(bool is_exact, const PostingParts& index, PushTarget& target) {
+    Result<bool> push_batch(const TermQuery& query, const PostingParts& index, PushTarget& target) {
         Chunk chunk;
         TRY(format_->decode(batch_.keys(), batch_.values(), batch_.size(), node_.output,
                             node_.types, chunk));
-        if (is_exact && !index.exact_through) return other_conditions_.push(chunk, target);
-        if (!is_exact || !node_.search->is_costly || may_be_away(*node_.table))
+        if (query.is_exact && !index.exact_through) return other_conditions_.push(chunk, target);
+        constexpr std::size_t kManyTerms = 64;
+        const bool is_costly = node_.search->is_costly || query.parts.size() > kManyTerms;
+        if (!query.is_exact || !is_costly || may_be_away(*node_.table))
             return filter_.push(chunk, target);
         // Rows that have not been written since the runs were need not be asked again.
         const Timestamp through = std::min(*index.exact_through, context_.snapshot.timestamp);
