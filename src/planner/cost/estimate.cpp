@@ -2,6 +2,8 @@
 
 #include <cmath>
 
+#include "catalog/index_methods.h"
+#include "planner/cost/term_sample.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -19,6 +21,19 @@ const Expr& strip_relabel(const Expr& expr) {
     const Expr* inner = &expr;
     while (inner->kind == ExprKind::kRelabel) inner = inner->children.front().get();
     return *inner;
+}
+
+/// Null: no inverted index has the column.
+std::shared_ptr<TermSample> term_sample_of(const RelationDescriptor& table, std::int16_t number,
+                                           const ColumnStatistics& statistics) {
+    for (const IndexDescriptor& index : table.indexes) {
+        if (kind_of(index) != IndexKind::kInverted) continue;
+        const auto column = std::ranges::find(index.columns, number, &IndexColumn::number);
+        if (column == index.columns.end()) continue;
+        if (const auto served = operator_class_of(*column); served.ok())
+            return std::make_shared<TermSample>(statistics, **served);
+    }
+    return nullptr;
 }
 
 }  // namespace
@@ -59,6 +74,8 @@ void Estimator::learn(const LogicalOp& op) {
                     (index.unique && index.valid && index.predicate_sql.empty() &&
                      index.columns.size() == 1 && index.columns[0].number == column.number);
             }
+            if (facts.statistics)
+                facts.terms = term_sample_of(*scan.table, column.number, *facts.statistics);
             columns_[column.id] = facts;
         }
     }
@@ -144,7 +161,23 @@ double Estimator::range_selectivity(const ColumnFacts& column, const Value& boun
     return clamp(below ? at_most : 1 - statistics.null_fraction - at_most);
 }
 
+std::optional<double> Estimator::term_selectivity(const Expr& condition) const {
+    if (condition.kind != ExprKind::kFunction || condition.children.size() != 2) return {};
+    const OperatorSpec* op = condition.call().op;
+    if (!op || op->kind == OperatorSpec::Kind::kEqual) return {};
+    for (std::size_t side = 0; side < 2; ++side) {
+        const Expr& indexed = strip_relabel(*condition.children[side]);
+        const Expr& operand = *condition.children[1 - side];
+        const ColumnFacts* column =
+            indexed.kind == ExprKind::kColumn ? facts(indexed.column()) : nullptr;
+        if (column && column->terms && operand.is_constant())
+            return column->terms->share(op->oid, side, operand.value());
+    }
+    return {};
+}
+
 double Estimator::comparison_selectivity(const Expr& call) const {
+    if (const std::optional<double> share = term_selectivity(call)) return *share;
     const OperatorSpec* op = call.call().op;
     if (!op || call.children.size() != 2) return kDefaultOther;
     const Expr* left = &strip_relabel(*call.children[0]);

@@ -1,10 +1,13 @@
 #pragma once
 
 #include <map>
+#include <optional>
 
 #include "planner/logical/operators.h"
 
 namespace aerolith {
+
+class TermSample;
 
 /// Row counts and selectivities from ANALYZE's statistics, PostgreSQL's defaults where there are
 /// none (manual, "Row Estimation Examples").
@@ -18,6 +21,9 @@ class Estimator {
     /// Fraction of rows that pass.
     double selectivity(const Expr& condition) const;
     double selectivity(const std::vector<ExprPtr>& conditions) const;
+    /// Of an operator between a constant and a column with an inverted index; nothing: it is none,
+    /// or there are no statistics.
+    std::optional<double> term_selectivity(const Expr& condition) const;
     /// Distinct values of an expression among `rows` rows.
     double distinct(const Expr& expr, double rows) const;
     double table_rows(const LogicalScan& scan) const;
@@ -28,6 +34,7 @@ class Estimator {
         double table_rows = 0;
         bool unique = false;
         TableStatisticsPtr keep;
+        std::shared_ptr<TermSample> terms;
     };
     const ColumnFacts* facts(ColumnId id) const;
     double comparison_selectivity(const Expr& call) const;

@@ -100,13 +100,14 @@ std::optional<AccessPath> inverted_path(const LogicalScan& scan,
         if (!served) continue;
         path.search->condition.parts.push_back(std::move(*served));
         path.consumed.push_back(i);
-        path.selectivity *= estimator.selectivity(*conditions[i]);
+        // Where terms turn out to be more common than assumed, the scan goes through the table in
+        // its order and costs little more than one without the index.
+        constexpr double kMostAssumed = 0.01;
+        const std::optional<double> known = estimator.term_selectivity(*conditions[i]);
+        path.selectivity *=
+            known ? *known : std::min(estimator.selectivity(*conditions[i]), kMostAssumed);
     }
     if (path.consumed.empty()) return std::nullopt;
-    // Nothing is known of how common terms are. Where they turn out to be, the scan goes through
-    // the table in its order and costs little more than one without the index.
-    constexpr double kMostAssumed = 0.01;
-    path.selectivity = std::min(path.selectivity, kMostAssumed);
     return path;
 }
 
