@@ -63,7 +63,10 @@ Choice cost_of(const LogicalScan& scan, AccessPath& path, double table_rows,
         choice.cost = path.index ? 2 * kLookupCost : kLookupCost;
     } else {
         double per_row = path.index ? kRowCost + kLookupCost : kRowCost;
-        choice.cost = kSeekCost + fraction * rows * per_row;
+        double all = rows * per_row;
+        // Many rows are picked out of a scan, which asks nothing of the others.
+        if (path.search) all = std::min(all, (table_rows / 2 + rows) * kRowCost);
+        choice.cost = kSeekCost + fraction * all;
     }
     if (!wanted.keys.empty() && !choice.ordered)
         choice.cost += rows * kSortRowCost * std::log2(rows + 2);
