@@ -27,6 +27,10 @@ Families all_families() {
         json_build_functions(),
         record_functions(),
         small_functions(),
+        size_functions(),
+        send_functions(),
+        array_search_functions(),
+        number_reader_functions(),
         json_text_functions(),
         datetime_format_functions(),
         datetime_reader_functions(),
@@ -75,7 +79,7 @@ Families all_families() {
     families.aggregates = {
         sum_aggregates(),        json_aggregates(),        array_aggregates(),
         extreme_aggregates(),    ordered_set_aggregates(), regression_aggregates(),
-        bit_string_aggregates(),
+        bit_string_aggregates(), range_aggregates(),
     };
     families.sets = {
         json_set_functions(),        json_path_set_functions(), json_record_set_functions(),

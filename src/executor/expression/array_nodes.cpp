@@ -1,5 +1,5 @@
 #include "executor/expression/nodes.h"
-#include "types/array/array.h"
+#include "types/array/stacked_arrays.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -43,39 +43,20 @@ class ArrayNode final : public Evaluator {
     }
 
   private:
-    /// Arrays of one shape become the slices of one with a dimension more.
+    /// NULL counts as an empty array.
     Status stack(const std::vector<Vector>& parts, std::size_t row, std::string& bytes) const {
-        ArrayBuilder builder(element_);
-        std::vector<ArrayDimension> shape;
-        std::int32_t slices = 0;
+        StackedArrays stacked(element_);
+        std::string empty;
+        ArrayBuilder(element_).finish(empty);
         for (const Vector& part : parts) {
-            if (part.is_null(row)) continue;
-            ArrayView array(part.at(row).as<std::string_view>());
-            if (slices++ == 0) shape = array.dimensions();
-            if (array.dimensions() != shape) {
-                return error(
-                    SqlState::kArraySubscriptError,
-                    "multidimensional arrays must have array expressions with matching dimensions");
-            }
-            for (ArrayView::Cursor element = array.elements(); element.next();) {
-                if (element.is_null())
-                    builder.add_null();
-                else
-                    builder.add(element.datum());
-            }
+            if (stacked.add(ArrayView(part.is_null(row) ? std::string_view(empty)
+                                                        : part.at(row).as<std::string_view>())))
+                continue;
+            return Error(
+                SqlState::kArraySubscriptError,
+                "multidimensional arrays must have array expressions with matching dimensions");
         }
-        if (builder.size() == 0) {
-            builder.finish(bytes);
-            return {};
-        }
-        if (static_cast<int>(shape.size()) >= kMaxArrayDimensions) {
-            return error(SqlState::kProgramLimitExceeded,
-                         "number of array dimensions ({}) exceeds the maximum allowed ({})",
-                         shape.size() + 1, kMaxArrayDimensions);
-        }
-        shape.insert(shape.begin(), ArrayDimension{slices, 1});
-        builder.finish(shape, bytes);
-        return {};
+        return stacked.finish(bytes);
     }
 
     Type type_;
@@ -185,14 +166,11 @@ class SubscriptNode final : public Evaluator {
         for (const EvaluatorPtr& child : children_) parts.push_back(TRY(child->evaluate(chunk)));
         Vector out(type_);
         for (std::size_t row = 0; row < chunk.size; ++row) {
-            bool is_null = parts[0].is_null(row);
-            if (!slice_) {
-                for (const Vector& part : parts) is_null = is_null || part.is_null(row);
-            }
-            if (is_null)
+            auto is_null = [&](const Vector& part) { return is_given(part) && part.is_null(row); };
+            if (std::ranges::any_of(parts, is_null))
                 out.set_null(row);
             else if (slice_)
-                TRY(slice_row(parts, row, out));
+                slice_row(parts, row, out);
             else
                 element_row(parts, row, out);
         }
@@ -207,25 +185,20 @@ class SubscriptNode final : public Evaluator {
         out.set_value(row, array_element(parts[0].at(row).as<std::string_view>(), subscripts));
     }
 
-    Status slice_row(const std::vector<Vector>& parts, std::size_t row, Vector& out) {
-        ArrayView array(parts[0].at(row).as<std::string_view>());
-        if (parts.size() != 3 || array.dimension_count() > 1)
-            return not_supported("a slice of several dimensions");
-        ArrayBuilder builder(array.element_type());
-        std::int64_t at = array.dimension_count() == 0 ? 1 : array.dimension(0).lower;
-        std::int64_t low = parts[1].is_null(row) ? INT64_MIN : parts[1].at(row).as<std::int32_t>();
-        std::int64_t high = parts[2].is_null(row) ? INT64_MAX : parts[2].at(row).as<std::int32_t>();
-        for (ArrayView::Cursor element = array.elements(); element.next(); ++at) {
-            if (at < low || at > high) continue;
-            if (element.is_null())
-                builder.add_null();
-            else
-                builder.add(element.datum());
-        }
+    /// A bound of a slice that is left out is a NULL of type void.
+    static bool is_given(const Vector& part) { return part.type().oid != type_oid::kVoid; }
+
+    void slice_row(const std::vector<Vector>& parts, std::size_t row, Vector& out) {
+        auto bound = [&](const Vector& part) {
+            return is_given(part) ? part.at(row).as<std::int32_t>() : 0;
+        };
+        std::vector<ArrayBounds> bounds;
+        for (std::size_t i = 1; i + 1 < parts.size(); i += 2)
+            bounds.push_back(
+                {bound(parts[i]), bound(parts[i + 1]), is_given(parts[i]), is_given(parts[i + 1])});
         std::string bytes;
-        builder.finish(bytes);
+        array_slice(parts[0].at(row).as<std::string_view>(), bounds, bytes);
         out.data<std::string_view>()[row] = out.copy_bytes(bytes);
-        return {};
     }
 
     bool slice_;

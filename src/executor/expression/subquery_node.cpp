@@ -1,7 +1,7 @@
 #include "executor/expression/hashed_subquery.h"
 #include "executor/expression/nodes.h"
 #include "executor/spill/row_spool.h"
-#include "types/array/array.h"
+#include "types/array/stacked_arrays.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -102,6 +102,7 @@ class SubqueryNode final : public Evaluator {
                 return Value::boolean(first.rows > 0);
             }
             case SubqueryKind::kArray: {
+                if (subquery_.plan->types.front().oid == type_.oid) return stack_of_run();
                 ArrayBuilder builder(type_info(type_.oid).element);
                 Elements elements(builder);
                 TRY(run(elements));
@@ -122,6 +123,32 @@ class SubqueryNode final : public Evaluator {
             if (chunk.size > 0) return chunk.columns[0].value(0);
         }
         UNREACHABLE();
+    }
+
+    /// ARRAY (SELECT array ...)
+    Result<Value> stack_of_run() {
+        struct Slices final : RowSink {
+            explicit Slices(Oid element) : stacked(element) {}
+            Result<bool> push(Chunk& chunk) override {
+                for (std::size_t row = 0; row < chunk.size; ++row) {
+                    if (chunk.columns[0].is_null(row))
+                        return Error(SqlState::kNullValueNotAllowed,
+                                     "cannot accumulate null arrays");
+                    const ArrayView slice(chunk.columns[0].at(row).as<std::string_view>());
+                    if (slice.size() == 0 || !stacked.add(slice))
+                        return error(SqlState::kArraySubscriptError, "cannot accumulate {}",
+                                     stacked.bytes() ? "arrays of different dimensionality"
+                                                     : "empty arrays");
+                }
+                if (stacked.bytes() > kMaxArrayBytes) return array_too_large();
+                return true;
+            }
+            StackedArrays stacked;
+        } slices(type_info(type_.oid).element);
+        TRY(run(slices));
+        std::string bytes;
+        TRY(slices.stacked.finish(bytes));
+        return Value::of<std::string_view>(type_, bytes);
     }
 
     /// One outer row against the subquery's as they come. ANY: true if any comparison is true, else

@@ -10,6 +10,7 @@ class VariadicNode final : public Evaluator {
   public:
     VariadicNode(const Expr& expr, ExecContext& context)
         : kernel_(expr.call().function->spec->kernel),
+          takes_null_for_none_(expr.call().function->signature.name == "format"),
           type_(expr.type),
           children_(make_evaluators(expr.children, context)),
           context_(context) {}
@@ -21,7 +22,7 @@ class VariadicNode final : public Evaluator {
         Vector out(type_, std::max<std::size_t>(1, chunk.size));
         for (std::size_t row = 0; row < chunk.size; ++row) {
             TRY(context_.eval.check_interrupts());
-            if (arguments.back().is_null(row)) {
+            if (arguments.back().is_null(row) && !takes_null_for_none_) {
                 out.set_null(row);
                 continue;
             }
@@ -52,6 +53,7 @@ class VariadicNode final : public Evaluator {
             single_row.push_back(
                 single(arguments[i].type(), is_null, is_null ? Datum() : arguments[i].at(row)));
         }
+        if (arguments.back().is_null(row)) return single_row;
         ArrayView array(arguments.back().at(row).as<std::string_view>());
         ArrayView::Cursor cursor = array.elements();
         while (cursor.next())
@@ -60,6 +62,7 @@ class VariadicNode final : public Evaluator {
     }
 
     ScalarKernel kernel_;
+    bool takes_null_for_none_;
     Type type_;
     std::vector<EvaluatorPtr> children_;
     ExecContext& context_;

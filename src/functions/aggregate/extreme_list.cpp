@@ -37,6 +37,8 @@ struct Extreme {
     static bool is_better(const TypeInfo& type, Datum value, const State& state) {
         if (!state.any) return true;
         int order = type.compare(value, state.best);
+        // Of 1.0 and 1.00 PostgreSQL keeps the later, of padded texts the first.
+        if (order == 0) return type.oid != type_oid::kBpchar;
         return smallest ? order < 0 : order > 0;
     }
 

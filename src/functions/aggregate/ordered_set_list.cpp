@@ -1,8 +1,10 @@
 #include <cmath>
 
 #include "functions/aggregate/aggregate_state.h"
+#include "functions/datetime/fields.h"
 #include "functions/families.h"
 #include "types/array/array.h"
+#include "types/datetime/interval.h"
 #include "types/type_info.h"
 
 /// Aggregates WITHIN GROUP: their rows come sorted, so the state only has to keep them.
@@ -65,13 +67,18 @@ Status add_percentile(EvalContext&, std::span<const Vector> arguments, std::size
     return {};
 }
 
-double continuous(const SortedValues& sorted, double fraction) {
-    double at = fraction * (sorted.count - 1);
-    double low = std::floor(at);
-    double first = sorted.values[static_cast<std::size_t>(low)].as<double>();
-    if (low == std::ceil(at)) return first;
-    double second = sorted.values[static_cast<std::size_t>(low) + 1].as<double>();
-    return first + (second - first) * (at - low);
+/// Of intervals, or else of numbers.
+Result<Datum> continuous(const SortedValues& sorted, double fraction, Oid type) {
+    const double at = fraction * (sorted.count - 1), low = std::floor(at);
+    const Datum* around = sorted.values + static_cast<std::size_t>(low);
+    if (low == at) return around[0];
+    if (type != type_oid::kInterval) {
+        const double first = around[0].as<double>();
+        return Datum::of(first + (around[1].as<double>() - first) * (at - low));
+    }
+    const Interval first = around[0].as<Interval>();
+    const Interval between = TRY(subtract_intervals(around[1].as<Interval>(), first));
+    return Datum::of(TRY(add_intervals(TRY(multiply_interval(between, at - low)), first)));
 }
 
 Datum discrete(const SortedValues& sorted, double fraction) {
@@ -84,7 +91,7 @@ Status finish_continuous(EvalContext&, const std::byte* from, Vector& out, std::
     if (state.sorted.count == 0)
         out.set_null(row);
     else
-        out.set(row, Datum::of<double>(continuous(state.sorted, state.fraction)));
+        out.set(row, TRY(continuous(state.sorted, state.fraction, out.type().oid)));
     return {};
 }
 
@@ -105,7 +112,8 @@ Status finish_many(EvalContext&, const std::byte* from, Vector& out, std::size_t
         out.set_null(row);
         return {};
     }
-    ArrayBuilder builder(type_info(out.type().oid).element);
+    const Oid element = type_info(out.type().oid).element;
+    ArrayBuilder builder(element);
     ArrayView array(state.fractions);
     for (ArrayView::Cursor fraction = array.elements(); fraction.next();) {
         if (fraction.is_null()) {
@@ -115,12 +123,12 @@ Status finish_many(EvalContext&, const std::byte* from, Vector& out, std::size_t
         double value = fraction.datum().as<double>();
         TRY(check_fraction(value));
         if constexpr (kContinuous)
-            builder.add(Datum::of<double>(continuous(state.sorted, value)));
+            builder.add(TRY(continuous(state.sorted, value, element)));
         else
             builder.add(discrete(state.sorted, value));
     }
     std::string bytes;
-    builder.finish(bytes);
+    builder.finish(array.dimensions(), bytes);
     out.set(row, Datum::of<std::string_view>(bytes));
     return {};
 }
@@ -195,6 +203,15 @@ constexpr AggregateSpec kOrderedSet[] = {
                       {"SELECT percentile_cont(array[0, 0.5]) WITHIN GROUP (ORDER BY x) FROM "
                        "(VALUES (1), (3)) t(x)",
                        "{1,2}"})),
+    ordered(aggregate(3976, "percentile_cont(double precision, interval) -> interval",
+                      percentile_code(finish_continuous),
+                      "The interval at a fraction of the sorted rows, interpolated.",
+                      {"SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY x) FROM (VALUES "
+                       "(interval '1 day'), ('2 days')) t(x)",
+                       "1 day 12:00:00"})),
+    ordered(aggregate(3982, "percentile_cont(double precision[], interval) -> interval[]",
+                      percentile_code(finish_many<true>),
+                      "The intervals at some fractions of the sorted rows, interpolated.")),
     ordered(aggregate(3972, "percentile_disc(double precision, anyelement) -> anyelement",
                       percentile_code(finish_discrete),
                       "The first value at or behind a fraction of the sorted rows.",

@@ -1,6 +1,6 @@
 #include "functions/aggregate/aggregate_state.h"
 #include "functions/families.h"
-#include "types/array/array.h"
+#include "types/array/stacked_arrays.h"
 
 namespace aerolith {
 namespace {
@@ -114,11 +114,8 @@ Status finish_gathered(EvalContext&, const std::byte* from, Vector& out, std::si
     }
     std::vector<ArrayDimension> dimensions{{static_cast<std::int32_t>(state.count), 1}};
     dimensions.insert(dimensions.end(), state.inner, state.inner + state.inner_count);
-    if (dimensions.size() > std::size_t{kMaxArrayDimensions}) {
-        return error(SqlState::kProgramLimitExceeded,
-                     "number of array dimensions ({}) exceeds the maximum allowed ({})",
-                     dimensions.size(), kMaxArrayDimensions);
-    }
+    if (dimensions.size() > std::size_t{kMaxArrayDimensions})
+        return too_many_dimensions(dimensions.size());
     std::string header;
     append_array_header(state.element, state.has_nulls, dimensions, header);
     header.append(state.bytes, state.size);

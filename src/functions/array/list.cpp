@@ -1,4 +1,5 @@
-#include "functions/array/null_elements.h"
+#include "common/long_value.h"
+#include "functions/array/slice_bounds.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/text/text_functions.h"
@@ -9,10 +10,6 @@ namespace aerolith {
 namespace {
 
 using Bytes = std::string_view;
-
-Error null_not_allowed(std::string_view what) {
-    return error(SqlState::kNullValueNotAllowed, "{}", what);
-}
 
 std::optional<std::int32_t> array_length(Bytes bytes, std::int32_t dimension) {
     ArrayView array(bytes);
@@ -162,6 +159,10 @@ Status add_element(EvalContext&, std::span<const Vector> arguments, std::size_t 
     return {};
 }
 
+Error null_subscript() {
+    return Error(SqlState::kNullValueNotAllowed, "array subscript in assignment must not be null");
+}
+
 /// UPDATE t SET a[i] = v. A NULL array is an empty one.
 Status assign_element(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                       Vector& out) {
@@ -173,9 +174,7 @@ Status assign_element(EvalContext&, std::span<const Vector> arguments, std::size
         std::vector<std::int32_t> subscripts;
         ArrayView::Cursor place = ArrayView(places.at(row).as<Bytes>()).elements();
         while (place.next()) {
-            if (place.is_null())
-                return Error(SqlState::kNullValueNotAllowed,
-                             "array subscript in assignment must not be null");
+            if (place.is_null()) return null_subscript();
             subscripts.push_back(place.datum().as<std::int32_t>());
         }
         const Value value =
@@ -205,112 +204,13 @@ Status assign_slice(EvalContext&, std::span<const Vector> arguments, std::size_t
         ArrayView::Cursor lower = ArrayView(arguments[2].at(row).as<Bytes>()).elements();
         ArrayView::Cursor upper = ArrayView(arguments[3].at(row).as<Bytes>()).elements();
         while (lower.next() && upper.next()) {
-            ArrayBounds& bound = bounds.emplace_back();
-            bound.has_lower = !lower.is_null();
-            bound.has_upper = !upper.is_null();
-            if (bound.has_lower) bound.lower = lower.datum().as<std::int32_t>();
-            if (bound.has_upper) bound.upper = upper.datum().as<std::int32_t>();
+            if (lower.is_null() || upper.is_null()) return null_subscript();
+            const auto from = lower.datum().as<std::int32_t>(),
+                       to = upper.datum().as<std::int32_t>();
+            bounds.push_back({from, to, from != kOmittedBound, to != kOmittedBound});
         }
         bytes.clear();
         TRY(array_assign_slice(array, bounds, arguments[1].at(row).as<Bytes>(), bytes));
-        out.set(row, Datum::of<Bytes>(bytes));
-    }
-    return {};
-}
-
-Result<bool> has_element(const ArrayView& array, Datum wanted) {
-    const auto compare = TRY(comparison_of(array.element_info(), true));
-    ArrayView::Cursor cursor = array.elements();
-    while (cursor.next())
-        if (!cursor.is_null() && compare(cursor.datum(), wanted) == 0) return true;
-    return false;
-}
-Result<bool> contains_array(Bytes left_bytes, Bytes right_bytes) {
-    ArrayView left(left_bytes), right(right_bytes);
-    ArrayView::Cursor cursor = right.elements();
-    while (cursor.next())
-        if (cursor.is_null() || !TRY(has_element(left, cursor.datum()))) return false;
-    return true;
-}
-Result<bool> contained_array(Bytes left, Bytes right) {
-    return contains_array(right, left);
-}
-Result<bool> overlaps_array(Bytes left_bytes, Bytes right_bytes) {
-    ArrayView left(left_bytes), right(right_bytes);
-    ArrayView::Cursor cursor = right.elements();
-    while (cursor.next())
-        if (!cursor.is_null() && TRY(has_element(left, cursor.datum()))) return true;
-    return false;
-}
-
-/// NULL is found too: positions compare with IS NOT DISTINCT FROM.
-Result<bool> same_element(const ArrayView& array, const ArrayView::Cursor& cursor,
-                          const Vector& wanted, std::size_t row) {
-    if (cursor.is_null() || wanted.is_null(row)) return cursor.is_null() && wanted.is_null(row);
-    const auto compare = TRY(comparison_of(array.element_info(), true));
-    return compare(cursor.datum(), wanted.at(row)) == 0;
-}
-
-Status array_position(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                      Vector& out) {
-    for (std::size_t row = 0; row < count; ++row) {
-        out.set_null(row);
-        if (arguments[0].is_null(row)) continue;
-        ArrayView array(arguments[0].at(row).as<Bytes>());
-        if (array.dimension_count() > 1) {
-            return Error(SqlState::kFeatureNotSupported,
-                         "searching for elements in multidimensional arrays is not supported");
-        }
-        std::int32_t from = std::numeric_limits<std::int32_t>::min();
-        const bool may_have_it = !arguments[1].is_null(row) || has_null_element(array);
-        if (array.dimension_count() == 0 || !may_have_it) continue;
-        if (arguments.size() == 3) {
-            if (arguments[2].is_null(row))
-                return null_not_allowed("initial position must not be null");
-            from = arguments[2].at(row).as<std::int32_t>();
-        }
-        ArrayView::Cursor cursor = array.elements();
-        for (std::int32_t at = array.dimension(0).lower; cursor.next(); ++at) {
-            if (at < from || !TRY(same_element(array, cursor, arguments[1], row))) continue;
-            out.writable_nulls()[row / 64] &= ~(std::uint64_t{1} << (row % 64));
-            out.data<std::int32_t>()[row] = at;
-            break;
-        }
-    }
-    return {};
-}
-
-/// array_remove (two arguments) and array_replace (three).
-Status change_elements(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                       Vector& out) {
-    bool replace = arguments.size() == 3;
-    std::string bytes;
-    for (std::size_t row = 0; row < count; ++row) {
-        if (arguments[0].is_null(row)) {
-            out.set_null(row);
-            continue;
-        }
-        ArrayView array(arguments[0].at(row).as<Bytes>());
-        if (!replace && array.dimension_count() > 1) {
-            return Error(SqlState::kFeatureNotSupported,
-                         "removing elements from multidimensional arrays is not supported");
-        }
-        ArrayBuilder builder(array.element_type());
-        ArrayView::Cursor cursor = array.elements();
-        while (cursor.next()) {
-            bool found = TRY(same_element(array, cursor, arguments[1], row));
-            if (found && !replace) continue;
-            if (found)
-                arguments[2].is_null(row) ? builder.add_null() : builder.add(arguments[2].at(row));
-            else
-                cursor.is_null() ? builder.add_null() : builder.add(cursor.datum());
-        }
-        bytes.clear();
-        std::vector<ArrayDimension> dimensions = array.dimensions();
-        if (!replace && !dimensions.empty())
-            dimensions[0].size = static_cast<std::int32_t>(builder.size());
-        if (!builder.size()) dimensions.clear();
-        builder.finish(dimensions, bytes);
         out.set(row, Datum::of<Bytes>(bytes));
     }
     return {};
@@ -327,10 +227,16 @@ Status array_to_text(EvalContext& context, std::span<const Vector> arguments, st
         text.clear();
         ArrayView array(arguments[0].at(row).as<Bytes>());
         Bytes delimiter = arguments[1].at(row).as<Bytes>();
+        // Made room for at once: a text of many megabytes cannot be left while it is moved.
+        if (array.size() > 1)
+            text.reserve(std::min((array.size() - 1) * delimiter.size(), kMaxArrayBytes));
         bool shows_nulls = arguments.size() == 3 && !arguments[2].is_null(row), first = true;
         ArrayView::Cursor cursor = array.elements();
         while (cursor.next()) {
             if (cursor.is_null() && !shows_nulls) continue;
+            if (text.size() + delimiter.size() > kMaxArrayBytes)
+                return Error(SqlState::kProgramLimitExceeded, "out of memory");
+            pass_bytes(text.size(), text.size() + delimiter.size());
             if (!first) text += delimiter;
             first = false;
             if (cursor.is_null())
@@ -430,9 +336,6 @@ constexpr FunctionSpec kArrayFunctions[] = {
     internal(382, "btarraycmp(anyarray, anyarray) -> integer", compare_typed),
     internal(679, "oidvectoreq(oidvector, oidvector) -> boolean", order_typed<IsEqual>),
     internal(619, "oidvectorne(oidvector, oidvector) -> boolean", order_typed<IsNotEqual>),
-    internal(2748, "arraycontains(anyarray, anyarray) -> boolean", vectorise<contains_array>),
-    internal(2749, "arraycontained(anyarray, anyarray) -> boolean", vectorise<contained_array>),
-    internal(2747, "arrayoverlap(anyarray, anyarray) -> boolean", vectorise<overlaps_array>),
     function(2176, "array_length(anyarray, integer) -> integer", vectorise<array_length>,
              "Number of elements in a dimension.", {"SELECT array_length(ARRAY[1,2,3], 1)", "3"}),
     function(2091, "array_lower(anyarray, integer) -> integer", vectorise<array_lower>,
@@ -459,19 +362,6 @@ constexpr FunctionSpec kArrayFunctions[] = {
     on_null(function(383, "array_cat(anycompatiblearray, anycompatiblearray) -> anycompatiblearray",
                      array_cat, "Two arrays joined.",
                      {"SELECT array_cat(ARRAY[1,2,3], ARRAY[4,5])", "{1,2,3,4,5}"})),
-    on_null(function(3277, "array_position(anycompatiblearray, anycompatible) -> integer",
-                     array_position, "Where an element first occurs.",
-                     {"SELECT array_position(ARRAY['sun','mon','tue'], 'mon')", "2"})),
-    on_null(function(3278, "array_position(anycompatiblearray, anycompatible, integer) -> integer",
-                     array_position, "Where an element first occurs at or after a position.")),
-    on_null(function(3167, "array_remove(anycompatiblearray, anycompatible) -> anycompatiblearray",
-                     change_elements, "Without the elements equal to a value.",
-                     {"SELECT array_remove(ARRAY[1,2,3,2], 2)", "{1,3}"})),
-    on_null(function(
-        3168,
-        "array_replace(anycompatiblearray, anycompatible, anycompatible) -> anycompatiblearray",
-        change_elements, "With one value in the place of another.",
-        {"SELECT array_replace(ARRAY[1,2,5,4], 5, 3)", "{1,2,3,4}"})),
     by_format(function(395, "array_to_string(anyarray, text) -> text", array_to_text,
                        "Elements as text, joined.",
                        {"SELECT array_to_string(ARRAY[1,2,3], ',')", "1,2,3"})),

@@ -109,6 +109,7 @@ Status overlay_bits(std::string_view value, std::string_view piece, std::int32_t
 
 std::int32_t position_of_bits(std::string_view value, std::string_view piece) {
     const Bits wanted = Bits::load(piece), bits = Bits::load(value);
+    if (bits.size() == 0) return 0;
     for (std::size_t at = 0; at + wanted.size() <= bits.size(); ++at) {
         if (at % 4096 == 0) stop_point();
         if (bits.part(at, wanted.size()) == wanted) return static_cast<std::int32_t>(at + 1);

@@ -57,7 +57,7 @@ constexpr FunctionSpec kTextCasts[] = {
     internal(409, "name(character) -> name", vectorise<bpchar_to_name>),
     internal(401, "text(character) -> text", vectorise<bpchar_to_text>),
     internal(946, "text(\"char\") -> text", vectorise<char_to_text>),
-    internal(860, "bpchar(\"char\") -> character", vectorise<name_to_text>),
+    internal(860, "bpchar(\"char\") -> character", vectorise<char_to_text>),
     internal(944, "char(text) -> \"char\"", vectorise<text_to_char>),
     internal(77, "int4(\"char\") -> integer", vectorise<char_to_int>),
     internal(78, "char(integer) -> \"char\"", vectorise<int_to_char>),

@@ -45,11 +45,9 @@ Result<std::int32_t> date_difference(std::int32_t left, std::int32_t right) {
 }
 Result<std::int64_t> date_to_timestamp(std::int32_t date) {
     if (is_infinite_date(date)) return date < 0 ? kTimestampMinusInfinity : kTimestampInfinity;
-    std::int64_t result = date * kMicrosPerDay;
-    if (date >= kTimestampEnd / kMicrosPerDay) {
+    if (date >= kTimestampEnd / kMicrosPerDay)
         return Error(SqlState::kDatetimeFieldOverflow, "date out of range for timestamp");
-    }
-    return result;
+    return date * kMicrosPerDay;
 }
 Result<std::int64_t> date_and_time(std::int32_t date, std::int64_t time) {
     std::int64_t start = TRY(date_to_timestamp(date));
@@ -145,6 +143,11 @@ Result<std::int64_t> date_and_timetz(std::int32_t date, Interval time) {
     if (!is_valid_timestamp(utc)) return timestamp_range();
     return utc;
 }
+Result<std::int64_t> date_and_local_time(EvalContext& context, std::int32_t date,
+                                         std::int64_t time) {
+    const std::int64_t local = TRY(date_and_time(date, time));
+    return is_infinite_timestamp(local) ? local : session_zone(context.format()).to_utc(local);
+}
 Result<std::int64_t> timetz_and_date(Interval time, std::int32_t date) {
     return date_and_timetz(date, time);
 }
@@ -156,16 +159,8 @@ Interval time_difference(std::int64_t left, std::int64_t right) {
 Result<Interval> interval_plus(Interval left, Interval right) {
     return add_intervals(left, right);
 }
-Result<Interval> interval_minus(Interval left, Interval right) {
-    Interval difference;
-    if (__builtin_sub_overflow(left.months, right.months, &difference.months) ||
-        __builtin_sub_overflow(left.days, right.days, &difference.days) ||
-        __builtin_sub_overflow(left.microseconds, right.microseconds, &difference.microseconds))
-        return interval_out_of_range();
-    return difference;
-}
 Result<Interval> interval_negate(Interval value) {
-    return interval_minus({0, 0, 0}, value);
+    return subtract_intervals({0, 0, 0}, value);
 }
 /// Fractions of months spill into days (30 to a month), of days into time.
 Result<Interval> scale_interval(Interval value, auto scale) {
@@ -183,14 +178,13 @@ Result<Interval> scale_interval(Interval value, auto scale) {
     }
     double micros = std::nearbyint(scale(static_cast<double>(value.microseconds)) + seconds * 1e6);
     if (std::isnan(micros) || std::abs(micros) > 9.2e18) return interval_out_of_range();
-    return Interval{static_cast<std::int64_t>(micros), static_cast<std::int32_t>(days) + extra_days,
+    if (__builtin_add_overflow(static_cast<std::int32_t>(days), extra_days, &extra_days))
+        return interval_out_of_range();
+    return Interval{static_cast<std::int64_t>(micros), extra_days,
                     static_cast<std::int32_t>(months)};
 }
-Result<Interval> interval_times(Interval value, double factor) {
-    return scale_interval(value, [factor](double field) { return field * factor; });
-}
 Result<Interval> times_interval(double factor, Interval value) {
-    return interval_times(value, factor);
+    return multiply_interval(value, factor);
 }
 Result<Interval> interval_divided(Interval value, double divisor) {
     if (divisor == 0) return division_by_zero();
@@ -333,6 +327,13 @@ bool finite_interval(Interval) {
 }
 
 constexpr FunctionSpec kDateTimeArithmetic[] = {
+    function(2025, "timestamp(date, time without time zone) -> timestamp without time zone",
+             vectorise<date_and_time>, "A time on a day."),
+    function(1359, "timestamptz(date, time with time zone) -> timestamp with time zone",
+             vectorise<date_and_timetz>, "A time on a day."),
+    by_format(function(1176,
+                       "timestamptz(date, time without time zone) -> timestamp with time zone",
+                       vectorise<date_and_local_time>, "A time on a day in the session's zone.")),
     internal(1141, "date_pli(date, integer) -> date", vectorise<date_plus>),
     internal(1142, "date_mii(date, integer) -> date", vectorise<date_minus>),
     internal(2550, "integer_pl_date(integer, date) -> date", vectorise<days_plus>),
@@ -395,10 +396,10 @@ constexpr FunctionSpec kDateTimeArithmetic[] = {
     internal(1690, "time_mi_time(time without time zone, time without time zone) -> interval",
              vectorise<time_difference>),
     internal(1169, "interval_pl(interval, interval) -> interval", vectorise<interval_plus>),
-    internal(1170, "interval_mi(interval, interval) -> interval", vectorise<interval_minus>),
+    internal(1170, "interval_mi(interval, interval) -> interval", vectorise<subtract_intervals>),
     internal(1168, "interval_um(interval) -> interval", vectorise<interval_negate>),
     internal(1618, "interval_mul(interval, double precision) -> interval",
-             vectorise<interval_times>),
+             vectorise<multiply_interval>),
     internal(1624, "mul_d_interval(double precision, interval) -> interval",
              vectorise<times_interval>),
     internal(1326, "interval_div(interval, double precision) -> interval",
@@ -442,6 +443,19 @@ constexpr FunctionSpec kDateTimeArithmetic[] = {
 };
 
 }  // namespace
+
+Result<Interval> subtract_intervals(Interval left, Interval right) {
+    Interval difference;
+    if (__builtin_sub_overflow(left.months, right.months, &difference.months) ||
+        __builtin_sub_overflow(left.days, right.days, &difference.days) ||
+        __builtin_sub_overflow(left.microseconds, right.microseconds, &difference.microseconds))
+        return interval_out_of_range();
+    return difference;
+}
+
+Result<Interval> multiply_interval(Interval value, double factor) {
+    return scale_interval(value, [factor](double field) { return field * factor; });
+}
 
 Result<Interval> divide_interval(const Interval& value, double divisor) {
     return scale_interval(value, [divisor](double field) { return field / divisor; });

@@ -45,7 +45,9 @@ Result<std::int64_t> make_time(std::int32_t hour, std::int32_t minute, double se
 Result<std::int64_t> make_timestamp(std::int32_t year, std::int32_t month, std::int32_t day,
                                     std::int32_t hour, std::int32_t minute, double second) {
     std::int64_t days = TRY(days_of_date(year, month, day));
-    std::int64_t result = days * kMicrosPerDay + TRY(make_time(hour, minute, second));
+    const std::int64_t time = TRY(make_time(hour, minute, second));
+    if (days > kTimestampEnd / kMicrosPerDay) return timestamp_out_of_range();
+    const std::int64_t result = days * kMicrosPerDay + time;
     if (!is_valid_timestamp(result)) return timestamp_out_of_range();
     return result;
 }
@@ -104,8 +106,11 @@ Result<Interval> make_interval(std::int32_t years, std::int32_t months, std::int
     if (!std::isfinite(seconds) || std::abs(all_months) > 0x7FFFFFFF ||
         std::abs(all_days) > 0x7FFFFFFF)
         return interval_out_of_range();
-    std::int64_t micros = hours * kMicrosPerHour + minutes * kMicrosPerMinute +
-                          static_cast<std::int64_t>(std::nearbyint(seconds * 1e6));
+    std::int64_t micros = hours * kMicrosPerHour + minutes * kMicrosPerMinute;
+    const double more = std::nearbyint(seconds * 1e6);
+    if (std::abs(more) >= 0x1p63 ||
+        __builtin_add_overflow(micros, static_cast<std::int64_t>(more), &micros))
+        return interval_out_of_range();
     return Interval{micros, static_cast<std::int32_t>(all_days),
                     static_cast<std::int32_t>(all_months)};
 }
@@ -184,8 +189,9 @@ std::int64_t clock_time(EvalContext& context) {
 std::int64_t timestamptz_to_timestamp(EvalContext& context, std::int64_t utc) {
     return is_infinite_timestamp(utc) ? utc : session_zone(context.format()).to_local(utc);
 }
-std::int64_t timestamp_to_timestamptz(EvalContext& context, std::int64_t local) {
-    return is_infinite_timestamp(local) ? local : session_zone(context.format()).to_utc(local);
+Result<std::int64_t> timestamp_to_timestamptz(EvalContext& context, std::int64_t local) {
+    if (is_infinite_timestamp(local)) return local;
+    return in_range(session_zone(context.format()).to_utc(local));
 }
 Result<std::int64_t> date_as_timestamp(std::int32_t date) {
     if (is_infinite_date(date)) return date < 0 ? kTimestampMinusInfinity : kTimestampInfinity;

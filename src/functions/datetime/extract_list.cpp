@@ -323,6 +323,7 @@ Result<std::int64_t> truncate_timestamptz(EvalContext& context, std::string_view
 }
 Result<std::int64_t> truncate_at_zone(std::string_view unit, std::int64_t value,
                                       std::string_view zone_name) {
+    if (is_infinite_timestamp(value)) return value;
     auto zone = find_zone(zone_name);
     if (!zone) return unknown_zone(zone_name);
     return truncate_in_zone(unit, value, *zone);
@@ -360,7 +361,7 @@ Result<Interval> truncate_interval(std::string_view unit, Interval value) {
         case kMillennium:
             return Interval{0, 0, years / 1000 * 12000};
         default:
-            return bad_date_field(unit, true, "interval")
+            return bad_date_field(unit, *field == kWeek || *field >= kTimezone, "interval")
                 .detail(*field == kWeek ? "Months usually have fractional weeks." : "");
     }
 }

@@ -17,9 +17,11 @@ struct Word {
         kMark,
         kFill,
         kBrackets,
-        kRoman,
+        kBlank,
         kExponent,
-        kScale
+        kScale,
+        kSign,
+        kNothing
     } kind = Kind::kMark;
     NumberMark mark = NumberMark::kCharacter;
 };
@@ -31,7 +33,10 @@ constexpr Word kWords[] = {
     {"MI", Kind::kMark, NumberMark::kMinus},
     {"PL", Kind::kMark, NumberMark::kPlus},
     {"PR", Kind::kBrackets},
-    {"RN", Kind::kRoman},
+    {"RN", Kind::kMark, NumberMark::kRomanUpper},
+    {"B", Kind::kBlank},
+    {"C", Kind::kNothing},
+    {"SP", Kind::kNothing},
     {"SG", Kind::kMark, NumberMark::kPlusMinus},
     {"TH", Kind::kMark, NumberMark::kOrdinalUpper},
     {",", Kind::kMark, NumberMark::kComma},
@@ -41,7 +46,7 @@ constexpr Word kWords[] = {
     {"0", Kind::kMark, NumberMark::kZeroDigit},
     {"9", Kind::kMark, NumberMark::kDigit},
     {"L", Kind::kMark, NumberMark::kCurrency},
-    {"S", Kind::kMark, NumberMark::kSign},
+    {"S", Kind::kSign},
     {"V", Kind::kScale},
 };
 
@@ -77,12 +82,6 @@ class TemplateParser {
             TRY(add(*found, text[0]));
             text.remove_prefix(found->text.size());
         }
-        if (out_.exponent && (out_.fill || out_.sign || out_.brackets || out_.minus || out_.plus ||
-                              out_.roman || out_.scaled)) {
-            return misplaced(
-                "\"EEEE\" is incompatible with other formats",
-                "\"EEEE\" may only be used together with digit and decimal point patterns.");
-        }
         return std::move(out_);
     }
 
@@ -94,7 +93,18 @@ class TemplateParser {
     }
 
     Status add(const Word& word, char written) {
+        if (out_.exponent && word.kind != Kind::kExponent)
+            return misplaced("\"EEEE\" must be the last pattern used");
         switch (word.kind) {
+            case Kind::kNothing:
+                return {};
+            case Kind::kSign:
+                if (out_.sign) return misplaced("cannot use \"S\" twice");
+                if (out_.plus || out_.minus || out_.brackets)
+                    return misplaced("cannot use \"S\" and \"PL\"/\"MI\"/\"SG\"/\"PR\" together");
+                out_.sign = true;
+                if (!out_.has_point) out_.before_sign = out_.before;
+                return {};
             case Kind::kFill:
                 out_.fill = true;
                 return {};
@@ -103,12 +113,17 @@ class TemplateParser {
                     return misplaced("cannot use \"PR\" and \"S\"/\"PL\"/\"MI\"/\"SG\" together");
                 out_.brackets = true;
                 return {};
-            case Kind::kRoman:
-                out_.roman = true;
-                out_.lower_roman = written == 'r';
+            case Kind::kBlank:
+                out_.blank |= out_.before == 0 && out_.after == 0;
                 return {};
             case Kind::kExponent:
                 if (out_.exponent) return misplaced("cannot use \"EEEE\" twice");
+                if (out_.fill || out_.sign || out_.brackets || out_.minus || out_.plus ||
+                    out_.roman || out_.scaled || out_.blank) {
+                    return misplaced("\"EEEE\" is incompatible with other formats",
+                                     "\"EEEE\" may only be used together with digit and decimal "
+                                     "point patterns.");
+                }
                 out_.exponent = true;
                 return {};
             case Kind::kScale:
@@ -125,7 +140,7 @@ class TemplateParser {
         switch (mark) {
             case NumberMark::kDigit:
                 if (out_.brackets) return misplaced("\"9\" must be ahead of \"PR\"");
-                count();
+                ++(out_.scaled ? out_.multiplier : out_.has_point ? out_.after : out_.before);
                 break;
             case NumberMark::kZeroDigit:
                 if (out_.brackets) return misplaced("\"0\" must be ahead of \"PR\"");
@@ -133,7 +148,7 @@ class TemplateParser {
                     out_.has_zero = true;
                     out_.zero_start = out_.before + 1;
                 }
-                count();
+                ++(out_.has_point ? out_.after : out_.before);
                 out_.zero_end = out_.before + out_.after;
                 break;
             case NumberMark::kPoint:
@@ -141,17 +156,10 @@ class TemplateParser {
                 if (out_.scaled) return misplaced("cannot use \"V\" and decimal point together");
                 out_.has_point = true;
                 break;
-            case NumberMark::kSign:
-                if (out_.sign) return misplaced("cannot use \"S\" twice");
-                if (out_.plus || out_.minus || out_.brackets)
-                    return misplaced("cannot use \"S\" and \"PL\"/\"MI\"/\"SG\"/\"PR\" together");
-                out_.sign = true;
-                if (out_.has_point || out_.before > 0)
-                    out_.sign_behind = true;
-                else
-                    out_.before_sign = 0;
-                // The sign itself is written with the digits.
-                return {};
+            case NumberMark::kRomanUpper:
+                out_.roman = true;
+                if (written == 'r') mark = NumberMark::kRomanLower;
+                break;
             case NumberMark::kMinus:
                 if (out_.sign) return misplaced("cannot use \"S\" and \"MI\" together");
                 out_.minus = true;
@@ -172,14 +180,6 @@ class TemplateParser {
         }
         out_.parts.push_back({mark, {}});
         return {};
-    }
-
-    void count() {
-        if (out_.scaled) ++out_.multiplier;
-        if (out_.has_point)
-            ++out_.after;
-        else
-            ++out_.before;
     }
 
     NumberTemplate out_;

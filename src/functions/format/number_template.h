@@ -14,13 +14,14 @@ enum class NumberMark : std::uint8_t {
     kZeroDigit,
     kComma,
     kPoint,
-    kSign,
     kMinus,
     kPlus,
     kPlusMinus,
     kCurrency,
     kOrdinalUpper,
     kOrdinalLower,
+    kRomanUpper,
+    kRomanLower,
 };
 
 struct NumberPart {
@@ -35,9 +36,9 @@ struct NumberTemplate {
     int multiplier = 0;                // V: powers of ten
     int zero_start = 0, zero_end = 0;  // first and last position of a 0, from 1
     bool has_zero = false, has_point = false, fill = false, brackets = false, roman = false,
-         lower_roman = false, exponent = false;
-    bool sign = false, sign_behind = false, plus = false, minus = false, scaled = false;
-    int before_sign = 0;  // digits before an S
+         exponent = false, blank = false;
+    bool sign = false, plus = false, minus = false, scaled = false;
+    int before_sign = -1;  // digits before an S; -1: it is behind the point
 };
 
 Result<NumberTemplate> parse_number_template(std::string_view text);

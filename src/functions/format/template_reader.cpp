@@ -22,41 +22,22 @@ bool is_separator_char(char c) {
 class TemplateReader {
   public:
     TemplateReader(std::string_view text, const std::vector<TemplatePart>& parts, bool strict)
-        : rest_(text), parts_(parts), strict_(strict) {}
+        : rest_(text), parts_(parts), strict_(strict), fixed_(strict) {}
 
     Result<ReadMoment> read() {
-        bool fixed = strict_;
-        int skipped = 0;
         std::size_t i = 0;
         for (; i < parts_.size() && !rest_.empty(); ++i) {
             const TemplatePart& part = parts_[i];
-            if (part.is_field && part.field == TemplateField::kFixed) {
-                fixed = true;
-                continue;
-            }
+            fixed_ |= part.is_field && part.field == kFixed;
+            if (part.is_field || i == 0) skip_spaces();
             if (!part.is_field) {
-                if (strict_) TRY(check_character(part));
-                bool loose =
-                    !part.quoted && (is_space(part.text[0]) || is_separator_char(part.text[0]));
-                if (fixed || (!loose && skipped <= 0)) {
-                    skip_character();
-                } else if (!loose) {
-                    --skipped;
-                } else {
-                    --skipped;
-                    if (is_space(rest_[0]) || is_separator_char(rest_[0])) {
-                        skip_character();
-                        ++skipped;
-                    }
-                }
+                TRY(character(part));
                 continue;
             }
-            while (!fixed && !rest_.empty() && is_space(rest_[0])) {
-                rest_.remove_prefix(1);
-                ++skipped;
-            }
+            TRY(check_convention(part.field));
             TRY(field(part, i));
-            skipped = 0;
+            spare_ = 0;
+            skip_spaces();
         }
         if (strict_) TRY(check_end(i));
         return moment_;
@@ -64,6 +45,49 @@ class TemplateReader {
 
   private:
     using enum TemplateField;
+
+    void skip_spaces() {
+        for (; !fixed_ && !rest_.empty() && is_space(rest_[0]); ++spare_) rest_.remove_prefix(1);
+    }
+
+    /// A separator takes any separator, another character whatever is there, unless a space has
+    /// been skipped in its place.
+    Status character(const TemplatePart& part) {
+        if (strict_) TRY(check_character(part));
+        auto separates = [](char c) { return is_space(c) || is_separator_char(c); };
+        const bool is_loose = !part.quoted && separates(part.text[0]);
+        if (fixed_ || (is_loose ? separates(rest_[0]) : spare_ <= 0))
+            skip_character();
+        else
+            --spare_;
+        return {};
+    }
+
+    Status check_convention(TemplateField field) {
+        constexpr TemplateField kIso[] = {kIsoDayOfYear, kIsoDayOfWeek, kIsoWeek, kIsoYear4,
+                                          kIsoYear3,     kIsoYear2,     kIsoYear1};
+        constexpr TemplateField kGregorian[] = {
+            kDayOfYear, kDay,         kDayOfWeek, kMonth, kMonthName, kMonthShort, kRoman,
+            kWeek,      kWeekOfMonth, kYearComma, kYear4, kYear3,     kYear2,      kYear1};
+        moment_.iso |= std::ranges::count(kIso, field) > 0;
+        is_gregorian_ |= std::ranges::count(kGregorian, field) > 0;
+        if (!moment_.iso || !is_gregorian_) return {};
+        return Error(SqlState::kInvalidDatetimeFormat, "invalid combination of date conventions")
+            .hint("Do not mix Gregorian and ISO week date conventions in a formatting template.");
+    }
+
+    /// A field may be said twice, but not in two ways.
+    static Status agree(const TemplatePart& part, std::int64_t& field, std::int64_t value) {
+        if (std::int64_t before = std::exchange(field, value); before == 0 || before == value)
+            return {};
+        return error(SqlState::kInvalidDatetimeFormat,
+                     "conflicting values for \"{}\" field in formatting string", part.name)
+            .detail("This value contradicts a previous setting for the same field type.");
+    }
+
+    void skip_ordinal(const TemplatePart& part) {
+        for (int i = 0; i < 2 && part.ordinal && !rest_.empty(); ++i) skip_character();
+    }
 
     Status check_character(const TemplatePart& part) const {
         if (rest_.starts_with(part.text)) return {};
@@ -87,7 +111,7 @@ class TemplateReader {
 
     /// A number may run on where nothing that follows could be taken for a part of it.
     bool open_ended(std::size_t i) const {
-        if (parts_[i].fill || i + 1 == parts_.size()) return true;
+        if (parts_[i].fill || parts_[i].ordinal || i + 1 == parts_.size()) return true;
         const TemplatePart& next = parts_[i + 1];
         if (next.is_field) return !next.is_number;
         return !(next.text.size() == 1 && std::isdigit(static_cast<unsigned char>(next.text[0])));
@@ -97,6 +121,9 @@ class TemplateReader {
     Result<int> number(const TemplatePart& part, std::size_t i, std::int64_t& value,
                        int width = 0) {
         if (width == 0) width = part.width;
+        std::size_t spaces = 0;
+        while (spaces < rest_.size() && is_space(rest_[spaces])) ++spaces;
+        rest_.remove_prefix(spaces);
         std::string_view head =
             rest_.substr(0, open_ended(i) ? rest_.size() : static_cast<std::size_t>(width));
         if (!open_ended(i) && head.size() < static_cast<std::size_t>(width)) {
@@ -106,10 +133,7 @@ class TemplateReader {
                                     head.size()))
                 .hint("If your source string is not fixed-width, try using the \"FM\" modifier.");
         }
-        std::size_t used = 0;
-        while (used < head.size() && is_space(head[used])) ++used;
-        const char* begin = head.data() + used;
-        if (used < head.size() && head[used] == '+') ++begin;
+        const char* begin = head.data() + (head.starts_with('+') && !head.starts_with("+-"));
         std::int32_t parsed = 0;
         auto [end, failure] = std::from_chars(begin, head.data() + head.size(), parsed);
         if (failure == std::errc::result_out_of_range) {
@@ -118,10 +142,9 @@ class TemplateReader {
                 .detail("Value must be in the range -2147483648 to 2147483647.");
         }
         if (failure != std::errc())
-            return bad_value(
-                rest_.substr(0, static_cast<std::size_t>(open_ended(i) ? width : width)), part.name,
-                "Value must be an integer.");
-        used = static_cast<std::size_t>(end - head.data());
+            return bad_value(rest_.substr(0, static_cast<std::size_t>(width)), part.name,
+                             "Value must be an integer.");
+        const auto used = static_cast<std::size_t>(end - head.data());
         if (!open_ended(i) && used < head.size()) {
             return bad_value(
                        head, part.name,
@@ -129,10 +152,10 @@ class TemplateReader {
                                    width, used))
                 .hint("If your source string is not fixed-width, try using the \"FM\" modifier.");
         }
-        value = parsed;
+        TRY(agree(part, value, parsed));
         rest_.remove_prefix(used);
-        if (part.ordinal && rest_.size() >= 2) rest_.remove_prefix(2);
-        return static_cast<int>(used);
+        skip_ordinal(part);
+        return static_cast<int>(spaces + used);
     }
 
     Status whole(const TemplatePart& part, std::size_t i, std::int64_t& value, int width = 0) {
@@ -140,13 +163,10 @@ class TemplateReader {
         return {};
     }
 
-    /// Digits behind a decimal point, to microseconds.
-    Status fraction(const TemplatePart& part, std::size_t i, int width, std::int64_t scale) {
-        std::int64_t value = 0;
-        int digits = TRY(number(part, i, value, width));
-        std::int64_t unit = 1;
-        for (int d = digits; d < width; ++d) unit *= 10;
-        moment_.micros += value * unit * scale;
+    /// Digits behind a decimal point, in units of the last of `places` of them.
+    Status fraction(const TemplatePart& part, std::size_t i, int places, std::int64_t& value) {
+        for (int digits = TRY(number(part, i, value)); digits < places; ++digits) value *= 10;
+        moment_.micros = millis_ * 1000 + micros_;
         return {};
     }
 
@@ -194,8 +214,23 @@ class TemplateReader {
         if (!rest_.empty() && (rest_[0] == '+' || rest_[0] == '-' || rest_[0] == ' ')) {
             moment_.zone_negative = rest_[0] == '-';
             rest_.remove_prefix(1);
+        } else {
+            // A separator of the template may have taken the sign.
+            moment_.zone_negative = spare_ > 0 && rest_.data()[-1] == '-';
         }
         return {};
+    }
+
+    Status name(const TemplatePart& part, std::span<const std::string_view> names,
+                std::size_t length, std::int64_t& field) {
+        return agree(part, field, static_cast<std::int64_t>(TRY(word(part, names, length))) + 1);
+    }
+
+    Status either(const TemplatePart& part, std::span<const std::string_view, 2> words,
+                  bool& is_second) {
+        std::int64_t before = is_second;
+        is_second = TRY(word(part, words, 0)) == 1;
+        return agree(part, before, is_second);
     }
 
     Status field(const TemplatePart& part, std::size_t i) {
@@ -205,15 +240,12 @@ class TemplateReader {
         switch (part.field) {
             case kMeridian:
             case kMeridianDots:
-                moment_.afternoon =
-                    TRY(word(part, part.field == kMeridian ? kMeridians : kDottedMeridians, 0)) ==
-                    1;
                 moment_.twelve_hours = true;
-                return {};
+                return either(part, part.field == kMeridian ? kMeridians : kDottedMeridians,
+                              moment_.afternoon);
             case kEra:
             case kEraDots:
-                moment_.bc = TRY(word(part, part.field == kEra ? kEras : kDottedEras, 0)) == 1;
-                return {};
+                return either(part, part.field == kEra ? kEras : kDottedEras, moment_.bc);
             case kHour12:
                 moment_.twelve_hours = true;
                 return whole(part, i, moment_.hour);
@@ -224,16 +256,13 @@ class TemplateReader {
             case kSecond:
                 return whole(part, i, moment_.second);
             case kMillisecond:
-                return fraction(part, i, 3, 1000);
+                return fraction(part, i, 3, millis_);
+            case kFraction:
+                moment_.precision = part.width;
+                [[fallthrough]];
             case kMicrosecond:
-                return fraction(part, i, 6, 1);
-            case kFraction: {
-                std::int64_t scale = 1;
-                for (int d = part.width; d < 6; ++d) scale *= 10;
-                return fraction(part, i, part.width, scale);
-            }
+                return fraction(part, i, 6, micros_);
             case kSecondsOfDay:
-                moment_.has_seconds_of_day = true;
                 return whole(part, i, moment_.seconds_of_day);
             case kZoneHours:
                 TRY(zone_sign());
@@ -246,19 +275,15 @@ class TemplateReader {
                 return error(SqlState::kFeatureNotSupported,
                              "formatting field \"{}\" is only supported in to_char", part.name);
             case kMonthName:
-                moment_.month = static_cast<std::int64_t>(TRY(word(part, month_names(), 0))) + 1;
-                return {};
+                return name(part, month_names(), 0, moment_.month);
             case kMonthShort:
-                moment_.month = static_cast<std::int64_t>(TRY(word(part, month_names(), 3))) + 1;
-                return {};
+                return name(part, month_names(), 3, moment_.month);
             case kMonth:
                 return whole(part, i, moment_.month);
             case kDayName:
-                moment_.weekday = static_cast<std::int64_t>(TRY(word(part, day_names(), 0))) + 1;
-                return {};
+                return name(part, day_names(), 0, moment_.weekday);
             case kDayShort:
-                moment_.weekday = static_cast<std::int64_t>(TRY(word(part, day_names(), 3))) + 1;
-                return {};
+                return name(part, day_names(), 3, moment_.weekday);
             case kDayOfYear:
             case kIsoDayOfYear:
                 return whole(part, i, moment_.day_of_year);
@@ -268,12 +293,10 @@ class TemplateReader {
                 return whole(part, i, moment_.weekday);
             case kIsoDayOfWeek:
                 TRY(whole(part, i, moment_.weekday));
-                moment_.weekday = moment_.weekday % 7 + 1;
+                if (++moment_.weekday > 7) moment_.weekday = 1;
                 return {};
             case kWeek:
-                return whole(part, i, moment_.week);
             case kIsoWeek:
-                moment_.iso = true;
                 return whole(part, i, moment_.week);
             case kWeekOfMonth:
                 return whole(part, i, moment_.week_of_month);
@@ -286,28 +309,19 @@ class TemplateReader {
             case kYearComma:
                 return year_with_comma(part);
             case kYear4:
+            case kIsoYear4:
                 return year(part, i, 4);
             case kYear3:
+            case kIsoYear3:
                 return year(part, i, 3);
             case kYear2:
+            case kIsoYear2:
                 return year(part, i, 2);
             case kYear1:
-                return year(part, i, 1);
-            case kIsoYear4:
-                moment_.iso = true;
-                return year(part, i, 4);
-            case kIsoYear3:
-                moment_.iso = true;
-                return year(part, i, 3);
-            case kIsoYear2:
-                moment_.iso = true;
-                return year(part, i, 2);
             case kIsoYear1:
-                moment_.iso = true;
                 return year(part, i, 1);
             case kRoman:
-                moment_.month = static_cast<std::int64_t>(TRY(word(part, roman_months(), 0))) + 1;
-                return {};
+                return name(part, roman_months(), 0, moment_.month);
             case kJulian:
                 return whole(part, i, moment_.julian);
             case kFixed:
@@ -320,16 +334,21 @@ class TemplateReader {
         int thousands = 0, units = 0, used = 0;
         std::string head(rest_.substr(0, 16));
         if (std::sscanf(head.c_str(), "%d,%03d%n", &thousands, &units, &used) < 2)
-            return bad_value(rest_, part.name, "Value must be an integer.");
-        moment_.year = thousands * 1000 + units;
+            return Error(SqlState::kInvalidDatetimeFormat, "invalid input string for \"Y,YYY\"");
+        TRY(agree(part, moment_.year, std::int64_t{thousands} * 1000 + units));
         moment_.year_digits = 4;
         rest_.remove_prefix(static_cast<std::size_t>(used));
+        skip_ordinal(part);
         return {};
     }
 
     std::string_view rest_;
     const std::vector<TemplatePart>& parts_;
     bool strict_;
+    bool fixed_;     // FX: no spaces are skipped
+    int spare_ = 0;  // characters skipped since the last field, less those of the template
+    bool is_gregorian_ = false;
+    std::int64_t millis_ = 0, micros_ = 0;
     ReadMoment moment_;
 };
 
@@ -338,67 +357,6 @@ class TemplateReader {
 Result<ReadMoment> read_by_template(std::string_view text, const std::vector<TemplatePart>& parts,
                                     bool strict) {
     return TemplateReader(text, parts, strict).read();
-}
-
-Result<Placed> place_moment(ReadMoment read, std::string_view text) {
-    auto out_of_range = [&] {
-        return error(SqlState::kDatetimeFieldOverflow, "date/time field value out of range: \"{}\"",
-                     text);
-    };
-    if (read.has_seconds_of_day) {
-        read.hour = read.seconds_of_day / 3600;
-        read.minute = read.seconds_of_day / 60 % 60;
-        read.second = read.seconds_of_day % 60;
-    } else if (read.twelve_hours) {
-        if (read.hour < 1 || read.hour > 12) {
-            return error(SqlState::kInvalidDatetimeFormat,
-                         "hour \"{}\" is invalid for the 12-hour clock", read.hour)
-                .hint("Use the 24-hour clock, or give an hour between 1 and 12.");
-        }
-        if (read.afternoon && read.hour < 12)
-            read.hour += 12;
-        else if (!read.afternoon && read.hour == 12)
-            read.hour = 0;
-    }
-    std::int64_t year = read.year;
-    if (read.century && read.year_digits <= 2) {
-        if (read.year_digits > 0) {
-            std::int64_t in_century = read.year % 100;
-            year = in_century ? in_century + (read.century - 1) * 100 : read.century * 100;
-        } else {
-            year = (read.century - 1) * 100 + 1;
-        }
-    }
-    if (read.bc && year > 0)
-        year = 1 - year;
-    else if (year < 0 && !read.bc)
-        year += 1;
-    std::int64_t month = read.month ? read.month : 1, day = read.day ? read.day : 1;
-    std::int64_t days = 0;
-    if (read.julian) {
-        days = read.julian - 2451545;
-    } else if (read.week && read.iso) {
-        std::int64_t fourth = days_from_civil(year, 1, 4);
-        std::int64_t monday = fourth - (day_of_week(fourth) + 6) % 7;
-        days = monday + (read.week - 1) * 7 + (read.weekday ? (read.weekday + 5) % 7 : 0);
-    } else if (read.week) {
-        days = days_from_civil(year, 1, 1) + (read.week - 1) * 7;
-    } else if (read.day_of_year && !read.month) {
-        if (read.day_of_year > 365 + is_leap_year(year)) return out_of_range();
-        days = days_from_civil(year, 1, 1) + read.day_of_year - 1;
-    } else {
-        if (read.week_of_month) day = (read.week_of_month - 1) * 7 + 1;
-        if (month < 1 || month > 12 || day < 1 ||
-            day > days_in_month(year, static_cast<int>(month)))
-            return out_of_range();
-        days = days_from_civil(year, static_cast<int>(month), static_cast<int>(day));
-    }
-    if (read.hour < 0 || read.hour >= 24 || read.minute < 0 || read.minute >= 60 ||
-        read.second < 0 || read.second >= 60 || read.micros < 0) {
-        return out_of_range();
-    }
-    return Placed{days, read.hour * kMicrosPerHour + read.minute * kMicrosPerMinute +
-                            read.second * kMicrosPerSecond + read.micros};
 }
 
 }  // namespace aerolith

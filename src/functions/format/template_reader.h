@@ -17,8 +17,9 @@ struct ReadMoment {
                  seconds_of_day = 0;
     std::int64_t zone_hours = 0, zone_minutes = 0;
     int year_digits = 0;
+    int precision = -1;  // digits of FF1 ... FF6
     bool bc = false, afternoon = false, twelve_hours = false, iso = false, has_zone = false,
-         zone_negative = false, has_seconds_of_day = false;
+         zone_negative = false;
 };
 
 /// `strict`: as the standard has it for SQL/JSON, every character as the template says.

@@ -78,10 +78,8 @@ class TemplatePrinter {
         std::int64_t year = shown_year(moment_.year);
         switch (part.field) {
             case kMeridian:
-                TRY(calendar_only());
                 return text(cased(moment_.hour % 24 >= 12 ? "PM" : "AM", part.letters));
             case kMeridianDots:
-                TRY(calendar_only());
                 return text(cased(moment_.hour % 24 >= 12 ? "P.M." : "A.M.", part.letters));
             case kEra:
                 TRY(calendar_only());
@@ -124,11 +122,11 @@ class TemplatePrinter {
             case kIsoYear1:
                 return number(part, shown_year(iso_year()) % 10, 1);
             case kFraction:
-                return number(part, moment_.micros / power(6 - part.width), part.width, true);
+                return number(part, moment_.micros / power(6 - part.width), part.width, true, true);
             case kMillisecond:
-                return number(part, moment_.micros / 1000, 3, true);
+                return number(part, moment_.micros / 1000, 3, true, true);
             case kMicrosecond:
-                return number(part, moment_.micros, 6, true);
+                return number(part, moment_.micros, 6, true, true);
             case kFixed:
                 return {};
             case kHour24:

@@ -5,11 +5,22 @@
 #include "functions/format/number_template.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
-#include "types/numeric/numeric.h"
-#include "types/type_info.h"
+#include "types/numeric/numeric_math.h"
 
 namespace aerolith {
 namespace {
+
+std::string roman_numeral(std::int64_t value) {
+    if (value < 1 || value > 3999) return std::string(15, '#');
+    static constexpr std::pair<std::int64_t, std::string_view> kSteps[] = {
+        {1000, "M"}, {900, "CM"}, {500, "D"}, {400, "CD"}, {100, "C"}, {90, "XC"}, {50, "L"},
+        {40, "XL"},  {10, "X"},   {9, "IX"},  {5, "V"},    {4, "IV"},  {1, "I"}};
+    std::string text;
+    for (const auto& [step, letters] : kSteps) {
+        for (; value >= step; value -= step) text += letters;
+    }
+    return text;
+}
 
 /// Writes a number's digits after a template: `digits` without sign, `after` of them behind the
 /// point.
@@ -23,19 +34,14 @@ class NumberPrinter {
         if (spaces_ < 0) overflow();
         if (format.fill && format.has_point) find_relevant();
         count_ = format.after + format.before - 1;
-        brackets_ = format.brackets;
-        sign_behind_ = format.sign_behind;
-        if (format.plus || format.minus) {
-            sign_written_ = !(format.plus && !format.minus) || format.minus;
-            if (format.plus && !format.minus) sign_written_ = false;
-        } else {
-            if (!negative_ && brackets_ && format.fill) brackets_ = false;
-            sign_written_ = !negative_ && format.fill && !format.sign;
-        }
+        brackets_ = format.brackets && (negative_ || !format.fill || format.minus || format.plus);
+        sign_behind_ = format.before_sign == -1 || format.before_sign == format.before;
+        sign_written_ =
+            format.plus || format.minus ? format.minus : !negative_ && format.fill && !format.sign;
         if (!sign_written_ && spaces_ == 0) ++count_;
     }
 
-    void print() {
+    Status print() {
         for (const NumberPart& part : format_.parts) {
             switch (part.mark) {
                 case NumberMark::kDigit:
@@ -54,8 +60,11 @@ class NumberPrinter {
                     break;
                 case NumberMark::kOrdinalUpper:
                 case NumberMark::kOrdinalLower:
-                    if (!negative_ && !format_.has_point)
-                        out_ += ordinal_suffix(digits_, part.mark == NumberMark::kOrdinalUpper);
+                    if (negative_ || format_.has_point || digits_[0] == '#') break;
+                    if (!std::isdigit(digits_.back()))
+                        return error(SqlState::kInvalidTextRepresentation, "\"{}\" is not a number",
+                                     digits_);
+                    out_ += ordinal_suffix(digits_, part.mark == NumberMark::kOrdinalUpper);
                     break;
                 case NumberMark::kMinus:
                     if (negative_)
@@ -72,22 +81,24 @@ class NumberPrinter {
                 case NumberMark::kPlusMinus:
                     out_ += negative_ ? '-' : '+';
                     break;
-                case NumberMark::kSign:
+                case NumberMark::kRomanUpper:
+                case NumberMark::kRomanLower:
                     break;
                 case NumberMark::kCharacter:
                     out_ += part.text;
                     break;
             }
         }
+        // PostgreSQL's text ends where a float has run out of digits.
+        out_.resize(std::strlen(out_.c_str()));
+        return {};
     }
 
   private:
     void overflow() {
         digits_.assign(static_cast<std::size_t>(format_.before), '#');
-        if (format_.has_point || format_.after > 0) {
-            digits_ += '.';
-            digits_.append(static_cast<std::size_t>(format_.after), '#');
-        }
+        digits_ += '.';
+        digits_.append(static_cast<std::size_t>(format_.after), '#');
         spaces_ = 0;
     }
 
@@ -161,8 +172,7 @@ class NumberPrinter {
             at_ < static_cast<int>(digits_.size()) ? digits_[static_cast<std::size_t>(at_)] : '\0';
         if (current == '.') {
             if (!relevant_is_point() || format_.fill) out_ += '.';
-        } else if (current != '\0' &&
-                   !(relevant_ >= 0 && at_ > relevant_ && mark != NumberMark::kZeroDigit)) {
+        } else if (!(relevant_ >= 0 && at_ > relevant_ && mark != NumberMark::kZeroDigit)) {
             if (at_bare_zero()) {
                 if (!format_.fill)
                     out_ += ' ';
@@ -184,232 +194,120 @@ class NumberPrinter {
     bool sign_written_ = false, sign_behind_ = false, brackets_ = false, inside_ = false;
 };
 
-std::string roman_numeral(std::int64_t value) {
-    if (value < 1 || value > 3999) return std::string(15, '#');
-    static constexpr std::pair<std::int64_t, std::string_view> kSteps[] = {
-        {1000, "M"}, {900, "CM"}, {500, "D"}, {400, "CD"}, {100, "C"}, {90, "XC"}, {50, "L"},
-        {40, "XL"},  {10, "X"},   {9, "IX"},  {5, "V"},    {4, "IV"},  {1, "I"}};
-    std::string text;
-    for (const auto& [step, letters] : kSteps) {
-        for (; value >= step; value -= step) text += letters;
-    }
-    return text;
-}
-
-/// The number as plain decimal text, with at least the digits the template asks for behind the
-/// point.
-struct Decimal {
-    bool negative = false;
-    std::string digits;
-};
-
-Decimal rounded(std::string_view text, int after) {
-    Decimal decimal;
-    decimal.negative = text.starts_with('-');
-    if (decimal.negative) text.remove_prefix(1);
-    std::size_t point = std::min(text.find('.'), text.size());
-    std::string whole(text.substr(0, point)),
-        part(point < text.size() ? text.substr(point + 1) : std::string_view());
-    bool up = part.size() > static_cast<std::size_t>(after) &&
-              part[static_cast<std::size_t>(after)] >= '5';
-    part.resize(static_cast<std::size_t>(after), '0');
-    std::string all = whole + part;
-    for (std::size_t i = all.size(); up && i-- > 0;) {
-        up = all[i] == '9';
-        all[i] = up ? '0' : static_cast<char>(all[i] + 1);
-    }
-    if (up) all.insert(0, 1, '1');
-    decimal.digits = all.substr(0, all.size() - static_cast<std::size_t>(after));
-    if (after > 0) decimal.digits += "." + all.substr(all.size() - static_cast<std::size_t>(after));
-    if (all.find_first_not_of('0') == std::string::npos) decimal.negative = false;
-    return decimal;
-}
-
-/// d.dddE+xx of a decimal text.
-std::string exponent_form(std::string_view text, int after) {
-    bool negative = text.starts_with('-');
-    if (negative) text.remove_prefix(1);
-    std::size_t point = std::min(text.find('.'), text.size());
-    std::string all(text.substr(0, point));
-    if (point < text.size()) all += text.substr(point + 1);
-    std::size_t first = all.find_first_not_of('0');
-    int exponent = 0;
-    std::string mantissa = "0";
-    if (first != std::string::npos) {
-        exponent = static_cast<int>(point) - 1 - static_cast<int>(first);
-        mantissa =
-            all.substr(first, 1) + "." + (first + 1 < all.size() ? all.substr(first + 1) : "0");
-    }
-    Decimal decimal = rounded(mantissa, after);
-    if (decimal.digits.starts_with("10")) {
-        decimal = rounded("1", after);
-        ++exponent;
-    }
-    return fmt::format("{}{}e{}{:02}", negative ? "-" : " ", decimal.digits,
-                       exponent < 0 ? '-' : '+', exponent < 0 ? -exponent : exponent);
-}
-
-Status print_number(std::string_view text, std::string_view format_text, std::string& out) {
-    NumberTemplate format = TRY(parse_number_template(format_text));
-    bool special = text.find_first_of("Nn") != std::string_view::npos;
-    if (format.roman) {
-        Decimal decimal = special ? Decimal{} : rounded(text, 0);
-        std::int64_t value = special || decimal.negative || decimal.digits.size() > 6
-                                 ? 0
-                                 : std::stoll(decimal.digits);
+void print_roman(const NumberTemplate& format, std::int64_t value, std::string& out) {
+    for (const NumberPart& part : format.parts) {
+        const bool is_space = part.mark == NumberMark::kComma || part.mark == NumberMark::kMinus ||
+                              part.mark == NumberMark::kPlus;
+        if (part.mark == NumberMark::kCurrency || (is_space && !format.fill)) out += ' ';
+        out += part.text;
+        if (part.mark != NumberMark::kRomanUpper && part.mark != NumberMark::kRomanLower) continue;
         std::string roman = roman_numeral(value);
-        if (format.lower_roman) {
-            for (char& c : roman)
-                c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-        }
-        if (!format.fill && roman.size() < 15) out.append(15 - roman.size(), ' ');
-        out += roman;
-        return {};
+        if (part.mark == NumberMark::kRomanLower)
+            for (char& c : roman) c = static_cast<char>(std::tolower(c));
+        fmt::format_to(std::back_inserter(out), "{:>{}}", roman, format.fill ? 1 : 15);
     }
-    if (format.exponent) {
-        if (!special)
-            out += exponent_form(text, format.after);
-        else
-            out += std::string(" ") + std::string(static_cast<std::size_t>(format.before), '#') +
-                   "." + std::string(static_cast<std::size_t>(format.after) + 4, '#');
-        return {};
+}
+
+/// In the place of a number that is not finite.
+std::string no_exponent_form(const NumberTemplate& format) {
+    return fmt::format(" {}.{}", std::string(static_cast<std::size_t>(format.before), '#'),
+                       std::string(static_cast<std::size_t>(format.after) + 4, '#'));
+}
+std::string exponent_form(double value, const NumberTemplate& format) {
+    return std::isfinite(value) ? fmt::format("{: .{}e}", value, format.after)
+                                : no_exponent_form(format);
+}
+std::string exponent_form(Numeric value, const NumberTemplate& format) {
+    if (!value.finite()) return no_exponent_form(format);
+    const int exponent = value.is_zero() ? 0 : digit_count(value) - 1 - value.scale;
+    value.scale += exponent;
+    return fmt::format("{}{}e{:+03}", value.negative ? "" : " ",
+                       numeric_text(round_numeric(value, format.after)), exponent);
+}
+
+/// `text`: with as many digits behind the point as the template has.
+Status print_digits(std::string_view text, NumberTemplate format, std::string& out) {
+    format.before += format.multiplier;
+    const bool negative = text.starts_with('-');
+    return NumberPrinter(format, negative, std::string(text.substr(negative)), out).print();
+}
+
+Status print_exact(const Numeric& value, const NumberTemplate& format, std::string& out) {
+    if (format.roman) {
+        if (!value.finite())
+            return error(SqlState::kFeatureNotSupported, "cannot convert {} to integer",
+                         value.nan ? "NaN" : "infinity");
+        const std::optional<std::int64_t> whole = numeric_to_int64(value);
+        if (!whole || *whole != static_cast<std::int32_t>(*whole))
+            return Error(SqlState::kNumericValueOutOfRange, "integer out of range");
+        print_roman(format, *whole, out);
+    } else if (format.exponent) {
+        out += exponent_form(value, format);
+    } else {
+        const Numeric factor = Numeric::of(big_power_of_ten(format.multiplier), 0);
+        const Numeric scaled = TRY(multiply_numerics(value, factor));
+        TRY(print_digits(numeric_text(round_numeric(scaled, format.after)), format, out));
     }
-    if (special) {
-        std::string name(text.starts_with('-') ? text.substr(1) : text);
-        NumberPrinter(format, text.starts_with('-'), std::move(name), out).print();
-        return {};
-    }
-    std::string scaled(text);
-    if (format.scaled) {
-        std::size_t point = scaled.find('.');
-        std::string part = point == std::string::npos ? std::string() : scaled.substr(point + 1);
-        part.resize(std::max(part.size(), static_cast<std::size_t>(format.multiplier)), '0');
-        auto moved = static_cast<std::size_t>(format.multiplier);
-        scaled = scaled.substr(0, point) + part.substr(0, moved) +
-                 (part.size() > moved ? "." + part.substr(moved) : "");
-        std::size_t sign = scaled.starts_with('-');
-        std::size_t first = std::min(scaled.find_first_not_of('0', sign), scaled.size() - 1);
-        if (scaled[first] == '.') --first;
-        scaled.erase(sign, first - sign);
-    }
-    Decimal decimal = rounded(scaled, format.after);
-    NumberPrinter(format, decimal.negative, std::move(decimal.digits), out).print();
     return {};
 }
 
+Status numeric_to_char(std::string_view value, std::string_view text, std::string& out) {
+    return print_exact(decode_numeric(value), TRY(parse_number_template(text)), out);
+}
+
 template <class T>
-std::string number_text(Oid type, T value) {
-    std::string text;
-    FormatSettings settings;
-    if constexpr (std::is_floating_point_v<T>) {
-        // As many digits as the type holds for certain, in plain notation.
-        int digits = sizeof(T) == 4 ? 6 : 15;
-        if (std::isnan(value) || std::isinf(value))
-            return fmt::format("{}", value < 0 ? "-inf" : "nan");
-        double wide = value;
-        int magnitude =
-            wide == 0 ? 1 : static_cast<int>(std::floor(std::log10(std::fabs(wide)))) + 1;
-        text =
-            fmt::format("{:.{}f}", wide,
-                        std::max(0, digits - std::max(magnitude, magnitude <= 0 ? 1 : magnitude)));
-    } else {
-        type_info(type).print(Datum::of<T>(value), settings, text);
+Status integer_to_char(T value, std::string_view text, std::string& out) {
+    const NumberTemplate format = TRY(parse_number_template(text));
+    if (format.exponent && sizeof(T) == 4) {
+        out += exponent_form(static_cast<double>(value), format);
+        return {};
     }
-    return text;
+    T scaled = value;
+    for (int i = 0; i < format.multiplier && !format.roman; ++i)
+        if (__builtin_mul_overflow(scaled, 10, &scaled))
+            return error(SqlState::kNumericValueOutOfRange, "{} out of range",
+                         sizeof(T) == 4 ? "integer" : "bigint");
+    return print_exact(Numeric::of(value), format, out);
 }
 
-template <class T, Oid type>
-Result<bool> number_to_char(T value, std::string_view format, std::string& out) {
-    if (format.empty()) return false;
-    TRY(print_number(number_text(type, value), format, out));
-    return true;
-}
-
-/// Reads what the template lets be a number out of a text.
-Result<bool> to_number(std::string_view text, std::string_view format_text, std::string& out) {
-    if (format_text.empty()) return false;
-    NumberTemplate format = TRY(parse_number_template(format_text));
-    if (format.roman)
-        return Error(SqlState::kFeatureNotSupported, "\"RN\" not supported for input");
-    if (format.exponent)
-        return Error(SqlState::kFeatureNotSupported, "\"EEEE\" not supported for input");
-    std::string digits;
-    bool negative = false, point = false;
-    auto has_mark = [&](NumberMark mark) {
-        return std::ranges::any_of(format.parts,
-                                   [&](const NumberPart& part) { return part.mark == mark; });
-    };
-    auto is_literal = [&](char c) {
-        return std::ranges::any_of(format.parts, [&](const NumberPart& part) {
-            return part.text.size() == 1 && part.text[0] == c;
-        });
-    };
-    const bool sign_behind = format.sign || format.minus || format.plus || format.brackets;
-    const bool has_comma = has_mark(NumberMark::kComma),
-               has_currency = has_mark(NumberMark::kCurrency);
-    // Each digit or point of the template stands for a character, whatever that is.
-    int places = format.before + format.after + format.has_point, taken = 0, behind = 0;
-    for (char c : text) {
-        if (places == 0 && !sign_behind) break;
-        if (c == '-' || c == '<') {
-            negative = negative || taken == 0 || sign_behind;
-            continue;
-        }
-        const bool is_free = (c == ' ' && taken == 0) || c == '+' || c == '>' ||
-                             (c == ',' && has_comma) || (c == '$' && has_currency) || is_literal(c);
-        if (is_free || places == 0) continue;
-        --places;
-        if (c == '.' && format.has_point && !point)
-            digits += c, point = true;
-        else if (c >= '0' && c <= '9' && !(point && behind == format.after))
-            digits += c, ++taken, behind += point;
+/// No more digits behind the point than the type holds for certain.
+template <class T>
+Status float_to_char(T value, std::string_view text, std::string& out) {
+    NumberTemplate format = TRY(parse_number_template(text));
+    if (format.roman) {
+        print_roman(format, std::abs(value) < 1e6 ? std::llrint(value) : 0, out);
+        return {};
     }
-    if (taken == 0)
-        return error(SqlState::kInvalidTextRepresentation,
-                     "invalid input syntax for type numeric: \"{}\"",
-                     digits.empty() ? " " : digits);
-    Numeric value = TRY(parse_numeric((negative ? "-" : "") + digits));
-    std::string canonical = numeric_text(value);
-    int scale = point ? static_cast<int>(digits.size() - digits.find('.') - 1) : 0;
-    Decimal decimal = rounded(canonical, scale);
-    if (format.scaled) {
-        std::string all = decimal.digits;
-        all.insert(0,
-                   static_cast<std::size_t>(
-                       std::max(0, format.multiplier + 1 - static_cast<int>(all.size()))),
-                   '0');
-        all.insert(all.size() - static_cast<std::size_t>(format.multiplier), ".");
-        decimal.digits = all;
+    if (format.exponent) {
+        out += exponent_form(static_cast<double>(value), format);
+        return {};
     }
-    std::string bytes;
-    FormatSettings settings;
-    TRY(type_info(type_oid::kNumeric)
-            .parse((decimal.negative ? "-" : "") + decimal.digits, -1, settings, bytes));
-    out += bytes;
-    return true;
+    const double scaled = value * static_cast<T>(std::pow(10.0, format.multiplier));
+    auto digits = [](double number, int after) -> std::string {
+        if (std::isinf(number)) return number < 0 ? "-Infinity" : "Infinity";
+        return std::isnan(number) ? "NaN" : fmt::format("{:.{}f}", number, after);
+    };
+    const auto whole = static_cast<int>(digits(std::abs(scaled), 0).size());
+    format.after = std::clamp(std::numeric_limits<T>::digits10 - whole, 0, format.after);
+    return print_digits(digits(scaled, format.after), format, out);
 }
 
 constexpr FunctionSpec kNumberFormats[] = {
-    by_format(function(1772, "to_char(numeric, text) -> text",
-                       vectorise<number_to_char<std::string_view, type_oid::kNumeric>>,
+    by_format(function(1772, "to_char(numeric, text) -> text", vectorise<numeric_to_char>,
                        "A number after a template.",
                        {"SELECT to_char(1234.5, 'FM9,999.00')", "1,234.50"})),
     by_format(function(1773, "to_char(integer, text) -> text",
-                       vectorise<number_to_char<std::int32_t, type_oid::kInt4>>,
-                       "A number after a template.", {"SELECT to_char(125, '999')", " 125"})),
+                       vectorise<integer_to_char<std::int32_t>>, "A number after a template.",
+                       {"SELECT to_char(125, '999')", " 125"})),
     by_format(function(1774, "to_char(bigint, text) -> text",
-                       vectorise<number_to_char<std::int64_t, type_oid::kInt8>>,
-                       "A number after a template.", {"SELECT to_char(-7::bigint, 'S00')", "-07"})),
-    by_format(function(
-        1775, "to_char(real, text) -> text", vectorise<number_to_char<float, type_oid::kFloat4>>,
-        "A number after a template.", {"SELECT to_char(125.8::real, '999D9')", " 125.8"})),
-    by_format(function(1776, "to_char(double precision, text) -> text",
-                       vectorise<number_to_char<double, type_oid::kFloat8>>,
+                       vectorise<integer_to_char<std::int64_t>>, "A number after a template.",
+                       {"SELECT to_char(-7::bigint, 'S00')", "-07"})),
+    by_format(function(1775, "to_char(real, text) -> text", vectorise<float_to_char<float>>,
                        "A number after a template.",
+                       {"SELECT to_char(125.8::real, '999D9')", " 125.8"})),
+    by_format(function(1776, "to_char(double precision, text) -> text",
+                       vectorise<float_to_char<double>>, "A number after a template.",
                        {"SELECT to_char(0.1::float8, '0.9')", " 0.1"})),
-    by_format(function(1777, "to_number(text, text) -> numeric", vectorise<to_number>,
-                       "The number a text holds by a template.",
-                       {"SELECT to_number('12,454.8-', '99G999D9S')", "-12454.8"})),
 };
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/datetime/calendar.h"
+#include "types/datetime/datetime_text.h"
 #include "types/datetime/zone.h"
 
 namespace aerolith {
@@ -23,6 +24,8 @@ Result<std::int64_t> to_timestamp(EvalContext& context, std::string_view text,
                                   std::string_view format) {
     ReadMoment read = TRY(read_template(text, format));
     Placed placed = TRY(place_moment(read, text));
+    if (std::abs(placed.days) > kTimestampEnd / kMicrosPerDay)
+        return Error(SqlState::kDatetimeFieldOverflow, "timestamp out of range");
     std::int64_t local = placed.days * kMicrosPerDay + placed.time;
     std::int64_t moment = 0;
     if (read.has_zone) {
@@ -33,7 +36,7 @@ Result<std::int64_t> to_timestamp(EvalContext& context, std::string_view text,
     }
     if (!is_valid_timestamp(moment))
         return Error(SqlState::kDatetimeFieldOverflow, "timestamp out of range");
-    return moment;
+    return round_to_precision(moment, read.precision);
 }
 
 constexpr FunctionSpec kDatetimeReaders[] = {

@@ -1,3 +1,4 @@
+#include "common/stop_point.h"
 #include "functions/families.h"
 #include "functions/geometry/measures.h"
 #include "functions/geometry/over_shapes.h"
@@ -90,13 +91,37 @@ Circle move_circle_back(const Circle& circle, Point by) {
     return {subtract_points(circle.center, by), circle.radius};
 }
 Circle stretch_circle(const Circle& circle, Point by) {
-    return {multiply_points(circle.center, by), circle.radius * std::hypot(by.x, by.y)};
+    return {multiply_points(circle.center, by), circle.radius * distance(by, Point{})};
 }
 Result<Circle> shrink_circle(const Circle& circle, Point by) {
-    return Circle{TRY(divide_points(circle.center, by)), circle.radius / std::hypot(by.x, by.y)};
+    return Circle{TRY(divide_points(circle.center, by)), circle.radius / distance(by, Point{})};
+}
+
+Result<Polygon> corners_on_circle(std::int32_t count, const Circle& circle) {
+    constexpr std::int32_t kMost = (1 << 26) - 3;
+    if (are_close(circle.radius, 0.0))
+        return Error(SqlState::kFeatureNotSupported,
+                     "cannot convert circle with radius zero to polygon");
+    if (count < 2) return Error(SqlState::kInvalidParameterValue, "must request at least 2 points");
+    if (count > kMost) return Error(SqlState::kProgramLimitExceeded, "too many points requested");
+    Polygon polygon;
+    for (std::int32_t i = 0; i < count; ++i) {
+        if (i % 4096 == 0) stop_point();
+        const double angle = 2 * kPi / count * i;
+        polygon.points.push_back({circle.center.x - circle.radius * std::cos(angle),
+                                  circle.center.y + circle.radius * std::sin(angle)});
+    }
+    return polygon;
+}
+Result<Polygon> polygon_of_circle(const Circle& circle) {
+    return corners_on_circle(12, circle);
 }
 
 constexpr FunctionSpec kCircleFunctions[] = {
+    function(1475, "polygon(integer, circle) -> polygon", kOverShapes<corners_on_circle>,
+             "With so many corners on a circle.",
+             {"SELECT npoints(polygon(5, circle '<(0,0),1>'))", "5"}),
+    internal(1544, "polygon(circle) -> polygon", kOverShapes<polygon_of_circle>),
     function(1468, "area(circle) -> double precision", kOverShapes<circle_area>, "Area.",
              {"SELECT area(circle '<(0,0),2>')", "12.566370614359172"}),
     function(1470, "radius(circle) -> double precision", kOverShapes<radius>, "Radius.",

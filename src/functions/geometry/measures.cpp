@@ -5,7 +5,11 @@
 namespace aerolith {
 
 double distance(Point a, Point b) {
-    return std::hypot(a.x - b.x, a.y - b.y);
+    // Scaled by the longer side: std::hypot() differs from PostgreSQL in the last digit.
+    const double x = std::fabs(a.x - b.x), y = std::fabs(a.y - b.y);
+    if (!std::isfinite(x) || !std::isfinite(y) || x == 0 || y == 0) return std::hypot(x, y);
+    const double share = std::min(x, y) / std::max(x, y);
+    return std::max(x, y) * std::sqrt(1 + share * share);
 }
 
 double distance(const Segment& segment, Point point) {
@@ -22,16 +26,20 @@ Point middle(Point a, Point b) {
     return {(a.x + b.x) / 2, (a.y + b.y) / 2};
 }
 
+/// Where their lines meet, if that is on both; a segment without length counts as upright.
 std::optional<Point> crossing(const Segment& a, const Segment& b) {
-    const Point u = subtract_points(a.to, a.from), v = subtract_points(b.to, b.from);
-    const double across = u.x * v.y - u.y * v.x;
-    if (are_close(across, 0.0)) return std::nullopt;
-    const Point between = subtract_points(b.from, a.from);
-    const double on_a = (between.x * v.y - between.y * v.x) / across;
-    const double on_b = (between.x * u.y - between.y * u.x) / across;
-    auto is_on_it = [](double share) { return is_at_most(0, share) && is_at_most(share, 1); };
-    if (!is_on_it(on_a) || !is_on_it(on_b)) return std::nullopt;
-    return Point{a.from.x + on_a * u.x, a.from.y + on_a * u.y};
+    Line one = Line::through(a.from, a.to), other = Line::through(b.from, b.to);
+    if (are_close(one.b, 0.0)) std::swap(one, other);
+    if (are_close(one.b, 0.0) || are_close(other.a, one.a * (other.b / one.b))) return std::nullopt;
+    const double x = (one.b * other.c - other.b * one.c) / (one.a * other.b - other.a * one.b);
+    Point at{x + 0.0, -(one.a * x + one.c) / one.b + 0.0};  // no -0
+    auto is_on = [&](const Segment& segment) {
+        return are_close(distance(at, segment.from) + distance(at, segment.to),
+                         distance(segment.from, segment.to));
+    };
+    if (!is_on(a)) return std::nullopt;
+    at = are_close(at, a.from) ? a.from : are_close(at, a.to) ? a.to : at;
+    return is_on(b) ? std::optional(at) : std::nullopt;
 }
 
 Point add_points(Point a, Point b) {

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "common/stop_point.h"
 #include "functions/families.h"
 #include "functions/geometry/measures.h"
 #include "functions/geometry/over_shapes.h"
@@ -116,7 +117,8 @@ bool same_polygon(const Polygon& a, const Polygon& b) {
     if (count != b.points.size()) return false;
     for (std::size_t begin = 0; begin < count; ++begin) {
         bool forwards = true, backwards = true;
-        for (std::size_t i = 0; i < count; ++i) {
+        stop_point();
+        for (std::size_t i = 0; i < count && (forwards || backwards); ++i) {
             forwards = forwards && are_close(a.points[i], b.points[(begin + i) % count]);
             backwards = backwards && are_close(a.points[i], b.points[(begin + count - i) % count]);
         }

@@ -1,5 +1,7 @@
 #include <charconv>
 
+#include <set>
+#include "common/stop_point.h"
 #include "functions/families.h"
 #include "functions/json/to_json.h"
 #include "functions/numeric/to_float.h"
@@ -100,6 +102,7 @@ bool jsonb_contained(Bytes left, Bytes right) {
 bool exists_key(JsonbView value, Bytes key) {
     if (value.is_object()) return value.find(key).has_value();
     if (!value.is_array()) return value.kind() == JsonKind::kString && value.text() == key;
+    stop_point();
     for (std::size_t at = 0; at < value.size(); ++at) {
         JsonbView item = value.item(at);
         if (item.kind() == JsonKind::kString && item.text() == key) return true;
@@ -143,28 +146,35 @@ Error bad_delete(Bytes message) {
     return Error(SqlState::kInvalidParameterValue, std::string(message));
 }
 
-void remove_text(JsonTree& tree, Bytes key) {
-    if (tree.kind == JsonKind::kObject)
-        std::erase_if(tree.members, [&](auto& member) { return member.first == key; });
-    else
-        std::erase_if(tree.items, [&](const JsonTree& item) {
-            return item.kind == JsonKind::kString && item.text == key;
-        });
+/// An object without some members, or an array without some strings.
+Status delete_where(JsonbView value, const auto& goes, std::string& out) {
+    if (value.is_scalar()) return bad_delete("cannot delete from scalar");
+    std::vector<std::pair<Bytes, JsonbView>> members;
+    std::vector<JsonbView> items;
+    for (std::size_t at = 0; at < value.size(); ++at) {
+        if (at % 4096 == 0) stop_point();
+        if (value.is_object()) {
+            if (!goes(value.key(at))) members.emplace_back(value.key(at), value.member(at));
+        } else if (value.item(at).kind() != JsonKind::kString || !goes(value.item(at).text())) {
+            items.push_back(value.item(at));
+        }
+    }
+    value.is_object() ? encode_jsonb_object(members, out) : encode_jsonb_array(items, out);
+    return {};
 }
 Status delete_key(Bytes value, Bytes key, std::string& out) {
-    JsonTree tree = TRY(bounded_tree(JsonbView(value)));
-    if (tree.is_scalar()) return bad_delete("cannot delete from scalar");
-    remove_text(tree, key);
-    encode_jsonb(tree, out);
-    return {};
+    return delete_where(
+        JsonbView(value), [&](Bytes other) { return other == key; }, out);
 }
 Status delete_keys(Bytes value, Bytes keys, std::string& out) {
-    JsonTree tree = TRY(bounded_tree(JsonbView(value)));
-    if (tree.is_scalar()) return bad_delete("cannot delete from scalar");
-    for (const auto& key : path_steps(keys))
-        if (key) remove_text(tree, *key);
-    encode_jsonb(tree, out);
-    return {};
+    const ArrayView array(keys);
+    if (array.dimension_count() > 1)
+        return Error(SqlState::kArraySubscriptError, "wrong number of array subscripts");
+    std::set<Bytes> all;
+    for (ArrayView::Cursor key = array.elements(); key.next();)
+        if (!key.is_null()) all.insert(key.datum().as<Bytes>());
+    return delete_where(
+        JsonbView(value), [&](Bytes key) { return all.contains(key); }, out);
 }
 Status delete_index(Bytes value, std::int32_t index, std::string& out) {
     JsonTree tree = TRY(bounded_tree(JsonbView(value)));

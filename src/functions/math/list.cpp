@@ -3,6 +3,7 @@
 
 #include "functions/arithmetic/float_arithmetic.h"
 #include "functions/families.h"
+#include "functions/math/buckets.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 
@@ -142,22 +143,12 @@ Result<double> power(double base, double exponent) {
 }
 
 Result<std::int32_t> width_bucket(double operand, double low, double high, std::int32_t count) {
-    auto bad = [](std::string_view message) {
-        return Error(SqlState::kInvalidArgumentForWidthBucketFunction, std::string(message));
-    };
-    if (count <= 0) return bad("count must be greater than zero");
-    if (std::isnan(operand) || std::isnan(low) || std::isnan(high))
-        return bad("operand, lower bound, and upper bound cannot be NaN");
-    if (std::isinf(low) || std::isinf(high)) return bad("lower and upper bounds must be finite");
-    if (low == high) return bad("lower bound cannot equal upper bound");
+    TRY(check_buckets(count, std::isnan(operand) || std::isnan(low) || std::isnan(high),
+                      std::isfinite(low) && std::isfinite(high), low == high));
     bool descending = low > high;
     double place = descending ? (low - operand) / (low - high) : (operand - low) / (high - low);
     if (descending ? operand > low : operand < low) return 0;
-    if (descending ? operand <= high : operand >= high) {
-        if (count == 0x7FFFFFFF)
-            return Error(SqlState::kNumericValueOutOfRange, "integer out of range");
-        return count + 1;
-    }
+    if (descending ? operand <= high : operand >= high) return bucket_behind(count);
     return std::min(static_cast<std::int32_t>(place * count) + 1, count);
 }
 

@@ -2,11 +2,13 @@
 #include <cmath>
 
 #include "common/version.h"
+#include "functions/datetime/fields.h"
 #include "functions/families.h"
 #include "functions/misc/domain_value.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/array/array.h"
+#include "types/datetime/datetime_text.h"
 #include "types/oid/object_names.h"
 #include "types/text/text.h"
 #include "types/type_info.h"
@@ -132,6 +134,32 @@ Status count_nulls(EvalContext&, std::span<const Vector> arguments, std::size_t 
     return {};
 }
 
+std::string shown_type_name(EvalContext& context, Type type) {
+    if (type.oid == kInvalidOid) return "-";
+    ObjectNames* names = type.oid < kFirstUserOid ? nullptr : ObjectNames::of(context.format());
+    if (!names) return find_type(type.oid) ? format_type(type) : "???";
+    const std::string name = names->name_of(type_oid::kRegtype, type.oid);
+    return name.empty() ? "???" : name;
+}
+
+void names_of_types(EvalContext& context, std::string_view oids, std::string& out) {
+    for (ArrayView::Cursor oid = ArrayView(oids).elements(); oid.next();) {
+        if (!out.empty()) out += ", ";
+        out += shown_type_name(context, {static_cast<Oid>(oid.datum().as<std::int32_t>())});
+    }
+}
+
+Status sleep_until(EvalContext& context, std::int64_t moment, std::string&) {
+    return context.sleep((static_cast<double>(moment) - static_cast<double>(context.clock_time())) /
+                         kMicrosPerSecond);
+}
+
+Status sleep_an_interval(EvalContext& context, Interval length, std::string& out) {
+    const std::optional<std::int64_t> end = add_interval(context.clock_time(), length);
+    if (!end) return timestamp_out_of_range();
+    return sleep_until(context, *end, out);
+}
+
 Status format_type_name(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
                         Vector& out) {
     for (std::size_t row = 0; row < count; ++row) {
@@ -142,10 +170,7 @@ Status format_type_name(EvalContext& context, std::span<const Vector> arguments,
         std::int32_t typmod =
             arguments[1].is_null(row) ? -1 : arguments[1].at(row).as<std::int32_t>();
         const auto oid = static_cast<Oid>(arguments[0].at(row).as<std::int32_t>());
-        ObjectNames* names = oid < kFirstUserOid ? nullptr : ObjectNames::of(context.format());
-        const std::string name =
-            names ? names->name_of(type_oid::kRegtype, oid) : format_type({oid, typmod});
-        out.set(row, Datum::of<std::string_view>(name));
+        out.set(row, Datum::of<std::string_view>(shown_type_name(context, {oid, typmod})));
     }
     return {};
 }
@@ -158,24 +183,6 @@ Status domain_value(EvalContext& context, std::span<const Vector> arguments, std
     out = arguments[0];
     out.set_type(type);
     return {};
-}
-
-void size_pretty(std::int64_t size, std::string& out) {
-    constexpr std::string_view kUnits[] = {"bytes", "kB", "MB", "GB", "TB", "PB"};
-    constexpr std::uint64_t kLimit = 10 * 1024, kLimit2 = 2 * kLimit - 1;
-    std::size_t unit = 0;
-    std::int64_t shown = size;
-    auto magnitude = [](std::int64_t value) {
-        const auto bits = static_cast<std::uint64_t>(value);
-        return value < 0 ? 0 - bits : bits;
-    };
-    if (magnitude(shown) >= kLimit) {
-        // One bit more than shown is kept, to round at the end.
-        shown >>= 9;
-        for (unit = 1; magnitude(shown) >= kLimit2 && unit < 5; ++unit) shown /= 1024;
-        shown = (shown + (shown < 0 ? -1 : 1)) / 2;
-    }
-    fmt::format_to(std::back_inserter(out), "{} {}", shown, kUnits[unit]);
 }
 
 constexpr FunctionSpec kSessionFunctions[] = {
@@ -203,20 +210,20 @@ constexpr FunctionSpec kSessionFunctions[] = {
                     vectorise<current_setting_if_set>,
                     "Value of a setting, NULL when there is none.", {})),
     in_turn(function(2078, "set_config(text, text, boolean) -> text", vectorise<set_config>,
-                       "Changes a setting for the session or the transaction.", {})),
+                     "Changes a setting for the session or the transaction.", {})),
     stable(function(1079, "regclass(text) -> regclass", vectorise<relation_of>,
                     "The relation of a name.", {})),
     in_turn(function(1574, "nextval(regclass) -> bigint", vectorise<next_value>,
-                       "Advances a sequence.", {})),
+                     "Advances a sequence.", {})),
     in_turn(function(1575, "currval(regclass) -> bigint", vectorise<current_value>,
-                       "The value nextval last gave in this session.", {})),
+                     "The value nextval last gave in this session.", {})),
     in_turn(function(2559, "lastval() -> bigint", vectorise<last_value>,
-                       "The value nextval last gave for any sequence.", {})),
+                     "The value nextval last gave for any sequence.", {})),
     in_turn(function(1576, "setval(regclass, bigint) -> bigint", vectorise<set_value>,
-                       "Sets a sequence's value.", {})),
+                     "Sets a sequence's value.", {})),
     in_turn(function(1765, "setval(regclass, bigint, boolean) -> bigint",
-                       vectorise<set_value_called>,
-                       "Sets a sequence's value and whether it was handed out.", {})),
+                     vectorise<set_value_called>,
+                     "Sets a sequence's value and whether it was handed out.", {})),
     volatile_(function(1598, "random() -> double precision", vectorise<random_number>,
                        "A random number from 0 up to but not including 1.", {})),
     volatile_(function(1599, "setseed(double precision) -> void", vectorise<set_seed>,
@@ -225,6 +232,12 @@ constexpr FunctionSpec kSessionFunctions[] = {
                        "A random UUID (version 4).", {})),
     volatile_(function(2626, "pg_sleep(double precision) -> void", vectorise<sleep_for>,
                        "Waits a number of seconds.", {})),
+    volatile_(function(3935, "pg_sleep_for(interval) -> void", vectorise<sleep_an_interval>,
+                       "Waits for some time.", {})),
+    volatile_(function(3936, "pg_sleep_until(timestamp with time zone) -> void",
+                       vectorise<sleep_until>, "Waits until a moment.", {})),
+    stable(function(1349, "oidvectortypes(oidvector) -> text", vectorise<names_of_types>,
+                    "Names of types.", {"SELECT oidvectortypes('23 25')", "integer, text"})),
     on_null(stable(function(1619, "pg_typeof(\"any\") -> regtype", type_of_argument,
                             "Type of the argument.", {"SELECT pg_typeof(33)", "integer"}))),
     on_null(function(438, "num_nulls(variadic \"any\") -> integer", count_nulls<true>,
@@ -237,9 +250,6 @@ constexpr FunctionSpec kSessionFunctions[] = {
     on_null(stable(function(1081, "format_type(oid, integer) -> text", format_type_name,
                             "Name of a type with its modifier.",
                             {"SELECT format_type(23, NULL)", "integer"}))),
-    function(2288, "pg_size_pretty(bigint) -> text", vectorise<size_pretty>,
-             "A size in bytes with a unit.",
-             {"SELECT pg_size_pretty(1000000000::bigint)", "954 MB"}),
 };
 
 }  // namespace

@@ -2,7 +2,7 @@
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
-#include "types/array/array.h"
+#include "types/array/stacked_arrays.h"
 #include "types/numeric/numeric.h"
 #include "types/type_info.h"
 
@@ -29,6 +29,11 @@ Status column_size(EvalContext&, std::span<const Vector> arguments, std::size_t 
     return {};
 }
 
+Error nested_dimensions() {
+    return Error(SqlState::kArraySubscriptError, "wrong number of array subscripts")
+        .detail("Dimension array must be one dimensional.");
+}
+
 /// An array of equal elements: dimensions, and lower bounds where they are given.
 Status fill_array(EvalContext&, std::span<const Vector> arguments, std::size_t count, Vector& out) {
     for (std::size_t row = 0; row < count; ++row) {
@@ -38,18 +43,17 @@ Status fill_array(EvalContext&, std::span<const Vector> arguments, std::size_t c
         }
         std::vector<ArrayDimension> dimensions;
         ArrayView sizes(arguments[1].at(row).as<std::string_view>());
+        if (sizes.dimension_count() > 1) return nested_dimensions();
         for (ArrayView::Cursor size = sizes.elements(); size.next();) {
             if (size.is_null())
                 return Error(SqlState::kNullValueNotAllowed, "dimension values cannot be null");
             dimensions.push_back({size.datum().as<std::int32_t>(), 1});
         }
-        if (dimensions.size() > static_cast<std::size_t>(kMaxArrayDimensions)) {
-            return error(SqlState::kProgramLimitExceeded,
-                         "number of array dimensions ({}) exceeds the maximum allowed ({})",
-                         dimensions.size(), kMaxArrayDimensions);
-        }
+        if (dimensions.size() > static_cast<std::size_t>(kMaxArrayDimensions))
+            return too_many_dimensions(dimensions.size());
         if (arguments.size() > 2) {
             ArrayView lower(arguments[2].at(row).as<std::string_view>());
+            if (lower.dimension_count() > 1) return nested_dimensions();
             if (has_null_element(lower))
                 return Error(SqlState::kNullValueNotAllowed, "dimension values cannot be null");
             if (lower.size() != dimensions.size()) {
@@ -67,6 +71,11 @@ Status fill_array(EvalContext&, std::span<const Vector> arguments, std::size_t c
                 return Error(SqlState::kProgramLimitExceeded,
                              "array size exceeds the maximum allowed (134217727)");
             }
+        }
+        for (const ArrayDimension& dimension : dimensions) {
+            if (std::int64_t{dimension.lower} + dimension.size > INT32_MAX)
+                return error(SqlState::kProgramLimitExceeded, "array lower bound is too large: {}",
+                             dimension.lower);
         }
         ArrayBuilder builder(type_info(out.type().oid).element);
         for (std::size_t i = 0; i < total && !dimensions.empty(); ++i) {

@@ -28,6 +28,12 @@ Result<Cents> subtract_money(Cents left, Cents right) {
     return difference;
 }
 
+Result<Cents> whole_cents(double cents) {
+    const double whole = std::rint(cents);
+    if (!(whole >= -0x1p63 && whole < 0x1p63)) return money_out_of_range();
+    return static_cast<Cents>(whole);
+}
+
 template <class Number>
 Result<Cents> multiply_money(Cents cents, Number factor) {
     if constexpr (std::is_integral_v<Number>) {
@@ -36,10 +42,7 @@ Result<Cents> multiply_money(Cents cents, Number factor) {
             return money_out_of_range();
         return product;
     } else {
-        const double product = std::rint(static_cast<double>(cents) * factor);
-        constexpr double kEnd = 9223372036854775808.0;
-        if (!(product >= -kEnd && product < kEnd)) return money_out_of_range();
-        return static_cast<Cents>(product);
+        return whole_cents(static_cast<double>(cents) * factor);
     }
 }
 template <class Number>
@@ -54,7 +57,7 @@ Result<Cents> divide_money(Cents cents, Number divisor) {
         if (divisor == -1) return subtract_money(0, cents);
         return cents / static_cast<Cents>(divisor);
     } else {
-        return multiply_money(cents, 1.0 / static_cast<double>(divisor));
+        return whole_cents(static_cast<double>(cents) / divisor);
     }
 }
 

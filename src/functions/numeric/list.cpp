@@ -1,4 +1,5 @@
 #include "functions/families.h"
+#include "functions/math/buckets.h"
 #include "functions/numeric/numeric_kernel.h"
 #include "functions/numeric/to_float.h"
 #include "functions/spec.h"
@@ -67,7 +68,24 @@ Result<Numeric> least_common_multiple(const Numeric& left, const Numeric& right)
     BigInteger l = left.magnitude() * big_power_of_ten(scale - left.scale);
     BigInteger r = right.magnitude() * big_power_of_ten(scale - right.scale);
     if (l.is_zero() || r.is_zero()) return Numeric::of(BigInteger(0), scale);
-    return Numeric::of(lcm(l, r), scale);
+    const Numeric multiple = Numeric::of(lcm(l, r), scale);
+    TRY(check_numeric_range(multiple));
+    return multiple;
+}
+
+Result<std::int32_t> numeric_bucket(std::string_view number, std::string_view from,
+                                    std::string_view to, std::int32_t count) {
+    const Numeric value = decode_numeric(number), low = decode_numeric(from),
+                  high = decode_numeric(to);
+    const int direction = compare_numerics(low, high) < 0 ? 1 : -1;
+    TRY(check_buckets(count, value.nan || low.nan || high.nan, low.finite() && high.finite(),
+                      compare_numerics(low, high) == 0));
+    if (compare_numerics(value, low) * direction < 0) return 0;
+    if (compare_numerics(value, high) * direction >= 0) return bucket_behind(count);
+    const Numeric scaled =
+        TRY(multiply_numerics(TRY(subtract_numerics(value, low)), Numeric::of(count)));
+    const Numeric before = TRY(divide_integral(scaled, TRY(subtract_numerics(high, low))));
+    return static_cast<std::int32_t>(*numeric_to_int64(before)) + 1;
 }
 
 Status factorial(EvalContext& context, std::int64_t count, std::string& out) {
@@ -187,6 +205,9 @@ constexpr FunctionSpec kNumericFunctions[] = {
              "Greatest common divisor.", {"SELECT gcd(1.2, 1.8)", "0.6"}),
     function(5049, "lcm(numeric, numeric) -> numeric", kNumericBinary<least_common_multiple>,
              "Least common multiple.", {"SELECT lcm(1.2, 1.8)", "3.6"}),
+    function(2170, "width_bucket(numeric, numeric, numeric, integer) -> integer",
+             vectorise<numeric_bucket>, "Which of some buckets of equal width a number falls into.",
+             {"SELECT width_bucket(0.3, 0.1, 1.1, 10)", "3"}),
     function(1376, "factorial(bigint) -> numeric", vectorise<factorial>,
              "Product of the numbers up to this one.", {"SELECT factorial(5)", "120"}),
     internal(1703, "numeric(numeric, integer) -> numeric", vectorise<apply_numeric_typmod>),

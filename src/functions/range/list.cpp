@@ -39,12 +39,6 @@ Status construct_range(EvalContext&, std::span<const Vector> arguments, std::siz
     return {};
 }
 
-/// The ranges of a value that is one, or several.
-Multirange ranges_of(std::string_view stored) {
-    const RangeFacts* facts = find_range_facts(load_little<Oid>(stored.data()));
-    if (load_little<Oid>(stored.data()) == facts->multirange) return load_multirange(stored);
-    return make_multirange(*facts, {load_range(stored)});
-}
 /// From the first end to the last.
 Range span_of(const Multirange& ranges) {
     if (ranges.ranges.empty()) return {.facts = ranges.facts};
@@ -106,11 +100,7 @@ Status contains_value(EvalContext&, std::span<const Vector> arguments, std::size
 }
 
 bool contains_ranges(std::string_view left, std::string_view right) {
-    const Multirange outer = ranges_of(left), inner = ranges_of(right);
-    return std::ranges::all_of(inner.ranges, [&](const Range& range) {
-        return std::ranges::any_of(
-            outer.ranges, [&](const Range& around) { return contains_range(around, range); });
-    });
+    return subtract_ranges(ranges_of(right), ranges_of(left)).ranges.empty();
 }
 bool are_ranges_within(std::string_view left, std::string_view right) {
     return contains_ranges(right, left);
@@ -176,6 +166,9 @@ void subtract_multiranges(std::string_view left, std::string_view right, std::st
 }
 void to_multirange(std::string_view range, std::string& out) {
     store_multirange(ranges_of(range), out);
+}
+std::string_view as_it_is(std::string_view range) {
+    return range;
 }
 Status gather_ranges(std::string_view given, std::string& out) {
     const ArrayView array(given);
@@ -353,6 +346,39 @@ constexpr FunctionSpec kRangeFunctions[] = {
              vectorise<are_ranges_within>),
     internal(4542, "multirange_contained_by_range(anymultirange, anyrange) -> boolean",
              vectorise<are_ranges_within>),
+    internal(4255, "range_adjacent_multirange(anyrange, anymultirange) -> boolean",
+             vectorise<compare_spans<are_ranges_adjacent>>),
+    internal(4256, "multirange_adjacent_multirange(anymultirange, anymultirange) -> boolean",
+             vectorise<compare_spans<are_ranges_adjacent>>),
+    internal(4257, "multirange_adjacent_range(anymultirange, anyrange) -> boolean",
+             vectorise<compare_spans<are_ranges_adjacent>>),
+    internal(4258, "range_before_multirange(anyrange, anymultirange) -> boolean",
+             vectorise<compare_spans<kBefore>>),
+    internal(4259, "multirange_before_range(anymultirange, anyrange) -> boolean",
+             vectorise<compare_spans<kBefore>>),
+    internal(4260, "multirange_before_multirange(anymultirange, anymultirange) -> boolean",
+             vectorise<compare_spans<kBefore>>),
+    internal(4261, "range_after_multirange(anyrange, anymultirange) -> boolean",
+             vectorise<compare_spans<kAfter>>),
+    internal(4262, "multirange_after_range(anymultirange, anyrange) -> boolean",
+             vectorise<compare_spans<kAfter>>),
+    internal(4263, "multirange_after_multirange(anymultirange, anymultirange) -> boolean",
+             vectorise<compare_spans<kAfter>>),
+    internal(4264, "range_overleft_multirange(anyrange, anymultirange) -> boolean",
+             vectorise<compare_spans<kNotRight>>),
+    internal(4265, "multirange_overleft_range(anymultirange, anyrange) -> boolean",
+             vectorise<compare_spans<kNotRight>>),
+    internal(4266, "multirange_overleft_multirange(anymultirange, anymultirange) -> boolean",
+             vectorise<compare_spans<kNotRight>>),
+    internal(4267, "range_overright_multirange(anyrange, anymultirange) -> boolean",
+             vectorise<compare_spans<kNotLeft>>),
+    internal(4268, "multirange_overright_range(anymultirange, anyrange) -> boolean",
+             vectorise<compare_spans<kNotLeft>>),
+    internal(4269, "multirange_overright_multirange(anymultirange, anymultirange) -> boolean",
+             vectorise<compare_spans<kNotLeft>>),
+    internal(3914, "int4range_canonical(int4range) -> int4range", vectorise<as_it_is>),
+    internal(3915, "daterange_canonical(daterange) -> daterange", vectorise<as_it_is>),
+    internal(3928, "int8range_canonical(int8range) -> int8range", vectorise<as_it_is>),
     internal(4270, "multirange_union(anymultirange, anymultirange) -> anymultirange",
              vectorise<union_multiranges>),
     internal(4271, "multirange_minus(anymultirange, anymultirange) -> anymultirange",

@@ -7,6 +7,7 @@
 #include "types/array/array.h"
 #include "types/datetime/datetime_text.h"
 #include "types/numeric/numeric_math.h"
+#include "types/range/multirange.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
@@ -112,8 +113,7 @@ class TimestampSeries final : public SetSource {
                 .template data<std::int64_t>();
         while (out.size < kVectorSize && (forward_ ? next_ <= stop_ : next_ >= stop_)) {
             values[out.size++] = next_;
-            if (is_infinite_timestamp(next_))
-                return Error(SqlState::kDatetimeFieldOverflow, "timestamp out of range");
+            if (is_infinite_timestamp(next_)) continue;
             std::optional<std::int64_t> moment = step_from(context, next_);
             if (!moment) return timestamp_out_of_range();
             next_ = *moment;
@@ -161,6 +161,17 @@ Opened unnest(EvalContext&, std::span<const Value> arguments) {
         rows->rows.push_back(
             cursor.is_null() ? Value::null(type)
                              : Value::from(type, array.element_info().physical, cursor.datum()));
+    }
+    return std::unique_ptr<SetSource>(std::move(rows));
+}
+
+Opened unnest_ranges(EvalContext&, std::span<const Value> arguments) {
+    const Multirange all = load_multirange(arguments[0].as<std::string_view>());
+    auto rows = std::make_unique<ReadyRows>(all.facts->range);
+    for (const Range& range : all.ranges) {
+        std::string stored;
+        store_range(range, stored);
+        rows->rows.push_back(Value::of<std::string_view>({all.facts->range}, stored));
     }
     return std::unique_ptr<SetSource>(std::move(rows));
 }
@@ -249,6 +260,9 @@ constexpr SetFunctionSpec kSetFunctions[] = {
     set_function(2331, "unnest(anyarray) -> setof anyelement", unnest,
                  "One row per element of an array.",
                  {"SELECT sum(x) FROM unnest(ARRAY[1,2]) x", "3"}),
+    set_function(1293, "unnest(anymultirange) -> setof anyrange", unnest_ranges,
+                 "One row per range.",
+                 {"SELECT count(*) FROM unnest('{[1,2),[3,4)}'::int4multirange)", "2"}),
     set_function(1192, "generate_subscripts(anyarray, integer) -> setof integer",
                  generate_subscripts, "Subscripts of a dimension of an array.",
                  {"SELECT count(*) FROM generate_subscripts(ARRAY[7,8], 1)", "2"}),

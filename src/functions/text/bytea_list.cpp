@@ -61,14 +61,6 @@ std::string_view trim_bytes_right(std::string_view bytes, std::string_view set) 
     return bytes.substr(0, bytes.find_last_not_of(set) + 1);
 }
 
-template <class T, class Bits>
-void send_bits(T value, std::string& out) {
-    append_big(out, std::bit_cast<Bits>(value));
-}
-std::string_view send_text(std::string_view text) {
-    return text;
-}
-
 /// The number behind an escape's letter, 0 digits for a backslash of its own.
 Result<char32_t> escaped_character(std::string_view text, std::size_t& at) {
     char kind = at + 1 < text.size() ? text[at + 1] : '\0';
@@ -140,17 +132,6 @@ constexpr FunctionSpec kByteaFunctions[] = {
     function(6196, "rtrim(bytea, bytea) -> bytea", vectorise<trim_bytes_right>,
              "Takes bytes of a set off the end.",
              {"SELECT rtrim('\\x1234567890'::bytea, '\\x9012')", "\\x12345678"}),
-    function(2425, "float4send(real) -> bytea", vectorise<send_bits<float, std::uint32_t>>,
-             "Binary form."),
-    function(2427, "float8send(double precision) -> bytea",
-             vectorise<send_bits<double, std::uint64_t>>, "Binary form."),
-    function(2405, "int2send(smallint) -> bytea", vectorise<send_bits<std::int16_t, std::int16_t>>,
-             "Binary form."),
-    function(2407, "int4send(integer) -> bytea", vectorise<send_bits<std::int32_t, std::int32_t>>,
-             "Binary form."),
-    function(2409, "int8send(bigint) -> bytea", vectorise<send_bits<std::int64_t, std::int64_t>>,
-             "Binary form."),
-    function(2415, "textsend(text) -> bytea", vectorise<send_text>, "Binary form."),
     function(6198, "unistr(text) -> text", vectorise<decode_unicode>, "Decodes Unicode escapes.",
              {"SELECT unistr('d\\0061t\\+000061')", "data"}),
 };

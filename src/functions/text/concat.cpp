@@ -1,4 +1,5 @@
 #include "functions/families.h"
+#include "functions/registry.h"
 #include "functions/spec.h"
 #include "functions/text/text_functions.h"
 #include "functions/vectorise.h"
@@ -204,25 +205,31 @@ Status format_values(EvalContext& context, std::span<const Vector> arguments, st
     return {};
 }
 
-/// text || anything: the other side prints as text.
-Status append_any(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                  Vector& out) {
-    detail::propagate_nulls(arguments, count, out);
-    std::string text;
-    for (std::size_t row = 0; row < count; ++row) {
-        if (out.is_null(row)) continue;
-        text.clear();
-        for (const Vector& argument : arguments) {
-            // A cast, not the output function, decides how a boolean reads.
-            if (argument.type().oid == type_oid::kBool)
-                text += argument.at(row).as<bool>() ? "true" : "false";
-            else
-                append_printed(context, argument, row, text);
-        }
-        out.set(row, Datum::of<std::string_view>(text));
+/// As the cast to text has them, which for some types is not how they print: true, 10.0.0.1/32.
+Result<Vector> cast_to_text(EvalContext& context, const Vector& values, std::size_t count) {
+    const Registry& registry = Registry::instance();
+    const CastSpec* cast = registry.find_cast(values.type().oid, type_oid::kText);
+    Vector texts({type_oid::kText}, count);
+    if (cast && cast->method == CastMethod::kFunction) {
+        TRY(call_function(*registry.scalar(cast->function), context, {&values, 1}, count, texts));
+        return texts;
     }
-    return {};
+    if (values.type().oid == type_oid::kText) return values;
+    TRY(concat_all(context, {&values, 1}, count, texts));
+    detail::propagate_nulls({&values, 1}, count, texts);
+    return texts;
 }
+
+/// The built-in function of that OID over texts, for arguments of any type.
+template <Oid of_texts>
+Status over_texts(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
+                  Vector& out) {
+    std::vector<Vector> texts;
+    for (const Vector& argument : arguments)
+        texts.push_back(TRY(cast_to_text(context, argument, count)));
+    return call_function(*Registry::instance().scalar(of_texts), context, texts, count, out);
+}
+constexpr Oid kTextConcatenation = 1258, kQuoteLiteral = 1283, kQuoteNullable = 1289;
 
 constexpr FunctionSpec kConcatFunctions[] = {
     on_null(by_format(function(3058, "concat(variadic \"any\") -> text", concat_all,
@@ -238,8 +245,15 @@ constexpr FunctionSpec kConcatFunctions[] = {
     on_null(by_format(function(3540, "format(text) -> text", format_values,
                                "Checks a format without arguments.",
                                {"SELECT format('100%%')", "100%"}))),
-    by_format(internal(2003, "textanycat(text, anynonarray) -> text", append_any)),
-    by_format(internal(2004, "anytextcat(anynonarray, text) -> text", append_any)),
+    by_format(
+        internal(2003, "textanycat(text, anynonarray) -> text", over_texts<kTextConcatenation>)),
+    by_format(
+        internal(2004, "anytextcat(anynonarray, text) -> text", over_texts<kTextConcatenation>)),
+    by_format(function(1285, "quote_literal(anyelement) -> text", over_texts<kQuoteLiteral>,
+                       "Its text as a string literal.", {"SELECT quote_literal(42.5)", "'42.5'"})),
+    on_null(by_format(function(1290, "quote_nullable(anyelement) -> text",
+                               over_texts<kQuoteNullable>, "Its text as a string literal, or NULL.",
+                               {"SELECT quote_nullable(NULL::int)", "NULL"}))),
 };
 
 }  // namespace

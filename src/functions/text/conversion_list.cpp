@@ -35,7 +35,7 @@ bool are_related(const Encoding& a, const Encoding& b) {
 
 Status convert_bytes(std::string_view bytes, const Encoding& from, const Encoding& to,
                      std::string& out) {
-    if (to.number == Encoding::kSqlAscii || from.number == to.number) {
+    if (bytes.empty() || to.number == Encoding::kSqlAscii || from.number == to.number) {
         if (from.number == Encoding::kUtf8) TRY(check_utf8(bytes));
         out += bytes;
         return {};

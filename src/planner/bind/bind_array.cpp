@@ -1,6 +1,7 @@
 #include "parser/ast/expressions.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
+#include "types/array/stacked_arrays.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -120,10 +121,11 @@ Result<ExprPtr> Binder::bind_subscripts(ExprPtr operand, ast::List<ast::Indirect
     }
     const bool slice = std::ranges::find(steps, ast::IndirectionStep::Kind::kSlice,
                                          &ast::IndirectionStep::kind) != steps.end();
+    if (std::ssize(steps) > kMaxArrayDimensions) return too_many_dimensions(steps.size());
     std::vector<ExprPtr> children;
     children.push_back(std::move(operand));
     auto subscript = [&](const ast::Expr* bound) -> Result<ExprPtr> {
-        if (!bound) return make_constant(Value::null({type_oid::kInt4}));
+        if (!bound) return make_constant(Value::null({type_oid::kVoid}));
         return coercer_.coerce(TRY(bind_expr(*bound, scope, place)), {type_oid::kInt4},
                                CastContext::kAssignment);
     };

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "functions/array/slice_bounds.h"
 #include "functions/registry.h"
 #include "parser/ast/call.h"
 #include "planner/bind/binder.h"
@@ -149,7 +150,7 @@ Result<ExprPtr> Binder::assign_part(ExprPtr whole, Type type, ast::List<ast::Ind
                 bound == &ast::IndirectionStep::lower && step.kind == Kind::kIndex;
             all.push_back(starts_at_one ? make_constant(Value::int4(1))
                           : !(step.*bound)
-                              ? make_constant(Value::null(int4))
+                              ? make_constant(Value::int4(kOmittedBound))
                               : TRY(coercer_.coerce(
                                     TRY(bind_expr(*(step.*bound), scope, ExprPlace::kUpdateSource)),
                                     int4, CastContext::kAssignment)));

@@ -61,7 +61,9 @@ Result<ExprPtr> Binder::bind_sub_link(const ast::SubLink& link, const Scope& sco
                 .at(link.location);
         type = output.columns.front().type;
         if (call.kind == SubqueryKind::kArray) {
-            Oid array = type_info(type.oid).array;
+            const TypeInfo& info = type_info(type.oid);
+            const Oid array =
+                info.array == kInvalidOid && info.category == 'A' ? info.oid : info.array;
             if (array == kInvalidOid) {
                 return error(SqlState::kUndefinedObject,
                              "could not find array type for data type {}", format_type({type.oid}))

@@ -105,7 +105,10 @@ Error function_ambiguous(std::string_view name, std::span<const Oid> types, int 
 /// then one that does not gather them.
 void drop_hidden(std::vector<CandidateSignature>& fitting,
                  const std::vector<FunctionCandidate>& all, std::span<const Oid> search_path) {
-    if (all.empty() || all.back().schema == kPgCatalogSchema) return;
+    auto gathers = [](const FunctionCandidate& one) { return one.call.variadic_from >= 0; };
+    if (all.empty() ||
+        (all.back().schema == kPgCatalogSchema && std::ranges::none_of(all, gathers)))
+        return;
     auto rank = [&](const CandidateSignature& candidate) {
         const FunctionCandidate& function = all[candidate.index];
         return std::pair(std::ranges::find(search_path, function.schema) - search_path.begin(),

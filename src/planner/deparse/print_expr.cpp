@@ -298,11 +298,11 @@ void Deparser::put_subscript(const Expr& expr) {
     for (std::size_t i = 1; i < expr.children.size(); ++i) {
         out_ += '[';
         if (slice) {
-            if (!expr.children[i]->is_null_constant()) put(*expr.children[i], false);
+            if (expr.children[i]->type.oid != type_oid::kVoid) put(*expr.children[i], false);
             out_ += ':';
             ++i;
         }
-        if (!expr.children[i]->is_null_constant()) put(*expr.children[i], false);
+        if (expr.children[i]->type.oid != type_oid::kVoid) put(*expr.children[i], false);
         out_ += ']';
     }
 }

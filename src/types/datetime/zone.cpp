@@ -2,6 +2,12 @@
 
 #include <date/tz.h>
 
+// In C++20 the header's own use of this name is ambiguous (findings/date-posix-zones-in-cpp20.sh).
+namespace Posix {
+using date::hh_mm_ss;
+}
+#include <date/ptz.h>
+
 #include <algorithm>
 #include <charconv>
 #include <chrono>
@@ -11,6 +17,12 @@
 #include "types/type_parts.h"
 
 namespace aerolith {
+
+struct SummerTime {
+    Posix::time_zone rules;
+    std::string abbreviation;
+};
+
 namespace {
 
 using Seconds = std::chrono::seconds;
@@ -77,54 +89,97 @@ std::int64_t utc_seconds(std::int64_t micros) {
     return floor_div(micros, kMicrosPerSecond) + kUnixEpochDays * 86400;
 }
 
-/// What a POSIX zone begins with: "UTC" of "UTC+3", "+03" of "<+03>-3". `rest`: where its offset is.
-std::string_view posix_abbreviation(std::string_view name, std::size_t& rest) {
-    if (name.starts_with('<')) {
-        const std::size_t close = std::min(name.find('>'), name.size() - 1);
-        rest = close + 1;
-        return name.substr(1, close - 1);
-    }
-    for (rest = 0; rest < name.size() && std::isalpha(static_cast<unsigned char>(name[rest]));)
-        ++rest;
-    return name.substr(0, rest);
+/// Takes "UTC" off "UTC+3", or "+03" with its brackets off "<+03>-3".
+std::string_view take_abbreviation(std::string_view& text) {
+    const bool has_brackets = text.starts_with('<');
+    const std::size_t end =
+        std::min(text.find_first_of(has_brackets ? ">" : "0123456789,+-"), text.size());
+    const std::string_view name = text.substr(has_brackets, end - has_brackets);
+    text.remove_prefix(std::min(end + has_brackets, text.size()));
+    return name;
 }
 
-/// "UTC+3", "+02:30", "<+03>-3": hours count to the west.
-std::optional<Zone> posix_zone(std::string_view name) {
-    std::size_t at = 0;
-    const std::string_view abbreviation = posix_abbreviation(name, at);
-    if (at >= name.size()) return std::nullopt;
-    int sign = name[at] == '-' ? -1 : 1;
-    if (name[at] == '+' || name[at] == '-') ++at;
-    std::int32_t parts[3] = {}, count = 0;
-    const char* place = name.data() + at;
-    const char* last = name.data() + name.size();
-    while (count < 3) {
-        auto [end, failure] = std::from_chars(place, last, parts[count]);
-        if (failure != std::errc() || parts[count] < 0) return std::nullopt;
-        ++count;
-        place = end;
-        if (place == last) break;
-        if (*place++ != ':') return std::nullopt;
+/// Takes "+2:30" off a text; seconds to the west.
+std::optional<std::int32_t> take_offset(std::string_view& text) {
+    const int sign = text.starts_with('-') ? -1 : 1;
+    if (text.starts_with('+') || text.starts_with('-')) text.remove_prefix(1);
+    std::uint32_t parts[3] = {};
+    for (std::uint32_t& part : parts) {
+        const auto [end, failure] = std::from_chars(text.begin(), text.end(), part);
+        if (failure != std::errc()) return std::nullopt;
+        text = {end, text.end()};
+        if (!text.starts_with(':') || &part == &parts[2]) break;
+        text.remove_prefix(1);
     }
-    if (place != last || parts[0] > 167) return std::nullopt;
+    if (parts[0] > 167 || parts[1] > 59 || parts[2] > 60) return std::nullopt;
+    return sign * static_cast<std::int32_t>(parts[0] * 3600 + parts[1] * 60 + parts[2]);
+}
+
+std::string offset_text(std::int32_t seconds) {
+    const std::int32_t size = std::abs(seconds);
+    return fmt::format("{}{}:{:02}:{:02}", seconds < 0 ? '-' : '+', size / 3600, size / 60 % 60,
+                       size % 60);
+}
+
+/// "UTC+3", "+02:30", "<+03>-3", "EST5EDT,M3.2.0,M11.1.0": hours count to the west. The library is
+/// stricter about abbreviations than PostgreSQL, so it gets stand-ins.
+std::optional<Zone> posix_zone(std::string_view text) {
     Zone zone;
-    zone.fixed_seconds = -sign * (parts[0] * 3600 + parts[1] * 60 + parts[2]);
-    zone.abbreviation = abbreviation;
+    zone.abbreviation = take_abbreviation(text);
+    const std::optional<std::int32_t> west = take_offset(text);
+    if (!west) return std::nullopt;
+    zone.fixed_seconds = -*west;
+    if (text.empty()) return zone;
+    const std::string abbreviation(take_abbreviation(text));
+    const std::optional<std::int32_t> in_summer =
+        text.empty() || text.starts_with(',') ? *west - 3600 : take_offset(text);
+    if (abbreviation.empty() || !in_summer) return std::nullopt;
+    try {
+        const Posix::time_zone rules(fmt::format("STD{}DST{}{}", offset_text(*west),
+                                                 offset_text(*in_summer),
+                                                 text.empty() ? ",M3.2.0,M11.1.0" : text));
+        zone.summer = std::make_shared<const SummerTime>(SummerTime{rules, abbreviation});
+    } catch (const std::runtime_error&) {
+        return std::nullopt;
+    }
     return zone;
+}
+
+/// What a zone's own abbreviation stood for: in a period, or the nearest one before that has it.
+std::optional<std::int32_t> abbreviated_offset(const date::time_zone& zone, date::sys_info period,
+                                               std::string_view abbreviation) {
+    constexpr std::int64_t kBeforeAllRules = -10'000'000'000;
+    while (period.abbrev != abbreviation) {
+        if (period.begin.time_since_epoch().count() < kBeforeAllRules) return std::nullopt;
+        period = zone.get_info(period.begin - Seconds(1));
+    }
+    return static_cast<std::int32_t>(period.offset.count());
+}
+
+/// `Moment`: date::sys_seconds or date::local_seconds. REQUIRES: the zone has rules.
+template <class Moment>
+auto period_at(const Zone& zone, std::int64_t micros) {
+    const std::int64_t seconds = utc_seconds(micros);
+    const Moment moment(Seconds(seconds - beyond_files(seconds)));
+    return zone.named ? zone.named->get_info(moment) : zone.summer->rules.get_info(moment);
 }
 
 }  // namespace
 
 std::int32_t Zone::offset_at(std::int64_t utc, std::string* abbreviation_out) const {
-    if (!named) {
+    if (!named && !summer) {
         if (abbreviation_out) *abbreviation_out = abbreviation;
         return fixed_seconds;
     }
-    std::int64_t seconds = utc_seconds(utc);
-    date::sys_info info =
-        named->get_info(date::sys_seconds(Seconds(seconds - beyond_files(seconds))));
-    if (abbreviation_out) *abbreviation_out = info.abbrev;
+    const date::sys_info info = period_at<date::sys_seconds>(*this, utc);
+    if (named && !abbreviation.empty()) {
+        if (abbreviation_out) *abbreviation_out = abbreviation;
+        if (const auto offset = abbreviated_offset(*named, info, abbreviation)) return *offset;
+    } else if (abbreviation_out) {
+        *abbreviation_out = named                  ? info.abbrev
+                            : info.abbrev == "DST" ? summer->abbreviation
+                                                   : abbreviation;
+    }
     return static_cast<std::int32_t>(info.offset.count());
 }
 
@@ -132,50 +187,30 @@ std::int64_t Zone::to_local(std::int64_t utc) const {
     return utc + offset_at(utc) * kMicrosPerSecond;
 }
 
-/// What a zone's own abbreviation stood for at a local time: in the period it is in, or the nearest
-/// one before that has it.
-static std::optional<std::int32_t> abbreviated_offset(const date::time_zone& zone,
-                                                      std::int64_t seconds,
-                                                      std::string_view abbreviation) {
-    constexpr int kPeriods = 40;
-    auto moment = date::sys_seconds(Seconds(seconds));
-    for (int period = 0; period < kPeriods; ++period) {
-        date::sys_info info = zone.get_info(moment);
-        if (info.abbrev == abbreviation) return static_cast<std::int32_t>(info.offset.count());
-        if (info.begin.time_since_epoch().count() < -10'000'000'000) break;
-        moment = info.begin - Seconds(1);
-    }
-    return std::nullopt;
-}
-
 std::int64_t Zone::to_utc(std::int64_t local) const {
-    if (!named) return local - fixed_seconds * kMicrosPerSecond;
-    if (!abbreviation.empty()) {
-        std::int64_t seconds = utc_seconds(local);
-        if (auto offset = abbreviated_offset(*named, seconds - beyond_files(seconds), abbreviation))
-            return local - *offset * kMicrosPerSecond;
-    }
-    std::int64_t seconds = utc_seconds(local);
-    date::local_info info =
-        named->get_info(date::local_seconds(Seconds(seconds - beyond_files(seconds))));
+    if (!named && !summer) return local - fixed_seconds * kMicrosPerSecond;
+    const date::local_info info = period_at<date::local_seconds>(*this, local);
     // In a gap the offset before it holds; of two readings the later one, after daylight saving
     // ended, holds.
     const date::sys_info& used =
         info.result == date::local_info::ambiguous ? info.second : info.first;
-    return local - used.offset.count() * kMicrosPerSecond;
+    const std::int64_t utc = local - used.offset.count() * kMicrosPerSecond;
+    return named && !abbreviation.empty() ? local - offset_at(utc) * kMicrosPerSecond : utc;
 }
 
 Zone session_zone(const FormatSettings& settings) {
+    if (!settings.time_zone) {
+        if (std::optional<Zone> zone = posix_zone(settings.time_zone_name)) return std::move(*zone);
+    }
     Zone zone;
     zone.named = settings.time_zone;
     zone.fixed_seconds = settings.fixed_offset_seconds;
-    std::size_t offset = 0;
-    if (!zone.named) zone.abbreviation = posix_abbreviation(settings.time_zone_name, offset);
+    if (!zone.named) zone.abbreviation = settings.time_zone_name;
     return zone;
 }
 
 bool Zone::is_fixed() const {
-    if (!named) return true;
+    if (!named) return !summer;
     constexpr int kLongAgo = -9000, kFarAhead = 9000;
     date::sys_info info = named->get_info(date::sys_seconds());
     auto year_of = [](date::sys_seconds moment) {

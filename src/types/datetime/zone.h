@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -11,11 +12,14 @@
 
 namespace aerolith {
 
-/// A time zone by name, or a fixed offset from UTC.
+struct SummerTime;
+
+/// A time zone by name, by POSIX's rules, or a fixed offset from UTC.
 struct Zone {
     const date::time_zone* named = nullptr;
-    std::int32_t fixed_seconds = 0;  // east of UTC
-    std::string abbreviation;        // of a fixed one, as it was written
+    std::shared_ptr<const SummerTime> summer;  // of one that is given by its rules
+    std::int32_t fixed_seconds = 0;            // east of UTC
+    std::string abbreviation;                  // of a fixed one, as it was written
 
     /// Seconds east of UTC at a moment given in UTC (microseconds since 2000-01-01), and the
     /// abbreviation in force.
@@ -29,8 +33,8 @@ struct Zone {
 
 Zone session_zone(const FormatSettings& settings);
 /// A name of the time zone database ("Europe/Berlin", any case), an abbreviation ("CEST"), or a
-/// POSIX offset ("UTC+3",
-/// "-02:00": west is positive there). Empty when it is none of these.
+/// POSIX zone ("UTC+3", "-02:00", "CET-1CEST,M3.5.0,M10.5.0/3": west is positive there). Empty when
+/// it is none of these.
 std::optional<Zone> find_zone(std::string_view name);
 /// The same without abbreviations, as the setting TimeZone takes them; `name` becomes as PostgreSQL
 /// writes it: "Europe/Berlin", "UTC+3".

@@ -20,7 +20,7 @@ void store_points(const std::vector<Point>& points, std::string& out) {
 
 Box Box::of(Point a, Point b) {
     auto greater = [](double l, double r) { return std::isnan(l) || l > r ? l : r; };
-    auto lesser = [](double l, double r) { return std::isnan(r) || l < r ? l : r; };
+    auto lesser = [](double l, double r) { return std::isnan(r) || l <= r ? l : r; };
     return {{greater(a.x, b.x), greater(a.y, b.y)}, {lesser(a.x, b.x), lesser(a.y, b.y)}};
 }
 

@@ -265,13 +265,15 @@ Result<Numeric> power_numeric(const Numeric& base, const Numeric& exponent) {
     positive.negative = false;
     const double ln_result = estimate_ln_of_power(positive, exponent);
     if (ln_result >= kExponentLimit) return power_overflow();
-    double log10_result = estimate_log10_of_power(positive, exponent, ln_result);
-    int scale = power_scale(log10_result, base, exponent);
+    const double log10_result = ln_result > -kExponentLimit
+                                    ? estimate_log10_of_power(positive, exponent, ln_result)
+                                    : -kExponentLimit;
     if (log10_result < -kDisplayScaleLimit - 2) {
         Numeric zero;
         zero.scale = kDisplayScaleLimit;
         return zero;
     }
+    const int scale = power_scale(log10_result, base, exponent);
     // The exponent multiplies what the logarithm lacks.
     const int digits =
         scale + 20 +

@@ -19,6 +19,12 @@ Multirange load_multirange(std::string_view stored) {
     return loaded;
 }
 
+Multirange ranges_of(std::string_view stored) {
+    const RangeFacts* facts = find_range_facts(load_little<Oid>(stored.data()));
+    if (load_little<Oid>(stored.data()) == facts->multirange) return load_multirange(stored);
+    return make_multirange(*facts, {load_range(stored)});
+}
+
 void store_multirange(const Multirange& ranges, std::string& out) {
     append_little(out, ranges.facts->multirange);
     for (const Range& range : ranges.ranges) {

@@ -12,6 +12,8 @@ struct Multirange {
 };
 
 Multirange load_multirange(std::string_view stored);
+/// Of a value that is one range, or several.
+Multirange ranges_of(std::string_view stored);
 void store_multirange(const Multirange& ranges, std::string& out);
 
 /// Sorts ranges, and joins those that overlap or touch.

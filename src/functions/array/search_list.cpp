@@ -1,0 +1,205 @@
+// What looks for elements in arrays.
+#include <algorithm>
+
+#include "common/stop_point.h"
+#include "functions/array/null_elements.h"
+#include "functions/families.h"
+#include "functions/spec.h"
+#include "functions/typed_order.h"
+#include "types/array/array.h"
+
+namespace aerolith {
+namespace {
+
+using Bytes = std::string_view;
+
+/// Whether some element of `wanted` is in the array, or (`is_there` false) whether some is not.
+template <bool is_there>
+Result<bool> has_some(Bytes array_bytes, Bytes wanted_bytes) {
+    const ArrayView array(array_bytes), wanted(wanted_bytes);
+    const auto compare = TRY(comparison_of(array.element_info(), true));
+    std::size_t compared = 0;
+    auto order = [&](Datum left, Datum right) {
+        if (++compared % 4096 == 0) stop_point();
+        return compare(left, right);
+    };
+    auto less = [&](Datum left, Datum right) { return order(left, right) < 0; };
+    // For a few, sorting costs more than it saves.
+    constexpr std::size_t kFew = 16;
+    std::vector<Datum> sorted;
+    for (auto element = array.elements(); wanted.size() > kFew && element.next();)
+        if (!element.is_null()) sorted.push_back(element.datum());
+    std::ranges::sort(sorted, less);
+    auto has = [&](Datum value) {
+        if (wanted.size() > kFew) return std::ranges::binary_search(sorted, value, less);
+        for (ArrayView::Cursor element = array.elements(); element.next();)
+            if (!element.is_null() && order(element.datum(), value) == 0) return true;
+        return false;
+    };
+    for (ArrayView::Cursor element = wanted.elements(); element.next();)
+        if ((!element.is_null() && has(element.datum())) == is_there) return true;
+    return false;
+}
+Result<bool> contains_array(Bytes left, Bytes right) {
+    return !TRY(has_some<false>(left, right));
+}
+Result<bool> contained_array(Bytes left, Bytes right) {
+    return contains_array(right, left);
+}
+
+/// NULL is found too: positions compare with IS NOT DISTINCT FROM.
+Result<bool> same_element(const ArrayView& array, const ArrayView::Cursor& cursor,
+                          const Vector& wanted, std::size_t row) {
+    if (cursor.is_null() || wanted.is_null(row)) return cursor.is_null() && wanted.is_null(row);
+    const auto compare = TRY(comparison_of(array.element_info(), true));
+    return compare(cursor.datum(), wanted.at(row)) == 0;
+}
+
+Status check_searchable(const ArrayView& array) {
+    if (array.dimension_count() <= 1) return {};
+    return Error(SqlState::kFeatureNotSupported,
+                 "searching for elements in multidimensional arrays is not supported");
+}
+
+Result<std::optional<std::int32_t>> first_position(std::span<const Vector> arguments,
+                                                   std::size_t row) {
+    const std::optional<std::int32_t> nowhere;
+    if (arguments[0].is_null(row)) return nowhere;
+    const ArrayView array(arguments[0].at(row).as<Bytes>());
+    TRY(check_searchable(array));
+    const bool may_have_it = !arguments[1].is_null(row) || has_null_element(array);
+    if (array.dimension_count() == 0 || !may_have_it) return nowhere;
+    if (arguments.size() == 3 && arguments[2].is_null(row))
+        return Error(SqlState::kNullValueNotAllowed, "initial position must not be null");
+    const auto from = arguments.size() == 3 ? arguments[2].at(row).as<std::int32_t>() : INT32_MIN;
+    TRY(comparison_of(array.element_info(), true));
+    ArrayView::Cursor cursor = array.elements();
+    for (std::int32_t at = array.dimension(0).lower; cursor.next(); ++at)
+        if (at >= from && TRY(same_element(array, cursor, arguments[1], row)))
+            return std::optional(at);
+    return nowhere;
+}
+
+Status array_position(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                      Vector& out) {
+    for (std::size_t row = 0; row < count; ++row) {
+        if (const std::optional<std::int32_t> at = TRY(first_position(arguments, row)))
+            out.set(row, Datum::of(*at));
+        else
+            out.set_null(row);
+    }
+    return {};
+}
+
+Status array_positions(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                       Vector& out) {
+    for (std::size_t row = 0; row < count; ++row) {
+        if (arguments[0].is_null(row)) {
+            out.set_null(row);
+            continue;
+        }
+        const ArrayView array(arguments[0].at(row).as<Bytes>());
+        TRY(check_searchable(array));
+        ArrayBuilder positions(type_oid::kInt4);
+        ArrayView::Cursor cursor = array.elements();
+        for (std::int32_t at = 0; cursor.next(); ++at)
+            if (TRY(same_element(array, cursor, arguments[1], row)))
+                positions.add(Datum::of(array.dimension(0).lower + at));
+        std::string bytes;
+        positions.finish(bytes);
+        out.set(row, Datum::of<Bytes>(bytes));
+    }
+    return {};
+}
+
+/// How many of some ascending bounds a value has reached.
+Status bucket_by_bounds(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                        Vector& out) {
+    const bool has_nulls = detail::propagate_nulls(arguments, count, out);
+    for (std::size_t row = 0; row < count; ++row) {
+        if (has_nulls && out.is_null(row)) continue;
+        const ArrayView array(arguments[1].at(row).as<Bytes>());
+        if (array.dimension_count() > 1)
+            return Error(SqlState::kArraySubscriptError,
+                         "thresholds must be one-dimensional array");
+        if (has_null_element(array))
+            return Error(SqlState::kNullValueNotAllowed, "thresholds array must not contain NULLs");
+        const auto compare = TRY(comparison_of(array.element_info(), false));
+        std::vector<Datum> bounds;
+        for (ArrayView::Cursor bound = array.elements(); bound.next();)
+            bounds.push_back(bound.datum());
+        const auto behind = std::ranges::upper_bound(
+            bounds, arguments[0].at(row), [&](Datum a, Datum b) { return compare(a, b) < 0; });
+        out.set(row, Datum::of(static_cast<std::int32_t>(behind - bounds.begin())));
+    }
+    return {};
+}
+
+/// array_remove (two arguments) and array_replace (three).
+Status change_elements(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                       Vector& out) {
+    bool replace = arguments.size() == 3;
+    std::string bytes;
+    for (std::size_t row = 0; row < count; ++row) {
+        if (arguments[0].is_null(row)) {
+            out.set_null(row);
+            continue;
+        }
+        ArrayView array(arguments[0].at(row).as<Bytes>());
+        if (!replace && array.dimension_count() > 1) {
+            return Error(SqlState::kFeatureNotSupported,
+                         "removing elements from multidimensional arrays is not supported");
+        }
+        ArrayBuilder builder(array.element_type());
+        ArrayView::Cursor cursor = array.elements();
+        while (cursor.next()) {
+            bool found = TRY(same_element(array, cursor, arguments[1], row));
+            if (found && !replace) continue;
+            if (found)
+                arguments[2].is_null(row) ? builder.add_null() : builder.add(arguments[2].at(row));
+            else
+                cursor.is_null() ? builder.add_null() : builder.add(cursor.datum());
+        }
+        bytes.clear();
+        std::vector<ArrayDimension> dimensions = array.dimensions();
+        if (!replace && !dimensions.empty())
+            dimensions[0].size = static_cast<std::int32_t>(builder.size());
+        if (!builder.size()) dimensions.clear();
+        builder.finish(dimensions, bytes);
+        out.set(row, Datum::of<Bytes>(bytes));
+    }
+    return {};
+}
+
+constexpr FunctionSpec kArraySearches[] = {
+    internal(2748, "arraycontains(anyarray, anyarray) -> boolean", vectorise<contains_array>),
+    internal(2749, "arraycontained(anyarray, anyarray) -> boolean", vectorise<contained_array>),
+    internal(2747, "arrayoverlap(anyarray, anyarray) -> boolean", vectorise<has_some<true>>),
+    on_null(function(3277, "array_position(anycompatiblearray, anycompatible) -> integer",
+                     array_position, "Where an element first occurs.",
+                     {"SELECT array_position(ARRAY['sun','mon','tue'], 'mon')", "2"})),
+    on_null(function(3278, "array_position(anycompatiblearray, anycompatible, integer) -> integer",
+                     array_position, "Where an element first occurs at or after a position.")),
+    on_null(function(3167, "array_remove(anycompatiblearray, anycompatible) -> anycompatiblearray",
+                     change_elements, "Without the elements equal to a value.",
+                     {"SELECT array_remove(ARRAY[1,2,3,2], 2)", "{1,3}"})),
+    on_null(function(
+        3168,
+        "array_replace(anycompatiblearray, anycompatible, anycompatible) -> anycompatiblearray",
+        change_elements, "With one value in the place of another.",
+        {"SELECT array_replace(ARRAY[1,2,5,4], 5, 3)", "{1,2,3,4}"})),
+    on_null(function(3279, "array_positions(anycompatiblearray, anycompatible) -> integer[]",
+                     array_positions, "Everywhere that an element occurs.",
+                     {"SELECT array_positions(ARRAY['a','b','a'], 'a')", "{1,3}"})),
+    function(3218, "width_bucket(anycompatible, anycompatiblearray) -> integer", bucket_by_bounds,
+             "Which bucket a value falls into, of those that begin at ascending bounds.",
+             {"SELECT width_bucket(5, ARRAY[1, 4, 9])", "2"}),
+};
+
+}  // namespace
+
+std::span<const FunctionSpec> array_search_functions() {
+    return kArraySearches;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,141 @@
+#include "functions/families.h"
+#include "functions/format/number_template.h"
+#include "functions/spec.h"
+#include "functions/vectorise.h"
+#include "types/numeric/numeric_math.h"
+#include "types/text/utf8.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+/// Each part of the template takes a character of the text, whatever that is; signs and spaces may
+/// stand beside digits, and what stands for a separator or a currency never takes a digit.
+class NumberReader {
+  public:
+    NumberReader(const NumberTemplate& format, std::string_view text)
+        : format_(format), rest_(text) {}
+
+    /// A sign or a space, then digits and perhaps a point.
+    std::string read() {
+        for (const NumberPart& part : format_.parts) {
+            if (rest_.empty()) break;
+            read(part.mark);
+        }
+        if (digits_.ends_with('.')) digits_.pop_back();
+        return sign_ + digits_;
+    }
+    int digits_behind() const { return behind_; }
+
+  private:
+    using enum NumberMark;
+
+    void read(NumberMark mark) {
+        switch (mark) {
+            case kDigit:
+            case kZeroDigit:
+            case kPoint:
+                read_place(mark);
+                return skip();
+            case kComma:
+                if (!format_.fill) take(",");
+                return;
+            case kMinus:
+            case kPlus:
+            case kPlusMinus:
+                if (!take_sign(mark == kMinus ? "-" : mark == kPlus ? "+" : "+-")) skip_other();
+                return;
+            case kCurrency:
+                return skip_other();
+            case kOrdinalUpper:
+            case kOrdinalLower:
+                for (int i = 0; i < 2 && !format_.has_point; ++i) skip_other();
+                return;
+            default:
+                return skip();
+        }
+    }
+
+    /// Leaves the text at the last character that belongs to the place.
+    void read_place(NumberMark mark) {
+        take(" ");
+        if (sign_ == ' ' && mark != kPoint && count_ == 0 && !take_sign("+-") && format_.brackets &&
+            take("<"))
+            sign_ = '-';
+        if (rest_.empty()) return;
+        const bool is_digit = std::isdigit(static_cast<unsigned char>(rest_[0]));
+        if (is_digit && has_point_ && behind_ == format_.after) return;
+        const bool is_point = rest_[0] == '.' && format_.has_point && !has_point_;
+        if (is_digit || is_point) digits_ += rest_[0];
+        count_ += is_digit;
+        behind_ += is_digit && has_point_;
+        has_point_ |= is_point;
+        if (sign_ != ' ' || count_ == 0) return;
+        const bool is_read = is_digit || is_point;
+        const bool may_follow = is_read ? format_.sign : format_.plus || format_.minus;
+        if (!may_follow || rest_.size() <= is_read) return;
+        if (rest_[is_read] != '+' && rest_[is_read] != '-') return;
+        rest_.remove_prefix(is_read);
+        sign_ = rest_[0];
+    }
+
+    bool take(std::string_view any_of) {
+        if (rest_.empty() || any_of.find(rest_[0]) == any_of.npos) return false;
+        rest_.remove_prefix(1);
+        return true;
+    }
+    bool take_sign(std::string_view any_of) {
+        const std::string_view before = rest_;
+        if (!take(any_of)) return false;
+        sign_ = before[0];
+        return true;
+    }
+    void skip() {
+        if (!rest_.empty())
+            rest_.remove_prefix(std::clamp<std::size_t>(utf8_length(rest_[0]), 1, rest_.size()));
+    }
+    void skip_other() {
+        if (rest_.substr(0, 1).find_first_of("0123456789.,+-") != 0) skip();
+    }
+
+    const NumberTemplate& format_;
+    std::string_view rest_;
+    char sign_ = ' ';
+    std::string digits_;
+    int count_ = 0, behind_ = 0;
+    bool has_point_ = false;
+};
+
+Result<bool> to_number(std::string_view text, std::string_view format_text, std::string& out) {
+    if (format_text.empty()) return false;
+    const NumberTemplate format = TRY(parse_number_template(format_text));
+    if (format.roman || format.exponent)
+        return error(SqlState::kFeatureNotSupported, "\"{}\" not supported for input",
+                     format.roman ? "RN" : "EEEE");
+    NumberReader reader(format, text);
+    Numeric value = TRY(parse_numeric(reader.read()));
+    const int scale = reader.digits_behind();
+    constexpr int kTypmodOffset = 4;
+    value = TRY(fit_numeric(
+        value, ((format.before + format.multiplier + scale) << 16 | scale) + kTypmodOffset));
+    if (format.scaled) {
+        const Numeric factor = TRY(power_numeric(Numeric::of(10), Numeric::of(-format.multiplier)));
+        value = TRY(multiply_numerics(value, factor));
+    }
+    encode_numeric(value, out);
+    return true;
+}
+
+constexpr FunctionSpec kNumberReaders[] = {
+    by_format(function(1777, "to_number(text, text) -> numeric", vectorise<to_number>,
+                       "The number a text holds by a template.",
+                       {"SELECT to_number('12,454.8-', '99G999D9S')", "-12454.8"})),
+};
+
+}  // namespace
+
+std::span<const FunctionSpec> number_reader_functions() {
+    return kNumberReaders;
+}
+
+}  // namespace aerolith

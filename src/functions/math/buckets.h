@@ -1,0 +1,26 @@
+#pragma once
+
+#include <cstdint>
+
+#include "common/result.h"
+
+namespace aerolith {
+
+/// What width_bucket() asks of its number, its two bounds and its count, whatever their type: 2201G.
+inline Status check_buckets(std::int32_t count, bool has_nan, bool are_finite, bool are_equal) {
+    const char* fault = count <= 0    ? "count must be greater than zero"
+                        : has_nan     ? "operand, lower bound, and upper bound cannot be NaN"
+                        : !are_finite ? "lower and upper bounds must be finite"
+                        : are_equal   ? "lower bound cannot equal upper bound"
+                                      : nullptr;
+    if (!fault) return {};
+    return Error(SqlState::kInvalidArgumentForWidthBucketFunction, fault);
+}
+
+/// The number of the one behind the last of `count` buckets.
+inline Result<std::int32_t> bucket_behind(std::int32_t count) {
+    if (count == INT32_MAX) return Error(SqlState::kNumericValueOutOfRange, "integer out of range");
+    return count + 1;
+}
+
+}  // namespace aerolith
