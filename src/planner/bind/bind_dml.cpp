@@ -80,7 +80,9 @@ Result<ExprPtr> Binder::bind_table_expression(const ast::Expr& syntax,
         return coercer_.coerce_to_boolean(std::move(bound), "WHERE");
     if (place == ExprPlace::kPolicy) return coercer_.coerce_to_boolean(std::move(bound), "POLICY");
     // The literal of a default or an argument takes the type it is assigned to.
-    if (place == ExprPlace::kDefault || place == ExprPlace::kParameterValue) return bound;
+    if (place == ExprPlace::kDefault || place == ExprPlace::kParameterValue ||
+        place == ExprPlace::kGenerated)
+        return bound;
     return coercer_.resolve_unknown(std::move(bound));
 }
 

@@ -505,9 +505,13 @@ Result<ExprPtr> Binder::bind_aggregate(const ast::FunctionCall& call, ResolvedCa
         ExprPtr expr =
             TRY(coercer_.resolve_unknown(TRY(bind_expr(*item.expr, scope, ExprPlace::kOther))));
         TRY(refuse_set_calls_in({&expr, 1}, "aggregate"));
-        const bool is_argument = std::ranges::any_of(
-            arguments, [&](const ExprPtr& argument) { return same_expr(*argument, *expr); });
-        if (call.distinct && !is_argument) {
+        // An argument may have been relabelled: varchar as text.
+        const auto argument = std::ranges::find_if(arguments, [&](const ExprPtr& given) {
+            return same_expr(*given, *expr) ||
+                   (given->kind == ExprKind::kRelabel && same_expr(*given->children[0], *expr));
+        });
+        if (call.distinct && argument != arguments.end()) expr = (*argument)->clone();
+        if (call.distinct && argument == arguments.end()) {
             return error(SqlState::kInvalidColumnReference,
                          "in an aggregate with DISTINCT, ORDER BY expressions must appear in "
                          "argument list")

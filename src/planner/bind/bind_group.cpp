@@ -148,7 +148,7 @@ bool is_grouped(const std::vector<ProjectItem>& groups, ColumnId id) {
 /// Whether the groups contain the table's primary key, which then determines all its columns.
 bool key_is_grouped(const ScopeTable& table, const std::vector<ProjectItem>& groups) {
     const IndexDescriptor* key = table.relation ? table.relation->primary_key() : nullptr;
-    if (!key || !table.scan) return false;
+    if (!key || !key->unique || !table.scan) return false;
     for (const IndexColumn& part : key->columns) {
         bool found = false;
         for (const ScanColumn& column : table.scan->columns) {

@@ -32,6 +32,11 @@ Error identity_given(const ColumnDescriptor& column) {
         .hint("Use OVERRIDING SYSTEM VALUE to override.");
 }
 
+bool is_plain_values(const ast::SelectStatement& source) {
+    return !source.values.empty() && source.order_by.empty() && !source.limit && !source.offset &&
+           !source.with;
+}
+
 Status check_width(std::size_t width, int location, std::size_t columns,
                    ast::List<ast::AssignmentTarget> named) {
     if (width > columns) {
@@ -135,9 +140,7 @@ Result<LogicalPtr> Binder::insert_source(const ast::InsertStatement& statement,
                                          std::vector<ExprPtr>& values) {
     const ast::SelectStatement& source = *statement.source;
     std::vector<ColumnDescriptor> targets = TRY(insert_targets(table, columns, statement.columns));
-    bool plain_values = !source.values.empty() && source.order_by.empty() && !source.limit &&
-                        !source.offset && !source.with;
-    if (!plain_values) {
+    if (!is_plain_values(source)) {
         SelectOutput output = TRY(bind_select(source, nullptr, false));
         int location =
             output.columns.size() > columns.size() && source.targets.size() > columns.size()
@@ -219,7 +222,7 @@ Result<BoundStatement> Binder::bind_insert(const ast::InsertStatement& statement
             }
             bool overridden = column.identity && statement.overriding == ast::Overriding::kUser;
             if (!overridden) value = std::move(given[i]);
-            bool from_values = statement.source && !statement.source->values.empty();
+            const bool from_values = is_plain_values(*statement.source);
             if (column.generated && !from_values) return generated_given(column);
             if (column.identity == 'a' && statement.overriding == ast::Overriding::kNone &&
                 !from_values) {
@@ -278,17 +281,17 @@ Status Binder::infer_arbiters(const ast::OnConflict& syntax, LogicalInsert& inse
         if (!index.unique || !index.valid || table.excludes(index)) continue;
         IndexExpressions bound = TRY(bind_index(table, index, insert.row));
         std::set<std::int16_t> has;
-        std::size_t computed = 0;
         bool fits = true;
         for (std::size_t i = 0; i < index.columns.size(); ++i) {
             if (index.columns[i].number != 0)
                 has.insert(index.columns[i].number);
             else
-                ++computed, fits = fits && among(exprs, *bound.columns[i]);
+                fits = fits && among(exprs, *bound.columns[i]);
         }
         for (const ExprPtr& part : bound.predicate) fits = fits && among(conditions, *part);
-        if (fits && has == wanted && computed == exprs.size())
-            insert.conflict.arbiters.push_back(index.oid);
+        std::erase(bound.columns, nullptr);
+        for (const ExprPtr& expr : exprs) fits = fits && among(bound.columns, *expr);
+        if (fits && has == wanted) insert.conflict.arbiters.push_back(index.oid);
     }
     return {};
 }

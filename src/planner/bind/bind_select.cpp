@@ -164,11 +164,16 @@ Status Binder::apply_limit(const ast::SelectStatement& select, LogicalPtr& plan,
                           ExprPlace place) -> Result<ExprPtr> {
         if (!syntax) return ExprPtr{};
         ExprPtr count = TRY(bind_expr(*syntax, scope, place));
-        if (contains_kind(*count, ExprKind::kColumn)) {
+        std::set<ColumnId> read;
+        collect_columns(*count, read);
+        if (std::ranges::any_of(read, [&](ColumnId id) { return scope.owns(id); })) {
             return error(SqlState::kInvalidColumnReference,
                          "argument of {} must not contain variables", construct)
                 .at(syntax->location);
         }
+        if (select.with_ties && place == ExprPlace::kLimit && count->is_null_constant())
+            return Error(SqlState::kInvalidRowCountInLimitClause,
+                         "row count cannot be null in FETCH FIRST ... WITH TIES clause");
         count = TRY(coercer_.coerce_to_bigint(std::move(count), construct));
         return count->is_null_constant() ? ExprPtr{} : std::move(count);
     };

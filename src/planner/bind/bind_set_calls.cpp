@@ -99,17 +99,19 @@ void Binder::plan_set_calls(std::span<ExprPtr* const> exprs, std::span<ExprPtr* 
                 values, [&](const auto& value) { return same_expr(*value.first, call); });
         };
         for (ExprPtr* call : calls) {
-            if (known(**call) != values.end()) continue;
+            if (auto value = known(**call); value != values.end()) {
+                *call = value->second->clone();
+                continue;
+            }
             SetFunctionItem function;
             function.function = (*call)->get<const SetFunction*>();
             for (const ExprPtr& argument : (*call)->children)
                 function.arguments.push_back(argument->clone());
             ExprPtr value = set_function_value(function, **call);
-            values.emplace_back((*call)->clone(), std::move(value));
+            values.emplace_back(std::exchange(*call, value->clone()), value->clone());
             functions->items.push_back(std::move(function));
         }
-        calls.insert(calls.end(), others.begin(), others.end());
-        for (ExprPtr* call : calls) {
+        for (ExprPtr* call : others) {
             if (auto value = known(**call); value != values.end()) *call = value->second->clone();
         }
         functions->children.push_back(std::move(plan));

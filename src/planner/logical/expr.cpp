@@ -42,31 +42,25 @@ struct ClonePayload {
 bool same_value(const Value& left, const Value& right) {
     if (left.type() != right.type() || left.is_null() != right.is_null()) return false;
     if (left.is_null()) return true;
-    switch (type_info(left.type().oid).physical) {
-        case Physical::kBytes:
-            return left.as<std::string_view>() == right.as<std::string_view>();
-        case Physical::kBool:
-            return left.as<bool>() == right.as<bool>();
-        case Physical::kInt16:
-            return left.as<std::int16_t>() == right.as<std::int16_t>();
-        case Physical::kInt32:
-            return left.as<std::int32_t>() == right.as<std::int32_t>();
-        case Physical::kInt64:
-            return left.as<std::int64_t>() == right.as<std::int64_t>();
-        case Physical::kFloat32:
-            return left.as<float>() == right.as<float>();
-        case Physical::kFloat64:
-            return left.as<double>() == right.as<double>();
-        case Physical::kUuid:
-            return left.as<Uuid>() == right.as<Uuid>();
-        case Physical::kInterval:
-            return left.as<Interval>() == right.as<Interval>();
-    }
-    return false;
+    // By their bits: NaN is itself, and 0 is not -0.
+    return dispatch_physical(type_info(left.type().oid).physical, [&]<class T>() {
+        const T one = left.as<T>(), other = right.as<T>();
+        if constexpr (std::is_floating_point_v<T>)
+            return std::memcmp(&one, &other, sizeof(T)) == 0;
+        else
+            return one == other;
+    });
 }
 
 bool same_or_null(const ExprPtr& left, const ExprPtr& right) {
     return left && right ? same_expr(*left, *right) : !left && !right;
+}
+
+bool same_order(const std::vector<SortKey>& left, const std::vector<SortKey>& right) {
+    return std::ranges::equal(left, right, [](const SortKey& a, const SortKey& b) {
+        return a.descending == b.descending && a.nulls_first == b.nulls_first &&
+               same_expr(*a.expr, *b.expr);
+    });
 }
 
 struct SamePayload {
@@ -85,9 +79,7 @@ struct SamePayload {
         if (call.function != other.function || call.distinct != other.distinct ||
             call.star != other.star)
             return false;
-        if (!call.order.empty() || !other.order.empty()) return false;
-        if (!call.filter || !other.filter) return !call.filter && !other.filter;
-        return same_expr(*call.filter, *other.filter);
+        return same_order(call.order, other.order) && same_or_null(call.filter, other.filter);
     }
     /// Copies of one subquery compute the same columns: SELECT (subquery) ... GROUP BY 1.
     bool operator()(const SubqueryCall& call) const {
@@ -138,17 +130,11 @@ WindowSpecification WindowSpecification::clone() const {
 }
 
 bool same_window(const WindowSpecification& left, const WindowSpecification& right) {
-    if (left.partition.size() != right.partition.size() || left.order.size() != right.order.size())
+    if (left.partition.size() != right.partition.size() || !same_order(left.order, right.order))
         return false;
     if (left.units != right.units || left.exclusion != right.exclusion) return false;
     for (std::size_t i = 0; i < left.partition.size(); ++i) {
         if (!same_expr(*left.partition[i], *right.partition[i])) return false;
-    }
-    for (std::size_t i = 0; i < left.order.size(); ++i) {
-        const SortKey &a = left.order[i], &b = right.order[i];
-        if (a.descending != b.descending || a.nulls_first != b.nulls_first ||
-            !same_expr(*a.expr, *b.expr))
-            return false;
     }
     auto same_bound = [](const WindowFrameBound& a, const WindowFrameBound& b) {
         return a.kind == b.kind && same_or_null(a.offset, b.offset);
@@ -228,6 +214,15 @@ bool contains_kind(const Expr& expr, ExprKind kind) {
     return found;
 }
 
+/// A text joined with something else is as steady as that one's text.
+static Volatility volatility_of_call(const Expr& call) {
+    constexpr Oid kTextAndAny = 2003, kAnyAndText = 2004;
+    const FunctionSpec& spec = *call.call().function->spec;
+    if (spec.oid != kTextAndAny && spec.oid != kAnyAndText) return spec.volatility;
+    return text_conversion_volatility(call.children[spec.oid == kTextAndAny]->type.oid,
+                                      type_oid::kText);
+}
+
 Volatility volatility_of(const Expr& expr) {
     Volatility worst = Volatility::kImmutable;
     auto raise = [&](Volatility to) {
@@ -236,7 +231,7 @@ Volatility volatility_of(const Expr& expr) {
     walk(expr, [&](const Expr& node) {
         switch (node.kind) {
             case ExprKind::kFunction:
-                raise(node.call().function->spec->volatility);
+                raise(volatility_of_call(node));
                 break;
             case ExprKind::kAnyAll:
                 raise(node.get<AnyAllCall>().comparison->spec->volatility);
