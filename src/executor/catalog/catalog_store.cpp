@@ -5,6 +5,8 @@
 #include "catalog/published_types.h"
 #include "common/bytes.h"
 #include "executor/catalog/statistics_codec.h"
+#include "functions/text/text_functions.h"
+#include "types/own/type_nesting.h"
 
 namespace aerolith {
 namespace {
@@ -98,6 +100,16 @@ Status add_rows(const CatalogRows& rows, Catalog& catalog) {
     std::ranges::sort(added);
     publish_types(catalog, false, added, nullptr);
     for (const auto& [key, row] : typed) TRY(add_row(key, row, catalog));
+    return {};
+}
+
+Status check_nesting(Oid type, std::string_view name,
+                     const std::vector<ColumnDescriptor>& columns) {
+    for (const ColumnDescriptor& column : columns) {
+        if (column.dropped || !is_made_of(column.type.oid, type)) continue;
+        return error(SqlState::kInvalidTableDefinition,
+                     "composite type {} cannot be made a member of itself", quoted_name(name));
+    }
     return {};
 }
 
@@ -265,7 +277,12 @@ Status CatalogStore::put(const RoleDescriptor& role) {
     return write(ObjectClass::kRole, role.oid, encode_descriptor(role));
 }
 Status CatalogStore::put(const RelationDescriptor& relation) {
+    TRY(check_nesting(relation.row_type, relation.name, relation.columns));
     return write(ObjectClass::kRelation, relation.oid, encode_descriptor(relation));
+}
+Status CatalogStore::put(const TypeDescriptor& type) {
+    TRY(check_nesting(type.oid, type.name, type.attributes));
+    return write(ObjectClass::kType, type.oid, encode_descriptor(type));
 }
 Status CatalogStore::put(Oid table, const TableStatistics& statistics) {
     return write(ObjectClass::kStatistics, table, encode_statistics(statistics));

@@ -70,6 +70,7 @@ class CatalogStore {
     Status put(const SchemaDescriptor& schema);
     Status put(const RoleDescriptor& role);
     Status put(const RelationDescriptor& relation);
+    Status put(const TypeDescriptor& type);
     Status put(const ObjectDescriptor auto& object) {
         return write(class_of(object), object.oid, encode_descriptor(object));
     }

@@ -9,6 +9,14 @@
 #include "types/type_info.h"
 
 namespace aerolith {
+namespace {
+
+Error is_generated(const ColumnDescriptor& column, const RelationDescriptor& table) {
+    return error(SqlState::kSyntaxError, "column \"{}\" of relation \"{}\" is a generated column",
+                 column.name, table.name);
+}
+
+}  // namespace
 
 Status TableAlteration::add_column(const ast::AlterTableCommand& command) {
     const ast::ColumnDefinition& definition = *command.definition;
@@ -124,6 +132,7 @@ Status TableAlteration::set_default(const ast::AlterTableCommand& command) {
                      "column \"{}\" of relation \"{}\" is an identity column", column->name,
                      changed.name);
     }
+    if (column->generated) return is_generated(*column, changed);
     TRY(TableBuilder(changed, context_).set_default(*column, *command.expr));
     return save(changed);
 }
@@ -137,6 +146,9 @@ Status TableAlteration::drop_default(const ast::AlterTableCommand& command) {
                      changed.name)
             .hint("Use ALTER TABLE ... ALTER COLUMN ... DROP IDENTITY instead.");
     }
+    if (column->generated)
+        return is_generated(*column, changed)
+            .hint("Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION instead.");
     column->default_sql.clear();
     column->default_uses.clear();
     column->default_oid = kInvalidOid;

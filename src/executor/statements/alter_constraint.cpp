@@ -2,9 +2,44 @@
 #include "executor/statements/referencing.h"
 #include "executor/statements/table_alteration.h"
 #include "executor/statements/table_builder.h"
+#include "functions/text/text_functions.h"
 #include "parser/ast/alter_table.h"
 
 namespace aerolith {
+namespace {
+
+/// A view that groups by a primary key may name the table's other columns, but only while there is
+/// the key. `table`: without it.
+Status drop_grouping_views(const RelationDescriptor& table, const ast::AlterTableCommand& command,
+                           StatementContext& context) {
+    DropPlan plan(context);
+    const std::string key =
+        fmt::format("constraint {} on {}", quoted_name(command.name), plan.describe(table));
+    std::vector<std::string> views;
+    for (const auto& [oid, view] : context.catalog().relations()) {
+        if (std::ranges::count(view->depends_on, table.oid, &ObjectUse::relation) == 0) continue;
+        const std::vector<RawStatement> query = TRY(Parser().parse(view->view_sql));
+        BindEnvironment environment = context.bind_environment();
+        const Result<BoundStatement> bound = bind_statement(*query[0].statement, environment, {});
+        if (bound.ok() || bound.error().state() != SqlState::kGroupingError) continue;
+        plan.add_relation(view);
+        views.push_back(plan.describe(*view));
+    }
+    if (views.empty()) return {};
+    if (command.behavior != ast::DropBehavior::kCascade) {
+        for (std::string& line : views) line += " depends on " + key;
+        return error(SqlState::kDependentObjectsStillExist,
+                     "cannot drop {} because other objects depend on it", key)
+            .detail(dependency_lines(views))
+            .hint("Use DROP ... CASCADE to drop the dependent objects too.");
+    }
+    for (const std::string& view : views)
+        context.notice(Severity::kNotice, "drop cascades to " + view);
+    TRY(plan.settle(true, key));
+    return plan.execute();
+}
+
+}  // namespace
 
 Status TableAlteration::validate_constraint(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
@@ -73,13 +108,14 @@ Status TableAlteration::drop_constraint(const ast::AlterTableCommand& command) {
     const IndexDescriptor* index = changed.find_index(constraint->index);
     TRY(drop_referencing(*constraint, *index, command.behavior == ast::DropBehavior::kCascade,
                          changed));
-    const bool keys_rows = index->storage == changed.storage;
+    const bool keys_rows = index->storage == changed.storage, is_primary = index->primary;
     TRY(remove_index(changed, index->oid));
     if (keys_rows) {
         changed.key_columns.clear();
         writes_rows_ = true;
     }
-    return save(changed);
+    TRY(save(changed));
+    return is_primary ? drop_grouping_views(*table_, command, context_) : Status();
 }
 
 Status TableAlteration::drop_referencing(const ConstraintDescriptor& key,

@@ -13,6 +13,8 @@ Error wrong_state(const RelationDescriptor& table, const ColumnDescriptor& colum
                  column.name, table.name, problem);
 }
 
+}  // namespace
+
 RelationPtr identity_sequence(const RelationDescriptor& table, const ColumnDescriptor& column,
                               StatementContext& context) {
     for (Oid used : column.default_uses) {
@@ -24,15 +26,25 @@ RelationPtr identity_sequence(const RelationDescriptor& table, const ColumnDescr
     return nullptr;
 }
 
-}  // namespace
+Status check_identity_type(const ColumnDescriptor& column) {
+    const Oid type = column.type.oid;
+    if (type == type_oid::kInt2 || type == type_oid::kInt4 || type == type_oid::kInt8) return {};
+    return Error(SqlState::kInvalidParameterValue,
+                 "identity column type must be smallint, integer, or bigint");
+}
+
+Status retype_identity(const ast::TypeName& type, const RelationDescriptor& table,
+                       const ColumnDescriptor& column, StatementContext& context) {
+    TRY(check_identity_type(column));
+    ast::Option as;
+    as.name = "as";
+    as.type_name = &type;
+    return change_sequence({&as, 1}, identity_sequence(table, column, context), context);
+}
 
 Status add_identity(const ast::AlterTableCommand& command, RelationDescriptor& table,
                     ColumnDescriptor& column, StatementContext& context) {
-    Oid type = column.type.oid;
-    if (type != type_oid::kInt2 && type != type_oid::kInt4 && type != type_oid::kInt8) {
-        return error(SqlState::kInvalidParameterValue,
-                     "identity column type must be smallint, integer, or bigint");
-    }
+    TRY(check_identity_type(column));
     if (!column.not_null) {
         return wrong_state(table, column, "must be declared NOT NULL before identity can be added");
     }

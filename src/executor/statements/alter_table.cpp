@@ -42,7 +42,6 @@ Pass pass_of(const ast::AlterTableCommand& command) {
         case ast::AlterTableKind::kAddColumn:
             return Pass::kAddColumn;
         case ast::AlterTableKind::kSetNotNull:
-        case ast::AlterTableKind::kSetIdentity:
             return Pass::kChangeColumn;
         case ast::AlterTableKind::kSetDefault:
         case ast::AlterTableKind::kAddIdentity:

@@ -2,6 +2,7 @@
 // anew; all that is said of the column has to hold for its new type and values.
 #include <algorithm>
 
+#include "executor/statements/alter_identity.h"
 #include "executor/statements/column_readers.h"
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/referencing.h"
@@ -50,6 +51,8 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
     const bool keeps_rows = !command.expr && is_widening(column->type, type);
     column->type = type;
     if (!keeps_rows) column->missing_value.reset();
+    if (column->identity)
+        TRY(retype_identity(*command.definition->type, changed, *column, context_));
     TRY(check_default(*column));
     TRY(TableBuilder(changed, context_).retype_indexes());
     TRY(forget_statistics(number));

@@ -1,4 +1,3 @@
-#include "executor/statements/authorize.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/filled_table.h"
 #include "executor/statements/handlers.h"
@@ -8,6 +7,7 @@
 #include "executor/statements/sharding.h"
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/table_builder.h"
+#include "executor/statements/table_like.h"
 
 namespace aerolith {
 namespace {
@@ -18,19 +18,19 @@ Status refuse_unsupported(const ast::CreateTableStatement& statement) {
     if (statement.of_type) return not_supported("a typed table");
     if (!statement.partition_of.name.empty() || statement.partition_by)
         return not_supported("a partitioned table");
-    if (statement.on_commit != ast::OnCommit::kNone &&
-        statement.persistence != ast::Persistence::kTemporary) {
-        return Error(SqlState::kInvalidTableDefinition,
-                     "ON COMMIT can only be used on temporary tables");
-    }
     return {};
 }
 
-void mark_temporary(RelationDescriptor& table, ast::OnCommit on_commit, StatementContext& context) {
+Status mark_temporary(RelationDescriptor& table, ast::OnCommit on_commit,
+                      StatementContext& context) {
     const SchemaDescriptor* schema = context.catalog().schema(table.schema);
     table.temporary = schema && schema->name == context.temporary_schema_name();
+    if (on_commit != ast::OnCommit::kNone && !table.temporary)
+        return Error(SqlState::kInvalidTableDefinition,
+                     "ON COMMIT can only be used on temporary tables");
     if (on_commit == ast::OnCommit::kDeleteRows) table.on_commit = 'd';
     if (on_commit == ast::OnCommit::kDrop) table.on_commit = 'c';
+    return {};
 }
 
 Result<RelationDescriptor> new_table(const ast::RelationName& name, Oid schema,
@@ -62,39 +62,6 @@ Result<bool> exists_already(const ast::RelationName& name, Oid schema, bool if_n
     return true;
 }
 
-Status copy_like(const ast::TableElement& element, RelationDescriptor& table,
-                 StatementContext& context) {
-    RelationPtr source = TRY(find_relation(element.like, context, true));
-    if (!source) {
-        BindEnvironment environment = context.bind_environment();
-        ParameterTypes parameters;
-        source = TRY(Binder(environment, parameters).find_relation(element.like));
-    }
-    TRY(require_privilege(*source, privilege::kSelect, context));
-    if (source->kind == RelationKind::kTable)
-        source = TRY(lock_table(element.like, RelationLockMode::kAccessShare, context));
-    if (element.like_options & (ast::kLikeIndexes | ast::kLikeIdentity | ast::kLikeConstraints)) {
-        return not_supported("LIKE ... INCLUDING INDEXES, IDENTITY or CONSTRAINTS",
-                             element.like.location);
-    }
-    for (const ColumnDescriptor& column : source->columns) {
-        if (column.dropped) continue;
-        ColumnDescriptor copy;
-        copy.number = table.next_column++;
-        copy.name = column.name;
-        copy.type = column.type;
-        copy.not_null = column.not_null;
-        if ((element.like_options & ast::kLikeDefaults) && !column.identity &&
-            !column.default_sql.empty()) {
-            copy.default_sql = column.default_sql;
-            copy.default_uses = column.default_uses;
-            copy.default_oid = TRY(context.new_oid());
-        }
-        table.columns.push_back(std::move(copy));
-    }
-    return {};
-}
-
 }  // namespace
 
 Result<std::string> execute_create_table(const ast::Statement& syntax, StatementContext& context) {
@@ -107,17 +74,18 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     if (TRY(exists_already(statement.relation, schema, statement.if_not_exists, context)))
         return std::string("CREATE TABLE");
     RelationDescriptor table = TRY(new_table(statement.relation, schema, context));
-    mark_temporary(table, statement.on_commit, context);
+    TRY(mark_temporary(table, statement.on_commit, context));
     table.sharding = TRY(table_sharding(statement.options, table.temporary, context));
     TRY(choose_places(statement.options, table, context));
     TRY(claim_relation_name(table.schema, table.name, table.oid, context));
     table.options = std::move(parameters);
     TableBuilder builder(table, context);
+    std::vector<TableLike> models;
     for (const ast::TableElement& element : statement.elements) {
-        if (element.column)
-            TRY(builder.add_column(*element.column));
-        else if (!element.like.name.empty())
-            TRY(copy_like(element, table, context));
+        if (element.column) TRY(builder.add_column(*element.column));
+        if (element.like.name.empty()) continue;
+        models.push_back(TRY(TableLike::find(element, table, context)));
+        TRY(models.back().add_columns(builder));
     }
     TRY(builder.finish_columns());
     const auto add_constraints = [&](bool foreign_keys) -> Status {
@@ -129,6 +97,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
         return {};
     };
     TRY(add_constraints(false));
+    for (TableLike& model : models) TRY(model.add_constraints(builder));
     TRY(builder.finish_references());
     TRY(add_constraints(true));
     builder.place_rows();
@@ -158,7 +127,7 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     BoundStatement bound =
         TRY(into.with_data ? prepare_query(bind, context) : bind_and_lock(bind, context));
     RelationDescriptor table = TRY(new_table(into.relation, schema, context));
-    mark_temporary(table, into.on_commit, context);
+    TRY(mark_temporary(table, into.on_commit, context));
     table.sharding = TRY(table_sharding(into.options, table.temporary, context));
     TRY(choose_places(into.options, table, context));
     table.options = std::move(parameters);

@@ -111,16 +111,27 @@ Status move_rows(const Shard& shard, std::uint64_t from, std::uint64_t to,
 /// Of all options only those about places can be changed so far.
 Status TableAlteration::set_options(const ast::AlterTableCommand& command) {
     const bool resets = command.kind == ast::AlterTableKind::kResetOptions;
+    if (resets) TRY(check_reset(command.options));
+    std::vector<ast::Option> parameters;
     for (const ast::Option& option : command.options) {
-        const bool is_known = option.name == kReplicasName || option.name == kPlacementName;
-        if (!is_known || !option.name_space.empty())
-            return not_supported("this storage or statistics option", command.location);
+        if (option.name == "sharding" || option.name == "shards" || option.name == "colocated_with")
+            return not_supported(fmt::format("a change of \"{}\"", option.name), command.location);
+        if (option.name != kReplicasName && option.name != kPlacementName)
+            parameters.push_back(option);
     }
+    RelationDescriptor changed = *table_;
+    for (const ast::Option& option : parameters) {
+        std::erase_if(changed.options, [&](const std::string& kept) {
+            return option.name_space.empty() && kept.starts_with(fmt::format("{}=", option.name));
+        });
+    }
+    if (!resets)
+        std::ranges::move(TRY(table_storage({parameters}, context_)),
+                          std::back_inserter(changed.options));
+    if (parameters.size() == command.options.size()) return save(changed);
     if (table_->temporary)
         return Error(SqlState::kWrongObjectType, "a temporary table has no replicas");
-    RelationDescriptor changed = *table_;
     if (resets) {
-        TRY(check_reset(command.options));
         for (const ast::Option& option : command.options) {
             if (option.name == kReplicasName) changed.replicas = 0;
             if (option.name == kPlacementName) changed.placement.clear();

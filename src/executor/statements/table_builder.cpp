@@ -1,6 +1,7 @@
 #include "executor/statements/table_builder.h"
 
 #include "catalog/system_columns.h"
+#include "executor/statements/alter_identity.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/stored_expressions.h"
@@ -134,6 +135,13 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
                 TRY(add_identity(current, constraint));
                 break;
             case ast::ConstraintKind::kGenerated:
+                if (current.generated) {
+                    return error(SqlState::kSyntaxError,
+                                 "multiple generation clauses specified for column \"{}\" of "
+                                 "table \"{}\"",
+                                 current.name, table_.name)
+                        .at(constraint.location);
+                }
                 if (current.identity || !current.default_sql.empty()) {
                     return error(SqlState::kSyntaxError,
                                  "both {} and generation expression specified for column \"{}\" of "
@@ -244,11 +252,7 @@ Result<std::string_view> TableBuilder::sequence_name(const ast::Option& option) 
 }
 
 Status TableBuilder::add_identity(ColumnDescriptor& column, const ast::Constraint& syntax) {
-    Oid type = column.type.oid;
-    if (type != type_oid::kInt2 && type != type_oid::kInt4 && type != type_oid::kInt8) {
-        return error(SqlState::kInvalidParameterValue,
-                     "identity column type must be smallint, integer, or bigint");
-    }
+    TRY(check_identity_type(column));
     if (!column.default_sql.empty()) {
         return error(SqlState::kSyntaxError,
                      "both default and identity specified for column \"{}\" of table \"{}\"",
@@ -263,7 +267,8 @@ Status TableBuilder::add_identity(ColumnDescriptor& column, const ast::Constrain
         else
             listed.push_back(option);
     }
-    SequenceDescriptor options = TRY(sequence_options(listed, nullptr, {type}, context_));
+    SequenceDescriptor options =
+        TRY(sequence_options(listed, nullptr, {column.type.oid}, context_));
     options.is_identity = true;
     TRY(add_owned_sequence(column, options, name));
     column.identity = syntax.generated_always ? 'a' : 'd';

@@ -42,6 +42,8 @@ class TableBuilder {
     /// Decides where rows lie: under the primary key when there is one and the table is new.
     void place_rows();
     const std::vector<RelationDescriptor>& sequences() const { return sequences_; }
+    /// Those that the table, its indexes, constraints and sequences have taken so far.
+    std::vector<std::string> own_names() const;
 
   private:
     Result<ColumnDescriptor*> column_named(std::string_view name, int location);
@@ -60,7 +62,6 @@ class TableBuilder {
     /// The given name, or one made of the table's, the columns' and the kind's; 42710 when taken.
     Result<std::string> constraint_name(std::string_view given, std::string_view columns,
                                         std::string_view kind) const;
-    std::vector<std::string> own_names() const;
     bool is_new() const { return !context_.catalog().relation(table_.oid); }
     /// DEBUG messages, as clients ask for them to see what a statement makes beside the table.
     void tell_of_index(std::string_view constraint, std::string_view index);

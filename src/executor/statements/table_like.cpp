@@ -1,0 +1,128 @@
+#include "executor/statements/table_like.h"
+
+#include "executor/statements/alter_identity.h"
+#include "executor/statements/authorize.h"
+
+namespace aerolith {
+namespace {
+
+/// Of an expression the function that it begins with.
+std::string name_part(const IndexColumn& column, const RelationDescriptor& table) {
+    if (column.number != 0) return table.column(column.number).name;
+    const std::string& sql = column.expression_sql;
+    const std::size_t end = sql.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_");
+    return end > 0 && end < sql.size() && sql[end] == '(' ? sql.substr(0, end) : "expr";
+}
+
+}  // namespace
+
+Result<TableLike> TableLike::find(const ast::TableElement& element, RelationDescriptor& table,
+                                  StatementContext& context) {
+    RelationPtr model = TRY(find_relation(element.like, context, true));
+    if (!model) {
+        BindEnvironment environment = context.bind_environment();
+        ParameterTypes parameters;
+        model = TRY(Binder(environment, parameters).find_relation(element.like));
+    }
+    if (model->kind == RelationKind::kSequence)
+        return error(SqlState::kWrongObjectType, "relation \"{}\" is invalid in LIKE clause",
+                     model->name)
+            .detail("This operation is not supported for sequences.")
+            .at(element.like.location);
+    TRY(require_privilege(*model, privilege::kSelect, context));
+    if (model->kind == RelationKind::kTable)
+        model = TRY(lock_table(element.like, RelationLockMode::kAccessShare, context));
+    return TableLike(std::move(model), element.like_options, table, context);
+}
+
+Status TableLike::add_columns(TableBuilder& builder) {
+    for (const ColumnDescriptor& column : model_->columns) {
+        if (column.dropped) continue;
+        if (table_.find_column(column.name))
+            return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
+                         column.name);
+        numbers_[column.number] = table_.next_column;
+        ColumnDescriptor& copy = table_.columns.emplace_back(
+            ColumnDescriptor{table_.next_column++, column.name, column.type, column.not_null});
+        if (includes(ast::kLikeComments)) copy.comment = column.comment;
+        if (includes(ast::kLikeStorage)) copy.storage = column.storage;
+        if (includes(ast::kLikeCompression)) copy.compression = column.compression;
+        if (column.identity && includes(ast::kLikeIdentity)) {
+            SequenceDescriptor options = *identity_sequence(*model_, column, context_)->sequence;
+            options.generation = 0;
+            options.restart.reset();
+            TRY(builder.add_owned_sequence(copy, options));
+            copy.identity = column.identity;
+        } else if (!column.identity && !column.default_sql.empty() &&
+                   includes(column.generated ? ast::kLikeGenerated : ast::kLikeDefaults)) {
+            copy.generated = column.generated;
+            copy.default_sql = column.default_sql;
+            copy.default_uses = column.default_uses;
+            copy.default_oid = TRY(context_.new_oid());
+        }
+    }
+    return {};
+}
+
+Status TableLike::add_constraints(TableBuilder& builder) {
+    for (const ConstraintDescriptor& check : model_->constraints) {
+        if (check.kind != 'c' || !includes(ast::kLikeConstraints)) continue;
+        if (table_.find_constraint(check.name))
+            return error(SqlState::kDuplicateObject,
+                         "constraint \"{}\" for relation \"{}\" already exists", check.name,
+                         table_.name);
+        table_.constraints.push_back(TRY(copy_of(check)));
+    }
+    for (const IndexDescriptor& index : model_->indexes)
+        if (includes(ast::kLikeIndexes)) TRY(add_index(index, builder));
+    return {};
+}
+
+Result<ConstraintDescriptor> TableLike::copy_of(const ConstraintDescriptor& constraint) {
+    ConstraintDescriptor copy = constraint;
+    copy.oid = TRY(context_.new_oid());
+    copy.validated = true;
+    for (std::int16_t& number : copy.columns) number = numbers_.at(number);
+    if (!includes(ast::kLikeComments)) copy.comment.clear();
+    return copy;
+}
+
+Status TableLike::add_index(IndexDescriptor index, TableBuilder& builder) {
+    if (index.primary && table_.primary_key())
+        return error(SqlState::kInvalidTableDefinition,
+                     "multiple primary keys for table \"{}\" are not allowed", table_.name);
+    index.oid = TRY(context_.new_oid());
+    index.storage = TRY(context_.new_oid());
+    index.valid = true;
+    if (!includes(ast::kLikeComments)) index.comment.clear();
+    std::vector<std::string> parts;
+    for (IndexColumn& column : index.columns) {
+        column.number = numbers_.at(column.number);
+        parts.push_back(name_part(column, table_));
+    }
+    for (std::int16_t& number : index.included) {
+        number = numbers_.at(number);
+        parts.push_back(table_.column(number).name);
+    }
+    const auto key =
+        std::ranges::find(model_->constraints, index.constraint, &ConstraintDescriptor::oid);
+    const bool is_key = key != model_->constraints.end();
+    const char* label = index.primary      ? "pkey"
+                        : !is_key          ? "idx"
+                        : key->kind == 'x' ? "excl"
+                                           : "key";
+    index.name =
+        choose_name(table_.name, index.primary ? "" : fmt::to_string(fmt::join(parts, "_")), label,
+                    table_.schema, context_, builder.own_names());
+    TRY(claim_relation_name(table_.schema, index.name, index.oid, context_));
+    if (is_key) {
+        ConstraintDescriptor& constraint = table_.constraints.emplace_back(TRY(copy_of(*key)));
+        constraint.name = index.name;
+        constraint.index = index.oid;
+        index.constraint = constraint.oid;
+    }
+    table_.indexes.insert(index.primary ? table_.indexes.begin() : table_.indexes.end(), index);
+    return {};
+}
+
+}  // namespace aerolith
