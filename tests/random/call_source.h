@@ -9,26 +9,31 @@
 
 namespace aerolith::testing {
 
-/// Calls of a server's functions and operators, and casts between its types, with values of every
-/// type: NULL, empty, extreme, and what other calls give.
+/// Calls of a server's functions, aggregates and operators, and casts between its types, with values
+/// of every type: NULL, empty, extreme, nested, and what other calls give.
 class CallSource {
   public:
-    /// What a server knows of its functions.
+    /// The functions that both servers have, of those that look at their arguments alone.
     class Catalog {
       public:
-        explicit Catalog(Connection& connection);
+        Catalog(Connection& ours, Connection& oracle);
 
       private:
         friend class CallSource;
+        enum class Kind : char { kFunction = 'f', kOperator = 'o', kSet = 's', kAggregate = 'a' };
         struct Callable {
             std::string name;
-            std::vector<std::string> arguments;  // types
+            Kind kind;
             std::string result;
-            bool is_operator = false;
-            bool returns_set = false;
+            bool repeats_last;
+            std::vector<std::string> arguments;  // types
+            auto operator<=>(const Callable&) const = default;
         };
+        static std::vector<Callable> read(Connection& connection);
+
+        Connection& oracle_;
         std::vector<Callable> callables_;
-        std::map<std::string, std::vector<std::size_t>> by_result_;
+        std::map<std::string, std::vector<std::size_t>> by_result_;  // of those that give a value
     };
 
     CallSource(Choices& choices, const Catalog& catalog) : choices_(choices), catalog_(catalog) {}
@@ -36,9 +41,19 @@ class CallSource {
     std::string statement();
 
   private:
+    using Texts = std::vector<std::string>;
+
     std::string value(const std::string& type, int depth);
     std::string literal(const std::string& type);
     std::string call(const Catalog::Callable& callable, int depth);
+    /// Of the columns of a few rows: a call of constants is worked out before there are vectors.
+    std::string call_over_rows(const Catalog::Callable& callable);
+    static std::string written(const Catalog::Callable& callable, const Texts& arguments);
+    /// Texts made and read by templates.
+    std::string formatting();
+    std::string template_of(std::vector<Texts> fields);
+    Texts argument_types(const Catalog::Callable& callable);
+    std::string plain_type();
     std::string some_type();
 
     Choices& choices_;

@@ -7,6 +7,7 @@ using namespace aerolith::testing;
 int main(int argc, char** argv) {
     return run_twins(argc, argv, 20000, [](Twins& twins) {
         for (const std::string& statement : QuerySource::setup()) twins.set_up(statement);
+        twins.ignore_trailing_zeros();
         return [](Choices& choices) { return QuerySource(choices).statement(); };
     });
 }

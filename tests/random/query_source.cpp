@@ -97,6 +97,13 @@ std::string QuerySource::number(const Scope& scope, Type type) {
     }
 }
 
+/// Of any type, and the same text for equal values.
+std::string QuerySource::printable(const Scope& scope) {
+    const Type of = type();
+    const std::string value = expression(of, scope);
+    return of == Type::kNumeric ? fmt::format("trim_scale({})", value) : value;
+}
+
 std::string QuerySource::text(const Scope& scope) {
     switch (choices_.below(5)) {
         case 0:
@@ -105,10 +112,9 @@ std::string QuerySource::text(const Scope& scope) {
         case 1:
             return fmt::format("upper({})", expression(Type::kText, scope));
         case 2:
-            return fmt::format("{}::text", expression(type(), scope));
+            return fmt::format("{}::text", printable(scope));
         case 3:
-            return fmt::format("concat({}, {})", expression(type(), scope),
-                               expression(Type::kText, scope));
+            return fmt::format("concat({}, {})", printable(scope), expression(Type::kText, scope));
         default:
             return fmt::format("left({}, {})", expression(Type::kText, scope), choices_.below(3));
     }
@@ -223,6 +229,10 @@ std::string QuerySource::expression(Type type, const Scope& outer) {
         case Type::kDate:
             return fmt::format("({} + {})", expression(Type::kDate, scope), choices_.below(4));
         case Type::kInts:
+            if (choices_.happens(20))
+                return fmt::format("({})[{}:{}]", expression(type, scope),
+                                   expression(Type::kInt, scope),
+                                   choices_.happens(50) ? "" : expression(Type::kInt, scope));
             return choices_.happens(50)
                        ? fmt::format("({} || {})", expression(Type::kInts, scope),
                                      expression(Type::kInt, scope))
@@ -433,12 +443,8 @@ QuerySource::Query QuerySource::query(const Scope& outer, std::vector<Type> want
     const Scope scope{outer.columns, outer.outer, outer.depth + 1};
     Query made = select(scope, wanted);
     if (choices_.happens(12)) {
-        std::string operation = choices_.one_of(std::vector{
+        const std::string operation = choices_.one_of(std::vector{
             "UNION ALL", "UNION", "EXCEPT", "INTERSECT", "EXCEPT ALL", "INTERSECT ALL"});
-        // Which of two equal numbers comes out, 1.0 or 1.00, the plan decides.
-        if (operation.starts_with("INTERSECT") &&
-            std::ranges::find(wanted, Type::kNumeric) != wanted.end())
-            operation = "UNION ALL";
         made.sql = fmt::format("{} {} {}", made.sql, operation, select(scope, wanted).sql);
     }
     if (choices_.happens(20)) {
@@ -446,7 +452,10 @@ QuerySource::Query QuerySource::query(const Scope& outer, std::vector<Type> want
         for (std::size_t i = 1; i <= wanted.size(); ++i)
             keys.push_back(fmt::format("{}{}", i, choices_.happens(30) ? " DESC" : ""));
         made.sql += " ORDER BY " + joined(keys);
-        if (choices_.happens(60)) made.sql += fmt::format(" LIMIT {}", choices_.below(5));
+        if (choices_.happens(60))
+            made.sql += choices_.happens(25)
+                            ? fmt::format(" LIMIT abs({})", column(Type::kInt, scope))
+                            : fmt::format(" LIMIT {}", choices_.below(5));
         if (choices_.happens(20)) made.sql += fmt::format(" OFFSET {}", choices_.below(3));
     }
     return made;

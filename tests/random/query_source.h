@@ -46,6 +46,7 @@ class QuerySource {
     std::string constant(Type type);
     std::string expression(Type type, const Scope& scope);
     std::string number(const Scope& scope, Type type);
+    std::string printable(const Scope& scope);
     std::string text(const Scope& scope);
     std::string truth(const Scope& scope);
     std::string comparison(const Scope& scope);

@@ -17,9 +17,26 @@ std::string printed(const Answer& answer) {
     return fmt::format("{} rows{}", answer.rows.size(), printed_rows(answer));
 }
 
-/// What says nothing about the other server: there is no plan for it, or no time.
+Answer without_trailing_zeros(Answer answer) {
+    for (Answer::Row& row : answer.rows) {
+        for (std::size_t i = 0; i < row.size(); ++i) {
+            if (answer.types[i] != 'R' || !row[i] || row[i]->find('.') == std::string::npos)
+                continue;
+            row[i]->erase(row[i]->find_last_not_of('0') + 1);
+            if (row[i]->ends_with('.')) row[i]->pop_back();
+        }
+    }
+    return answer;
+}
+
+unsigned default_seed() {
+    const char* given = std::getenv("AEROLITH_SEED");
+    return given ? static_cast<unsigned>(std::atoi(given)) : std::random_device()() >> 2;
+}
+
+/// What says nothing about the other server: there is no plan for it, or no proper error.
 bool is_no_answer(const Answer& answer) {
-    return answer.sqlstate == "0A000" || answer.sqlstate == "57014";
+    return answer.sqlstate == "0A000" || answer.sqlstate == "XX000";
 }
 
 std::unique_ptr<Connection> open(Server& server) {
@@ -67,11 +84,15 @@ void Twins::set_up(const std::string& sql) {
 }
 
 std::string Twins::difference(const std::string& sql) {
-    const Answer theirs = try_out(*theirs_, sql);
-    if (is_no_answer(theirs)) return {};
-    const Answer ours = try_out(*ours_, sql);
+    auto ask = [&](Connection& connection) {
+        Answer answer = try_out(connection, sql);
+        return ignores_zeros_ ? without_trailing_zeros(std::move(answer)) : answer;
+    };
+    const Answer theirs = ask(*theirs_);
+    if (theirs.sqlstate == "57014") return {};
+    const Answer ours = ask(*ours_);
     expect(ours_->alive(), "the server ended, or did not answer: " + sql + our_server_->log_tail());
-    if (ours.sqlstate == "57014") return {};
+    if (ours.sqlstate == "57014" || (is_no_answer(theirs) && ours.sqlstate != "XX000")) return {};
     const bool same = ours.ok() && theirs.ok() ? printed(ours) == printed(theirs)
                                                : ours.sqlstate == theirs.sqlstate;
     return same
@@ -105,12 +126,15 @@ int run_twins(int argc, char** argv, unsigned statements,
     auto argument = [&](int at, unsigned otherwise) {
         return argc > at ? static_cast<unsigned>(std::atoi(argv[at])) : otherwise;
     };
-    const unsigned first = argument(2, 1), count = argument(3, statements), wanted = argument(4, 1);
+    const unsigned first = argument(2, default_seed()), count = argument(3, statements),
+                   wanted = argument(4, 1);
+    std::printf("%u statements from seed %u on\n", count, first);
+    std::fflush(stdout);
     return run_test([&] {
         Twins twins(argv[1]);
         const std::string found = twins.find_differences(prepare(twins), first, count, wanted);
         expect(found.empty(), found);
-        std::printf("%u statements from seed %u on: the same answers\n", count, first);
+        std::printf("the same answers\n");
     });
 }
 

@@ -17,8 +17,13 @@ class Twins {
     explicit Twins(const std::string& ours);
 
     Connection& ours() { return *ours_; }
+    Connection& theirs() { return *theirs_; }
     /// On both; throws what went wrong.
     void set_up(const std::string& sql);
+
+    /// Of equal numbers, 1.0 and 1.00, the plan decides which stands for a group: from now on they
+    /// are the same answer.
+    void ignore_trailing_zeros() { ignores_zeros_ = true; }
 
     using Source = std::function<std::string(Choices&)>;
     /// Statements of the source, one for each seed, until so many were answered differently. They
@@ -32,9 +37,11 @@ class Twins {
 
     std::unique_ptr<Server> our_server_, their_server_;
     std::unique_ptr<Connection> ours_, theirs_;
+    bool ignores_zeros_ = false;
 };
 
-/// The main function of a test: `<binary> [first seed] [statements] [differences to find]`.
+/// The main function of a test: `<binary> [first seed] [statements] [differences to find]`. Without
+/// a seed it takes AEROLITH_SEED of the environment, or else a new one.
 int run_twins(int argc, char** argv, unsigned statements,
               const std::function<Twins::Source(Twins&)>& prepare);
 
