@@ -1,0 +1,91 @@
+#include "session/routines/routine_calls.h"
+#include "session/session_impl.h"
+#include "types/array/array.h"
+#include "types/record/record.h"
+#include "types/type_info.h"
+
+/// The constraints of domains, for EvalContext::check_domain().
+namespace aerolith {
+
+Result<RoutineCalls::Domain*> RoutineCalls::domain(Oid oid) {
+    Domain& known = domains_[oid];
+    const Catalog& catalog = session_.catalog();
+    if (known.type && known.catalog == catalog.number()) return &known;
+    known = {catalog.number(), catalog.types().find(oid), {}};
+    if (!known.type)
+        return error(SqlState::kUndefinedObject, "type with OID {} does not exist", oid);
+    class ValueName final : public Variables {
+      public:
+        explicit ValueName(Type type) : type_(type) {}
+        Result<std::optional<Variable>> find(std::span<const std::string_view> name) override {
+            if (name.size() != 1 || name[0] != "value") return std::optional<Variable>();
+            return std::optional(Variable{"value", false, {{"value", 0, type_}}});
+        }
+
+      private:
+        Type type_;
+    } value(base_type(known.type->base));
+    for (const DomainCheck& check : known.type->checks) {
+        const PreparedPtr prepared =
+            TRY(sql_.prepare("SELECT " + check.sql, value, {type_oid::kBool}));
+        std::shared_ptr<const Expr> expr = FunctionSql::lone_expression(*prepared);
+        if (!expr) return not_supported("a subquery in the constraint of a domain");
+        known.checks.emplace_back(check.name, std::make_shared<ReadyExpression>(std::move(expr)));
+    }
+    return &known;
+}
+
+/// Values of an array or row type, whose elements or fields are of domains.
+Status RoutineCalls::check_parts(const TypeInfo& type, const Vector& values, std::size_t count) {
+    auto check = [&](Oid oid, bool is_null, Datum datum) -> Status {
+        if (oid < kFirstUserOid) return {};
+        const Value value =
+            is_null ? Value::null({oid}) : Value::from({oid}, physical_of_type(oid), datum);
+        return check_domain(oid, Vector::constant(value), 1);
+    };
+    for (std::size_t row = 0; row < count; ++row) {
+        if (values.is_null(row)) continue;
+        if (type.kind == 'c') {
+            for (const RecordField& field : read_record(values.at(row).as<std::string_view>()))
+                TRY(check(field.type, field.is_null, field.value));
+        } else if (type.category == 'A') {
+            const ArrayView array(values.at(row).as<std::string_view>());
+            ArrayView::Cursor at = array.elements();
+            while (at.next())
+                TRY(check(type.element, at.is_null(), at.is_null() ? Datum() : at.datum()));
+        }
+    }
+    return {};
+}
+
+Status RoutineCalls::check_domain(Oid oid, const Vector& values, std::size_t count, Oid outermost) {
+    if (const TypeInfo& type = type_info(oid); type.kind != 'd')
+        return check_parts(type, values, count);
+    const Domain domain = *TRY(this->domain(oid));
+    const std::string name = format_type({outermost ? outermost : oid});
+    const SchemaDescriptor* schema = session_.catalog().schema(domain.type->schema);
+    // A domain of a domain has the constraints of both.
+    if (domain.type->base.oid >= kFirstUserOid)
+        TRY(check_domain(domain.type->base.oid, values, count, outermost ? outermost : oid));
+    for (std::size_t row = 0; row < count; ++row) {
+        const bool is_null = values.is_null(row);
+        if (is_null && domain.type->not_null) {
+            Error failure =
+                error(SqlState::kNotNullViolation, "domain {} does not allow null values", name);
+            failure.diagnostic().schema_name = schema ? schema->name : "";
+            return std::move(failure).data_type(domain.type->name);
+        }
+        for (const auto& [check, expression] : domain.checks) {
+            const Value truth = TRY(expression->evaluate(sql_, {values.value(row)}));
+            if (truth.is_null() || truth.as<bool>()) continue;
+            Error failure =
+                error(SqlState::kCheckViolation,
+                      "value for domain {} violates check constraint \"{}\"", name, check);
+            failure.diagnostic().schema_name = schema ? schema->name : "";
+            return std::move(failure).data_type(domain.type->name).constraint(check);
+        }
+    }
+    return {};
+}
+
+}  // namespace aerolith
