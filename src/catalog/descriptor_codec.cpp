@@ -8,7 +8,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint8_t kFormat = 14, kOldestFormat = 3;
+constexpr std::uint8_t kFormat = kNewestDescriptorFormat, kOldestFormat = 3;
 /// Before it tables had no sharding.
 constexpr std::uint8_t kShardingFormat = 4;
 /// Before it all nodes had all tables.

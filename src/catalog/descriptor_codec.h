@@ -9,6 +9,8 @@
 
 namespace aerolith {
 
+inline constexpr std::uint8_t kNewestDescriptorFormat = 14;
+
 /// Stored form of a descriptor: format byte, then its fields in declaration order as ByteWriter
 /// writes them. A changed layout takes a new format byte; old ones stay readable.
 std::string encode_descriptor(const DatabaseDescriptor& database);

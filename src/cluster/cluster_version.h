@@ -19,7 +19,7 @@ namespace aerolith {
 //   6  details of columns, indexes and tables that clients ask for, PL/pgSQL dropped
 //   7  transactions that are prepared
 //   8  materialized views
-//   9  inverted indexes
+//   9  inverted indexes; functions, types, triggers, policies and their kin
 
 inline constexpr std::uint32_t kOldestClusterVersion = 1;
 inline constexpr std::uint32_t kNewestClusterVersion = 9;
@@ -36,7 +36,7 @@ inline constexpr std::uint32_t kPreparedTransactionsVersion = 7;
 /// From here on all can read their descriptors.
 inline constexpr std::uint32_t kMaterializedViewsVersion = 8;
 /// From here on all who change a row keep its terms.
-inline constexpr std::uint32_t kInvertedIndexesVersion = 9;
+inline constexpr std::uint32_t kInvertedIndexesVersion = 9, kObjectsVersion = 9;
 
 class MvccStore;
 /// As the store's node has applied it. 55000: this program does not speak it.

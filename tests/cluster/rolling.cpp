@@ -178,6 +178,7 @@ void use_as_it_is(Cluster& cluster, int node, const std::string& labels) {
 }
 
 constexpr const char* kInvertedIndex = "CREATE INDEX ON account USING gin ((ARRAY[balance]))";
+constexpr const char* kFunction = "CREATE FUNCTION one() RETURNS int RETURN 1";
 
 void finish_upgrade(Cluster& cluster) {
     execute(cluster, 2, "ALTER CLUSTER SET version TO latest");
@@ -186,6 +187,7 @@ void finish_upgrade(Cluster& cluster) {
     execute(cluster, 3, "ALTER DATABASE postgres SET lock_timeout = '1min'");
     execute(cluster, 1, "CREATE TABLE placed (id int) WITH (replicas = 2, placement = 'zone=a')");
     execute(cluster, 2, kInvertedIndex);
+    execute(cluster, 3, kFunction);
 }
 
 /// Without an older program the cluster is as one would have left it.
@@ -204,6 +206,7 @@ void run(const std::string& binary, int rounds, const std::string& older) {
     const std::string labels = use_labels(cluster);
     expect(!older.empty() || labels == "55000", "a cluster at version 1 has labels");
     if (older.empty()) execute(cluster, 1, kInvertedIndex, "55000");
+    if (older.empty()) execute(cluster, 2, kFunction, "55000");
     Load load(cluster);
     std::vector<std::jthread> clients;
     struct Stopper {

@@ -6,6 +6,7 @@
 #include "common/bytes.h"
 #include "executor/catalog/statistics_codec.h"
 #include "functions/text/text_functions.h"
+#include "txn/cluster_node.h"
 #include "types/own/type_nesting.h"
 
 namespace aerolith {
@@ -261,6 +262,12 @@ Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view k
 }
 
 Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view bytes) {
+    // Statements ask for the versions of the older formats themselves.
+    static_assert(kNewestDescriptorFormat == 14, "a new format takes a new version of the cluster");
+    constexpr char kFirstOfObjects = 11;
+    if (cluster_ && object_class != ObjectClass::kStatistics && bytes[0] >= kFirstOfObjects)
+        TRY(cluster_->membership().check_version(
+            kObjectsVersion, "functions, types, triggers, policies and their kin"));
     std::string key = descriptor_key(object_class, oid);
     TRY(lock_unchanged(object_class, key));
     changes_.push_back(key);

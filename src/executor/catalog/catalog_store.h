@@ -6,6 +6,8 @@
 
 namespace aerolith {
 
+class ClusterNode;
+
 // Catalog rows, in the ordered store like any table's. On disk: never change.
 //
 //   descriptors  index 1: database (u32 BE, 0 for shared objects) class (u8) object (u32 BE)
@@ -37,8 +39,9 @@ constexpr ObjectClass class_of(const Descriptor&) {
 /// like data.
 class CatalogStore {
   public:
-    CatalogStore(Transaction& transaction, Oid database)
-        : transaction_(transaction), database_(database) {}
+    /// With a `cluster`, nothing is put that some of its nodes may be too old to read: 55000.
+    CatalogStore(Transaction& transaction, Oid database, ClusterNode* cluster = nullptr)
+        : transaction_(transaction), database_(database), cluster_(cluster) {}
 
     /// Everything committed by now and the transaction's own changes: PostgreSQL's catalog reads do
     /// not follow the statement's snapshot either.
@@ -89,6 +92,7 @@ class CatalogStore {
 
     Transaction& transaction_;
     Oid database_;
+    ClusterNode* cluster_;
     std::uint64_t read_at_ = UINT64_MAX;
     std::vector<std::string> changes_;
     std::optional<Timestamp> conflict_;
