@@ -46,6 +46,8 @@ class EvalContext {
     virtual std::vector<std::string> search_path(bool implicit) = 0;
 
     virtual Result<std::int64_t> nextval(Oid sequence) = 0;
+    /// For the column whose identity it is: that takes no right to the sequence.
+    virtual Result<std::int64_t> next_identity(Oid sequence) { return nextval(sequence); }
     virtual Result<std::int64_t> currval(Oid sequence) = 0;
     virtual Result<std::int64_t> lastval() = 0;
     virtual Result<std::int64_t> setval(Oid sequence, std::int64_t value, bool is_called) = 0;

@@ -145,8 +145,12 @@ Result<RelationPtr> SessionEval::locked_sequence(Oid oid) {
 }
 
 Result<std::int64_t> SessionEval::nextval(Oid oid) {
+    TRY(require(*TRY(sequence(oid)), privilege::kUsage | privilege::kUpdate));
+    return next_identity(oid);
+}
+
+Result<std::int64_t> SessionEval::next_identity(Oid oid) {
     RelationPtr relation = TRY(locked_sequence(oid));
-    TRY(require(*relation, privilege::kUsage | privilege::kUpdate));
     if (session_.transaction().read_only()) {
         return Error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute nextval() in a read-only transaction");

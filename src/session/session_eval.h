@@ -47,6 +47,7 @@ class SessionEval final : public EvalContext {
     std::size_t other_nodes() override;
     std::vector<std::string> search_path(bool implicit) override;
     Result<std::int64_t> nextval(Oid sequence) override;
+    Result<std::int64_t> next_identity(Oid sequence) override;
     Result<std::int64_t> currval(Oid sequence) override;
     Result<std::int64_t> lastval() override;
     Result<std::int64_t> setval(Oid sequence, std::int64_t value, bool is_called) override;

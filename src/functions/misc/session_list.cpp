@@ -5,6 +5,7 @@
 #include "functions/datetime/fields.h"
 #include "functions/families.h"
 #include "functions/misc/domain_value.h"
+#include "functions/misc/next_identity.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/array/array.h"
@@ -74,6 +75,9 @@ Oid as_oid(std::int32_t sequence) {
 }
 Result<std::int64_t> next_value(EvalContext& context, std::int32_t sequence) {
     return context.nextval(as_oid(sequence));
+}
+Result<std::int64_t> next_identity(EvalContext& context, std::int32_t sequence) {
+    return context.next_identity(as_oid(sequence));
 }
 Result<std::int64_t> current_value(EvalContext& context, std::int32_t sequence) {
     return context.currval(as_oid(sequence));
@@ -213,6 +217,8 @@ constexpr FunctionSpec kSessionFunctions[] = {
                      "Changes a setting for the session or the transaction.", {})),
     stable(function(1079, "regclass(text) -> regclass", vectorise<relation_of>,
                     "The relation of a name.", {})),
+    in_turn(internal(kNextIdentityFunction, "aerolith_next_identity(internal) -> bigint",
+                     vectorise<next_identity>)),
     in_turn(function(1574, "nextval(regclass) -> bigint", vectorise<next_value>,
                      "Advances a sequence.", {})),
     in_turn(function(1575, "currval(regclass) -> bigint", vectorise<current_value>,

@@ -1,5 +1,6 @@
 #include "common/scoped_value.h"
 #include "functions/json/query_options.h"
+#include "functions/misc/next_identity.h"
 #include "functions/registry.h"
 #include "planner/bind/column_names.h"
 #include "planner/bind/select_level.h"
@@ -34,6 +35,14 @@ Result<ExprPtr> Binder::assign_json_part(ExprPtr whole, ast::List<ast::Indirecti
 }
 
 Result<ExprPtr> Binder::bind_default(const ColumnDescriptor& column) {
+    if (column.identity && !column.default_uses.empty()) {
+        std::vector<ExprPtr> sequence;
+        sequence.push_back(make_constant(Value::of<std::int32_t>(
+            {type_oid::kRegclass}, static_cast<std::int32_t>(column.default_uses[0]))));
+        ExprPtr next = make_expr(ExprKind::kFunction, {type_oid::kInt8}, std::move(sequence));
+        next->payload = FunctionCall{Registry::instance().scalar(kNextIdentityFunction)};
+        return assign(std::move(next), column);
+    }
     std::string sql = column.generated ? std::string() : column.default_sql;
     // A domain may have a default, and may refuse NULL.
     for (TypePtr at = environment_.catalog.types().find(column.type.oid);

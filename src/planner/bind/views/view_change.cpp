@@ -59,8 +59,12 @@ Result<RelationPtr> ViewChange::as_target(const RelationPtr& relation, std::uint
         const ColumnDescriptor& source = base->column(simple.source_of(column.number));
         column.identity = source.identity;
         column.generated = source.generated;
-        if (column.default_sql.empty() && event == TriggerDescriptor::kInsert)
+        // What a default of the view's own names is not the sequence of the identity.
+        column.default_uses.clear();
+        if (column.default_sql.empty() && event == TriggerDescriptor::kInsert) {
             column.default_sql = source.default_sql;
+            column.default_uses = source.default_uses;
+        }
     }
     return RelationPtr(view);
 }
