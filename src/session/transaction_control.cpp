@@ -56,7 +56,7 @@ Status SessionImpl::ensure_transaction() {
     if (transaction_) return {};
     transaction_ = parts_.storage->transactions().begin(*slot_, hot_.default_options);
     show_transaction_options(hot_.default_options, hot_.default_uncommitted);
-    store_.emplace(*transaction_, database_);
+    store_.emplace(*transaction_, database_, parts_.storage->cluster());
     state_ = State::kImplicit;
     ++transaction_count_;
     meter_.restart();
@@ -297,7 +297,10 @@ void SessionImpl::abort_statement() noexcept {
         close_all_portals(false);
     else
         close_portals_since(savepoints_.back());
+    // Kept for AND CHAIN, where PostgreSQL forgets them (findings/postgresql-chain-after-error.sh).
+    const TransactionOptions options = transaction_->options();
     transaction_->rollback_to(savepoints_.empty() ? base_savepoint_ : savepoints_.back().id);
+    transaction_->set_options(options).value();
     own_catalog_.reset();
     state_ = State::kFailed;
 }
@@ -393,6 +396,7 @@ Status SessionImpl::undo_savepoint(std::size_t position) {
     transaction_->rollback_to(savepoint.id);
     own_catalog_.reset();
     settings_.rollback_to(savepoint.settings_depth);
+    show_transaction_options(transaction_->options(), shown_uncommitted_);
     pending_notifications_.drop_after(savepoint.notifications);
     forgotten_sequences_.resize(savepoint.forgotten_sequences);
     savepoints_.resize(position + 1);
@@ -401,6 +405,7 @@ Status SessionImpl::undo_savepoint(std::size_t position) {
 
 void SessionImpl::forget_savepoint(std::size_t position) {
     transaction_->release(savepoints_[position].id);
+    show_transaction_options(transaction_->options(), shown_uncommitted_);
     large_objects_.release(position);
     savepoints_.resize(position);
 }

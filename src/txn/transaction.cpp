@@ -291,7 +291,8 @@ std::vector<std::string> Transaction::catalog_keys() const {
 
 SavepointId Transaction::savepoint() {
     savepoints_.push_back({next_savepoint_, write_set_ ? write_set_->position() : 0,
-                           session_.locks_.position(), dropped_indexes_.size()});
+                           session_.locks_.position(), dropped_indexes_.size(),
+                           options_.read_only});
     return next_savepoint_++;
 }
 
@@ -307,11 +308,14 @@ void Transaction::rollback_to(SavepointId savepoint) {
     if (write_set_) write_set_->undo_after(mark->undo_position);
     manager_.locks_.release_after(session_.locks_, mark->lock_position);
     dropped_indexes_.resize(mark->dropped_indexes);
+    options_.read_only = mark->read_only;
     savepoints_.erase(std::next(mark), savepoints_.end());
 }
 
 void Transaction::release(SavepointId savepoint) {
-    savepoints_.erase(find_savepoint(savepoint), savepoints_.end());
+    const auto mark = find_savepoint(savepoint);
+    options_.read_only = mark->read_only;
+    savepoints_.erase(mark, savepoints_.end());
 }
 
 TransactionId Transaction::transaction_id() {

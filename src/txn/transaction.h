@@ -225,6 +225,7 @@ class Transaction {
         std::size_t undo_position;
         std::size_t lock_position;
         std::size_t dropped_indexes;
+        bool read_only;  // what is set after a savepoint lasts as long as that does
     };
 
     Status take_snapshot(bool recent, std::optional<Timestamp> newest);
