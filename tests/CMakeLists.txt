@@ -4,6 +4,8 @@ add_executable(unit_tests unit_main.cpp ${unit_tests})
 list(REVERSE libraries)
 target_link_libraries(unit_tests PRIVATE ${libraries} pkg_doctest)
 target_precompile_headers(unit_tests PRIVATE <doctest/doctest.h> <string> <vector> <memory>)
+# What they test is optimised where it is built; doing so to the tests takes longer than they run.
+target_compile_options(unit_tests PRIVATE -O0)
 add_test(NAME unit COMMAND unit_tests)
 set_source_files_properties(unit_main.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 set_target_properties(unit_tests PROPERTIES UNITY_BUILD OFF)
