@@ -51,8 +51,9 @@ bool do_boxes_overlap(const Box& a, const Box& b) {
 }
 std::optional<Box> common_part(const Box& a, const Box& b) {
     if (!do_boxes_overlap(a, b)) return std::nullopt;
-    return Box{{std::min(a.high.x, b.high.x), std::min(a.high.y, b.high.y)},
-               {std::max(a.low.x, b.low.x), std::max(a.low.y, b.low.y)}};
+    // Of 0 and -0 it is the second box's.
+    return Box{{std::min(b.high.x, a.high.x), std::min(b.high.y, a.high.y)},
+               {std::max(b.low.x, a.low.x), std::max(b.low.y, a.low.y)}};
 }
 double distance_of_boxes(const Box& a, const Box& b) {
     return distance(box_center(a), box_center(b));
