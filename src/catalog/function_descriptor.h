@@ -7,7 +7,8 @@ namespace aerolith {
 struct FunctionParameter {
     std::string name;
     Oid type = kInvalidOid;
-    char mode = 'i';  // pg_proc.proargmodes: i in, o out, b both, v variadic, t column of the result
+    char mode =
+        'i';  // pg_proc.proargmodes: i in, o out, b both, v variadic, t column of the result
     std::string default_sql;
 
     bool is_input() const { return mode == 'i' || mode == 'b' || mode == 'v'; }
@@ -36,7 +37,7 @@ struct AggregateDefinition {
 
 /// A function, procedure or aggregate that somebody has made.
 struct FunctionDescriptor : ObjectHead {
-    static constexpr char kClass = 'f';  // on disk: never change
+    static constexpr char kClass = 'f';    // on disk: never change
     static constexpr Oid kCatalog = 1255;  // pg_proc
 
     char kind = 'f';  // pg_proc.prokind: f function, p procedure, a aggregate

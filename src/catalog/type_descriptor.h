@@ -20,7 +20,7 @@ struct DomainCheck {
 
 /// An enum, composite type, domain, or the type of an extension.
 struct TypeDescriptor : ObjectHead {
-    static constexpr char kClass = 'y';  // on disk: never change
+    static constexpr char kClass = 'y';    // on disk: never change
     static constexpr Oid kCatalog = 1247;  // pg_type
 
     char kind = 'e';          // pg_type.typtype: e, c, d, b

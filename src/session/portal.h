@@ -65,7 +65,7 @@ struct Portal {
     // Of one that is no query, once it has run:
     std::string tag;
     bool answers_rows = false;
-    bool is_cursor = false;  // DECLARE
+    bool is_cursor = false;      // DECLARE
     bool is_positioned = false;  // WHERE CURRENT OF may name it
     bool holdable = false;
     bool is_read_by_loop = false;  // of a procedure, which may end the transaction meanwhile
