@@ -321,6 +321,7 @@ Result<std::string> SessionImpl::run_utility(const ast::Statement& statement, st
                      "cannot execute {} in a read-only transaction", command_words(statement.kind));
     }
     first_statement_done_ = true;
+    committed_steps_.clear();
     return with_event_triggers(statement, *this, [&] { return define(statement, handler); });
 }
 

@@ -229,6 +229,8 @@ class SessionImpl final : public Session, public StatementContext, public Intern
     // Statements inside functions (embedded_statements.cpp)
     /// Counts them: see FunctionSql::epoch().
     std::uint64_t transaction_count() const { return transaction_count_; }
+    /// The keys of the catalog that a statement of several transactions has committed so far.
+    const std::vector<std::string>& committed_steps() const { return committed_steps_; }
     Result<PreparedPtr> make_embedded(const RawStatement& raw, std::string_view sql,
                                       Variables& variables, Type wanted);
     Result<std::uint64_t> run_embedded(Prepared& prepared, const std::vector<Value>& variables,
@@ -388,6 +390,7 @@ class SessionImpl final : public Session, public StatementContext, public Intern
     Embedding embedded_;         // of a utility statement
     std::vector<std::size_t> call_outputs_;
     std::uint64_t transaction_count_ = 0;
+    std::vector<std::string> committed_steps_;
     std::uint64_t unnamed_cursors_ = 0;
     std::unique_ptr<RoutineCalls> routines_;
 

@@ -138,6 +138,7 @@ Status SessionImpl::mark_newer_indexes() {
 Status SessionImpl::next_transaction() {
     ASSERT(!in_transaction_block());
     has_moved_on_ = true;
+    if (store_) std::ranges::copy(store_->changes(), std::back_inserter(committed_steps_));
     TRY(commit_transaction());
     return restart_transaction();
 }

@@ -28,10 +28,10 @@ Status fire_event(const DdlEvent& event, SessionImpl& session) {
 }
 
 /// Each once, where it was written first.
-std::vector<Oid> written_since(std::size_t first, const CatalogStore& store) {
+std::vector<Oid> written_at(std::span<const std::string> keys, const CatalogStore& store) {
     std::vector<Oid> objects;
     std::set<Oid> seen;
-    for (const std::string& key : store.changes().subspan(first))
+    for (const std::string& key : keys)
         for (Oid oid : store.objects_at({&key, 1}))
             if (seen.insert(oid).second) objects.push_back(oid);
     return objects;
@@ -80,8 +80,10 @@ Result<std::string> with_event_triggers(const ast::Statement& statement, Session
     const std::size_t known = session.store().changes().size();
     std::string result = TRY(run());
     const std::size_t first = transaction == session.transaction_count() ? known : 0;
+    std::vector<std::string> keys = session.committed_steps();
+    std::ranges::copy(session.store().changes().subspan(first), std::back_inserter(keys));
     const CatalogDifference difference{statement, tag, before, session.catalog(),
-                                       written_since(first, session.store())};
+                                       written_at(keys, session.store())};
     const EventRows dropped = dropped_objects(difference), commands = ddl_commands(difference);
     if (!dropped.empty()) TRY(fire_event({"sql_drop", tag, dropped}, session));
     TRY(fire_event({"ddl_command_end", tag, commands}, session));
