@@ -443,8 +443,12 @@ QuerySource::Query QuerySource::query(const Scope& outer, std::vector<Type> want
     const Scope scope{outer.columns, outer.outer, outer.depth + 1};
     Query made = select(scope, wanted);
     if (choices_.happens(12)) {
-        const std::string operation = choices_.one_of(std::vector{
+        std::string operation = choices_.one_of(std::vector{
             "UNION ALL", "UNION", "EXCEPT", "INTERSECT", "EXCEPT ALL", "INTERSECT ALL"});
+        // Which of two equal numbers comes out, 1.0 or 1.00, the plan decides.
+        if (operation.starts_with("INTERSECT") &&
+            std::ranges::find(wanted, Type::kNumeric) != wanted.end())
+            operation = "UNION ALL";
         made.sql = fmt::format("{} {} {}", made.sql, operation, select(scope, wanted).sql);
     }
     if (choices_.happens(20)) {
