@@ -123,22 +123,38 @@ bool jsonb_exists_all(Bytes value, Bytes keys) {
     return true;
 }
 
+/// Of equal keys the right one's value stays.
+void merge_objects(JsonbView left, JsonbView right, std::string& out) {
+    std::vector<std::pair<Bytes, JsonbView>> members;
+    members.reserve(left.size() + right.size());
+    for (std::size_t l = 0, r = 0; l < left.size() || r < right.size();) {
+        const int order = l == left.size()    ? 1
+                          : r == right.size() ? -1
+                                              : compare_jsonb_keys(left.key(l), right.key(r));
+        if (order < 0)
+            members.emplace_back(left.key(l), left.member(l));
+        else
+            members.emplace_back(right.key(r), right.member(r));
+        l += order <= 0;
+        r += order >= 0;
+    }
+    encode_jsonb_object(members, out);
+}
+
 Status concatenate_jsonb(Bytes left_bytes, Bytes right_bytes, std::string& out) {
-    JsonbView left(left_bytes), right(right_bytes);
-    JsonTree l = TRY(bounded_tree(left)), r = TRY(bounded_tree(right));
+    const JsonbView left(left_bytes), right(right_bytes);
     if (left.is_object() && right.is_object()) {
-        for (auto& member : r.members) l.members.push_back(std::move(member));
-        encode_jsonb(l, out);
+        merge_objects(left, right, out);
         return {};
     }
-    JsonTree joined = JsonTree::array();
-    auto add = [&](JsonTree tree) {
-        if (tree.kind != JsonKind::kArray) return joined.items.push_back(std::move(tree));
-        for (JsonTree& item : tree.items) joined.items.push_back(std::move(item));
-    };
-    add(std::move(l));
-    add(std::move(r));
-    encode_jsonb(joined, out);
+    std::vector<JsonbView> items;
+    for (JsonbView side : {left, right}) {
+        if (side.is_object()) TRY(bounded_tree(side));  // it gets a level deeper
+        if (!side.is_array()) items.push_back(side);
+        for (std::size_t at = 0; side.is_array() && at < side.size(); ++at)
+            items.push_back(side.item(at));
+    }
+    encode_jsonb_array(items, out);
     return {};
 }
 

@@ -54,6 +54,17 @@ bool is_plain(const PathStep& first, const std::vector<PathStep>& steps) {
     return at == 0;
 }
 
+bool is_test(const PathStep& step, const std::vector<PathStep>& steps) {
+    using enum JsonPathKind;
+    constexpr JsonPathKind kTests[] = {kEqual,   kNotEqual,     kLess,       kLessEqual,
+                                       kGreater, kGreaterEqual, kStartsWith, kLikeRegex};
+    auto is_constant = [&](std::uint32_t at) {
+        return steps[at].is_plain && !steps[at].literal.empty();
+    };
+    return std::ranges::count(kTests, step.kind) > 0 && steps[step.left].is_plain &&
+           !is_constant(step.left) && (step.kind == kLikeRegex || is_constant(step.right));
+}
+
 struct Cached {
     std::string bytes;
     std::shared_ptr<const CompiledPath> path;
@@ -76,6 +87,7 @@ struct Cached {
     path->root = tree.root;
     for (JsonPathNode& node : tree.nodes) path->steps.push_back(TRY(compile_step(node)));
     for (PathStep& step : path->steps) step.is_plain = is_plain(step, path->steps);
+    for (PathStep& step : path->steps) step.is_test = is_test(step, path->steps);
     cache.push_front({std::string(bytes), path});
     if (cache.size() > kMostCached) cache.pop_back();
     return std::shared_ptr<const CompiledPath>(path);

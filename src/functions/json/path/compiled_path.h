@@ -17,6 +17,7 @@ struct PathStep {
     std::string text;       // of a key or a variable
     std::string literal;    // a constant as jsonb
     bool is_plain = false;  // a constant, or $ or @ and keys: nothing else follows
+    bool is_test = false;   // compares what is plain with a constant, or a pattern
     const PathMethod* method = nullptr;
     std::shared_ptr<const Regex> regex;
 };

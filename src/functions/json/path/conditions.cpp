@@ -27,6 +27,29 @@ PathTruth to_truth(bool value) {
 
 }  // namespace
 
+PathTruth PathEvaluator::filter(std::uint32_t number, JsonbView item) {
+    const PathStep& step = path_.steps[number];
+    if (step.is_test) {
+        const JsonbView left(plain_item(path_.steps[step.left], item.bytes()));
+        if (!left.bytes().empty() && !left.is_array()) {
+            if (step.kind == Kind::kLikeRegex) return test(step, left, left);
+            const JsonbView right(path_.steps[step.right].literal);
+            if (left.kind() == JsonKind::kNumber && right.kind() == JsonKind::kNumber)
+                return to_truth(fits(step.kind, compare_json_numbers(left, right)));
+            return test(step, left, right);
+        }
+    } else if (step.kind == Kind::kAnd && path_.steps[step.left].is_test) {
+        const PathTruth left = filter(step.left, item);
+        if (left == kFalse || left == kBroken) return left;
+        const PathTruth right = must_stop() ? kBroken : filter(step.right, item);
+        return right == kTrue ? left : right;
+    }
+    const PathItem outer = std::exchange(current_, item);
+    const PathTruth truth = condition(number, item);
+    current_ = outer;
+    return truth;
+}
+
 PathTruth PathEvaluator::condition(std::uint32_t number, const PathItem& item) {
     if (must_stop()) return kBroken;
     const PathStep& step = path_.steps[number];
@@ -53,24 +76,28 @@ PathTruth PathEvaluator::condition(std::uint32_t number, const PathItem& item) {
         }
         case Kind::kExists:
             return exists_condition(step, item);
-        case Kind::kStartsWith:
-            return any_pair(step, item, false, [](const PathItem& whole, const PathItem& start) {
-                if (!whole.is(JsonKind::kString) || !start.is(JsonKind::kString)) return kUnknown;
-                return to_truth(whole.json().text().starts_with(start.json().text()));
-            });
-        case Kind::kLikeRegex:
-            return any_pair(step, item, false, [&](const PathItem& text, const PathItem&) {
-                if (!text.is(JsonKind::kString)) return kUnknown;
-                Result<bool> matches = step.regex->matches(context_, text.json().text());
-                if (matches.ok()) return to_truth(*matches);
-                fail(matches.take_error());
-                return kBroken;
-            });
         default:
-            return any_pair(step, item, true, [&](const PathItem& left, const PathItem& right) {
-                return compare(step.kind, left, right);
-            });
+            break;
     }
+    const JsonbView left(plain_item(path_.steps[step.left], current_.bytes));
+    const JsonbView right(step.kind == Kind::kLikeRegex
+                              ? left.bytes()
+                              : plain_item(path_.steps[step.right], current_.bytes));
+    auto is_one = [](JsonbView value) { return !value.bytes().empty() && !value.is_array(); };
+    return is_one(left) && is_one(right) ? test(step, left, right) : any_pair(step, item);
+}
+
+PathTruth PathEvaluator::test(const PathStep& step, const PathItem& left, const PathItem& right) {
+    if (step.kind == Kind::kStartsWith) {
+        if (!left.is(JsonKind::kString) || !right.is(JsonKind::kString)) return kUnknown;
+        return to_truth(left.json().text().starts_with(right.json().text()));
+    }
+    if (step.kind != Kind::kLikeRegex) return compare(step.kind, left, right);
+    if (!left.is(JsonKind::kString)) return kUnknown;
+    Result<bool> matches = step.regex->matches(context_, left.json().text());
+    if (matches.ok()) return to_truth(*matches);
+    fail(matches.take_error());
+    return kBroken;
 }
 
 PathTruth PathEvaluator::exists_condition(const PathStep& step, const PathItem& item) {
@@ -100,37 +127,23 @@ PathOutcome PathEvaluator::operand(std::uint32_t number, const PathItem& item, b
     return outcome;
 }
 
-/// True when `test` is for some item on the left with some on the right; like_regex has none there.
+/// True when the test is for some item on the left with some on the right; like_regex has none there.
 /// Errors make it unknown: in strict mode always, in lax mode when no pair is found.
-template <class Test>
-PathTruth PathEvaluator::any_pair(const PathStep& step, const PathItem& item, bool unwrap_right,
-                                  Test test) {
-    const JsonbView left(plain_item(path_.steps[step.left]));
-    const JsonbView right(step.kind == Kind::kLikeRegex ? left.bytes()
-                                                        : plain_item(path_.steps[step.right]));
-    auto is_one = [](JsonbView value) { return !value.bytes().empty() && !value.is_array(); };
-    if (is_one(left) && is_one(right)) return test(left, right);
-    return any_pair_of_many(step, item, unwrap_right, test);
-}
-
-template <class Test>
-[[gnu::noinline]] PathTruth PathEvaluator::any_pair_of_many(const PathStep& step,
-                                                            const PathItem& item, bool unwrap_right,
-                                                            Test test) {
+[[gnu::noinline]] PathTruth PathEvaluator::any_pair(const PathStep& step, const PathItem& item) {
     bool outer = std::exchange(reports_errors_, false);
     PathSequence lefts, rights;
     PathOutcome outcome = operand(step.left, item, true, lefts);
     if (step.kind == Kind::kLikeRegex)
         rights.push_back(item);
     else if (!is_bad(outcome))
-        outcome = operand(step.right, item, unwrap_right, rights);
+        outcome = operand(step.right, item, step.kind != Kind::kStartsWith, rights);
     reports_errors_ = outer;
     if (is_bad(outcome)) return truth_of(outcome);
     bool found = false, unknown = false;
     for (const PathItem& left : lefts) {
         for (const PathItem& right : rights) {
             if (must_stop()) return PathTruth::kBroken;
-            PathTruth truth = test(left, right);
+            PathTruth truth = test(step, left, right);
             if (truth == PathTruth::kBroken) return truth;
             if (path_.lax ? truth == PathTruth::kTrue : truth == PathTruth::kUnknown) return truth;
             found |= truth == PathTruth::kTrue;

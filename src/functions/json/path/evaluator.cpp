@@ -23,14 +23,15 @@ Result<PathOutcome> PathEvaluator::run(JsonbView document, PathSequence* found) 
             .detail("Jsonpath parameters should be encoded as key-value pairs of \"vars\" object.");
     }
     document_ = document;
-    if (const std::string_view item = plain_item(step(path_.root)); !item.empty()) {
+    if (const std::string_view item = plain_item(step(path_.root), {}); !item.empty()) {
         if (found) found->emplace_back(JsonbView(item));
         return kFound;
     }
     base_ = {document, 0};
     next_base_id_ = options_.variables ? 2 : 1;
     made_.clear();
-    PathOutcome outcome = walk(path_.root, document_, found, path_.lax);
+    PathOutcome outcome = path_.lax ? walk_lax(path_.root, document, found)
+                                    : walk(path_.root, document, found, false);
     if (outcome == kFailed) return std::move(*error_);
     return outcome;
 }
@@ -170,6 +171,34 @@ PathOutcome PathEvaluator::walk(std::uint32_t number, const PathItem& start, Pat
         number = step.next;
     }
     if (found) found->push_back(item);
+    return kFound;
+}
+
+PathOutcome PathEvaluator::walk_lax(std::uint32_t number, JsonbView item, PathSequence* found) {
+    for (; number; number = path_.steps[number].next) {
+        const PathStep& step = path_.steps[number];
+        if (step.kind == Kind::kRoot && number == path_.root) continue;
+        if (step.kind == Kind::kKey && !item.is_array()) {
+            item = JsonbView(member(item, number));
+            if (item.bytes().empty()) return kNothing;
+        } else if (step.kind == Kind::kFilter && !item.is_array()) {
+            const PathTruth truth = filter(step.left, item);
+            if (truth != kTrue) return truth == kBroken ? kFailed : kNothing;
+        } else if (step.kind == Kind::kAnyElement && item.is_array()) {
+            PathOutcome result = kNothing;
+            for (std::size_t at = 0, size = item.size(); at < size; ++at) {
+                const PathOutcome outcome =
+                    must_stop() ? kFailed : walk_lax(step.next, item.item(at), found);
+                if (outcome == kNothing) continue;
+                if (is_bad(outcome) || !found) return outcome;
+                result = kFound;
+            }
+            return result;
+        } else {
+            return walk(number, item, found, true);
+        }
+    }
+    if (found) found->emplace_back(item);
     return kFound;
 }
 

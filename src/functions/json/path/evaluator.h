@@ -1,6 +1,8 @@
 #pragma once
 
+#include <array>
 #include <optional>
+#include <ranges>
 
 #include "common/arena.h"
 #include "functions/eval_context.h"
@@ -9,6 +11,14 @@
 #include "parser/stack_guard.h"
 
 namespace aerolith {
+
+inline bool is_same_key(std::string_view left, std::string_view right) {
+    const std::size_t size = left.size();
+    if (size != right.size()) return false;
+    if (size < 4 || size > 8) return compare_jsonb_keys(left, right) == 0;
+    auto word = [](const char* at) { return load_little<std::uint32_t>(at); };
+    return word(left.data()) == word(right.data()) && word(left.end() - 4) == word(right.end() - 4);
+}
 
 /// How following a path ended.
 enum class PathOutcome : std::uint8_t {
@@ -67,6 +77,8 @@ class PathEvaluator {
 
     Result<PathOutcome> run(JsonbView document, PathSequence* found);
     PathOutcome walk(std::uint32_t number, const PathItem& start, PathSequence* found, bool unwrap);
+    /// As walk() in lax mode, and faster for what most paths are: keys, [*] and filters of tests.
+    PathOutcome walk_lax(std::uint32_t number, JsonbView item, PathSequence* found);
     PathOutcome walk_elements(std::uint32_t number, JsonbView array, PathSequence* found,
                               bool unwrap);
     PathOutcome elements(const PathStep& step, const PathItem& item, PathSequence* found);
@@ -83,21 +95,36 @@ class PathEvaluator {
                         PathSequence& items);
     /// The one item of a plain step, which most operands are. Empty: it is not as simple as that,
     /// and walk() has to say.
-    std::string_view plain_item(const PathStep& first) const {
+    std::string_view plain_item(const PathStep& first, std::string_view current) {
         if (!first.is_plain) return {};
         if (!first.literal.empty()) return first.literal;
-        std::string_view item = first.kind == Kind::kRoot ? document_.bytes() : current_.bytes;
+        std::string_view item = first.kind == Kind::kRoot ? document_.bytes() : current;
         for (std::uint32_t at = first.next; at && !item.empty(); at = path_.steps[at].next)
-            item = JsonbView(item).find(path_.steps[at].text).value_or(JsonbView({})).bytes();
+            item = member(JsonbView(item), at);
         return item;
     }
+    /// What a step that is a key finds; empty: nothing. Documents are much alike: it looks first
+    /// where it has found it last.
+    std::string_view member(JsonbView value, std::uint32_t key) {
+        if (!value.is_object()) return {};
+        const std::string_view wanted = path_.steps[key].text;
+        std::uint32_t& last = last_places_[key % last_places_.size()];
+        if (last >= value.size() || !is_same_key(value.key(last), wanted)) {
+            const auto places = std::views::iota(0u, static_cast<std::uint32_t>(value.size()));
+            const auto place = std::ranges::partition_point(places, [&](std::uint32_t at) {
+                return compare_jsonb_keys(value.key(at), wanted) < 0;
+            });
+            if (place == places.end() || !is_same_key(value.key(*place), wanted)) return {};
+            last = *place;
+        }
+        return value.member(last).bytes();
+    }
+    /// As condition(), with the item as the current one.
+    PathTruth filter(std::uint32_t number, JsonbView item);
+    PathTruth test(const PathStep& step, const PathItem& left, const PathItem& right);
     PathTruth condition(std::uint32_t number, const PathItem& item);
     PathTruth exists_condition(const PathStep& step, const PathItem& item);
-    template <class Test>
-    PathTruth any_pair(const PathStep& step, const PathItem& item, bool unwrap_right, Test test);
-    template <class Test>
-    PathTruth any_pair_of_many(const PathStep& step, const PathItem& item, bool unwrap_right,
-                               Test test);
+    PathTruth any_pair(const PathStep& step, const PathItem& item);
     PathTruth compare(Kind kind, const PathItem& left, const PathItem& right);
     PathTruth truth_of(PathOutcome outcome) const {
         return outcome == kFailed ? kBroken : kUnknown;
@@ -120,6 +147,7 @@ class PathEvaluator {
     bool reports_errors_;
     bool ignores_structure_;
     unsigned steps_ = 0;
+    std::array<std::uint32_t, 32> last_places_{};  // by step
     std::optional<Error> error_;
     Arena made_{1024};  // what was computed on the way
 

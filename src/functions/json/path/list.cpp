@@ -21,6 +21,7 @@ Status follow_path(EvalContext& context, std::span<const Vector> arguments, std:
     PathSequence found;
     std::string bytes;
     for (std::size_t row = 0; row < count; ++row) {
+        prefetch_document(documents, row, count);
         if (has_nulls && out.is_null(row)) continue;
         PathEvaluator& path = *TRY(calls.of_row(row));
         const JsonbView document(documents.get<Bytes>(row));

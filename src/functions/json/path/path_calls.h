@@ -1,5 +1,6 @@
 #pragma once
 
+#include "common/prefetch.h"
 #include "functions/json/path/evaluator.h"
 #include "types/vector.h"
 
@@ -38,6 +39,15 @@ class PathCalls {
     std::shared_ptr<const CompiledPath> path_;
     std::optional<PathEvaluator> evaluator_;
 };
+
+/// Long documents lie apart, where the processor does not expect the next one.
+inline void prefetch_document(const VectorView& documents, std::size_t row, std::size_t count) {
+    constexpr std::size_t kRowsAhead = 4, kLine = 64, kMostBytes = 10 * kLine;
+    if (row + kRowsAhead >= count) return;
+    const auto bytes = documents.get<std::string_view>(row + kRowsAhead);
+    for (std::size_t at = 0; at < std::min(bytes.size(), kMostBytes); at += kLine)
+        prefetch(bytes.data() + at);
+}
 
 bool is_part_of(std::string_view bytes, JsonbView document);
 /// An item as jsonb in `out`, which keeps `document` alive: its parts are not copied.

@@ -18,6 +18,7 @@ class DocumentRows : public BatchSetSource {
     bool next_call(std::size_t strict) {
         while (next_ < count_) {
             call_ = next_++;
+            prefetch_document(arguments_[0].view(), call_, count_);
             auto is_null = [&](const Vector& argument) { return argument.is_null(call_); };
             if (std::ranges::any_of(std::span(arguments_).first(strict), is_null)) continue;
             document_ = JsonbView(arguments_[0].view().get<std::string_view>(call_));
