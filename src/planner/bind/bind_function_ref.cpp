@@ -171,8 +171,8 @@ Result<LogicalPtr> Binder::bind_function_ref(const ast::FunctionRef& ref, Scope&
     }
     std::vector<ProjectItem> columns;
     bool has_rows = false;  // of one value each, whose fields are the columns
-    for (const SetFunctionItem& item : op->items) {
-        for (const OutputColumn& column : item.columns) {
+    for (SetFunctionItem& item : op->items) {
+        for (OutputColumn& column : item.columns) {
             const bool is_whole = !item.is_defined && !(item.function && item.function->routine);
             const std::vector<RowField> fields =
                 fields_of_type(is_whole ? base_type(column.type).oid : kInvalidOid);
@@ -191,8 +191,8 @@ Result<LogicalPtr> Binder::bind_function_ref(const ast::FunctionRef& ref, Scope&
                            defined.empty() && output_name(routine_of(item)).empty() &&
                            (!item.function || item.function->spec->columns.empty()) &&
                            (!item.function || !has_columns(item.function->signature.result));
-            entry.columns.push_back(
-                {renamed ? entry.alias : column.name, column.id, column.type, 0});
+            if (renamed) column.name = entry.alias;
+            entry.columns.push_back({column.name, column.id, column.type, 0});
         }
     }
     if (ref.with_ordinality) {

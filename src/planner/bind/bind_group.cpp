@@ -80,13 +80,14 @@ Result<ExprPtr> Binder::bind_grouping(const ast::GroupingExpr& syntax, const Sco
     if (syntax.arguments.size() > 31)
         return error(SqlState::kTooManyArguments, "GROUPING must have fewer than 32 arguments")
             .at(syntax.location);
-    TRY(check_grouping_place(syntax.location, place));
     std::vector<ExprPtr> arguments;
     for (const ast::Expr* argument : syntax.arguments) {
         arguments.push_back(TRY(bind_expr(*argument, scope, place)));
         arguments.back()->location = argument->location;
     }
-    return make_expr(ExprKind::kGrouping, {type_oid::kInt4}, std::move(arguments), syntax.location);
+    return place_aggregate(
+        make_expr(ExprKind::kGrouping, {type_oid::kInt4}, std::move(arguments), syntax.location),
+        scope, place);
 }
 
 /// GROUPING(...) becomes a column of the grouping; zero when there is one set only.
@@ -146,13 +147,13 @@ bool is_grouped(const std::vector<ProjectItem>& groups, ColumnId id) {
 }
 
 /// Whether the groups contain the table's primary key, which then determines all its columns.
-bool key_is_grouped(const ScopeTable& table, const std::vector<ProjectItem>& groups) {
+bool key_is_grouped(const ScopeTable& table, const std::function<bool(ColumnId)>& is_group) {
     const IndexDescriptor* key = table.relation ? table.relation->primary_key() : nullptr;
     if (!key || !key->unique || !table.scan) return false;
     for (const IndexColumn& part : key->columns) {
         bool found = false;
         for (const ScanColumn& column : table.scan->columns) {
-            found = found || (column.number == part.number && is_grouped(groups, column.id));
+            found = found || (column.number == part.number && is_group(column.id));
         }
         if (!found) return false;
     }
@@ -183,10 +184,20 @@ Status Binder::replace_grouped(ExprPtr& expr, Level& level) {
     auto check_column = [&](ColumnId id, int location, bool in_subquery) -> Status {
         const ScopeTable* table = table_of(level.scope, id);
         if (!table || is_grouped(level.groups, id)) return {};
-        if (level.grouping_sets.empty() && key_is_grouped(*table, level.groups)) {
+        auto is_in_all_sets = [&](ColumnId key) {
+            const auto group =
+                std::ranges::find(level.groups, key, [](auto& item) { return item.column.id; });
+            return group != level.groups.end() &&
+                   std::ranges::all_of(level.grouping_sets, [&](const auto& set) {
+                       return std::ranges::count(
+                                  set, static_cast<std::size_t>(group - level.groups.begin())) > 0;
+                   });
+        };
+        if (key_is_grouped(*table, is_in_all_sets)) {
             for (const ScopeColumn& column : table->columns) {
-                if (column.id == id)
-                    level.groups.push_back({{id, "", column.type}, make_column(id, column.type)});
+                if (column.id != id) continue;
+                for (auto& set : level.grouping_sets) set.push_back(level.groups.size());
+                level.groups.push_back({{id, "", column.type}, make_column(id, column.type)});
             }
             return {};
         }
@@ -249,7 +260,21 @@ void Binder::replace_grouped_targets(Level& level) {
 
 Status Binder::plan_aggregates(Level& level) {
     bool grouped = level.has_group_by || !level.scope.inner_aggregates.empty();
-    level.aggregates = std::move(level.scope.inner_aggregates);
+    for (AggregateItem& item : std::exchange(level.scope.inner_aggregates, {})) {
+        if (item.call->kind != ExprKind::kGrouping) {
+            level.aggregates.push_back(std::move(item));
+            continue;
+        }
+        TRY(replace_grouping(item.call, level));
+        if (item.call->is_constant()) {
+            level.groups.push_back({item.column, std::move(item.call)});
+            continue;
+        }
+        Level::Grouping grouping = *std::ranges::find(level.groupings, item.call->column(),
+                                                      [](auto& known) { return known.column.id; });
+        grouping.column = item.column;
+        level.groupings.push_back(std::move(grouping));
+    }
     TRY(level.each_output([&](ExprPtr& expr) -> Status {
         grouped = grouped || contains_kind(*expr, ExprKind::kAggregate) ||
                   contains_kind(*expr, ExprKind::kGrouping);

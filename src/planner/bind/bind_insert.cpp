@@ -220,9 +220,10 @@ Result<BoundStatement> Binder::bind_insert(const ast::InsertStatement& statement
                                         std::move(given[i]), target, Scope()));
                 continue;
             }
-            bool overridden = column.identity && statement.overriding == ast::Overriding::kUser;
-            if (!overridden) value = std::move(given[i]);
+            // Rows of VALUES have their defaults already.
             const bool from_values = is_plain_values(*statement.source);
+            if (from_values || !column.identity || statement.overriding != ast::Overriding::kUser)
+                value = std::move(given[i]);
             if (column.generated && !from_values) return generated_given(column);
             if (column.identity == 'a' && statement.overriding == ast::Overriding::kNone &&
                 !from_values) {

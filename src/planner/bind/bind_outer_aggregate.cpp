@@ -1,6 +1,6 @@
 #include "planner/bind/binder.h"
 
-/// An aggregate is computed by the innermost query whose columns it reads:
+/// An aggregate, and GROUPING, is computed by the innermost query whose columns it reads:
 ///   SELECT (SELECT sum(t.a)) FROM t
 /// sums over t, once, and the subquery sees the sum.
 namespace aerolith {
@@ -41,7 +41,9 @@ Result<ExprPtr> Binder::place_aggregate(ExprPtr aggregate, const Scope& scope, E
     const int location = aggregate->location;
     const Scope* home = innermost_owner(columns, scope);
     if (!home) home = &scope;
-    TRY(check_aggregate_place(location, home == &scope ? place : place_within(*home)));
+    if (home != &scope) place = place_within(*home);
+    TRY(aggregate->kind == ExprKind::kGrouping ? check_grouping_place(location, place)
+                                               : check_aggregate_place(location, place));
     TRY(check_nesting(*home, columns));
     if (home == &scope) return aggregate;
     OutputColumn column = new_output("", aggregate->type);

@@ -356,6 +356,8 @@ Result<Binder::SelectOutput> Binder::bind_plain_select(const ast::SelectStatemen
         level.order.clear();
     }
     TRY(plan_windows(level));
+    const bool hidden = level.targets.size() > level.visible_targets;
+    std::vector<ProjectItem> postponed = postpone_set_calls(level);
     plan_set_functions(level);
     if (select.distinct && select.distinct_on.empty()) {
         for (std::size_t i = 0; i < level.visible_targets; ++i) {
@@ -365,7 +367,6 @@ Result<Binder::SelectOutput> Binder::bind_plain_select(const ast::SelectStatemen
     }
     for (const ExprPtr& key : level.distinct_on)
         TRY(check_comparable_type(key->type.oid, key->location));
-    bool hidden = level.targets.size() > level.visible_targets;
     auto project = std::make_unique<LogicalProject>();
     project->items = std::move(level.targets);
     output.plan = stack(std::move(project), std::move(level.plan));
@@ -399,6 +400,7 @@ Result<Binder::SelectOutput> Binder::bind_plain_select(const ast::SelectStatemen
             distinct->keys = std::move(level.distinct_on);
             distinct->first_of_sorted = true;
             output.plan = stack(std::move(distinct), std::move(output.plan));
+            if (!postponed.empty()) project_sets(std::move(postponed), output.plan);
         }
     } else if (!level.order.empty()) {
         output.plan = stack(make_sort(std::move(level.order)), std::move(output.plan));

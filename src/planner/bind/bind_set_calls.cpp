@@ -122,14 +122,60 @@ void Binder::plan_set_calls(std::span<ExprPtr* const> exprs, std::span<ExprPtr* 
 /// The rows that a row of VALUES stands for.
 LogicalPtr Binder::plan_set_row(LogicalValues& values) {
     LogicalPtr plan = std::make_unique<LogicalEmpty>();
+    std::vector<ProjectItem> items;
+    for (ExprPtr& expr : values.rows.front())
+        items.push_back({values.columns[items.size()], std::move(expr)});
+    project_sets(std::move(items), plan);
+    return plan;
+}
+
+/// Rows are multiplied after DISTINCT ON has chosen among them, unless it or ORDER BY reads a set.
+/// Returns the targets that are to follow it, if any; the level keeps what they read.
+std::vector<ProjectItem> Binder::postpone_set_calls(Level& level) {
+    std::set<ColumnId> keys;
+    for (const SortKey& key : level.order) collect_columns(*key.expr, keys);
+    for (const ExprPtr& key : level.distinct_on) collect_columns(*key, keys);
+    auto has_set = [](const Expr& expr) { return contains_kind(expr, ExprKind::kSetFunction); };
+    bool any = false, must_stay = false;
+    for (const ProjectItem& item : level.targets) {
+        if (!has_set(*item.expr)) continue;
+        any = true;
+        must_stay |= keys.contains(item.column.id);
+        walk(*item.expr, [&](const Expr& part) {
+            must_stay |= part.kind == ExprKind::kSubquery && has_set(part);
+        });
+    }
+    if (level.order.empty() || level.distinct_on.empty() || !any || must_stay) return {};
+    std::vector<ProjectItem> later = std::exchange(level.targets, {});
+    auto leave_rest = [&](auto& self, ExprPtr& expr) -> void {
+        if (has_set(*expr)) {
+            for (ExprPtr& child : expr->children)
+                if (child) self(self, child);
+        } else if (!expr->is_constant() && !contains_kind(*expr, ExprKind::kElement)) {
+            const OutputColumn column = new_output("", expr->type);
+            level.targets.push_back(
+                {column, std::exchange(expr, make_column(column.id, column.type))});
+        }
+    };
+    for (ProjectItem& item : later) {
+        if (has_set(*item.expr))
+            leave_rest(leave_rest, item.expr);
+        else
+            level.targets.push_back(
+                {item.column,
+                 std::exchange(item.expr, make_column(item.column.id, item.column.type))});
+    }
+    return later;
+}
+
+void Binder::project_sets(std::vector<ProjectItem> targets, LogicalPtr& plan) {
     std::vector<ExprPtr*> exprs;
-    for (ExprPtr& expr : values.rows.front()) exprs.push_back(&expr);
+    for (ProjectItem& item : targets) exprs.push_back(&item.expr);
     plan_set_calls(exprs, {}, plan);
     auto project = std::make_unique<LogicalProject>();
-    for (std::size_t i = 0; i < exprs.size(); ++i)
-        project->items.push_back({values.columns[i], std::move(*exprs[i])});
+    project->items = std::move(targets);
     project->children.push_back(std::move(plan));
-    return project;
+    plan = std::move(project);
 }
 
 void Binder::plan_set_functions(Level& level) {

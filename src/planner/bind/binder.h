@@ -232,6 +232,8 @@ class Binder {
     void plan_set_calls(std::span<ExprPtr* const> exprs, std::span<ExprPtr* const> readers,
                         LogicalPtr& plan);
     LogicalPtr plan_set_row(LogicalValues& values);
+    std::vector<ProjectItem> postpone_set_calls(Level& level);
+    void project_sets(std::vector<ProjectItem> targets, LogicalPtr& plan);
     void plan_set_functions(Level& level);
     static void replace_grouped_targets(Level& level);
     Status replace_grouped(ExprPtr& expr, Level& level);

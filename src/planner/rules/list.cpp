@@ -8,6 +8,7 @@ constexpr Rule kRules[] = {
     {"fold_constants", fold_constants, true},
     {"simplify_sorts", simplify_sorts},
     {"postpone_targets", postpone_targets, true},
+    {"factor_disjunctions", factor_disjunctions},
     {"unnest_subqueries", unnest_subqueries},
     {"simplify_outer_joins", simplify_outer_joins},
     {"push_filters", push_filters, true},

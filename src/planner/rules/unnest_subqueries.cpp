@@ -29,9 +29,12 @@ bool pull_correlated(LogicalPtr& plan, std::vector<ExprPtr>& out) {
         collect_columns(*condition, read);
         bool correlated = !std::ranges::includes(own, read);
         if (correlated) {
-            if (contains_kind(*condition, ExprKind::kSubquery)) return false;
+            const bool has_subquery = contains_kind(*condition, ExprKind::kSubquery);
+            if (has_subquery && volatility_of(*condition) == Volatility::kVolatile) return false;
             for (ColumnId id : read) {
-                if (own.contains(id)) needed.insert(id);
+                if (!own.contains(id)) continue;
+                if (has_subquery) return false;
+                needed.insert(id);
             }
         }
         (correlated ? pulled : kept).push_back(std::move(condition));

@@ -1,0 +1,63 @@
+#include "planner/rules/condition_order.h"
+#include "planner/rules/rule.h"
+
+/// What all arms of an OR have in common becomes a condition of its own, by which tables can be
+/// joined and indexes read: (a AND b) OR (a AND c) is a AND (b OR c), NULLs included. Not what is
+/// volatile, as each arm draws anew:
+///   SELECT * FROM t WHERE (random() < 0.5 AND a = 1) OR (random() < 0.5 AND a > 0)
+/// nor what may fail, which would come before what guards it:
+///   SELECT * FROM t WHERE (a > 0 AND 1 / a = 1) OR (a < 0 AND 1 / a = 1)
+namespace aerolith {
+namespace {
+
+using Conjuncts = std::vector<ExprPtr>;
+
+void split_disjunction(const Expr& condition, std::vector<Conjuncts>& arms) {
+    if (condition.kind != ExprKind::kOr)
+        return split_conjunction(condition.clone(), arms.emplace_back());
+    for (const ExprPtr& arm : condition.children) split_disjunction(*arm, arms);
+}
+
+/// Takes them out of the arms.
+Conjuncts take_common(std::vector<Conjuncts>& arms) {
+    Conjuncts common;
+    for (const ExprPtr& candidate : arms.front()) {
+        auto is_it = [&](const ExprPtr& other) { return same_expr(*candidate, *other); };
+        auto has_it = [&](const Conjuncts& arm) { return std::ranges::any_of(arm, is_it); };
+        if (volatility_of(*candidate) != Volatility::kVolatile && !may_fail(*candidate) &&
+            std::all_of(arms.begin() + 1, arms.end(), has_it))
+            common.push_back(candidate->clone());
+    }
+    for (Conjuncts& arm : arms) {
+        for (const ExprPtr& taken : common)
+            std::erase_if(arm, [&](const ExprPtr& other) { return same_expr(*taken, *other); });
+    }
+    return common;
+}
+
+void factor(Conjuncts& conditions) {
+    for (ExprPtr& condition : std::exchange(conditions, {})) {
+        std::vector<Conjuncts> arms;
+        if (condition->kind == ExprKind::kOr) split_disjunction(*condition, arms);
+        Conjuncts common = arms.empty() ? Conjuncts() : take_common(arms);
+        if (common.empty()) {
+            conditions.push_back(std::move(condition));
+            continue;
+        }
+        std::ranges::move(common, std::back_inserter(conditions));
+        if (std::ranges::any_of(arms, &Conjuncts::empty)) continue;
+        Conjuncts rests;
+        for (Conjuncts& arm : arms) rests.push_back(conjunction(std::move(arm)));
+        conditions.push_back(make_expr(ExprKind::kOr, condition->type, std::move(rests)));
+    }
+}
+
+}  // namespace
+
+void factor_disjunctions(LogicalPtr& root, RuleContext& context) {
+    for (LogicalPtr& child : root->children) factor_disjunctions(child, context);
+    if (root->kind == LogicalKind::kFilter) factor(static_cast<LogicalFilter&>(*root).conditions);
+    if (root->kind == LogicalKind::kJoin) factor(static_cast<LogicalJoin&>(*root).conditions);
+}
+
+}  // namespace aerolith
