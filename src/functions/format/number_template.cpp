@@ -1,5 +1,6 @@
 #include "functions/format/number_template.h"
 
+#include "common/stop_point.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
@@ -60,7 +61,9 @@ bool same_letters(std::string_view text, std::string_view word) {
 class TemplateParser {
   public:
     Result<NumberTemplate> parse(std::string_view text) {
+        out_.parts.reserve(text.size());  // moving many cannot be cancelled
         while (!text.empty()) {
+            stop_point();
             if (text[0] == '"') {
                 text.remove_prefix(1);
                 while (!text.empty() && text[0] != '"') {

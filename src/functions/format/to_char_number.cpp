@@ -289,7 +289,8 @@ Status float_to_char(T value, std::string_view text, std::string& out) {
     };
     const auto whole = static_cast<int>(digits(std::abs(scaled), 0).size());
     format.after = std::clamp(std::numeric_limits<T>::digits10 - whole, 0, format.after);
-    return print_digits(digits(scaled, format.after), format, out);
+    const std::string printed = digits(scaled, format.after);
+    return print_digits(printed, std::move(format), out);
 }
 
 constexpr FunctionSpec kNumberFormats[] = {

@@ -109,6 +109,8 @@ TsQuery Analyzer::query_of(const QueryNode& operand, Op op) {
     add(operand.text, position, words);
     TsQuery query;
     for (Lexeme& word : words.lexemes) {
+        // It will be refused, however it goes on.
+        if (!query.nodes.empty() && query.nodes.back().depth > kMostQueryLevels) break;
         const int before = std::exchange(position, word.positions[0].at);
         query.join(op, {{{Op::kLexeme, std::move(word.text), operand.weights, operand.is_prefix}}},
                    query.nodes.empty() ? 0 : position - before);

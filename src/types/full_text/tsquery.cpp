@@ -7,7 +7,7 @@
 namespace aerolith::fts {
 namespace {
 
-constexpr int kMostQueryLevels = 5000, kMostParentheses = 500;
+constexpr int kMostParentheses = 500;
 constexpr char kWireLexeme = 1, kWireOperator = 2;
 constexpr Op kLoosestFirst[] = {Op::kOr, Op::kAnd, Op::kPhrase, Op::kNot, Op::kLexeme};
 

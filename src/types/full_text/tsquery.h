@@ -32,6 +32,8 @@ struct QueryNode {
     bool takes(int weight) const { return !weights || weights >> weight & 1; }
 };
 
+inline constexpr int kMostQueryLevels = 5000;
+
 /// A tsquery. It is stored in PostgreSQL's binary wire form.
 struct TsQuery {
     std::vector<QueryNode> nodes;  // in postfix order; none: it matches nothing
