@@ -49,8 +49,7 @@ class WithRows {
 
 /// Leaves the list that it is in when it ends.
 struct RunningPlan
-    : boost::intrusive::list_base_hook<
-          boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
+    : boost::intrusive::list_base_hook<boost::intrusive::link_mode<boost::intrusive::auto_unlink>> {
     PhysicalPlanPtr plan;
 };
 using RunningPlans =
@@ -115,6 +114,7 @@ struct ExecContext {
         std::uint64_t loops = 0;
         std::int64_t nanoseconds = 0;
         std::int64_t first_row_nanoseconds = 0;
+        std::uint64_t blocks_read = 0, blocks_skipped = 0;  // of segments, at this node
         std::vector<std::string> notes;  // lines of the operator's own, of its last run
     };
     std::map<const PhysicalNode*, NodeStatistics>* statistics = nullptr;

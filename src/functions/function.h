@@ -114,6 +114,9 @@ struct AggregateSpec {
     /// Row i goes to states[i].
     Status (*update)(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
                      std::byte* const* states, Arena& arena) = nullptr;
+    /// The same where all rows go to one state. Null: `update` does it.
+    Status (*update_one)(std::span<const Vector> arguments, std::size_t count, std::byte* state,
+                         Arena& arena) = nullptr;
     /// Adds `from` to `into`, for parallel and distributed aggregation. Null: cannot be split.
     Status (*combine)(EvalContext& context, const std::byte* from, std::byte* into,
                       Arena& arena) = nullptr;

@@ -83,6 +83,10 @@ WireOptions wire_options(const ServerOptions& options, uid_t owner) {
     return wire;
 }
 
+std::uint64_t memory_limit(const ServerOptions& options) {
+    return options.memory_bytes > 0 ? options.memory_bytes : machine_memory_bytes() / 5 * 4;
+}
+
 InstanceOptions instance_options(const ServerOptions& options) {
     InstanceOptions instance;
     instance.data_directory = options.data_directory;
@@ -91,6 +95,8 @@ InstanceOptions instance_options(const ServerOptions& options) {
     instance.socket_directory = choose_socket_directory(options);
     instance.max_connections = options.max_connections;
     instance.storage.block_cache_bytes = options.cache_bytes;
+    instance.storage.segment_bytes = options.segment_bytes.value_or(memory_limit(options) / 4);
+    instance.storage.tiny_segments = options.tiny_segments;
     instance.storage.shard_bytes = options.shard_bytes;
     instance.storage.shard_writes = options.shard_writes;
     instance.storage.commit_record_bytes = options.commit_record_bytes;
@@ -166,8 +172,7 @@ Status run_server(ServerOptions options) {
               fmt::format("AerolithDB " AEROLITH_VERSION ", data in {}", options.data_directory));
 
     report_faults();
-    process_memory::set_limit(static_cast<std::int64_t>(
-        options.memory_bytes > 0 ? options.memory_bytes : machine_memory_bytes() / 5 * 4));
+    process_memory::set_limit(static_cast<std::int64_t>(memory_limit(options)));
     // Beside the opening of the data, so that the first statement is as quick as the second.
     const std::jthread parser_tables(Parser::warm_up);
     install_system_views();

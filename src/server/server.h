@@ -17,9 +17,10 @@ struct ServerOptions {
     std::string certificate_file;
     std::string key_file;
     std::string log_level = "info";
-    std::uint64_t work_mem_bytes = 0;  // 0: the default of the setting
-    std::uint64_t cache_bytes = 0;     // 0: a quarter of the machine's memory
-    std::uint64_t memory_bytes = 0;    // 0: four fifths of the machine's memory
+    std::uint64_t work_mem_bytes = 0;            // 0: the default of the setting
+    std::uint64_t cache_bytes = 0;               // 0: a quarter of the machine's memory
+    std::uint64_t memory_bytes = 0;              // 0: four fifths of the machine's memory
+    std::optional<std::uint64_t> segment_bytes;  // nothing: a quarter of that
     std::uint64_t shard_bytes = 512u
                                 << 20;  // from which on a shard of a cluster is split; 0: never
     std::uint64_t shard_writes = 0;     // per second, from which on a shard is split; 0: never
@@ -27,8 +28,9 @@ struct ServerOptions {
     int digest_seconds = 300;  // between digests of all rows; 0: when somebody asks for them
     int scrub_seconds = 7 * 24 * 3600;  // between scrubs of a node's files and rows; 0: the same
     int max_connections = 1000;
-    bool tiny_storage = false;  // memtables and log segments of some kB, for tests of recovery
-    int io_threads = 0;         // 0: one per core
+    bool tiny_storage = false;   // memtables and log segments of some kB, for tests of recovery
+    bool tiny_segments = false;  // see NodeStorageOptions
+    int io_threads = 0;          // 0: one per core
 };
 
 /// In the line of the log that says where clients may connect.

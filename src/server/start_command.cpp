@@ -69,6 +69,11 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
                     "its control group has)")
         ->transform(CLI::AsSizeValue(false));
     command
+        .add_option("--segment-memory", options.segment_bytes,
+                    "Memory for the column segments of tables that are scanned, for example 2GB; "
+                    "0: none (default: a quarter of the memory limit)")
+        ->transform(CLI::AsSizeValue(false));
+    command
         .add_option("--work-mem", options.work_mem_bytes,
                     "Memory of one sort or hash before it spills, for example 16MB (default: 4MB)")
         ->transform(CLI::AsSizeValue(false));
@@ -94,6 +99,7 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
         ->check(CLI::Range(0, 365 * 24 * 3600));
     // For tests; not in the help.
     command.add_flag("--tiny-storage", options.tiny_storage)->group("");
+    command.add_flag("--tiny-segments", options.tiny_segments)->group("");
     command.add_option("--commit-record-size", options.commit_record_bytes)->group("");
 }
 

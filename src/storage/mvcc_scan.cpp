@@ -1,5 +1,6 @@
 #include <optional>
 
+#include "common/prefetch.h"
 #include "storage/history_reader.h"
 #include "storage/mvcc_format.h"
 #include "storage/mvcc_store.h"
@@ -15,8 +16,8 @@ void prefetch_rows_behind(std::string_view row) {
     const auto start = reinterpret_cast<std::uintptr_t>(row.data()) - kKeyBytes;
     for (std::size_t ahead : {1, 2, 3})
         for (std::size_t line : {0, 1, 2})
-            __builtin_prefetch(reinterpret_cast<const void*>(
-                start + ahead * (row.size() + kKeyBytes) + line * kLine));
+            prefetch(reinterpret_cast<const void*>(start + ahead * (row.size() + kKeyBytes) +
+                                                   line * kLine));
 }
 
 class MvccCursor final : public ScanCursor {

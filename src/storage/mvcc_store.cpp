@@ -3,11 +3,15 @@
 #include <algorithm>
 
 #include "storage/history_reader.h"
+#include "storage/segments/segment_store.h"
+#include "storage/segments/watched_store.h"
 
 namespace aerolith {
 
 MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()> before_flush)
-    : engine_(std::move(engine)) {
+    : engine_(std::move(engine)),
+      segments_(std::make_unique<SegmentStore>(*engine_)),
+      watched_(watch_store(*engine_, *segments_)) {
     auto is_garbage = [this](Family family, std::string_view value) {
         Result<VersionHead> head = read_version_head(value);
         if (!head.ok() || head->timestamp > horizon()) return false;
@@ -15,6 +19,8 @@ MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()>
     };
     engine_->set_hooks({std::move(is_garbage), std::move(before_flush)});
 }
+
+MvccStore::~MvccStore() = default;
 
 Result<bool> MvccStore::get(std::string_view key, Timestamp at, RowBuffer& out) {
     if (!TRY(engine_->get(Family::kRows, key, out.bytes()))) return false;
@@ -93,6 +99,7 @@ Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_v
     VersionHead head{commit, effect == WriteEffect::kDelete || effect == WriteEffect::kMove,
                      effect == WriteEffect::kReplaceKeepingKeys};
     moved_ += head.deleted;
+    changes_.push_back({key, row, commit, head.deleted});
     if (several_)
         pending_[key] = {head, row};
     else
@@ -159,11 +166,16 @@ void ApplyBatch::drop_span(const KeySpan& span) {
     put_gathered();
     batch_->erase_range(Family::kRows, span.start, span.end);
     batch_->erase_range(Family::kHistory, span.start, span.end);
+    dropped_.push_back(span);
 }
 
 Status ApplyBatch::commit() {
     put_gathered();
     TRY(store_.engine_->write(*batch_));
+    store_.segments_->note(changes_);
+    for (const KeySpan& span : dropped_) store_.segments_->forget(span);
+    changes_.clear();
+    dropped_.clear();
     batch_ = store_.engine_->new_batch();
     store_.garbage_.fetch_add(std::exchange(moved_, 0), std::memory_order_relaxed);
     return {};

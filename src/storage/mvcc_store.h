@@ -12,6 +12,7 @@
 #include "storage/key_value.h"
 #include "storage/mvcc_format.h"
 #include "storage/ordered_store.h"
+#include "storage/segments/row_change.h"
 #include "storage/timestamp.h"
 
 namespace aerolith {
@@ -40,6 +41,7 @@ enum class WriteEffect : std::uint8_t {
 };
 
 class MvccStore;
+class SegmentStore;
 
 /// Effects of log entries, gathered into one atomic write. Keys and rows given to it must stay
 /// until commit.
@@ -83,6 +85,8 @@ class ApplyBatch {
     // keys, which RocksDB's memtables take in half the time.
     boost::unordered_flat_map<std::string_view, Version> pending_;
     std::vector<std::pair<std::string_view, Version>> superseded_;
+    std::vector<RowChange> changes_;  // these and the next: for the segments
+    std::vector<KeySpan> dropped_;
     Arena arena_;
     std::string old_value_;
     std::string history_key_;
@@ -97,6 +101,7 @@ class MvccStore {
     /// `before_flush`: see StoreHooks.
     explicit MvccStore(std::unique_ptr<OrderedStore> engine,
                        std::function<void()> before_flush = {});
+    ~MvccStore();
 
     struct Version {
         bool found = false;
@@ -142,7 +147,8 @@ class MvccStore {
     /// Rows superseded or deleted since the last collection.
     std::uint64_t garbage_estimate() const { return garbage_.load(std::memory_order_relaxed); }
 
-    OrderedStore& engine() { return *engine_; }
+    OrderedStore& engine() { return *watched_; }
+    SegmentStore& segments() { return *segments_; }
 
   private:
     friend class ApplyBatch;
@@ -150,8 +156,9 @@ class MvccStore {
     std::atomic<std::uint64_t> horizon_{0};
     std::atomic<std::uint64_t> garbage_{0};
     std::atomic<std::uint64_t> replacements_{0};
-    std::unique_ptr<OrderedStore>
-        engine_;  // last: its threads look at the horizon until it is gone
+    std::unique_ptr<OrderedStore> engine_;  // behind the horizon, at which its threads look
+    std::unique_ptr<SegmentStore> segments_;
+    std::unique_ptr<OrderedStore> watched_;
 };
 
 }  // namespace aerolith

@@ -28,8 +28,9 @@ constexpr ViewSource kViews[] = {
      "NULL::text[] AS useconfig "
      "FROM pg_catalog.pg_authid WHERE rolcanlogin"},
     {"pg_catalog", "pg_group",
-     "SELECT rolname AS groname, oid AS grosysid, NULL::oid[] AS grolist FROM pg_catalog.pg_authid "
-     "WHERE NOT rolcanlogin"},
+     "SELECT rolname AS groname, oid AS grosysid, ARRAY(SELECT m.member FROM "
+     "pg_catalog.pg_auth_members m "
+     "WHERE m.roleid = a.oid) AS grolist FROM pg_catalog.pg_authid a WHERE NOT rolcanlogin"},
     {"pg_catalog", "pg_tables",
      "SELECT n.nspname AS schemaname, c.relname AS tablename, pg_get_userbyid(c.relowner) AS "
      "tableowner, NULL::name AS tablespace, "

@@ -7,6 +7,7 @@
 #include "cluster/state_names.h"
 #include "storage/mvcc_store.h"
 #include "storage/rocks_store.h"
+#include "storage/segments/segment_store.h"
 #include "txn/cluster_node.h"
 #include "txn/data_directory.h"
 #include "txn/lone_node.h"
@@ -35,6 +36,7 @@ struct NodeStorage::Parts {
     std::optional<DataDirectory> directory;
     std::unique_ptr<LogStore> log;
     std::unique_ptr<MvccStore> store;
+    std::unique_ptr<Service> segment_builder;
     std::unique_ptr<ShardMap> shard_map;
     // Who decides: one of the two.
     std::unique_ptr<LoneNode> alone;
@@ -53,6 +55,7 @@ struct NodeStorage::Parts {
     DigestOptions digest_options(const NodeStorageOptions& options) const;
     DigestService& digests() { return cluster ? cluster->digests() : alone->digests(); }
     void make_transactions(const NodeStorageOptions& options);
+    void start_segments(const NodeStorageOptions& options);
     Status load_shard_map();
 };
 
@@ -68,6 +71,7 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
                                 const NodeStorageOptions& options) {
     log = TRY(open_segment_log(directory->log_path(), {options.log_segment_bytes, {}}, runtime));
     store = std::make_unique<MvccStore>(std::move(engine), [this] { (void)log->sync(); });
+    if (options.segment_bytes > 0) start_segments(options);
     TRY(load_shard_map());
     if (TRY(NodeIdentity(data_directory).exists(runtime.disk)))
         TRY(join_cluster(data_directory, options));
@@ -135,6 +139,18 @@ void NodeStorage::Parts::make_transactions(const NodeStorageOptions& options) {
         std::make_unique<TransactionManager>(*store, locks, commits, runtime.clock, manager);
     if (cluster) cluster->start_rows(*transactions, runtime);
     sequences = std::make_unique<SequenceManager>(source);
+}
+
+void NodeStorage::Parts::start_segments(const NodeStorageOptions& options) {
+    SegmentOptions segments{options.segment_bytes};
+    if (options.tiny_segments) {
+        segments.sizes.rows = 100;
+        segments.sizes.block_rows = 16;
+        segments.automatic = SegmentUse::kOn;
+    }
+    store->segments().enable(segments, runtime.clock, [this] { segment_builder->wake(); });
+    segment_builder = runtime.scheduler.start_service(
+        {"segments"}, [this] { return store->segments().build_next(); });
 }
 
 /// It is not written down before it says something.

@@ -28,6 +28,10 @@ struct NodeStorageOptions {
     std::size_t write_buffer_bytes = 128u << 20;
     /// 0: a quarter of the machine's memory.
     std::size_t block_cache_bytes = 0;
+    /// Memory of all column segments; 0: there are none.
+    std::size_t segment_bytes = 0;
+    /// Of a hundred rows each, which every scan builds: for tests.
+    bool tiny_segments = false;
     /// Flush, and with it bound the replay after a crash, when the log has grown by this much.
     std::size_t flush_after_log_bytes = 8u << 20;
     std::chrono::microseconds log_poll{50};

@@ -6,6 +6,7 @@
 #include "cluster/commands/write_transaction.h"
 #include "cluster/shard_map.h"
 #include "storage/mvcc_store.h"
+#include "storage/segments/segment_store.h"
 #include "txn/commit_manager.h"
 #include "txn/lock_manager.h"
 #include "txn/merged_cursor.h"
@@ -156,6 +157,20 @@ Result<std::unique_ptr<ScanCursor>> Transaction::scan(const Snapshot& snapshot, 
                                                   direction);
     }
     return cursor;
+}
+
+SegmentPiece Transaction::first_piece(const Snapshot& snapshot, const SegmentRequest& request,
+                                      const KeySpan& span) {
+    SegmentPiece piece = manager_.rows_.first_piece(request, span, snapshot.timestamp);
+    if (has_written_in(piece.span)) piece.cursor.reset();
+    if (piece.cursor && read_spans_) read_spans_->add(piece.span.start, piece.span.end);
+    return piece;
+}
+
+void Transaction::missed_segments(const SegmentRequest& request, const KeySpan& span,
+                                  std::size_t rows) {
+    // What it has written itself is about to change the span.
+    if (!has_written_in(span)) manager_.rows_.missed_segments(request, span, rows);
 }
 
 Result<std::vector<KeySpan>> Transaction::divide(const KeySpan& span, std::size_t parts) {

@@ -66,6 +66,8 @@ class TransactionManager;
 class WriteSet;
 class ReadSpans;
 class RowsAhead;
+struct SegmentPiece;
+struct SegmentRequest;
 
 /// One transaction of one session. Used by one fiber at a time; parallel readers may share get()
 /// and scan() while nothing writes. Destroying it rolls back.
@@ -115,6 +117,11 @@ class Transaction {
     Status get_ahead(const Snapshot& snapshot, std::vector<std::string> keys, RowsAhead& ahead);
     Result<std::unique_ptr<ScanCursor>> scan(const Snapshot& snapshot, KeySpan span,
                                              Direction direction = Direction::kForward);
+    /// See SegmentStore. What the transaction has written to, and what is at other nodes, has no
+    /// cursor.
+    SegmentPiece first_piece(const Snapshot& snapshot, const SegmentRequest& request,
+                             const KeySpan& span);
+    void missed_segments(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
     /// Spans that make up this one, in order, with about as many bytes of committed rows each.
     Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts);
     /// The newest version, committed or own; its row is in `out`, or the key it moved to when it is

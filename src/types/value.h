@@ -42,6 +42,17 @@ class Value {
         return value;
     }
 
+    /// As `*this = of(type, scalar)`, for loops that do little else. REQUIRES: T is no text.
+    template <class T>
+    void set(Type type, T scalar) {
+        type_ = type;
+        is_null_ = false;
+        physical_ = physical_of<T>();
+        scalar_ = Datum::of(scalar);
+    }
+    /// REQUIRES: it has bytes.
+    void append(std::string_view bytes) { bytes_ += bytes; }
+
     const Type& type() const { return type_; }
     void set_type(Type type) { type_ = type; }
     bool is_null() const { return is_null_; }

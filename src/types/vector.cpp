@@ -23,6 +23,7 @@ struct Vector::Buffer {
     std::size_t capacity;
     std::unique_ptr<std::uint64_t[]> nulls;
     bool nulls_in_use = false;
+    std::size_t dictionary_size = 0;
     std::unique_ptr<Arena> heap;
     std::vector<std::shared_ptr<const void>> kept_alive;
 };
@@ -159,6 +160,7 @@ void Vector::reset() {
     constant_ = false;
     if (buffer_ && buffer_.use_count() == 1 && buffer_->capacity >= kVectorSize) {
         buffer_->nulls_in_use = false;
+        buffer_->dictionary_size = 0;
         if (buffer_->heap) buffer_->heap->clear();
         buffer_->kept_alive.clear();
         return;
@@ -180,6 +182,21 @@ Vector Vector::slice(const SelectionPtr& selection) const {
     }
     sliced.selection_ = std::move(composed);
     return sliced;
+}
+
+void Vector::seal_as_dictionary(std::size_t entries) {
+    ASSERT(is_flat() && buffer_.use_count() == 1 && entries <= kVectorSize);
+    buffer_->dictionary_size = entries;
+}
+
+std::size_t Vector::dictionary_size() const {
+    return selection_ && buffer_ ? buffer_->dictionary_size : 0;
+}
+
+Vector Vector::dictionary() const {
+    Vector entries = *this;
+    entries.selection_.reset();
+    return entries;
 }
 
 Vector Vector::flatten(std::size_t count) const {
@@ -209,8 +226,17 @@ void copy_rows(const Vector& source, std::size_t from, std::size_t count, Vector
 
 void Chunk::select(const SelectionPtr& selection) {
     // Columns that share a selection share the composed one too: filters over joins are common.
-    for (Vector& column : columns) column = column.slice(selection);
-    size = selection->size();
+    const std::size_t count = selection->size();
+    SelectionPtr before, composed = selection;
+    for (Vector& column : columns) {
+        if (column.constant_) continue;
+        if (column.selection_ != before) {
+            before = column.selection_;
+            composed = column.slice(selection).selection_;
+        }
+        column.selection_ = composed;
+    }
+    size = count;
 }
 
 }  // namespace aerolith

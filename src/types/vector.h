@@ -93,11 +93,23 @@ class Vector final {
 
     /// The rows named by `selection`, without copying values.
     Vector slice(const SelectionPtr& selection) const;
+    /// From now on it stays as it is, and its first `entries` rows are all values or NULL: what is
+    /// known of one of them holds for all rows of all slices that name it.
+    /// REQUIRES: flat, sole holder, at most kVectorSize entries.
+    void seal_as_dictionary(std::size_t entries);
+    /// Of the dictionary that this is a slice of, view().selection being the codes; 0: it is none.
+    std::size_t dictionary_size() const;
+    /// The entries; their slice(codes()) is this again. REQUIRES: dictionary_size() > 0.
+    Vector dictionary() const;
+    const SelectionPtr& codes() const { return selection_; }
+    bool shares_buffer(const Vector& other) const { return buffer_ == other.buffer_; }
+
     /// A flat, compact copy of the first `count` rows.
     Vector flatten(std::size_t count) const;
 
   private:
     struct Buffer;
+    friend struct Chunk;
     void* writable_data();
 
     Type type_;

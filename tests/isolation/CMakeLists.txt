@@ -4,6 +4,8 @@ target_link_libraries(isolation_runner PRIVATE test_harness)
 if(TARGET aerolith)
   add_test(NAME isolation
     COMMAND isolation_runner --binary $<TARGET_FILE:aerolith> ${CMAKE_CURRENT_SOURCE_DIR})
+  add_test(NAME isolation.segments
+    COMMAND isolation_runner --binary $<TARGET_FILE:aerolith> ${CMAKE_CURRENT_SOURCE_DIR} --option=--tiny-segments)
   add_test(NAME cluster.isolation COMMAND isolation_runner --server cluster
     --binary $<TARGET_FILE:aerolith> ${CMAKE_CURRENT_SOURCE_DIR})
 endif()

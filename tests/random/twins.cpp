@@ -67,10 +67,11 @@ Answer try_out(Connection& connection, const std::string& sql) {
 
 }  // namespace
 
-Twins::Twins(const std::string& ours) {
+Twins::Twins(const std::string& ours, const std::vector<std::string>& options) {
     const bool runs = ours.find('=') != std::string::npos;
-    our_server_ = start_server(runs ? ServerChoice{.server = ours}
-                                    : ServerChoice{.server = "aerolith", .binary = ours});
+    our_server_ =
+        start_server(runs ? ServerChoice{.server = ours}
+                          : ServerChoice{.server = "aerolith", .binary = ours, .options = options});
     their_server_ = start_server({.server = "postgres"});
     ours_ = open(*our_server_);
     theirs_ = open(*their_server_);
@@ -131,7 +132,7 @@ int run_twins(int argc, char** argv, unsigned statements,
     std::printf("%u statements from seed %u on\n", count, first);
     std::fflush(stdout);
     return run_test([&] {
-        Twins twins(argv[1]);
+        Twins twins(argv[1], std::vector<std::string>(first % 2, "--tiny-segments"));
         const std::string found = twins.find_differences(prepare(twins), first, count, wanted);
         expect(found.empty(), found);
         std::printf("the same answers\n");

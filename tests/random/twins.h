@@ -14,7 +14,7 @@ namespace aerolith::testing {
 class Twins {
   public:
     /// `ours`: the program, or the connection string of one that runs.
-    explicit Twins(const std::string& ours);
+    Twins(const std::string& ours, const std::vector<std::string>& options);
 
     Connection& ours() { return *ours_; }
     Connection& theirs() { return *theirs_; }

@@ -29,6 +29,16 @@ struct AggregateFeed::Input {
 
 Status AggregateFeed::add(const Chunk& rows, const std::vector<std::uint32_t>& groups,
                           const std::vector<std::byte*>& states) {
+    if (!step_.filter && !step_.sorted() && !step_.call->distinct) {
+        std::vector<Vector> arguments;
+        for (const EvaluatorPtr& argument : step_.arguments)
+            arguments.push_back(TRY(argument->evaluate(rows)));
+        if (!step_.spec->skips_nulls || std::ranges::none_of(arguments, &Vector::has_nulls))
+            return update(arguments, groups, states);
+        Input input{rows, groups, std::move(arguments)};
+        drop_nulls(input);
+        return update(input.arguments, input.groups, states);
+    }
     Input input{rows, groups, {}};
     TRY(filter(input));
     TRY(evaluate_arguments(input));
@@ -52,18 +62,20 @@ Status AggregateFeed::filter(Input& input) const {
 
 Status AggregateFeed::evaluate_arguments(Input& input) const {
     if (input.rows.size == 0) return {};
-    bool has_nulls = false;
-    for (const EvaluatorPtr& argument : step_.arguments) {
+    for (const EvaluatorPtr& argument : step_.arguments)
         input.arguments.push_back(TRY(argument->evaluate(input.rows)));
-        has_nulls = has_nulls || input.arguments.back().has_nulls();
-    }
-    if (!step_.spec->skips_nulls || !has_nulls) return {};
-    std::vector<Vector> arguments = input.arguments;
+    if (step_.spec->skips_nulls && std::ranges::any_of(input.arguments, &Vector::has_nulls))
+        drop_nulls(input);
+    return {};
+}
+
+void AggregateFeed::drop_nulls(Input& input) {
+    std::vector<VectorView> arguments;
+    for (const Vector& argument : input.arguments) arguments.push_back(argument.view());
     input.select([&](std::uint32_t row) {
         return std::ranges::none_of(arguments,
-                                    [&](const Vector& argument) { return argument.is_null(row); });
+                                    [&](const VectorView& values) { return values.is_null(row); });
     });
-    return {};
 }
 
 Status AggregateFeed::drop_duplicates(Input& input) {
@@ -110,10 +122,16 @@ Status AggregateFeed::sort_later(const Input& input, const Selection& rows) {
 Status AggregateFeed::update(const std::vector<Vector>& arguments,
                              const std::vector<std::uint32_t>& groups,
                              const std::vector<std::byte*>& states) {
-    targets_.resize(groups.size());
-    for (std::size_t row = 0; row < groups.size(); ++row)
-        targets_[row] = states[groups[row]] + step_.state_offset;
-    TRY(step_.spec->update(context_.eval, arguments, groups.size(), targets_.data(), arena_));
+    const std::size_t count = groups.size(), offset = step_.state_offset;
+    if (states.size() == 1 && step_.spec->update_one) {
+        TRY(step_.spec->update_one(arguments, count, states[0] + offset, arena_));
+    } else {
+        targets_.resize(count);
+        std::ranges::transform(groups, targets_.begin(), [offset, of = states.data()](auto group) {
+            return of[group] + offset;
+        });
+        TRY(step_.spec->update(context_.eval, arguments, count, targets_.data(), arena_));
+    }
     return check_state_memory(arena_.bytes_reserved());
 }
 

@@ -27,6 +27,7 @@ class AggregateFeed {
     Status filter(Input& input) const;
     Status evaluate_arguments(Input& input) const;
     /// Values that a group has not seen yet; those that cannot be remembered go to the sorter.
+    static void drop_nulls(Input& input);
     Status drop_duplicates(Input& input);
     Status sort_later(const Input& input, const Selection& rows);
     Status update(const std::vector<Vector>& arguments, const std::vector<std::uint32_t>& groups,

@@ -35,8 +35,7 @@ struct AggregateInput::WithValues final : RowSink {
         for (std::size_t i = 0; i < values.size(); ++i) {
             if (input.value_slots_[i] >= input.child_width_) chunk.columns.push_back(values[i]);
         }
-        keys.encode(input.encoder_, values, chunk.size);
-        return table.push(chunk, keys);
+        return table.push_values(chunk, std::move(values), input.encoder_, keys);
     }
     const AggregateInput& input;
     const std::function<Result<GroupTable*>()>& next;

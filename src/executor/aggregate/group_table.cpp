@@ -13,6 +13,7 @@ GroupTable::GroupTable(const AggregateSteps& steps, const std::vector<Type>& gro
       value_slots_(value_slots),
       context_(context),
       budget_(context.hash_mem_bytes),
+      cache_(context.hash_mem_bytes / 4),
       values_(group_types),
       spilled_(context.temp, level, context.hash_mem_bytes) {
     for (const AggregateStep& step : steps) feeds_.emplace_back(step, arena_, context);
@@ -48,6 +49,29 @@ Result<bool> GroupTable::push(Chunk& rows, const KeyBatch& keys) {
         TRY(spilled_.add(rows, keys, there));
         rows.select(here);
     }
+    if (rows.size > 0) TRY(feed(rows));
+    return true;
+}
+
+Result<bool> GroupTable::push_values(Chunk& rows, std::vector<Vector> values,
+                                     const KeyEncoder& encoder, KeyBatch& keys) {
+    auto unknown = std::make_shared<Selection>();
+    if (frozen_ || !cache_.find(values, rows.size, size(), groups_, *unknown)) {
+        keys.encode(encoder, values, rows.size);
+        return push(rows, keys);
+    }
+    for (Vector& column : values) column = column.slice(unknown);
+    keys.encode(encoder, values, unknown->size());
+    Selection fresh;
+    for (std::size_t i = 0; std::uint32_t row : *unknown) {
+        groups_[row] = keys_.insert(keys.key(i), keys.hash(i)).id;
+        cache_.learn(row, groups_[row]);
+        ++i;
+        if (groups_[row] < states_.size()) continue;
+        states_.push_back(steps_.new_states(arena_));
+        fresh.push_back(row);
+    }
+    keep_values(rows, std::move(fresh));
     if (rows.size > 0) TRY(feed(rows));
     return true;
 }

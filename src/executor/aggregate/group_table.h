@@ -1,6 +1,7 @@
 #pragma once
 
 #include "executor/aggregate/aggregate_feed.h"
+#include "executor/aggregate/group_cache.h"
 #include "executor/spill/memory_budget.h"
 #include "executor/spill/partitions.h"
 
@@ -15,6 +16,9 @@ class GroupTable final : public KeyedTarget {
                const std::vector<std::uint32_t>& value_slots, int level, ExecContext& context);
 
     Result<bool> push(Chunk& rows, const KeyBatch& keys) override;
+    /// The same, given the `values` of the rows' groups: keys are made where they are needed.
+    Result<bool> push_values(Chunk& rows, std::vector<Vector> values, const KeyEncoder& encoder,
+                             KeyBatch& keys);
     std::uint64_t wanted() const override { return UINT64_MAX; }
     /// For an aggregation without GROUP BY.
     Result<bool> push_to_one_group(Chunk& rows);
@@ -49,6 +53,7 @@ class GroupTable final : public KeyedTarget {
     ExecContext& context_;
     MemoryBudget budget_;
     KeyTable keys_;
+    GroupCache cache_;
     Arena arena_;
     std::vector<std::byte*> states_;
     RowStore values_;

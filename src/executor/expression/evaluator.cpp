@@ -28,13 +28,22 @@ namespace {
 
 /// Rows where the boolean vector is true.
 SelectionPtr true_rows(const Vector& truth, std::size_t count) {
-    auto selection = std::make_shared<Selection>();
-    selection->reserve(count);
-    VectorView view = truth.view();
-    for (std::size_t row = 0; row < count; ++row) {
-        if (!view.is_null(row) && view.get<bool>(row))
-            selection->push_back(static_cast<std::uint32_t>(row));
-    }
+    auto selection = std::make_shared<Selection>(count);
+    const VectorView view = truth.view();
+    std::uint32_t* next = selection->data();
+    // Without a branch on the value, which nobody could predict.
+    auto gather = [&](auto is_true) {
+        for (std::uint32_t row = 0; row < count; ++row) {
+            *next = row;
+            next += is_true(row);
+        }
+    };
+    if (truth.is_flat() && !view.nulls)
+        gather([&](std::size_t row) { return view.get_at<bool>(row); });
+    else
+        gather(
+            [&](std::size_t row) { return view.is_null(row) ? 0 : view.get<std::uint8_t>(row); });
+    selection->resize(static_cast<std::size_t>(next - selection->data()));
     return selection;
 }
 
@@ -63,6 +72,10 @@ Result<SelectionPtr> Predicate::matching(const Chunk& chunk) const {
         all = std::move(everything);
     }
     return all;
+}
+
+Result<SelectionPtr> Predicate::matching_one(std::size_t condition, const Chunk& chunk) const {
+    return true_rows(TRY(conditions_[condition]->evaluate(chunk)), chunk.size);
 }
 
 Predicate::Predicate(const std::vector<ExprPtr>& conditions, ExecContext& context)

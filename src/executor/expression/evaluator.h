@@ -38,6 +38,8 @@ class Predicate {
     Result<bool> push(Chunk& chunk, PushTarget& target) const;
     /// Rows of the chunk that meet them.
     Result<SelectionPtr> matching(const Chunk& chunk) const;
+    /// Those that meet one of them.
+    Result<SelectionPtr> matching_one(std::size_t condition, const Chunk& chunk) const;
 
   private:
     std::vector<EvaluatorPtr> conditions_;

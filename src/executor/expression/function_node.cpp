@@ -1,4 +1,5 @@
 #include "common/machine.h"
+#include "executor/expression/dictionary_call.h"
 #include "executor/expression/nodes.h"
 #include "executor/expression/slices.h"
 #include "types/type_info.h"
@@ -19,6 +20,7 @@ class FunctionNode final : public Evaluator {
           slices_(physical_of_type(expr.type.oid) != Physical::kBytes &&
                   volatility_of(expr) != Volatility::kVolatile &&
                   std::ranges::any_of(expr.children, makes_bytes)),
+          by_entries_(!function_.routine && function_.spec->volatility == Volatility::kImmutable),
           out_(expr.type),
           children_(make_evaluators(expr.children, context)),
           context_(context) {
@@ -39,6 +41,11 @@ class FunctionNode final : public Evaluator {
         for (std::size_t i = 0; i < children_.size(); ++i) {
             arguments_[i] = TRY(children_[i]->evaluate(chunk));
             all_constant = all_constant && arguments_[i].is_constant();
+        }
+        if (by_entries_) {
+            if (auto values = dictionary_.values(function_, context_.eval, arguments_, chunk.size,
+                                                 out_.type()))
+                return *std::move(values);
         }
         out_.reset();
         std::size_t count = all_constant ? 1 : chunk.size;
@@ -89,6 +96,8 @@ class FunctionNode final : public Evaluator {
     const ScalarFunction& function_;
     bool volatile_;
     bool slices_;  // what it makes of long values is short
+    bool by_entries_;
+    DictionaryCall dictionary_;
     Vector out_;
     std::vector<EvaluatorPtr> children_;
     std::vector<Vector> arguments_;

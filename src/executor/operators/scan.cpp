@@ -3,6 +3,7 @@
 #include "executor/operators/key_range.h"
 #include "executor/operators/lookup_ahead.h"
 #include "executor/operators/operators.h"
+#include "executor/operators/segment_scan.h"
 #include "executor/rows/table_format.h"
 
 namespace aerolith {
@@ -18,6 +19,7 @@ class ScanOperator final : public Operator {
 
     Status run(PushTarget& target) override {
         if (node_.unique_lookup) return run_lookup(target);
+        if (!request_) request_ = segment_request(node_, context_);
         if (context_.scope && context_.scope->source == &node_) {
             TRY(run_span(*context_.part, target));
             return {};
@@ -47,6 +49,24 @@ class ScanOperator final : public Operator {
 
     /// false: the target wants no more.
     Result<bool> run_span(KeySpan span, PushTarget& target) {
+        if (!request_ || span.end.empty()) return run_rows(std::move(span), target);
+        Transaction& transaction = context_.transaction;
+        while (span.start < span.end) {
+            SegmentPiece piece = transaction.first_piece(context_.snapshot, *request_, span);
+            if (piece.cursor) {
+                if (!segments_) segments_.emplace(node_, filter_, context_);
+                if (!TRY(segments_->run(*piece.cursor, target))) return false;
+            } else {
+                rows_read_ = 0;
+                if (!TRY(run_rows(piece.span, target))) return false;
+                transaction.missed_segments(*request_, piece.span, rows_read_);
+            }
+            span.start = std::move(piece.span.end);
+        }
+        return true;
+    }
+
+    Result<bool> run_rows(KeySpan span, PushTarget& target) {
         Direction direction = node_.reverse ? Direction::kReverse : Direction::kForward;
         std::unique_ptr<ScanCursor> cursor =
             TRY(context_.transaction.scan(context_.snapshot, span, direction));
@@ -56,13 +76,14 @@ class ScanOperator final : public Operator {
             TRY(context_.eval.check_interrupts());
             TRY(cursor->next(batch_, wanted));
             if (batch_.empty()) return true;
+            rows_read_ += batch_.size();
             bool more = node_.index
                             ? TRY(fetch_rows(target))
                             : TRY(push_rows(batch_.keys(), batch_.values(), batch_.size(), target));
             if (!more) return false;
             if (batch_.size() == wanted && starts_to_borrow()) {
                 span.start = KeySpan::of_key(batch_.key(batch_.size() - 1)).end;
-                return run_span(std::move(span), target);
+                return run_rows(std::move(span), target);
             }
             wanted = std::min(kVectorSize, wanted * 8);
         }
@@ -136,6 +157,9 @@ class ScanOperator final : public Operator {
     KeyValueBatch batch_;
     RowBuffer row_;
     Chunk chunk_;
+    std::optional<SegmentRequest> request_;
+    std::optional<SegmentScan> segments_;
+    std::size_t rows_read_ = 0;
 };
 
 class VirtualScanOperator final : public Operator {

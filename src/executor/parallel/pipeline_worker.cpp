@@ -104,6 +104,8 @@ std::vector<std::string> ParallelPipeline::report() {
         for (auto& [node, counted] : worker->statistics) {
             ExecContext::NodeStatistics& total = (*context_.statistics)[node];
             total.rows += counted.rows;
+            total.blocks_read += counted.blocks_read;
+            total.blocks_skipped += counted.blocks_skipped;
             total.nanoseconds += counted.nanoseconds;
             if (counted.loops > 0) ++total.loops;
             total.first_row_nanoseconds =

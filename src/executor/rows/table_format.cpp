@@ -8,6 +8,7 @@
 #include "planner/logical/operators.h"
 #include "storage/crc32c.h"
 #include "storage/key_slot.h"
+#include "storage/segments/row_shape.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -40,6 +41,17 @@ PhysicalKind layout_kind(Physical physical) {
 //   little endian)
 constexpr char kKeyInValue = 'V';
 constexpr char kKeyInKey = 'K';
+
+std::string stored_bytes(Datum datum, Physical physical) {
+    std::string bytes;
+    dispatch_physical(physical, [&]<class T>() {
+        if constexpr (std::is_same_v<T, std::string_view>)
+            bytes = datum.as<T>();
+        else
+            append_little(bytes, datum.as<T>());
+    });
+    return bytes;
+}
 
 /// Moves the texts into the arena, side by side.
 void copy_all(std::span<std::string_view> texts, Arena& arena) {
@@ -87,14 +99,12 @@ void append_key_column(const KeyColumnFormat& format, Oid type, bool is_null, Da
 }
 
 TableFormat::TableFormat(RelationPtr table) : table_(std::move(table)) {
-    std::vector<PhysicalKind> kinds;
-    layouts_.emplace_back(std::uint16_t{0}, kinds);
+    std::vector<RowShape::Column> columns;
     live_position_.push_back(-1);
     FormatSettings settings;
     for (const ColumnDescriptor& column : table_->columns) {
         const TypeInfo& info = type_info(column.type.oid);
-        kinds.push_back(layout_kind(info.physical));
-        layouts_.emplace_back(static_cast<std::uint16_t>(column.number), kinds);
+        columns.push_back({layout_kind(info.physical)});
         live_position_.push_back(column.dropped ? -1 : static_cast<int>(live_.size()));
         if (!column.dropped) live_.push_back(column.number);
         Value missing = Value::null(column.type);
@@ -105,9 +115,11 @@ TableFormat::TableFormat(RelationPtr table) : table_(std::move(table)) {
             Datum datum =
                 info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : *parsed;
             missing = Value::from(column.type, info.physical, datum);
+            columns.back().missing = stored_bytes(datum, info.physical);
         }
         missing_.push_back(std::move(missing));
     }
+    shape_ = std::make_shared<const RowShape>(std::move(columns));
 }
 
 TableFormatPtr table_format(const RelationPtr& table) {
@@ -153,7 +165,7 @@ void TableFormat::encode_row(const Chunk& chunk, std::size_t row, std::string& o
             }
         });
     }
-    layouts_.back().encode(values, out);
+    shape_->layout(shape_->size()).encode(values, out);
 }
 
 void TableFormat::encode_key(const Chunk& chunk, std::size_t row, std::int64_t row_id,
@@ -235,11 +247,11 @@ Result<std::string> TableFormat::row_key_of(std::string_view entry_key,
 
 Result<const RowLayout*> TableFormat::layout_for(std::string_view row) const {
     std::uint16_t version = TRY(row_version(row));
-    if (version >= layouts_.size()) {
+    if (version > shape_->size()) {
         return error(SqlState::kDataCorrupted, "row of table \"{}\" has unknown layout {}",
                      table_->name, version);
     }
-    const RowLayout& layout = layouts_[version];
+    const RowLayout& layout = shape_->layout(version);
     TRY(layout.check(row));
     return &layout;
 }

@@ -12,6 +12,8 @@
 
 namespace aerolith {
 
+class RowShape;
+
 /// How rows and index entries of one table version lie in storage. A row's layout version is the
 /// number of columns (by attnum, dropped ones included) the table had when it was written: columns
 /// beyond are missing in it. Immutable; kept with the table's descriptor by the plan that uses it.
@@ -53,6 +55,8 @@ class TableFormat {
     void set_system_column(std::int16_t number, std::string_view key, std::string_view bytes,
                            std::int32_t deleter, Vector& out, std::size_t row) const;
 
+    const std::shared_ptr<const RowShape>& shape() const { return shape_; }
+
     static KeyColumnFormat key_format(const IndexColumn& column);
 
   private:
@@ -63,7 +67,7 @@ class TableFormat {
                         const std::vector<Value>& computed, std::string& out, bool& has_null) const;
 
     RelationPtr table_;
-    std::vector<RowLayout> layouts_;  // by column count
+    std::shared_ptr<const RowShape> shape_;
     std::vector<std::int16_t> live_;
     std::vector<int> live_position_;  // by attnum: position in live_, -1 dropped
     std::vector<Value> missing_;      // by attnum - 1

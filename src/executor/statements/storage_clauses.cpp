@@ -11,7 +11,7 @@ namespace {
 /// Bounds and default of one storage parameter; PostgreSQL 15 manual, CREATE TABLE and CREATE
 /// INDEX, "Storage Parameters".
 struct Parameter {
-    enum class Kind : std::uint8_t { kInteger, kBoolean, kSharding, kOther };
+    enum class Kind : std::uint8_t { kInteger, kBoolean, kSharding, kSegments, kOther };
     std::string_view name;
     Kind kind;
     std::int64_t lowest = 0, highest = 0;
@@ -44,6 +44,7 @@ constexpr Parameter kTableParameters[] = {
     {"colocated_with", Parameter::Kind::kSharding},
     {"replicas", Parameter::Kind::kSharding},
     {"placement", Parameter::Kind::kSharding},
+    {"segments", Parameter::Kind::kSegments},
     {"autovacuum_multixact_freeze_min_age", Parameter::Kind::kOther},
     {"autovacuum_multixact_freeze_max_age", Parameter::Kind::kOther},
     {"autovacuum_multixact_freeze_table_age", Parameter::Kind::kOther},
@@ -91,6 +92,11 @@ Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
             }
             return *value == (parameter.standard != 0);
         }
+        case Parameter::Kind::kSegments:
+            if (text == "auto" || parse_boolean_word(text)) return true;
+            return error(SqlState::kInvalidParameterValue,
+                         "invalid value for enum option \"{}\": {}", parameter.name, text)
+                .detail("Valid values are \"on\", \"off\", and \"auto\".");
         case Parameter::Kind::kSharding:
             return true;
         case Parameter::Kind::kOther:

@@ -21,6 +21,7 @@ struct AggregateCode {
     Status (*finish)(EvalContext&, const std::byte*, Vector&, std::size_t);
     void (*encode)(const std::byte*, std::string&) = nullptr;
     Status (*decode)(std::string_view, std::byte*, Arena&) = nullptr;
+    Status (*update_one)(std::span<const Vector>, std::size_t, std::byte*, Arena&) = nullptr;
 };
 
 namespace detail {
@@ -73,6 +74,18 @@ struct AggregateFunctions {
 
     static Status update(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                          std::byte* const* states, Arena& arena) {
+        return add_rows(arguments, count, arena,
+                        [states](std::size_t row) -> State& { return at(states[row]); });
+    }
+    static Status update_one(std::span<const Vector> arguments, std::size_t count, std::byte* state,
+                             Arena& arena) {
+        State local = at(state);  // may live in registers
+        TRY(add_rows(arguments, count, arena, [&](std::size_t) -> State& { return local; }));
+        at(state) = local;
+        return {};
+    }
+    [[gnu::always_inline]] static Status add_rows(std::span<const Vector> arguments,
+                                                  std::size_t count, Arena& arena, auto state_of) {
         VectorView views[kMaxAggregateArguments];
         bool any_nulls = false;
         for (std::size_t i = 0; i < arguments.size(); ++i) {
@@ -81,10 +94,10 @@ struct AggregateFunctions {
         }
         for (std::size_t row = 0; row < count; ++row) {
             if (any_nulls && is_null(views, arguments.size(), row)) continue;
-            if constexpr (std::is_void_v<decltype(at(states[row]).add(views, row, arena))>)
-                at(states[row]).add(views, row, arena);
+            if constexpr (std::is_void_v<decltype(state_of(row).add(views, row, arena))>)
+                state_of(row).add(views, row, arena);
             else
-                TRY(at(states[row]).add(views, row, arena));
+                TRY(state_of(row).add(views, row, arena));
         }
         return {};
     }
@@ -120,6 +133,7 @@ constexpr AggregateCode kAggregateCode = {
     detail::AggregateFunctions<State>::finish,
     detail::encoder_of<State>(),
     detail::decoder_of<State>(),
+    detail::AggregateFunctions<State>::update_one,
 };
 
 constexpr AggregateSpec aggregate(Oid oid, std::string_view signature, const AggregateCode& code,
@@ -132,6 +146,7 @@ constexpr AggregateSpec aggregate(Oid oid, std::string_view signature, const Agg
             .skips_nulls = true,
             .initialise = code.initialise,
             .update = code.update,
+            .update_one = code.update_one,
             .combine = code.combine,
             .finish = code.finish,
             .encode = code.encode,

@@ -7,6 +7,14 @@
 namespace aerolith {
 namespace {
 
+/// Whether the type's values are in the order of the C++ numbers that they are, NaN aside.
+bool has_order_of_numbers(Oid type) {
+    using namespace type_oid;
+    constexpr Oid kTypes[] = {kInt2, kInt4, kInt8,      kFloat4,     kFloat8,
+                              kDate, kTime, kTimestamp, kTimestamptz};
+    return std::ranges::count(kTypes, type) > 0;
+}
+
 /// min and max of any ordered type: the best value so far, its bytes in the arena.
 template <bool smallest>
 struct Extreme {
@@ -48,11 +56,17 @@ struct Extreme {
         const TypeInfo& type = type_info(values.type().oid);
         TRY(comparison_of(type, false));
         VectorView view = values.view();
+        const bool are_numbers = has_order_of_numbers(type.oid);
         dispatch_physical(values.physical(), [&]<class T>() {
             for (std::size_t row = 0; row < count; ++row) {
                 std::size_t index = view.index(row);
                 if (view.nulls && view.is_null_at(index)) continue;
                 State& state = at(states[row]);
+                if constexpr (std::is_arithmetic_v<T>) {
+                    const T number = view.get_at<T>(index), best = state.best.template as<T>();
+                    if (are_numbers && state.any && (smallest ? number > best : number < best))
+                        continue;
+                }
                 Datum value = Datum::of<T>(view.get_at<T>(index));
                 if (!is_better(type, value, state)) continue;
                 state.type = type.oid;

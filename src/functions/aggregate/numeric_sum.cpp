@@ -51,9 +51,7 @@ void NumericSum::add_integer(__int128 value, Arena& arena) {
     carry(of_int128(value, 0), arena);
 }
 
-void NumericSum::add(std::string_view bytes, Arena& arena) {
-    ++count;
-    Numeric value = decode_numeric(bytes);
+void NumericSum::add_any(const Numeric& value, Arena& arena) {
     if (!value.finite()) {
         if (value.nan)
             nan = true;

@@ -2,7 +2,7 @@
 
 #include "common/arena.h"
 #include "functions/function.h"
-#include "types/numeric/numeric.h"
+#include "types/numeric/small_numeric.h"
 
 namespace aerolith {
 
@@ -21,7 +21,15 @@ struct NumericSum {
         archive.bytes(carried, carried_size);
     }
 
-    void add(std::string_view bytes, Arena& arena);
+    void add(std::string_view bytes, Arena& arena) {
+        ++count;
+        const std::optional<SmallNumeric> small = SmallNumeric::decode(bytes);
+        __int128 total;
+        if (small && small->scale == scale && !__builtin_add_overflow(sum, small->value, &total))
+            sum = total;
+        else
+            add_any(decode_numeric(bytes), arena);
+    }
     void add_integer(__int128 value, Arena& arena);
     void merge(const NumericSum& other, Arena& arena);
     Numeric total() const;
@@ -29,6 +37,7 @@ struct NumericSum {
     bool special() const { return nan || positive_infinity || negative_infinity; }
 
   private:
+    void add_any(const Numeric& value, Arena& arena);
     bool add_scaled(__int128 value, int value_scale);
     void carry(const Numeric& value, Arena& arena);
 };

@@ -6,6 +6,7 @@
 #include "functions/typed_order.h"
 #include "functions/vectorise.h"
 #include "types/floating/floating.h"
+#include "types/numeric/small_numeric.h"
 #include "types/text/text.h"
 #include "types/type_info.h"
 
@@ -66,6 +67,13 @@ bool order_padded(std::string_view left, std::string_view right) {
 }
 template <class Is>
 constexpr ScalarKernel kPaddedOrder = vectorise<order_padded<Is>>;
+
+template <class Is>
+bool order_numerics(std::string_view left, std::string_view right) {
+    return Is::of(compare_numeric_bytes(left, right), 0);
+}
+template <class Is>
+constexpr ScalarKernel kNumericOrder = vectorise<order_numerics<Is>>;
 
 template <class Is>
 constexpr ScalarKernel kTypedOrder = order_typed<Is>;
@@ -305,12 +313,12 @@ constexpr FunctionSpec kComparisons[] = {
     internal(1319, "xideqint4(xid, integer) -> boolean", kOidOrder<IsEqual>),
     internal(3308, "xidneq(xid, xid) -> boolean", kOidOrder<IsNotEqual>),
     internal(3309, "xidneqint4(xid, integer) -> boolean", kOidOrder<IsNotEqual>),
-    internal(1718, "numeric_eq(numeric, numeric) -> boolean", kTypedOrder<IsEqual>),
-    internal(1719, "numeric_ne(numeric, numeric) -> boolean", kTypedOrder<IsNotEqual>),
-    internal(1722, "numeric_lt(numeric, numeric) -> boolean", kTypedOrder<IsLess>),
-    internal(1723, "numeric_le(numeric, numeric) -> boolean", kTypedOrder<IsLessEqual>),
-    internal(1720, "numeric_gt(numeric, numeric) -> boolean", kTypedOrder<IsGreater>),
-    internal(1721, "numeric_ge(numeric, numeric) -> boolean", kTypedOrder<IsGreaterEqual>),
+    internal(1718, "numeric_eq(numeric, numeric) -> boolean", kNumericOrder<IsEqual>),
+    internal(1719, "numeric_ne(numeric, numeric) -> boolean", kNumericOrder<IsNotEqual>),
+    internal(1722, "numeric_lt(numeric, numeric) -> boolean", kNumericOrder<IsLess>),
+    internal(1723, "numeric_le(numeric, numeric) -> boolean", kNumericOrder<IsLessEqual>),
+    internal(1720, "numeric_gt(numeric, numeric) -> boolean", kNumericOrder<IsGreater>),
+    internal(1721, "numeric_ge(numeric, numeric) -> boolean", kNumericOrder<IsGreaterEqual>),
     internal(350, "btint2cmp(smallint, smallint) -> integer", compare_typed),
     internal(351, "btint4cmp(integer, integer) -> integer", compare_typed),
     internal(842, "btint8cmp(bigint, bigint) -> integer", compare_typed),

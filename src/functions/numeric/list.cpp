@@ -147,9 +147,12 @@ Status apply_numeric_typmod(std::string_view value, std::int32_t typmod, std::st
 }
 
 constexpr FunctionSpec kNumericFunctions[] = {
-    internal(1724, "numeric_add(numeric, numeric) -> numeric", kNumericBinary<add_numerics>),
-    internal(1725, "numeric_sub(numeric, numeric) -> numeric", kNumericBinary<subtract_numerics>),
-    internal(1726, "numeric_mul(numeric, numeric) -> numeric", kNumericBinary<multiply_numerics>),
+    internal(1724, "numeric_add(numeric, numeric) -> numeric",
+             numeric_arithmetic<add_small, add_numerics>),
+    internal(1725, "numeric_sub(numeric, numeric) -> numeric",
+             numeric_arithmetic<subtract_small, subtract_numerics>),
+    internal(1726, "numeric_mul(numeric, numeric) -> numeric",
+             numeric_arithmetic<multiply_small, multiply_numerics>),
     internal(1727, "numeric_div(numeric, numeric) -> numeric", kNumericBinary<divide_numerics>),
     internal(1729, "numeric_mod(numeric, numeric) -> numeric", kNumericBinary<modulo_numerics>),
     internal(1739, "numeric_power(numeric, numeric) -> numeric", kNumericBinary<power_numeric>),

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "functions/vectorise.h"
-#include "types/numeric/numeric.h"
+#include "types/numeric/small_numeric.h"
 
 namespace aerolith {
 
@@ -26,6 +26,32 @@ Status numeric_binary(EvalContext& context, std::string_view left, std::string_v
     encode_numeric(TRY(fn(decode_numeric(left), decode_numeric(right))), out);
     if (left.size() + right.size() + out.size() >= kSlowNumericBytes)
         TRY(context.check_interrupts());
+    return {};
+}
+
+/// `small` does what `fn` does, where it can.
+template <auto small, auto fn>
+Status numeric_arithmetic(EvalContext& context, std::span<const Vector> arguments,
+                          std::size_t count, Vector& out) {
+    const bool has_nulls = detail::propagate_nulls(arguments, count, out);
+    const VectorView lefts = arguments[0].view(), rights = arguments[1].view();
+    auto* results = out.data<std::string_view>();
+    char* room = static_cast<char*>(out.heap().allocate(count * SmallNumeric::kMostBytes, 1));
+    std::string bytes;
+    for (std::size_t row = 0; row < count; ++row, room += SmallNumeric::kMostBytes) {
+        if (has_nulls && out.is_null(row)) continue;
+        const auto left = lefts.get<std::string_view>(row),
+                   right = rights.get<std::string_view>(row);
+        const auto l = SmallNumeric::decode(left), r = SmallNumeric::decode(right);
+        if (const auto result = l && r ? small(*l, *r) : std::nullopt) [[likely]] {
+            results[row] = result->encode(room);
+            continue;
+        }
+        bytes.clear();
+        TRY(numeric_binary<fn>(context, left, right, bytes));
+        results[row] = out.copy_bytes(bytes);
+        if (bytes.size() >= detail::kLargeValue) TRY(detail::check_vector_memory(out, count));
+    }
     return {};
 }
 

@@ -78,11 +78,4 @@ Status produce_locks(SystemViewContext& context, const VirtualTable::Emit& emit)
     return {};
 }
 
-Status produce_memory(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    NodeStorage::Statistics statistics = context.session.storage().statistics();
-    RowBuilder row("aerolith", "memory", emit);
-    TRY(row.set("area", "memtables").set("bytes", statistics.memtable_bytes).emit());
-    return row.set("area", "block cache").set("bytes", statistics.block_cache_bytes).emit();
-}
-
 }  // namespace aerolith

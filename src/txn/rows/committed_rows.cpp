@@ -1,5 +1,6 @@
 #include "txn/rows/committed_rows.h"
 
+#include "storage/segments/segment_store.h"
 #include "txn/rows/answer_question.h"
 
 namespace aerolith {
@@ -85,6 +86,23 @@ Result<bool> CommittedRows::keys_kept_since(std::string_view key, Timestamp at,
 KeySpan CommittedRows::first_piece(const KeySpan& span) const {
     if (!sources_) return span;
     return sources_->placement.first_piece(span, Direction::kForward, kNewest).span;
+}
+
+SegmentPiece CommittedRows::first_piece(const SegmentRequest& request, const KeySpan& span,
+                                        Timestamp at) {
+    if (!sources_) return store_.segments().first_piece(request, span, at);
+    const Placement& placement = sources_->placement;
+    Placement::Piece placed = placement.first_piece(span, Direction::kForward, at);
+    if (!placed.here) return {std::move(placed.span)};
+    SegmentPiece piece = store_.segments().first_piece(request, placed.span, at);
+    if (!placement.serves(piece.span, at)) piece.cursor.reset();
+    return piece;
+}
+
+void CommittedRows::missed_segments(const SegmentRequest& request, const KeySpan& span,
+                                    std::size_t rows) {
+    if (!sources_ || sources_->placement.serves(span, kNewest))
+        store_.segments().missed(request, span, rows);
 }
 
 Result<bool> CommittedRows::untouched(const KeySpan& span, CancelToken& cancel) {

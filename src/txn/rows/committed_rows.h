@@ -10,6 +10,8 @@ namespace aerolith {
 
 class PeerNetwork;
 class Replica;
+struct SegmentPiece;
+struct SegmentRequest;
 
 /// Where a node of a cluster finds rows that it does not have itself.
 struct RowSources {
@@ -46,6 +48,9 @@ class CommittedRows {
     Result<bool> untouched(const KeySpan& span, CancelToken& cancel);
     std::unique_ptr<ScanCursor> scan(KeySpan span, Timestamp at, Direction direction,
                                      CancelToken& cancel);
+    /// See SegmentStore; only of what this node has.
+    SegmentPiece first_piece(const SegmentRequest& request, const KeySpan& span, Timestamp at);
+    void missed_segments(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
     /// See MvccStore::divide; where rows lie at different nodes it is cut too.
     Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts,
                                         CancelToken& cancel);

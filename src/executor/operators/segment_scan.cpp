@@ -1,0 +1,151 @@
+#include "executor/operators/segment_scan.h"
+
+#include <numeric>
+
+#include "executor/rows/table_format.h"
+#include "types/boolean/boolean.h"
+
+namespace aerolith {
+namespace {
+
+using Comparison = OperatorSpec::Kind;
+
+/// A range of fewer rows is read before a segment is found.
+constexpr double kLeastRangeRows = 1024;
+
+bool is_integer(Oid type) {
+    return type == type_oid::kInt2 || type == type_oid::kInt4 || type == type_oid::kInt8;
+}
+
+/// Whether the values compare as the signed integers that they are stored as.
+bool compare_as_integers(Oid left, Oid right) {
+    if (is_integer(left) && is_integer(right)) return true;
+    return left == right && (left == type_oid::kDate || left == type_oid::kTime ||
+                             left == type_oid::kTimestamp || left == type_oid::kTimestamptz);
+}
+
+std::int64_t integer_of(const Value& value) {
+    if (value.type().oid == type_oid::kInt2) return value.datum().as<std::int16_t>();
+    if (value.type().oid == type_oid::kInt4 || value.type().oid == type_oid::kDate)
+        return value.datum().as<std::int32_t>();
+    return value.datum().as<std::int64_t>();
+}
+
+Comparison mirrored(Comparison kind) {
+    if (kind == Comparison::kLess) return Comparison::kGreater;
+    if (kind == Comparison::kLessEqual) return Comparison::kGreaterEqual;
+    if (kind == Comparison::kGreater) return Comparison::kLess;
+    return kind == Comparison::kGreaterEqual ? Comparison::kLessEqual : kind;
+}
+
+std::vector<std::uint32_t> slots_read(const Expr& condition, std::size_t width) {
+    std::vector<std::uint32_t> slots;
+    if (contains_kind(condition, ExprKind::kSubquery)) {
+        slots.resize(width);
+        std::iota(slots.begin(), slots.end(), 0u);
+    }
+    walk(condition, [&](const Expr& part) {
+        if (part.kind == ExprKind::kSlot && part.column() < width) slots.push_back(part.column());
+    });
+    return slots;
+}
+
+}  // namespace
+
+std::optional<SegmentRequest> segment_request(const PhysicalScan& scan,
+                                              const ExecContext& context) {
+    const IndexRange& range = scan.range;
+    const bool has_range = !range.equal.empty() || range.low || range.high;
+    if (scan.index || scan.reverse || scan.by_place ||
+        (has_range && !context.scope && scan.scanned_rows < kLeastRangeRows) ||
+        std::ranges::any_of(scan.output, [](std::int16_t number) { return number <= 0; }))
+        return std::nullopt;
+    SegmentRequest request{KeySpan::of_prefix(index_prefix(scan.table->storage)),
+                           table_format(scan.table)->shape()};
+    const std::string_view option = scan.table->option("segments");
+    if (const std::optional<bool> on = option.empty() ? std::nullopt : parse_boolean_word(option))
+        request.use = *on ? SegmentUse::kOn : SegmentUse::kOff;
+    return request;
+}
+
+SegmentScan::SegmentScan(const PhysicalScan& scan, const Predicate& filter, ExecContext& context)
+    : scan_(scan), filter_(filter), context_(context) {
+    for (const Type& type : scan.types) undecoded_.push_back(Vector::constant(Value::null(type)));
+    if (filter.is_volatile()) return;
+    for (const ExprPtr& condition : scan.filter) {
+        slots_.push_back(slots_read(*condition, scan.output.size()));
+        if (const std::optional<Bound> bound = bound_of(*condition)) bounds_.push_back(*bound);
+    }
+}
+
+std::optional<SegmentScan::Bound> SegmentScan::bound_of(const Expr& condition) {
+    if (condition.kind != ExprKind::kFunction || condition.children.size() != 2) return {};
+    const FunctionCall& call = condition.call();
+    if (!call.op || call.function->routine) return {};
+    const Expr *column = condition.children[0].get(), *value = condition.children[1].get();
+    const bool is_mirrored = value->kind == ExprKind::kSlot;
+    if (is_mirrored) std::swap(column, value);
+    if (column->kind != ExprKind::kSlot ||
+        !compare_as_integers(column->type.oid, value->type.oid) ||
+        !(value->is_constant() || value->kind == ExprKind::kParameter))
+        return {};
+    return Bound{column->column(), is_mirrored ? mirrored(call.op->kind) : call.op->kind, value};
+}
+
+bool SegmentScan::may_match() const {
+    return std::ranges::all_of(bounds_, [this](const Bound& bound) {
+        const Value& value = bound.value->is_constant()
+                                 ? bound.value->value()
+                                 : context_.parameter(bound.value->get<ParameterRef>().index);
+        if (value.is_null() || value.type().oid != bound.value->type.oid) return true;
+        const bool is_equal = bound.kind == Comparison::kEqual;
+        const bool is_less =
+            bound.kind == Comparison::kLess || bound.kind == Comparison::kLessEqual;
+        const bool is_greater =
+            bound.kind == Comparison::kGreater || bound.kind == Comparison::kGreaterEqual;
+        return batch_.may_have(column_of(bound.slot),
+                               is_equal || is_greater ? integer_of(value) : INT64_MIN,
+                               is_equal || is_less ? integer_of(value) : INT64_MAX);
+    });
+}
+
+void SegmentScan::decode(std::uint32_t slot, Chunk& chunk) const {
+    const Vector& undecoded = undecoded_[slot];
+    if (chunk.columns[slot].shares_buffer(undecoded))
+        chunk.columns[slot] =
+            batch_.column(column_of(slot), undecoded.type(), undecoded.physical());
+}
+
+Status SegmentScan::narrow(Chunk& chunk) {
+    for (std::size_t i = 0; i < slots_.size() && chunk.size > 0; ++i) {
+        for (std::uint32_t slot : slots_[i]) decode(slot, chunk);
+        const SelectionPtr passed = TRY(filter_.matching_one(i, chunk));
+        if (passed->size() == chunk.size) continue;
+        batch_.select(*passed);
+        chunk.columns = undecoded_;
+        chunk.size = batch_.size();
+    }
+    return {};
+}
+
+Result<bool> SegmentScan::run(SegmentCursor& cursor, PushTarget& target) {
+    for (;;) {
+        TRY(context_.eval.check_interrupts());
+        TRY(cursor.next(batch_));
+        if (batch_.size() == 0) return true;
+        const bool is_read = may_match();
+        if (context_.statistics) {
+            ExecContext::NodeStatistics& counted = (*context_.statistics)[&scan_];
+            ++(is_read ? counted.blocks_read : counted.blocks_skipped);
+        }
+        if (!is_read) continue;
+        Chunk chunk{undecoded_, batch_.size()};
+        TRY(narrow(chunk));
+        if (chunk.size == 0) continue;
+        for (std::uint32_t slot = 0; slot < undecoded_.size(); ++slot) decode(slot, chunk);
+        if (!TRY(filter_.is_volatile() ? filter_.push(chunk, target) : target.push(chunk)))
+            return false;
+    }
+}
+
+}  // namespace aerolith

@@ -1,0 +1,46 @@
+#pragma once
+
+#include "executor/expression/evaluator.h"
+#include "executor/operators/operator.h"
+#include "storage/segments/segment_store.h"
+
+namespace aerolith {
+
+/// What a scan asks of column segments; nothing: it reads rows only.
+std::optional<SegmentRequest> segment_request(const PhysicalScan& scan, const ExecContext& context);
+
+/// Reads segments for a scan. Blocks whose zone maps rule them out are skipped; the others have a
+/// column decoded when a condition or the output needs it, for the rows that are left by then.
+class SegmentScan {
+  public:
+    /// `filter`: the scan's.
+    SegmentScan(const PhysicalScan& scan, const Predicate& filter, ExecContext& context);
+    /// false: the target wants no more.
+    Result<bool> run(SegmentCursor& cursor, PushTarget& target);
+
+  private:
+    /// A column that a condition compares with an integer that is the same for all rows.
+    struct Bound {
+        std::uint32_t slot;
+        OperatorSpec::Kind kind;
+        const Expr* value;
+    };
+
+    static std::optional<Bound> bound_of(const Expr& condition);
+    bool may_match() const;
+    Status narrow(Chunk& chunk);
+    void decode(std::uint32_t slot, Chunk& chunk) const;
+    std::size_t column_of(std::uint32_t slot) const {
+        return static_cast<std::size_t>(scan_.output[slot]) - 1;
+    }
+
+    const PhysicalScan& scan_;
+    const Predicate& filter_;
+    ExecContext& context_;
+    std::vector<std::vector<std::uint32_t>> slots_;  // that each condition reads
+    std::vector<Bound> bounds_;
+    std::vector<Vector> undecoded_;  // by slot: a constant NULL
+    SegmentBatch batch_;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,25 @@
+#pragma once
+
+#include <string_view>
+
+#include "storage/segments/packed_integers.h"
+
+namespace aerolith {
+
+/// Byte strings side by side, to be read where they lie. Immutable.
+class PackedBytes {
+  public:
+    PackedBytes() = default;
+    explicit PackedBytes(std::span<const std::string_view> values);
+
+    std::string_view at(std::size_t i) const;
+    /// Views that live as long as this does.
+    void unpack(BlockRows rows, std::string_view* out) const;
+    std::size_t bytes() const { return bytes_.size() + starts_.bytes(); }
+
+  private:
+    std::vector<char> bytes_;
+    PackedIntegers starts_;  // and the end of the last
+};
+
+}  // namespace aerolith

@@ -1,0 +1,16 @@
+#pragma once
+
+#include <string_view>
+
+#include "storage/timestamp.h"
+
+namespace aerolith {
+
+/// A version of a row, as it is applied.
+struct RowChange {
+    std::string_view key, row;
+    Timestamp commit;
+    bool deleted = false;
+};
+
+}  // namespace aerolith

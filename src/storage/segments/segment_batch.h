@@ -1,0 +1,61 @@
+#pragma once
+
+#include "storage/segments/delta.h"
+
+namespace aerolith {
+
+/// Up to kVectorSize rows of a segment and its delta, in the order of their keys. Nothing of them is
+/// decoded before a column is asked for, and then only for the rows that are left.
+class SegmentBatch {
+  public:
+    std::size_t size() const { return count_; }
+    /// Whether a value of the column may be from `low` to `high`. REQUIRES: it has integers.
+    bool may_have(std::size_t column, std::int64_t low, std::int64_t high) const;
+    /// The vector keeps what it points to. REQUIRES: the type lies in rows as the column does.
+    Vector column(std::size_t column, Type type, Physical physical) const;
+    /// Keeps these rows. REQUIRES: they ascend.
+    void select(const Selection& rows);
+
+  private:
+    friend class SegmentCursor;
+    /// A row of the delta, in the place of whichever row of the block.
+    struct Patch {
+        std::uint32_t at;
+        std::string_view row;
+    };
+
+    BlockRows rows() const { return {from_, count_, picked_.empty() ? nullptr : picked_.data()}; }
+    Vector coded_column(std::size_t column, const Dictionary& dictionary) const;
+    void patch(std::size_t column, Vector& values) const;
+
+    SegmentPtr segment_;
+    std::shared_ptr<const Delta> delta_;
+    const Segment::Block* block_ = nullptr;
+    std::uint32_t from_ = 0, count_ = 0;
+    Selection picked_;  // empty: the rows follow each other
+    std::vector<Patch> patches_;
+};
+
+/// The rows of a span that lies within one segment, as a snapshot sees them.
+class SegmentCursor {
+  public:
+    /// REQUIRES: the snapshot is not older than the segment, and all of it has been applied.
+    SegmentCursor(SegmentPtr segment, std::shared_ptr<Delta> delta, const KeySpan& span,
+                  Timestamp at);
+    /// An empty batch is the end. Reuse it.
+    Status next(SegmentBatch& batch);
+
+  private:
+    const Delta::Change* next_change();
+    Status fill(SegmentBatch& batch, std::uint32_t end);
+
+    SegmentPtr segment_;
+    std::shared_ptr<Delta> delta_;
+    Delta::Changes all_changes_;
+    std::span<const Delta::Change> changes_;  // of the span, not yet passed
+    Timestamp at_;
+    std::uint32_t row_, end_;
+    std::size_t block_ = 0;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,208 @@
+#include "storage/segments/segment_store.h"
+
+#include <doctest/doctest.h>
+
+#include <thread>
+
+#include "runtime/random.h"
+#include "storage/memory_store.h"
+#include "storage/mvcc_store.h"
+
+namespace aerolith {
+namespace {
+
+using enum PhysicalKind;
+using Line = std::vector<std::optional<std::string>>;
+
+/// A table whose last column came later, over a store in memory.
+struct SegmentedTable {
+    explicit SegmentedTable(std::size_t segment_rows, std::size_t memory = 1u << 30) {
+        store.segments().enable({memory, {.rows = segment_rows, .block_rows = segment_rows / 4}},
+                                system_clock(), [] {});
+    }
+
+    static std::string key(std::uint64_t number) { return fmt::format("t{:05}\1", number); }
+    std::string row(Random& random) const {
+        auto bytes = [&](std::size_t size, std::uint64_t kinds) {
+            std::string value(size, '\0');
+            for (std::size_t i = random.below(size + 1); i-- > 0;)
+                value[i] = static_cast<char>(random.below(kinds));
+            return value;
+        };
+        const std::string values[] = {
+            bytes(8, 256),  bytes(2, 256), bytes(random.below(2), 2), bytes(random.below(20), 256),
+            bytes(16, 256), bytes(4, 3)};
+        const RowLayout& layout = request.shape->layout(std::size(values) - random.below(2));
+        std::vector<RowValue> fields;
+        for (std::size_t i = 0; i < layout.column_count(); ++i)
+            fields.push_back({random.below(9) == 0, values[i]});
+        std::string encoded;
+        layout.encode(fields, encoded);
+        return encoded;
+    }
+    void commit(Random& random, std::uint64_t keys, std::size_t changes) {
+        std::map<std::string, std::string> rows;
+        while (changes-- > 0) rows[key(random.below(keys))] = random.below(4) ? row(random) : "";
+        ApplyBatch batch(store, random.below(2));
+        for (const auto& [key, row] : rows) {
+            const WriteEffect effect = row.empty() ? WriteEffect::kDelete : WriteEffect::kReplace;
+            REQUIRE(batch.write(effect, key, row, {visible + 1}).ok());
+        }
+        REQUIRE(batch.commit().ok());
+        ++visible;
+    }
+
+    void read_rows(const KeySpan& span, Timestamp at, std::vector<Line>& lines) {
+        const auto cursor = store.scan(span, at, Direction::kForward);
+        for (KeyValueBatch batch; cursor->next(batch, 100).ok() && !batch.empty();) {
+            for (std::size_t i = 0; i < batch.size(); ++i) {
+                Line& line = lines.emplace_back();
+                for (std::size_t column = 0; column < request.shape->size(); ++column) {
+                    const RowValue value = request.shape->value(batch.value(i), column);
+                    line.push_back(value.is_null ? Line::value_type() : std::string(value.bytes));
+                }
+            }
+        }
+    }
+    static void read_batch(const SegmentBatch& batch, std::vector<Line>& lines) {
+        using enum Physical;
+        const std::size_t first = lines.size();
+        lines.resize(first + batch.size());
+        for (std::size_t column = 0;
+             Physical physical : {kInt64, kInt16, kBytes, kBytes, kUuid, kInt32}) {
+            const Vector values = batch.column(column++, {}, physical);
+            for (std::size_t row = 0; row < batch.size(); ++row) {
+                std::optional<std::string>& value = lines[first + row].emplace_back();
+                if (values.is_null(row)) continue;
+                dispatch_physical(physical, [&]<class T>() {
+                    if constexpr (std::is_same_v<T, std::string_view>)
+                        value = values.view().get<T>(row);
+                    else
+                        append_little(value.emplace(), values.view().get<T>(row));
+                });
+            }
+        }
+    }
+    /// Compares segments with rows; how many rows came from segments.
+    std::size_t check(KeySpan rest, Timestamp at, Random& random) {
+        std::vector<Line> wanted, got;
+        read_rows(rest, at, wanted);
+        std::size_t from_segments = 0;
+        while (rest.start < rest.end) {
+            SegmentPiece piece = store.segments().first_piece(request, rest, at);
+            rest.start = piece.span.end;
+            if (!piece.cursor) {
+                read_rows(piece.span, at, got);
+                store.segments().missed(request, piece.span, 1u << 20);
+                continue;
+            }
+            for (SegmentBatch batch; piece.cursor->next(batch).ok() && batch.size() > 0;) {
+                from_segments += batch.size();
+                check_batch(batch, random, got);
+            }
+        }
+        REQUIRE(got == wanted);
+        return from_segments;
+    }
+    static void check_batch(SegmentBatch& batch, Random& random, std::vector<Line>& got) {
+        REQUIRE(batch.size() <= kVectorSize);
+        std::vector<Line> left;
+        read_batch(batch, left);
+        got.insert(got.end(), left.begin(), left.end());
+        while (!left.empty()) {
+            if (const auto& value = left[random.below(left.size())][1])
+                REQUIRE(batch.may_have(1, signed_integer(*value), signed_integer(*value)));
+            Selection kept;
+            std::vector<Line> wanted;
+            for (std::uint32_t row = 0; row < left.size(); ++row) {
+                if (random.below(3) > 0) continue;
+                kept.push_back(row);
+                wanted.push_back(left[row]);
+            }
+            batch.select(kept);
+            left.clear();
+            if (!kept.empty()) read_batch(batch, left);
+            REQUIRE(left == wanted);
+        }
+    }
+
+    MvccStore store{std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>())};
+    SegmentRequest request{
+        KeySpan::of_prefix("t"),
+        std::make_shared<const RowShape>(std::vector<RowShape::Column>{
+            {kFixed8}, {kFixed2}, {kVariable}, {kVariable}, {kFixed16}, {kFixed4, "late"}})};
+    std::atomic<std::uint64_t> visible{0};
+};
+
+TEST_CASE("segments with their deltas have what the rows have, at every snapshot") {
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+        INFO("seed ", seed);
+        SeededRandom random(seed);
+        const bool is_large = seed == 1;  // blocks are full, and what is inserted has no room
+        const std::uint64_t keys = is_large ? 12000 : 20 + random.below(300);
+        SegmentedTable table(is_large ? 4 * kVectorSize : 64);
+        table.request.use = seed % 2 ? SegmentUse::kOn : SegmentUse::kAuto;
+        table.commit(random, keys, seed % 5 ? keys : 0);
+        std::size_t from_segments = 0;
+        for (int round = 0; round < (is_large ? 6 : 60); ++round) {
+            table.commit(random, keys, 1 + random.below(is_large ? 200 : 4));
+            if (random.below(3) == 0) table.store.segments().build_next();
+            const std::uint64_t from = random.below(keys);
+            const KeySpan some{table.key(from), table.key(from + 1 + random.below(keys))};
+            from_segments += table.check(table.request.table, {table.visible}, random);
+            from_segments += table.check(some, {1 + random.below(table.visible)}, random);
+        }
+        CHECK(from_segments > keys);
+    }
+}
+
+TEST_CASE("segments that are built while others write and read miss nothing") {
+    constexpr std::uint64_t kKeys = 400, kRowsFromSegments = 40000;
+    SegmentedTable table(128);
+    std::atomic<std::uint64_t> checks{0};
+    std::jthread writer([&](std::stop_token stop) {
+        SeededRandom random(1);
+        while (!stop.stop_requested()) {
+            if (table.visible < 4 * (checks + 50))
+                table.commit(random, kKeys, 3);
+            else
+                std::this_thread::yield();
+        }
+    });
+    std::jthread builder([&](std::stop_token stop) {
+        while (!stop.stop_requested())
+            if (!table.store.segments().build_next()) std::this_thread::yield();
+    });
+    SeededRandom random(2);
+    for (std::size_t from_segments = 0; from_segments < kRowsFromSegments; ++checks)
+        from_segments += table.check(table.request.table, {table.visible}, random);
+}
+
+TEST_CASE("segments go when rows change past them, and stay within their memory") {
+    SeededRandom random(1);
+    SegmentedTable table(64);
+    table.request.use = SegmentUse::kOn;
+    table.commit(random, 200, 400);
+    auto check_all = [&] { return table.check(table.request.table, {table.visible}, random); };
+    const std::size_t rows = check_all();
+    REQUIRE(rows > 100);
+
+    const auto batch = table.store.engine().new_batch();
+    batch->erase_range(Family::kRows, table.key(50), table.key(100));
+    REQUIRE(table.store.engine().write(*batch).ok());
+    CHECK(check_all() < rows);
+
+    ApplyBatch drop(table.store, false);
+    drop.drop_prefix("t");
+    REQUIRE(drop.commit().ok());
+    CHECK(table.store.segments().bytes() == 0);
+    CHECK(check_all() == 0);
+
+    SegmentedTable narrow(64, SegmentSizes().bytes + 1);
+    narrow.request.use = SegmentUse::kOn;
+    narrow.commit(random, 200, 400);
+    CHECK(narrow.check(narrow.request.table, {narrow.visible}, random) == 64);
+}
+
+}  // namespace
+}  // namespace aerolith

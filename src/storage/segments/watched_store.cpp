@@ -1,0 +1,131 @@
+#include "storage/segments/watched_store.h"
+
+#include "storage/segments/segment_store.h"
+
+namespace aerolith {
+namespace {
+
+/// From the least to the greatest key of the rows that were written.
+class WrittenSpan {
+  public:
+    void add(Family family, std::string_view start, std::string_view end) {
+        if (family != Family::kRows) return;
+        if (!span_) span_ = KeySpan{std::string(start), std::string(end)};
+        if (start < span_->start) span_->start = start;
+        if (end.empty() || (!span_->end.empty() && end > span_->end)) span_->end = end;
+    }
+    void add(Family family, std::string_view key) {
+        if (family == Family::kRows) add(family, key, KeySpan::of_key(key).end);
+    }
+    void tell(SegmentStore& segments) const {
+        if (span_) segments.forget(*span_);
+    }
+
+  private:
+    std::optional<KeySpan> span_;
+};
+
+struct WatchedBatch final : StoreBatch {
+    explicit WatchedBatch(std::unique_ptr<StoreBatch> batch) : batch(std::move(batch)) {}
+    void put(Family family, std::string_view key, std::string_view value,
+             std::string_view more) override {
+        written.add(family, key);
+        batch->put(family, key, value, more);
+    }
+    void erase(Family family, std::string_view key) override {
+        written.add(family, key);
+        batch->erase(family, key);
+    }
+    void erase_range(Family family, std::string_view start, std::string_view end) override {
+        written.add(family, start, end);
+        batch->erase_range(family, start, end);
+    }
+    void clear() override {
+        written = {};
+        batch->clear();
+    }
+
+    std::unique_ptr<StoreBatch> batch;
+    WrittenSpan written;
+};
+
+class WatchedLoad final : public StoreLoad {
+  public:
+    WatchedLoad(std::unique_ptr<StoreLoad> load, SegmentStore& segments)
+        : load_(std::move(load)), segments_(segments) {}
+    Status put(Family family, std::string_view key, std::string_view value) override {
+        written_.add(family, key);
+        return load_->put(family, key, value);
+    }
+    Status finish() override {
+        Status status = load_->finish();
+        written_.tell(segments_);
+        return status;
+    }
+
+  private:
+    std::unique_ptr<StoreLoad> load_;
+    SegmentStore& segments_;
+    WrittenSpan written_;
+};
+
+class WatchedStore final : public OrderedStore {
+  public:
+    WatchedStore(OrderedStore& store, SegmentStore& segments)
+        : store_(store), segments_(segments) {}
+
+    std::unique_ptr<StoreBatch> new_batch() override {
+        return std::make_unique<WatchedBatch>(store_.new_batch());
+    }
+    Status write(StoreBatch& batch) override {
+        auto& watched = static_cast<WatchedBatch&>(batch);
+        Status status = store_.write(*watched.batch);
+        watched.written.tell(segments_);
+        return status;
+    }
+    std::unique_ptr<StoreLoad> new_load() override {
+        return std::make_unique<WatchedLoad>(store_.new_load(), segments_);
+    }
+
+    void set_hooks(StoreHooks hooks) override { store_.set_hooks(std::move(hooks)); }
+    Result<bool> get(Family family, std::string_view key, std::string& value) override {
+        return store_.get(family, key, value);
+    }
+    Result<bool> get_durable(Family family, std::string_view key, std::string& value) override {
+        return store_.get_durable(family, key, value);
+    }
+    std::unique_ptr<StoreIterator> iterate(Family family, std::string_view lower,
+                                           std::string_view upper, Caching caching) override {
+        return store_.iterate(family, lower, upper, caching);
+    }
+    std::vector<StoreFile> files() override { return store_.files(); }
+    Status verify(const StoreFile& file) override { return store_.verify(file); }
+    Status flush() override { return store_.flush(); }
+    Status compact(Family family, std::string_view lower, std::string_view upper,
+                   std::atomic<bool>* cancelled) override {
+        return store_.compact(family, lower, upper, cancelled);
+    }
+    Status health() override { return store_.health(); }
+    StoreStatistics statistics() override { return store_.statistics(); }
+    std::uint64_t approximate_bytes(Family family, std::string_view lower,
+                                    std::string_view upper) override {
+        return store_.approximate_bytes(family, lower, upper);
+    }
+    Result<std::vector<std::string>> split_keys(Family family, std::string_view lower,
+                                                std::string_view upper,
+                                                std::size_t parts) override {
+        return store_.split_keys(family, lower, upper, parts);
+    }
+
+  private:
+    OrderedStore& store_;
+    SegmentStore& segments_;
+};
+
+}  // namespace
+
+std::unique_ptr<OrderedStore> watch_store(OrderedStore& store, SegmentStore& segments) {
+    return std::make_unique<WatchedStore>(store, segments);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,22 @@
+#include "session/session_impl.h"
+#include "storage/segments/segment_store.h"
+#include "sysviews/aerolith/relations_by_prefix.h"
+#include "sysviews/row_builder.h"
+#include "sysviews/sources.h"
+
+namespace aerolith {
+
+/// This node's column segments of the tables of the session's database, in the order of their keys.
+Status produce_segments(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("aerolith", "segments", emit);
+    const auto relations = relations_by_prefix(context.session.catalog());
+    for (const SegmentStore::Line& line : context.session.storage().store().segments().list()) {
+        const auto relation = relations.find(line.span.start.substr(0, sizeof(IndexId)));
+        if (relation == relations.end()) continue;
+        row.set("relation", relation->second).set("rows", line.rows).set("bytes", line.bytes);
+        TRY(row.set("changes", line.changes).set("scans", line.scans).emit());
+    }
+    return {};
+}
+
+}  // namespace aerolith

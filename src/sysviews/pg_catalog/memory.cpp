@@ -1,0 +1,49 @@
+#include "session/session_impl.h"
+#include "storage/segments/segment_store.h"
+#include "sysviews/row_builder.h"
+#include "sysviews/sources.h"
+
+namespace aerolith {
+namespace {
+
+/// What all sessions share, in bytes.
+std::vector<std::pair<std::string_view, std::uint64_t>> shared_areas(NodeStorage& storage) {
+    const NodeStorage::Statistics statistics = storage.statistics();
+    return {{"memtables", statistics.memtable_bytes},
+            {"column segments", storage.store().segments().bytes()},
+            {"block cache", statistics.block_cache_bytes}};
+}
+
+}  // namespace
+
+Status produce_memory(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("aerolith", "memory", emit);
+    for (const auto& [area, bytes] : shared_areas(context.session.storage()))
+        TRY(row.set("area", area).set("bytes", bytes).emit());
+    return {};
+}
+
+Status produce_pg_shmem_allocations(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_shmem_allocations", emit);
+    for (const auto& [area, bytes] : shared_areas(context.session.storage()))
+        TRY(row.set("name", area).set("size", bytes).set("allocated_size", bytes).emit());
+    return {};
+}
+
+/// What is counted of a session: the writes of its transaction, and what its statement has taken.
+Status produce_pg_backend_memory_contexts(SystemViewContext& context,
+                                          const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_backend_memory_contexts", emit);
+    auto set_bytes = [&](std::int64_t bytes) -> RowBuilder& {
+        return row.set("total_bytes", bytes).set("used_bytes", bytes).set("free_bytes", 0);
+    };
+    set_bytes(static_cast<std::int64_t>(context.session.transaction().write_bytes()));
+    TRY(row.set("name", "TopTransactionContext").set("level", 0).emit());
+    set_bytes(std::max<std::int64_t>(context.session.use().bytes.load(), 0));
+    return row.set("name", "PortalContext")
+        .set("parent", "TopTransactionContext")
+        .set("level", 1)
+        .emit();
+}
+
+}  // namespace aerolith
