@@ -12,57 +12,111 @@ namespace {
 
 using Names = std::vector<std::string>;
 
-std::string_view join_prefix(JoinKind kind) {
+std::string_view join_name(JoinKind kind) {
     switch (kind) {
         case JoinKind::kInner:
-            return "";
+            break;
         case JoinKind::kLeft:
-            return " Left";
+            return "Left";
         case JoinKind::kRight:
-            return " Right";
+            return "Right";
         case JoinKind::kFull:
-            return " Full";
+            return "Full";
         case JoinKind::kSemi:
-            return " Semi";
+            return "Semi";
         case JoinKind::kAnti:
-            return " Anti";
+            return "Anti";
     }
-    return "";
+    return "Inner";
+}
+
+void identify(ExplainedNode& out, std::string name, std::string_view value) {
+    out.identity.emplace_back(std::move(name), JsonTree::string(value));
+}
+
+/// `title`: where it is more than the type.
+void name_node(ExplainedNode& out, std::string_view type, std::string_view title = {},
+               bool is_parallel = false) {
+    out.title = fmt::format("{}{}", is_parallel ? "Parallel " : "", title.empty() ? type : title);
+    identify(out, "Node Type", type);
+    out.identity.emplace_back("Parallel Aware", JsonTree::boolean(is_parallel));
+}
+
+void name_target(ExplainedNode& out, std::string kind, std::string_view name,
+                 std::string_view alias) {
+    out.title += fmt::format(" on {}", name);
+    if (alias != name) out.title += fmt::format(" {}", alias);
+    identify(out, std::move(kind), name);
+    identify(out, "Alias", alias);
+}
+
+void name_aggregate(ExplainedNode& out, bool has_groups, std::string_view mode = {}) {
+    name_node(
+        out, "Aggregate",
+        fmt::format("{}{}{}Aggregate", mode, mode.empty() ? "" : " ", has_groups ? "Hash" : ""));
+    identify(out, "Strategy", has_groups ? "Hashed" : "Plain");
+    identify(out, "Partial Mode", mode.empty() ? "Simple" : mode);
+}
+
+Names printed(const std::vector<ExprPtr>& exprs, const Names& names) {
+    Names texts;
+    for (const ExprPtr& expr : exprs) texts.push_back(print_expr(*expr, names));
+    return texts;
+}
+
+void add_list(ExplainedNode& out, std::string label, const Names& texts) {
+    if (texts.empty()) return;
+    JsonTree& list = out.details.emplace_back(std::move(label), JsonTree::array()).second;
+    for (const std::string& text : texts) list.items.push_back(JsonTree::string(text));
+}
+
+void add_conditions(ExplainedNode& out, std::string label, const Names& conditions) {
+    if (conditions.empty()) return;
+    const std::string all = fmt::format("{}", fmt::join(conditions, " AND "));
+    out.details.emplace_back(std::move(label),
+                             JsonTree::string(conditions.size() > 1 ? "(" + all + ")" : all));
+}
+
+void add_division(ExplainedNode& out, const Division& division) {
+    if (division.workers > 0)
+        out.details.emplace_back("Workers Planned",
+                                 JsonTree::number(std::to_string(division.workers)));
+    if (division.nodes > 0)
+        out.details.emplace_back("Nodes Planned",
+                                 JsonTree::number(std::to_string(division.nodes + 1)));
+}
+
+ExplainedNode estimated(const PhysicalNode& plan, double startup_cost) {
+    ExplainedNode out{.startup_cost = startup_cost, .cost = plan.cost, .rows = plan.rows};
+    for (const Type& type : plan.types) {
+        const TypeInfo& info = type_info(type.oid);
+        out.width += info.length > 0 ? info.length : 32;
+    }
+    return out;
 }
 
 class Explainer {
   public:
-    Explainer(const ExplainOptions& options,
-              const std::function<Measured(const PhysicalNode&)>& measured)
-        : options_(options), measured_(measured) {}
+    Explainer(bool verbose, const Measure& measure) : verbose_(verbose), measure_(measure) {}
 
-    /// Adds the node and those below; returns the names of its slots.
-    Names node(const PhysicalNode& plan, int depth) {
-        std::size_t header = lines.size();
-        lines.emplace_back();
-        std::vector<std::string> details;
-        std::size_t place = lines.size();
-        Names names = describe(plan, depth, details);
-        if (options_.verbose && std::ranges::any_of(names, std::not_fn(&std::string::empty)))
-            details.insert(details.begin(), fmt::format("Output: {}", fmt::join(names, ", ")));
-        std::string indent =
-            depth == 0 ? "" : std::string(static_cast<std::size_t>(depth) * 6 - 4, ' ') + "->  ";
-        std::string detail_indent(static_cast<std::size_t>(depth) * 6 + 2, ' ');
-        lines[header] = indent + title_ + cost(plan) + summary(plan);
+    /// Adds the node to the parent's children; returns the names of its slots.
+    Names add(const PhysicalNode& plan, ExplainedNode& parent) {
+        ExplainedNode out = estimated(plan, plan.startup_cost);
+        out.measured = measured(plan);
+        Names names = describe(plan, out);
+        if (verbose_ && std::ranges::any_of(names, std::not_fn(&std::string::empty))) {
+            add_list(out, "Output", names);
+            std::rotate(out.details.begin(), out.details.end() - 1, out.details.end());
+        }
         for (const PhysicalNode* shown = &plan; !notes_are_below(*shown); shown = &shown->child()) {
-            std::vector<std::string> notes = measured_(*shown).notes;
-            details.insert(details.end(), notes.begin(), notes.end());
+            add_notes(*shown, out);
             if (shown->kind != PlanKind::kProject && shown->kind != PlanKind::kFilter &&
                 shown->kind != PlanKind::kExchange)
                 break;
         }
-        for (std::string& detail : details) detail.insert(0, detail_indent);
-        lines.insert(lines.begin() + static_cast<std::ptrdiff_t>(place), details.begin(),
-                     details.end());
+        parent.children.push_back(std::move(out));
         return names;
     }
-
-    std::vector<std::string> lines;
 
   private:
     /// Their notes belong to a node of PostgreSQL's that is none of ours.
@@ -71,118 +125,74 @@ class Explainer {
                (plan.kind == PlanKind::kAggregate &&
                 static_cast<const PhysicalAggregate&>(plan).division.any());
     }
-
+    void add_notes(const PhysicalNode& plan, ExplainedNode& out) const {
+        if (const std::optional<Measured> known = measure_(plan))
+            out.notes.insert(out.notes.end(), known->notes.begin(), known->notes.end());
+    }
     /// An exchange's rows are those of the node that is shown for it.
-    std::string summary(const PhysicalNode& plan) const {
-        return measured_(plan.kind == PlanKind::kExchange ? plan.child() : plan).summary;
+    std::optional<Measured> measured(const PhysicalNode& plan) const {
+        return measure_(plan.kind == PlanKind::kExchange ? plan.child() : plan);
     }
 
-    std::string cost(const PhysicalNode& plan) const { return cost(plan, plan.startup_cost); }
-    std::string cost(const PhysicalNode& plan, double startup_cost) const {
-        if (!options_.costs) return "";
-        double width = 0;
-        for (const Type& type : plan.types) {
-            const TypeInfo& info = type_info(type.oid);
-            width += info.length > 0 ? info.length : 32;
-        }
-        return fmt::format("  (cost={:.2f}..{:.2f} rows={:.0f} width={:.0f})", startup_cost,
-                           plan.cost, plan.rows, width);
-    }
-    static void add(std::vector<std::string>& details, std::string_view label,
-                    const std::vector<ExprPtr>& conditions, const Names& names) {
-        if (conditions.empty()) return;
-        std::string text;
-        for (const ExprPtr& condition : conditions)
-            text += (text.empty() ? "" : " AND ") + print_expr(*condition, names);
-        details.push_back(conditions.size() > 1 ? fmt::format("{}: ({})", label, text)
-                                                : fmt::format("{}: {}", label, text));
-    }
-    static void add(std::vector<std::string>& details, const Division& division) {
-        if (division.workers > 0)
-            details.push_back(fmt::format("Workers Planned: {}", division.workers));
-        if (division.nodes > 0)
-            details.push_back(fmt::format("Nodes Planned: {}", division.nodes + 1));
-    }
-    static std::string list(const std::vector<ExprPtr>& exprs, const Names& names) {
-        std::string text;
-        for (const ExprPtr& expr : exprs)
-            text += (text.empty() ? "" : ", ") + print_expr(*expr, names);
-        return text;
-    }
-
-    Names describe(const PhysicalNode& plan, int depth, std::vector<std::string>& details) {
+    Names describe(const PhysicalNode& plan, ExplainedNode& out) {
         switch (plan.kind) {
             case PlanKind::kScan:
-                return scan(static_cast<const PhysicalScan&>(plan), details);
+                return scan(static_cast<const PhysicalScan&>(plan), out);
             case PlanKind::kVirtualScan: {
                 const auto& node = static_cast<const PhysicalVirtualScan&>(plan);
                 Names names;
                 for (std::int16_t column : node.output)
                     names.push_back(node.table->columns[static_cast<std::size_t>(column) - 1].name);
-                title_ = "Seq Scan on " + node.table->name +
-                         (node.alias != node.table->name ? " " + node.alias : "");
-                add(details, "Filter", node.filter, names);
+                name_node(out, "Seq Scan");
+                name_target(out, "Relation Name", node.table->name, node.alias);
+                add_conditions(out, "Filter", printed(node.filter, names));
                 return names;
             }
-            case PlanKind::kProject: {
-                // A projection is not a node of PostgreSQL's plans: its child stands for it.
-                const auto& node = static_cast<const PhysicalProject&>(plan);
-                Names below = describe(node.child(), depth, details);
-                Names names;
-                for (const ExprPtr& expr : node.exprs) names.push_back(print_expr(*expr, below));
-                return names;
-            }
+            case PlanKind::kProject:  // not a node of PostgreSQL's plans: its child stands for it
+                return printed(static_cast<const PhysicalProject&>(plan).exprs,
+                               describe(plan.child(), out));
             case PlanKind::kExchange:  // nor is it one of these
-                return describe(plan.child(), depth, details);
+                return describe(plan.child(), out);
             case PlanKind::kFilter: {
-                const auto& node = static_cast<const PhysicalFilter&>(plan);
-                Names names = describe(node.child(), depth, details);
-                add(details, "Filter", node.conditions, names);
+                Names names = describe(plan.child(), out);
+                add_conditions(out, "Filter",
+                               printed(static_cast<const PhysicalFilter&>(plan).conditions, names));
                 return names;
             }
             case PlanKind::kHashJoin:
-                return hash_join(static_cast<const PhysicalHashJoin&>(plan), depth, details);
+                return hash_join(static_cast<const PhysicalHashJoin&>(plan), out);
             case PlanKind::kNestedLoopJoin: {
                 const auto& node = static_cast<const PhysicalNestedLoopJoin&>(plan);
-                Names names = node_below(node.child(0), depth),
-                      right = node_below(node.child(1), depth);
-                names.insert(names.end(), right.begin(), right.end());
-                title_ = fmt::format("Nested Loop{}{}", join_prefix(node.join),
-                                     node.join == JoinKind::kInner ? "" : " Join");
-                add(details, "Join Filter", node.conditions, names);
-                if (node.join == JoinKind::kSemi || node.join == JoinKind::kAnti)
-                    names.resize(node.columns.size());
-                return names;
+                Names left = add(node.child(0), out), right = add(node.child(1), out);
+                name_node(out, "Nested Loop");
+                return join(node.join, node.conditions, std::move(left), right, out);
             }
             case PlanKind::kAggregate:
-                return aggregate(static_cast<const PhysicalAggregate&>(plan), depth, details);
-            case PlanKind::kGather: {
-                const auto& node = static_cast<const PhysicalGather&>(plan);
-                divide(node.child());
-                Names names = node_below(node.child(), depth);
-                title_ = "Gather";
-                add(details, node.division);
-                return names;
-            }
+                return aggregate(static_cast<const PhysicalAggregate&>(plan), out);
+            case PlanKind::kGather:
+                name_node(out, "Gather");
+                add_division(out, static_cast<const PhysicalGather&>(plan).division);
+                divide(plan.child());
+                return add(plan.child(), out);
             case PlanKind::kDistinct: {
                 const auto& node = static_cast<const PhysicalDistinct&>(plan);
-                Names names = node_below(node.child(), depth);
-                title_ = node.sorted ? "Unique" : "HashAggregate";
-                if (!node.sorted) details.push_back("Group Key: " + list(node.keys, names));
+                Names names = add(node.child(), out);
+                node.sorted ? name_node(out, "Unique") : name_aggregate(out, true);
+                if (!node.sorted) add_list(out, "Group Key", printed(node.keys, names));
                 return names;
             }
             case PlanKind::kSort:
-                return sort(static_cast<const PhysicalSort&>(plan), depth, details);
+                return sort(static_cast<const PhysicalSort&>(plan), out);
             case PlanKind::kUpdate:
-                return modify(static_cast<const PhysicalModify&>(plan), "Update", depth);
+                return modify(static_cast<const PhysicalModify&>(plan), "Update", out);
             case PlanKind::kDelete:
-                return modify(static_cast<const PhysicalModify&>(plan), "Delete", depth);
+                return modify(static_cast<const PhysicalModify&>(plan), "Delete", out);
             case PlanKind::kInsert:
-                return modify(static_cast<const PhysicalModify&>(plan), "Insert", depth);
+                return modify(static_cast<const PhysicalModify&>(plan), "Insert", out);
             case PlanKind::kMerge:
-                return modify(static_cast<const PhysicalModify&>(plan), "Merge", depth);
+                return modify(static_cast<const PhysicalModify&>(plan), "Merge", out);
             default:
-                return plain(plan, depth);
+                return plain(plan, out);
         }
     }
 
@@ -193,206 +203,203 @@ class Explainer {
         for (const PhysicalPtr& side : source->children) divide(side->child());
     }
 
-    Names node_below(const PhysicalNode& child, int depth) { return node(child, depth + 1); }
-
-    Names scan(const PhysicalScan& node, std::vector<std::string>& details) {
+    Names scan(const PhysicalScan& node, ExplainedNode& out) const {
         Names names;
         for (std::int16_t column : node.output)
             names.push_back(column == kRowKeyColumn ? "ctid"
                             : column < 0            ? std::string(system_column(column).name)
                                                     : node.table->column(column).name);
-        bool ranged = !node.range.equal.empty() || node.range.low || node.range.high ||
-                      node.range.next_is_null;
-        std::string target =
-            node.table->name + (node.alias != node.table->name ? " " + node.alias : "");
+        const bool ranged = !node.range.equal.empty() || node.range.low || node.range.high ||
+                            node.range.next_is_null;
         if (node.by_place) {
-            title_ = "Tid Scan on " + target;
-        } else if (node.search) {
-            title_ = fmt::format("Inverted Index Scan using {} on {}", node.index->name, target);
+            name_node(out, "Tid Scan");
         } else if (node.index || ranged || node.reverse) {
-            const IndexDescriptor* key = node.index ? node.index : node.table->primary_key();
-            title_ = fmt::format("Index Scan{} using {} on {}", node.reverse ? " Backward" : "",
-                                 key ? key->name : "row id", target);
+            const IndexDescriptor* index = node.index ? node.index : node.table->primary_key();
+            const std::string name = index ? index->name : "row id";
+            name_node(out, node.search ? "Inverted Index Scan" : "Index Scan");
+            out.title += fmt::format("{} using {}", node.reverse ? " Backward" : "", name);
+            identify(out, "Scan Direction", node.reverse ? "Backward" : "Forward");
+            identify(out, "Index Name", name);
         } else {
-            title_ = parallel_prefix(node) + "Seq Scan on " + target;
+            name_node(out, "Seq Scan", {}, divided_.contains(&node));
         }
-        add(details, node.by_place ? "TID Cond" : "Index Cond", node.index_conditions, names);
-        add(details, "Filter", node.search ? node.search->other_conditions : node.filter, names);
+        name_target(out, "Relation Name", node.table->name, node.alias);
+        add_conditions(out, node.by_place ? "TID Cond" : "Index Cond",
+                       printed(node.index_conditions, names));
+        add_conditions(out, "Filter",
+                       printed(node.search ? node.search->other_conditions : node.filter, names));
         return names;
     }
 
-    Names sort(const PhysicalSort& node, int depth, std::vector<std::string>& details) {
-        bool parallel = node.division.any();
-        std::size_t below = lines.size();
-        if (parallel) divide(node.child());
-        Names names = node_below(node.child(), parallel ? depth + 1 : depth);
-        std::string keys;
-        for (const SortKey& key : node.keys) {
-            keys += (keys.empty() ? "" : ", ") + print_expr(*key.expr, names) +
-                    (key.descending ? " DESC" : "");
-            if (key.nulls_first != key.descending)
-                keys += key.nulls_first ? " NULLS FIRST" : " NULLS LAST";
-        }
-        title_ = parallel ? "Gather Merge" : "Sort";
-        if (!parallel) {
-            details.push_back("Sort Key: " + keys);
-            return names;
-        }
-        add(details, node.division);
-        std::string indent(static_cast<std::size_t>(depth) * 6 + 2, ' ');
-        std::vector<std::string> between = {indent + "->  Sort" + cost(node, node.child().cost),
-                                            indent + "      Sort Key: " + keys};
-        lines.insert(lines.begin() + static_cast<std::ptrdiff_t>(below), between.begin(),
-                     between.end());
-        return names;
-    }
-
-    Names aggregate(const PhysicalAggregate& node, int depth, std::vector<std::string>& details) {
-        std::string_view kind = node.groups.empty() ? "Aggregate" : "HashAggregate";
-        std::size_t partial = lines.size();
-        Names below;
+    Names sort(const PhysicalSort& node, ExplainedNode& out) {
+        ExplainedNode* sorting = &out;
         if (node.division.any()) {
+            name_node(out, "Gather Merge");
+            add_division(out, node.division);
             divide(node.child());
-            below = node_below(node.child(), depth + 2);
-        } else {
-            below = node_below(node.child(), depth);
+            sorting = &out.children.emplace_back(estimated(node, node.child().cost));
         }
-        std::string key = node.groups.empty() ? "" : "Group Key: " + list(node.groups, below);
+        Names names = add(node.child(), *sorting), keys;
+        for (const SortKey& key : node.keys) {
+            keys.push_back(print_expr(*key.expr, names) + (key.descending ? " DESC" : ""));
+            if (key.nulls_first != key.descending)
+                keys.back() += key.nulls_first ? " NULLS FIRST" : " NULLS LAST";
+        }
+        name_node(*sorting, "Sort");
+        add_list(*sorting, "Sort Key", keys);
+        return names;
+    }
+
+    Names aggregate(const PhysicalAggregate& node, ExplainedNode& out) {
+        const bool has_groups = !node.groups.empty();
+        ExplainedNode* first = &out;
+        name_aggregate(out, has_groups, node.division.any() ? "Finalize" : "");
         if (node.division.any()) {
-            std::string indent(static_cast<std::size_t>(depth) * 6 + 2, ' '),
-                deeper = indent + "      ";
-            std::vector<std::string> between = {indent + "->  Gather" +
-                                                cost(node, node.child().cost)};
-            std::vector<std::string> notes;
-            add(notes, node.division);
-            for (std::string& note : measured_(node).notes) notes.push_back(std::move(note));
-            for (const std::string& note : notes) between.push_back(deeper + note);
-            between.push_back(
-                fmt::format("{}->  Partial {}{}", deeper, kind, cost(node, node.child().cost)));
-            if (!key.empty()) between.push_back(deeper + "      " + key);
-            lines.insert(lines.begin() + static_cast<std::ptrdiff_t>(partial), between.begin(),
-                         between.end());
+            ExplainedNode& gather = out.children.emplace_back(estimated(node, node.child().cost));
+            name_node(gather, "Gather");
+            add_division(gather, node.division);
+            add_notes(node, gather);
+            divide(node.child());
+            first = &gather.children.emplace_back(estimated(node, node.child().cost));
+            name_aggregate(*first, has_groups, "Partial");
         }
-        title_ = fmt::format("{}{}", node.division.any() ? "Finalize " : "", kind);
-        if (!key.empty()) details.push_back(key);
-        Names names;
-        for (const ExprPtr& group : node.groups) names.push_back(print_expr(*group, below));
-        for (const ExprPtr& call : node.aggregates) names.push_back(print_expr(*call, below));
+        const Names below = add(node.child(), *first);
+        Names names = printed(node.groups, below);
+        add_list(out, "Group Key", names);
+        if (first != &out) add_list(*first, "Group Key", names);
+        std::ranges::move(printed(node.aggregates, below), std::back_inserter(names));
         return names;
     }
 
-    Names hash_join(const PhysicalHashJoin& node, int depth, std::vector<std::string>& details) {
-        Names left = node_below(node.child(0), depth), right = hash_below(node, depth + 1);
-        std::string keys;
-        for (std::size_t i = 0; i < node.left_keys.size(); ++i) {
-            keys +=
-                fmt::format("{}({} = {})", i ? " AND " : "", print_expr(*node.left_keys[i], left),
-                            print_expr(*node.right_keys[i], right));
-        }
-        title_ = fmt::format("{}Hash{} Join", parallel_prefix(node), join_prefix(node.join));
-        details.push_back("Hash Cond: " + (node.left_keys.size() > 1 ? "(" + keys + ")" : keys));
-        Names names = left;
+    static Names join(JoinKind kind, const std::vector<ExprPtr>& conditions, Names names,
+                      const Names& right, ExplainedNode& out) {
+        if (out.title.ends_with(" Join") && kind != JoinKind::kInner)
+            out.title.resize(out.title.rfind(' '));
+        if (kind != JoinKind::kInner) out.title += fmt::format(" {} Join", join_name(kind));
+        identify(out, "Join Type", join_name(kind));
+        const std::size_t left = names.size();
         names.insert(names.end(), right.begin(), right.end());
-        add(details, "Join Filter", node.conditions, names);
-        if (node.join == JoinKind::kSemi || node.join == JoinKind::kAnti) names.resize(left.size());
+        add_conditions(out, "Join Filter", printed(conditions, names));
+        if (kind == JoinKind::kSemi || kind == JoinKind::kAnti) names.resize(left);
         return names;
     }
 
-    std::string parallel_prefix(const PhysicalNode& node) const {
-        return divided_.contains(&node) ? "Parallel " : "";
+    Names hash_join(const PhysicalHashJoin& node, ExplainedNode& out) {
+        Names left = add(node.child(0), out);
+        ExplainedNode& hash =
+            out.children.emplace_back(estimated(node.child(1), node.child(1).cost));
+        hash.measured = measured(node.child(1));
+        name_node(hash, "Hash", {}, divided_.contains(&node));
+        add_notes(node, hash);
+        const Names right = add(node.child(1), hash);
+        Names keys;
+        for (std::size_t i = 0; i < node.left_keys.size(); ++i)
+            keys.push_back(fmt::format("({} = {})", print_expr(*node.left_keys[i], left),
+                                       print_expr(*node.right_keys[i], right)));
+        name_node(out, "Hash Join", {}, divided_.contains(&node));
+        add_conditions(out, "Hash Cond", keys);
+        return join(node.join, node.conditions, std::move(left), right, out);
     }
 
-    /// The hash table is a node of its own in PostgreSQL's plans.
-    Names hash_below(const PhysicalHashJoin& join, int depth) {
-        const PhysicalNode& child = join.child(1);
-        std::string indent(static_cast<std::size_t>(depth) * 6 - 4, ' ');
-        lines.push_back(indent + "->  " + parallel_prefix(join) + "Hash" + cost(child, child.cost) +
-                        summary(child));
-        for (const std::string& note : measured_(join).notes)
-            lines.push_back(indent + "      " + note);
-        return node_below(child, depth);
-    }
-
-    Names modify(const PhysicalModify& node, std::string_view verb, int depth) {
-        node_below(node.child(), depth);
-        title_ = fmt::format("{} on {}{}", verb, node.table->name,
-                             node.alias != node.table->name ? " " + node.alias : "");
+    Names modify(const PhysicalModify& node, std::string_view verb, ExplainedNode& out) {
+        add(node.child(), out);
+        name_node(out, "ModifyTable", verb);
+        identify(out, "Operation", verb);
+        name_target(out, "Relation Name", node.table->name, node.alias);
         return Names(node.columns.size());
     }
 
-    Names plain(const PhysicalNode& plan, int depth) {
+    void set_function(const PhysicalSetFunction& node, Names& names, ExplainedNode& out) const {
+        const bool is_scan = node.kind == PlanKind::kSetFunction;
+        const SetFunction* only = node.items.size() == 1 ? node.items[0].function : nullptr;
+        name_node(out, is_scan ? "Function Scan" : "ProjectSet");
+        if (is_scan)
+            name_target(out, "Function Name", only ? only->signature.name : node.alias, node.alias);
+        Names calls;
+        for (const SetFunctionItem& item : node.items) {
+            calls.push_back(item.function
+                                ? fmt::format("{}({})", item.function->signature.name,
+                                              fmt::join(printed(item.arguments, names), ", "))
+                                : print_expr(*item.scalar, names));
+        }
+        if (is_scan && verbose_)
+            out.details.emplace_back("Function Call",
+                                     JsonTree::string(fmt::format("{}", fmt::join(calls, ", "))));
+        for (const SetFunctionItem& item : node.items)
+            for (const OutputColumn& column : item.columns) names.push_back(column.name);
+    }
+
+    Names plain(const PhysicalNode& plan, ExplainedNode& out) {
         Names names;
-        for (const PhysicalPtr& child : plan.children) names = node_below(*child, depth);
+        for (const PhysicalPtr& child : plan.children) names = add(*child, out);
         switch (plan.kind) {
-            case PlanKind::kEmpty:
-                title_ = "Result";
-                break;
             case PlanKind::kValues:
-                title_ = static_cast<const PhysicalValues&>(plan).tuples.size() == 1
-                             ? "Result"
-                             : "Values Scan on \"*VALUES*\"";
+                if (static_cast<const PhysicalValues&>(plan).tuples.size() == 1)
+                    name_node(out, "Result");
+                else
+                    name_node(out, "Values Scan", "Values Scan on \"*VALUES*\"");
                 break;
             case PlanKind::kSetFunction:
-                title_ = "Function Scan on " + static_cast<const PhysicalSetFunction&>(plan).alias;
-                break;
             case PlanKind::kProjectSet:
-                title_ = "ProjectSet";
+                set_function(static_cast<const PhysicalSetFunction&>(plan), names, out);
                 break;
             case PlanKind::kLimit:
-                title_ = "Limit";
+                name_node(out, "Limit");
                 break;
             case PlanKind::kLockRows:
-                title_ = "LockRows";
+                name_node(out, "LockRows");
                 break;
             case PlanKind::kRecursive:
-                title_ = "Recursive Union";
+                name_node(out, "Recursive Union");
                 break;
             case PlanKind::kWindow:
-                title_ = "WindowAgg";
+                name_node(out, "WindowAgg");
+                std::ranges::move(printed(static_cast<const PhysicalWindow&>(plan).calls, names),
+                                  std::back_inserter(names));
                 break;
-            case PlanKind::kCteScan:
-                title_ = "CTE Scan on " + static_cast<const PhysicalCteScan&>(plan).alias;
+            case PlanKind::kCteScan: {
+                const std::string& alias = static_cast<const PhysicalCteScan&>(plan).alias;
+                name_node(out, "CTE Scan");
+                name_target(out, "CTE Name", alias, alias);
                 break;
+            }
             case PlanKind::kCte:
-                title_ = "CTE " + static_cast<const PhysicalCte&>(plan).name;
+                name_node(out, "CTE", "CTE " + static_cast<const PhysicalCte&>(plan).name);
                 break;
             case PlanKind::kSetOperation: {
                 const auto& node = static_cast<const PhysicalSetOperation&>(plan);
-                static constexpr std::string_view kOps[] = {"Append", "HashSetOp Intersect",
-                                                            "HashSetOp Except"};
-                title_ = std::string(kOps[static_cast<int>(node.op)]) +
-                         (node.all && node.op != LogicalSetOperation::Op::kUnion ? " All" : "");
+                using Op = LogicalSetOperation::Op;
+                const std::string command =
+                    fmt::format("{}{}", node.op == Op::kIntersect ? "Intersect" : "Except",
+                                node.all ? " All" : "");
+                if (node.op == Op::kUnion) {
+                    name_node(out, "Append");
+                    break;
+                }
+                name_node(out, "SetOp", "HashSetOp " + command);
+                identify(out, "Command", command);
                 break;
             }
             default:
-                title_ = "Result";
+                name_node(out, "Result");
                 break;
         }
-        if (plan.kind == PlanKind::kSetFunction || plan.kind == PlanKind::kProjectSet) {
-            for (const SetFunctionItem& item : static_cast<const PhysicalSetFunction&>(plan).items)
-                for (const OutputColumn& column : item.columns) names.push_back(column.name);
-        }
         names.resize(plan.columns.size());
-        for (std::string& name : names) {
-            if (name.empty()) name = "?column?";
-        }
+        std::ranges::replace(names, "", "?column?");
         return names;
     }
 
-    const ExplainOptions& options_;
-    const std::function<Measured(const PhysicalNode&)>& measured_;
-    std::string title_;
+    const bool verbose_;
+    const Measure& measure_;
     std::set<const PhysicalNode*> divided_;
 };
 
 }  // namespace
 
-std::vector<std::string> explain_plan(
-    const PhysicalPlan& plan, const ExplainOptions& options,
-    const std::function<Measured(const PhysicalNode&)>& measured) {
-    Explainer explainer(options, measured);
-    explainer.node(*plan.root, 0);
-    return std::move(explainer.lines);
+ExplainedNode explain_plan(const PhysicalPlan& plan, bool verbose, const Measure& measure) {
+    ExplainedNode above;
+    Explainer(verbose, measure).add(*plan.root, above);
+    return std::move(above.children.front());
 }
 
 }  // namespace aerolith

@@ -105,7 +105,10 @@ class ExprPrinter {
     std::string print_json(const Expr& expr) const {
         const std::string text =
             JsonSyntax{[this](const Expr& part) { return print(part); }, format_type}.call(expr);
-        if (expr.kind == ExprKind::kWindow) return text + " OVER (?)";
+        if (expr.kind == ExprKind::kWindow)
+            return text + print_filter(expr.get<WindowCall>().filter) + " OVER (?)";
+        if (expr.kind == ExprKind::kAggregate)
+            return text + print_filter(expr.get<AggregateCall>().filter);
         return JsonSyntax::function_of(expr) == "is_json" ? "(" + text + ")" : text;
     }
     std::string print_call(const Expr& expr) const {
@@ -122,13 +125,18 @@ class ExprPrinter {
         const auto& call = expr.get<AggregateCall>();
         std::string inside =
             call.star ? "*" : (call.distinct ? "DISTINCT " : "") + join(expr, ", ");
-        return fmt::format("{}({})", call.function->signature.name, inside);
+        return fmt::format("{}({}){}", call.function->signature.name, inside,
+                           print_filter(call.filter));
+    }
+    std::string print_filter(const ExprPtr& filter) const {
+        return filter ? " FILTER (WHERE " + print(*filter) + ")" : "";
     }
     std::string print_window_call(const Expr& expr) const {
         const auto& call = expr.get<WindowCall>();
         std::string_view name =
             call.aggregate ? call.aggregate->signature.name : call.function->signature.name;
-        return fmt::format("{}({}) OVER (?)", name, call.star ? "*" : join(expr, ", "));
+        return fmt::format("{}({}){} OVER (?)", name, call.star ? "*" : join(expr, ", "),
+                           print_filter(call.filter));
     }
     std::string print_case(const Expr& expr) const {
         std::string text = "CASE";

@@ -1,58 +1,55 @@
+#include "executor/statements/storage_clauses.h"
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
-#include "planner/physical/explain.h"
+#include "planner/physical/explain_format.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
 namespace {
 
 struct ExplainRequest {
-    ExplainOptions plan;
-    bool analyze = false;
-    bool timing = true;
-    bool summary = false;
+    ExplainOutput output;
+    bool analyze = false, verbose = false;
+    std::optional<bool> summary;
 };
+
+Result<ExplainFormat> read_format(const ast::Option& option) {
+    constexpr std::string_view kFormats[] = {"text", "json", "yaml", "xml"};
+    const auto format = std::ranges::find(kFormats, option.text);
+    if (format != std::end(kFormats)) return static_cast<ExplainFormat>(format - kFormats);
+    return error(SqlState::kInvalidParameterValue,
+                 "unrecognized value for EXPLAIN option \"format\": \"{}\"", option.text)
+        .at(option.location);
+}
 
 Result<ExplainRequest> read_request(const ast::ExplainStatement& statement) {
     ExplainRequest request;
-    bool summary_given = false;
     for (const ast::Option& option : statement.options) {
-        bool on = option.type == ast::Option::Type::kNone || option.integer != 0 ||
-                  option.text == "true" || option.text == "on";
+        const bool on = option_is_on(option);
         if (option.name == "analyze")
             request.analyze = on;
         else if (option.name == "verbose")
-            request.plan.verbose = on;
+            request.verbose = on;
         else if (option.name == "costs")
-            request.plan.costs = on;
+            request.output.costs = on;
         else if (option.name == "timing")
-            request.timing = on;
+            request.output.timing = on;
         else if (option.name == "summary")
-            request.summary = on, summary_given = true;
-        else if (option.name == "format" && option.text == "text")
-            continue;
-        else if (option.name == "buffers" || option.name == "wal" || option.name == "settings" ||
-                 option.name == "format") {
-            if (option.name != "format" && !on) continue;
-            return not_supported(fmt::format("EXPLAIN with the option {}", option.name),
-                                 option.location);
-        } else {
+            request.summary = on;
+        else if (option.name == "format")
+            request.output.format = TRY(read_format(option));
+        else if (option.name != "buffers" && option.name != "wal" && option.name != "settings")
             return error(SqlState::kSyntaxError, "unrecognized EXPLAIN option \"{}\"", option.name)
                 .at(option.location);
-        }
+        else if (on)
+            return not_supported(fmt::format("EXPLAIN with the option {}", option.name),
+                                 option.location);
     }
-    if (!summary_given) request.summary = request.analyze;
     return request;
 }
 
-std::string measurement(const ExecContext::NodeStatistics& node, bool timing) {
-    if (node.loops == 0) return " (never executed)";
-    auto loops = static_cast<double>(node.loops);
-    double rows = static_cast<double>(node.rows) / loops;
-    if (!timing) return fmt::format(" (actual rows={:.0f} loops={})", rows, node.loops);
-    return fmt::format(" (actual time={:.3f}..{:.3f} rows={:.0f} loops={})",
-                       static_cast<double>(node.first_row_nanoseconds) / 1e6,
-                       static_cast<double>(node.nanoseconds) / 1e6 / loops, rows, node.loops);
+double milliseconds(std::int64_t nanoseconds) {
+    return static_cast<double>(nanoseconds) / 1e6;
 }
 
 /// Rows of an analysed statement go nowhere.
@@ -62,6 +59,15 @@ class DiscardTarget final : public RowSink {
 };
 
 }  // namespace
+
+Oid explained_type(const ast::Statement& statement) {
+    constexpr Oid kXml = 142;
+    const Result<ExplainRequest> request = read_request(statement.as<ast::ExplainStatement>());
+    const ExplainFormat format = request.ok() ? request->output.format : ExplainFormat::kText;
+    return format == ExplainFormat::kJson  ? type_oid::kJson
+           : format == ExplainFormat::kXml ? kXml
+                                           : type_oid::kText;
+}
 
 Result<std::string> execute_explain(const ast::Statement& syntax, std::string_view,
                                     SessionImpl& session, Client& client) {
@@ -99,24 +105,27 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
         TRY(settle_foreign_keys(*context));
     }
     std::int64_t ended = system_clock().monotonic_nanos();
-    std::vector<std::string> lines =
-        explain_plan(*prepared->plan, request.plan, [&](const PhysicalNode& node) {
-            if (!request.analyze) return Measured{};
-            return Measured{measurement(statistics[&node], request.timing),
-                            statistics[&node].notes};
-        });
-    if (request.summary) {
-        lines.push_back(
-            fmt::format("Planning Time: {:.3f} ms", static_cast<double>(started - planned) / 1e6));
-        if (request.analyze)
-            lines.push_back(fmt::format("Execution Time: {:.3f} ms",
-                                        static_cast<double>(ended - started) / 1e6));
+    auto measure = [&](const PhysicalNode& node) -> std::optional<Measured> {
+        if (!request.analyze) return std::nullopt;
+        const ExecContext::NodeStatistics& of = statistics[&node];
+        Measured measured{of.rows, of.loops, milliseconds(of.first_row_nanoseconds),
+                          milliseconds(of.nanoseconds), of.notes};
+        if (of.blocks_read + of.blocks_skipped > 0)
+            measured.notes.push_back(fmt::format("Segment Blocks: read={} skipped={}",
+                                                 of.blocks_read, of.blocks_skipped));
+        return measured;
+    };
+    if (request.summary.value_or(request.analyze)) {
+        request.output.planning_time = milliseconds(started - planned);
+        if (request.analyze) request.output.execution_time = milliseconds(ended - started);
     }
+    const std::vector<std::string> lines =
+        format_plan(explain_plan(*prepared->plan, request.verbose, measure), request.output);
     Session::StatementDescription description;
     describe_session_statement(syntax, session, description);
     TRY(client.describe_rows(description.fields, {}));
     Chunk rows;
-    rows.columns.emplace_back(Type{type_oid::kText}, std::max(lines.size(), std::size_t{1}));
+    rows.columns.emplace_back(Type{explained_type(syntax)}, std::max(lines.size(), std::size_t{1}));
     for (const std::string& line : lines) rows.columns[0].set_value(rows.size++, Value::text(line));
     TRY(client.send_rows(rows, {}));
     return std::string("EXPLAIN");
