@@ -87,13 +87,15 @@ Result<bool> Triggers::before_row(Operation operation, const Chunk* before, Chun
     for (const TriggerDescriptor* trigger : triggers_) {
         if (!fires(*trigger, table_->has_rows() ? 'b' : 'i', true, operation)) continue;
         call.trigger = trigger;
-        const auto outcome = TRY(context_.internal->fire(call));
+        auto outcome = TRY(context_.internal->fire(call));
         if (!outcome.row) return false;
-        if (after && outcome.was_called) new_row = *outcome.row;
+        if (after && outcome.was_called) new_row = std::move(*outcome.row);
     }
     if (!after) return true;
-    for (std::size_t i = 0; i < new_row.size(); ++i)
-        after->columns[i] = Vector::constant(new_row[i]).flatten(1);
+    for (std::size_t i = 0; i < new_row.size(); ++i) {
+        after->columns[i] = Vector(new_row[i].type(), 1);
+        after->columns[i].set_value(0, new_row[i]);
+    }
     return true;
 }
 

@@ -70,7 +70,8 @@ class SqlBody final : public plpgsql::Step {
         if (statements.empty()) return Flow::kReturn;
         plpgsql::EmbeddedSql& last = *statements.back();
         const PreparedPtr prepared = TRY(last.prepare(function));
-        if (prepared != checked_ && prepared->is_query) TRY(check_result(*prepared, function));
+        if (prepared != checked_ && (prepared->is_query || prepared->returns_rows))
+            TRY(check_result(*prepared, function));
         checked_ = prepared;
         if (function.result_type.oid == type_oid::kVoid || !prepared->returns_rows) {
             TRY(run_for_effect(last, function));

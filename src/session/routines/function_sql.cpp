@@ -4,7 +4,9 @@
 #include "functions/text/text_functions.h"
 #include "planner/physical/plan.h"
 #include "session/routines/kept_rows.h"
+#include "session/routines/routine_calls.h"
 #include "session/session_impl.h"
+#include "session/statements/session_statements.h"
 #include "types/own/own_types.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
@@ -55,8 +57,8 @@ FunctionSql::OwnSnapshot::~OwnSnapshot() {
 EvalContext& FunctionSql::eval() {
     return session_.eval();
 }
-const Catalog& FunctionSql::catalog() {
-    return session_.catalog();
+Result<Value> FunctionSql::call(const Routine& routine, std::span<Value> arguments, Type result) {
+    return calls_.call_one(routine, arguments, result);
 }
 BindEnvironment FunctionSql::bind_environment() {
     return session_.bind_environment();
@@ -72,7 +74,15 @@ Result<PreparedPtr> FunctionSql::prepare(const std::string& text, Variables& var
         return Error(SqlState::kSyntaxError,
                      statements.empty() ? "missing expression"
                                         : "cannot insert multiple commands into a statement");
-    return session_.make_embedded(statements.front(), text, variables, wanted);
+    PreparedPtr prepared = TRY(session_.make_embedded(statements.front(), text, variables, wanted));
+    if (prepared->kind == ast::StatementKind::kExplain ||
+        prepared->kind == ast::StatementKind::kShow) {
+        Session::StatementDescription description;
+        describe_session_statement(*statements.front().statement, session_, description);
+        prepared->returns_rows = true;
+        prepared->fields = std::move(description.fields);
+    }
+    return prepared;
 }
 
 bool FunctionSql::is_current(const Prepared& prepared) {
@@ -100,6 +110,8 @@ std::unique_ptr<ExecContext> FunctionSql::expression_context() {
 Result<std::uint64_t> FunctionSql::run(Prepared& prepared, const std::vector<Value>& variables,
                                        bool reads_as_caller, PushTarget& target,
                                        const RowsByNumber* rows) {
+    if (!prepared.is_query && prepared.returns_rows)
+        return push_answer(prepared, variables, target);
     return session_.run_embedded(prepared, variables, reads_as_caller, target, rows);
 }
 
@@ -126,9 +138,38 @@ Result<std::string> FunctionSql::open(PreparedPtr prepared, std::vector<Value> v
     portal->scrollable = scroll.value_or(false);
     portal->no_scroll = scroll && !*scroll;
     portal->creation_time = session_.eval().clock_time();
-    TRY(session_.open_cursor(*portal));
+    if (portal->statement->is_query)
+        TRY(session_.open_cursor(*portal));
+    else
+        TRY(keep_answer(*portal));
     session_.add_portal(name, std::move(portal));
     return name;
+}
+
+Result<std::uint64_t> FunctionSql::push_answer(Prepared& prepared,
+                                               const std::vector<Value>& variables,
+                                               PushTarget& target) {
+    struct PushedRows final : KeptRows {
+        explicit PushedRows(PushTarget& target) : target(target) {}
+        Status send_rows(const Chunk& rows, std::span<const ValueFormat>) override {
+            Chunk chunk = rows;
+            count += rows.size;
+            if (wants_more) wants_more = TRY(target.push(chunk));
+            return {};
+        }
+        PushTarget& target;
+        bool wants_more = true;
+    } rows(target);
+    TRY(run_other(prepared, *prepared.variables, variables, rows));
+    return rows.count;
+}
+
+Status FunctionSql::keep_answer(Portal& portal) {
+    portal.rows = session_.new_cursor_rows();
+    CollectTarget answer;
+    TRY(push_answer(*portal.statement, portal.parameters, answer));
+    for (const Chunk& chunk : answer.chunks) TRY(portal.rows->add(chunk));
+    return portal.rows->finish();
 }
 
 void FunctionSql::keep_beyond_transaction(const std::string& cursor) {

@@ -14,6 +14,7 @@
 
 namespace aerolith {
 
+class RoutineCalls;
 class SessionImpl;
 
 /// An expression that reads nothing but variables, ready to be evaluated again and again, also while
@@ -40,10 +41,12 @@ class ReadyExpression {
 /// What a function may do with SQL, within the statement that calls it. Belongs to the session.
 class FunctionSql {
   public:
-    explicit FunctionSql(SessionImpl& session) : session_(session) {}
+    /// `catalog`: where the session has the one of the moment.
+    FunctionSql(SessionImpl& session, RoutineCalls& calls, const CatalogPtr& catalog)
+        : session_(session), calls_(calls), catalog_(catalog) {}
 
     EvalContext& eval();
-    const Catalog& catalog();
+    const Catalog& catalog() { return *catalog_; }
     BindEnvironment bind_environment();
     /// Another one with each transaction: what was opened in an earlier one is of no use.
     std::uint64_t epoch() const;
@@ -55,6 +58,9 @@ class FunctionSql {
     /// Of a SELECT that is nothing but one expression over variables; null: another statement.
     static std::shared_ptr<const Expr> lone_expression(const Prepared& prepared);
     std::unique_ptr<ExecContext> expression_context();
+
+    /// See RoutineCalls::call_one().
+    Result<Value> call(const Routine& routine, std::span<Value> arguments, Type result);
 
     /// Runs to the end. `reads_as_caller`: it sees what the calling statement sees, and may not write.
     /// Gives the rows returned or changed. `rows`: tables that it may read by name.
@@ -108,9 +114,15 @@ class FunctionSql {
     Status end_transaction(bool commit, bool chain);
 
   private:
+    /// The rows of EXPLAIN and SHOW, which run to their end at once.
+    Result<std::uint64_t> push_answer(Prepared& prepared, const std::vector<Value>& variables,
+                                      PushTarget& target);
+    Status keep_answer(Portal& portal);
     Result<Value> convert_row(const Value& row, Type to);
 
     SessionImpl& session_;
+    RoutineCalls& calls_;
+    const CatalogPtr& catalog_;
     std::map<std::pair<Oid, std::pair<Oid, std::int32_t>>, std::shared_ptr<ReadyExpression>>
         conversions_;
     std::uint64_t conversions_catalog_ = 0;   // whose casts they use

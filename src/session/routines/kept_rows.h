@@ -10,7 +10,7 @@ namespace aerolith {
 
 /// What a statement that is no query answers, for the function that runs it: the first rows, and how
 /// many there are.
-class KeptRows final : public Client {
+class KeptRows : public Client {
   public:
     static constexpr std::size_t kMost = 2;
 

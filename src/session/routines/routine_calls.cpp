@@ -87,7 +87,9 @@ class ReturnedRows final : public SetSource {
 class RoutineCalls::Caller {
   public:
     Caller(SessionImpl& session, const FunctionDescriptor& function)
-        : session_(session), role_(session.current_role()) {
+        : session_(session),
+          role_(session.current_role()),
+          depth_(session.settings().savepoint_depth()) {
         if (function.security_definer) session_.become(function.owner);
         for (const std::string& setting : function.settings) {
             const std::size_t equals = setting.find('=');
@@ -100,7 +102,8 @@ class RoutineCalls::Caller {
     }
     ~Caller() {
         for (auto at = settings_.rbegin(); at != settings_.rend(); ++at)
-            (void)session_.settings().set(*at->first, at->second, true);
+            if (!session_.settings().was_set_since(depth_, *at->first))
+                (void)session_.settings().set(*at->first, at->second, true);
         if (session_.current_role() != role_) session_.become(role_);
     }
     Caller(const Caller&) = delete;
@@ -109,23 +112,26 @@ class RoutineCalls::Caller {
   private:
     SessionImpl& session_;
     const Oid role_;
+    const std::size_t depth_;
     std::vector<std::pair<const SettingSpec*, std::string>> settings_;
 };
 
 Result<RoutineCalls::ProgramPtr> RoutineCalls::program_of(const Routine& routine,
-                                                          std::vector<Oid> types) {
+                                                          std::span<const Value> arguments) {
     const FunctionDescriptor& function = routine.descriptor;
-    Compiled& known = compiled_[{function.oid, types}];
-    const std::uint64_t catalog = session_.catalog().number();
+    std::pair<Oid, ArgumentTypes> key{function.oid, {}};
+    for (const Value& argument : arguments) key.second.push_back(argument.type().oid);
+    Compiled& known = compiled_[key];
+    const std::uint64_t catalog = sql_.catalog().number();
     if (known.program && known.catalog == catalog && is_same(known.source, function))
         return known.program;
-    known.program = TRY(compile(function, std::move(types), sql_, false));
+    known.program = TRY(compile(function, {key.second.begin(), key.second.end()}, sql_, false));
     known.source = function;
     known.catalog = catalog;
     return known.program;
 }
 
-Status RoutineCalls::give_arguments(Activation& function, std::vector<Value> arguments) {
+Status RoutineCalls::give_arguments(Activation& function, std::span<Value> arguments) {
     const Program& program = function.program;
     for (std::size_t i = 0; i < arguments.size(); ++i) {
         const std::uint32_t variable = program.arguments[i], slot = program.argument_slots[i];
@@ -184,7 +190,8 @@ Status RoutineCalls::run(Program& program, const Routine& routine, Activation& f
 
 Result<Value> RoutineCalls::result_of(Activation& function, Type wanted) {
     const Program& program = function.program;
-    if (wanted.oid == type_oid::kVoid) return Value::of<std::string_view>(wanted, "");
+    if (wanted.oid == type_oid::kVoid && program.is_plpgsql)
+        return Value::of<std::string_view>(wanted, "");
     if (!program.outputs.empty()) {
         if (program.columns.empty())
             return sql_.convert(function.value_of(program.outputs[0]), wanted);
@@ -213,36 +220,28 @@ Result<Value> RoutineCalls::result_of(Activation& function, Type wanted) {
 
 Status RoutineCalls::call(const Routine& routine, std::span<const Vector> arguments,
                           std::size_t count, Vector& out) {
-    std::vector<Oid> types;
-    for (const Vector& argument : arguments) types.push_back(argument.type().oid);
-    const ProgramPtr program = TRY(program_of(routine, std::move(types)));
+    std::vector<Value> values(arguments.size());
+    for (std::size_t row = 0; row < count; ++row) {
+        for (std::size_t i = 0; i < values.size(); ++i) values[i] = arguments[i].value(row);
+        out.set_value(row, TRY(call_one(routine, values, out.type())));
+    }
+    return {};
+}
+
+Result<Value> RoutineCalls::call_one(const Routine& routine, std::span<Value> arguments,
+                                     Type result) {
+    TRY(session_.eval().check_interrupts());
+    const ProgramPtr program = TRY(program_of(routine, arguments));
     if (!program->trigger_facts.empty())
         return Error(SqlState::kFeatureNotSupported,
                      "trigger functions can only be called as triggers");
-    const Type wanted = out.type();
-    for (std::size_t row = 0; row < count; ++row) {
-        TRY(session_.eval().check_interrupts());
-        std::vector<Value> values;
-        bool has_null = false;
-        for (const Vector& argument : arguments) {
-            values.push_back(argument.value(row));
-            has_null = has_null || values.back().is_null();
-        }
-        if (has_null && routine.descriptor.strict) {
-            out.set_null(row);
-            continue;
-        }
-        Activation function(*program, sql_);
-        function.result_type = wanted;
-        TRY(give_arguments(function, std::move(values)));
-        TRY(run(*program, routine, function));
-        const Value result = TRY(result_of(function, wanted));
-        if (result.is_null())
-            out.set_null(row);
-        else
-            out.set_value(row, result);
-    }
-    return {};
+    if (routine.descriptor.strict && std::ranges::any_of(arguments, &Value::is_null))
+        return Value::null(result);
+    Activation function(*program, sql_);
+    function.result_type = result;
+    TRY(give_arguments(function, arguments));
+    TRY(run(*program, routine, function));
+    return result_of(function, result);
 }
 
 /// Of a function whose rows have the columns that the query says, which are known when it asks for
@@ -291,11 +290,9 @@ Result<std::unique_ptr<SetSource>> RoutineCalls::open(const Routine& routine,
 Result<std::unique_ptr<SetSource>> RoutineCalls::rows_of(const Routine& routine,
                                                          std::vector<Value> arguments,
                                                          std::vector<RowTypeField> fields) {
-    std::vector<Oid> types;
-    for (const Value& argument : arguments) types.push_back(argument.type().oid);
     const Oid result =
         settled_type(routine.descriptor.result, routine.descriptor.input_types(), types);
-    const ProgramPtr program = TRY(program_of(routine, std::move(types)));
+    const ProgramPtr program = TRY(program_of(routine, arguments));
     const std::unique_ptr<ExecContext> context = sql_.expression_context();
     auto rows =
         std::make_unique<ReturnedRows>(std::move(fields), context->temp, context->work_mem_bytes);
@@ -303,7 +300,7 @@ Result<std::unique_ptr<SetSource>> RoutineCalls::rows_of(const Routine& routine,
     function.result_type = {result};
     function.result_columns = rows->fields;
     if (routine.descriptor.returns_set) function.rows = &rows->spool;
-    TRY(give_arguments(function, std::move(arguments)));
+    TRY(give_arguments(function, arguments));
     TRY(run(*program, routine, function));
     if (!routine.descriptor.returns_set) {
         const Value row = TRY(result_of(function, {result}));
@@ -341,9 +338,7 @@ Status RoutineCalls::add_one(const Value& row, ReturnedRows& rows) {
 
 Result<std::vector<Value>> RoutineCalls::call_procedure(const Routine& routine,
                                                         std::vector<Value> arguments) {
-    std::vector<Oid> types;
-    for (const Value& argument : arguments) types.push_back(argument.type().oid);
-    const ProgramPtr program = TRY(program_of(routine, std::move(types)));
+    const ProgramPtr program = TRY(program_of(routine, arguments));
     Activation function(*program, sql_);
     function.result_type = {program->columns.empty() && program->outputs.empty() &&
                                     routine.descriptor.outputs().empty()
@@ -352,7 +347,7 @@ Result<std::vector<Value>> RoutineCalls::call_procedure(const Routine& routine,
     function.in_procedure = (depth_ == 0 || may_end_transaction_) &&
                             !routine.descriptor.security_definer &&
                             routine.descriptor.settings.empty();
-    TRY(give_arguments(function, std::move(arguments)));
+    TRY(give_arguments(function, arguments));
     TRY(run(*program, routine, function));
     std::vector<Value> outputs;
     for (std::uint32_t output : program->outputs) outputs.push_back(function.value_of(output));
@@ -458,6 +453,7 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
     const ProgramPtr program = TRY(program_of(routine, {}));
     Activation function(*program, sql_);
     function.result_type = {type_oid::kRecord};
+    function.returns_fields = true;
     function.tables = call.tables;
     for (const std::string& name : call.table_names)
         function.table_names.emplace_back(name, call.fields);
@@ -473,19 +469,13 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
         const ScopedValue depth(trigger_depth_, trigger_depth_ + 1);
         TRY(run(*program, routine, function));
     }
-    if (!function.result || function.result->is_null()) return outcome;
-    std::vector<Value> row;
-    std::size_t at = 0;
-    for (const RecordField& field : read_record(function.result->as<std::string_view>())) {
-        Value value = field.is_null
-                          ? Value::null({field.type})
-                          : Value::from({field.type}, physical_of_type(field.type), field.value);
-        if (at < call.fields.size()) {
-            value = TRY(sql_.convert(std::move(value), call.fields[at].type));
-            value.set_type(call.fields[at].type);
-        }
-        row.push_back(std::move(value));
-        ++at;
+    if (function.result && !function.result->is_null())
+        function.result_row = plpgsql::row_of_record(*function.result).values;
+    if (!function.result_row) return outcome;
+    std::vector<Value>& row = *function.result_row;
+    for (std::size_t at = 0; at < std::min(row.size(), call.fields.size()); ++at) {
+        row[at] = TRY(sql_.convert(std::move(row[at]), call.fields[at].type));
+        row[at].set_type(call.fields[at].type);
     }
     if (row.size() != call.fields.size())
         return Error(SqlState::kDatatypeMismatch,

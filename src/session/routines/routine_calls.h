@@ -1,6 +1,7 @@
 #pragma once
 
 #include <algorithm>
+#include <boost/container/small_vector.hpp>
 #include <map>
 #include <memory>
 #include <span>
@@ -18,13 +19,17 @@ struct DdlEvent;
 /// Calls of the functions that a session's statements make; keeps what it has compiled.
 class RoutineCalls {
   public:
-    explicit RoutineCalls(SessionImpl& session) : session_(session), sql_(session) {}
+    /// `catalog`: see FunctionSql.
+    RoutineCalls(SessionImpl& session, const CatalogPtr& catalog)
+        : session_(session), sql_(session, *this, catalog) {}
 
     /// See EvalContext::call_routine() and open_routine().
     Status call(const Routine& routine, std::span<const Vector> arguments, std::size_t count,
                 Vector& out);
     Result<std::unique_ptr<SetSource>> open(const Routine& routine,
                                             std::span<const Value> arguments);
+    /// For one row, whose values it takes away.
+    Result<Value> call_one(const Routine& routine, std::span<Value> arguments, Type result);
     /// CALL: gives the values of the procedure's outputs.
     Result<std::vector<Value>> call_procedure(const Routine& routine, std::vector<Value> arguments);
     /// DO
@@ -61,9 +66,11 @@ class RoutineCalls {
     class Caller;
     class DefinedRows;
 
-    Result<ProgramPtr> program_of(const Routine& routine, std::vector<Oid> types);
+    using ArgumentTypes = boost::container::small_vector<Oid, 4>;
+
+    Result<ProgramPtr> program_of(const Routine& routine, std::span<const Value> arguments);
     Status run(plpgsql::Program& program, const Routine& routine, plpgsql::Activation& function);
-    Status give_arguments(plpgsql::Activation& function, std::vector<Value> arguments);
+    Status give_arguments(plpgsql::Activation& function, std::span<Value> arguments);
     Result<Value> result_of(plpgsql::Activation& function, Type wanted);
     Result<std::unique_ptr<SetSource>> rows_of(const Routine& routine, std::vector<Value> arguments,
                                                std::vector<RowTypeField> fields);
@@ -76,7 +83,7 @@ class RoutineCalls {
 
     SessionImpl& session_;
     FunctionSql sql_;
-    std::map<std::pair<Oid, std::vector<Oid>>, Compiled> compiled_;
+    std::map<std::pair<Oid, ArgumentTypes>, Compiled> compiled_;
     std::map<Oid, Domain> domains_;
     struct Condition {
         std::string sql;

@@ -1,9 +1,11 @@
 #include "session/routines/scalar_code.h"
 
 #include <array>
+#include <boost/container/small_vector.hpp>
 #include <limits>
 #include <optional>
 #include <string_view>
+#include "session/routines/function_sql.h"
 
 namespace aerolith {
 namespace {
@@ -48,6 +50,10 @@ bool fits(std::int64_t value, Physical type) {
     return type != Physical::kInt32 || fits<std::int32_t>(value);
 }
 
+[[gnu::cold]] Error zero_divisor() {
+    return {SqlState::kDivisionByZero, "division by zero"};
+}
+
 [[gnu::cold]] Error out_of_range(Physical type) {
     return error(SqlState::kNumericValueOutOfRange, "{} out of range",
                  type == Physical::kInt16   ? "smallint"
@@ -59,7 +65,7 @@ bool fits(std::int64_t value, Physical type) {
 
 class ScalarCode::Builder {
   public:
-    explicit Builder(ScalarCode& code) : steps_(code.steps_) {}
+    explicit Builder(ScalarCode& code) : code_(code), steps_(code.steps_) {}
 
     bool add(const Expr& expr) {
         const std::optional<Physical> type = width_of(expr.type.oid);
@@ -72,15 +78,16 @@ class ScalarCode::Builder {
   private:
     bool add_node(const Expr& expr, Physical type) {
         Step step;
-        step.type = type;
+        step.type = step.source_type = type;
         switch (expr.kind) {
             case ExprKind::kConstant:
+                step.source = Source::kConstant;
                 step.is_null = expr.value().is_null();
                 if (!step.is_null) step.constant = number_of(expr.value(), type);
                 steps_.push_back(step);
                 return true;
             case ExprKind::kParameter:
-                step.op = Op::kVariable;
+                step.source = Source::kVariable;
                 step.at = expr.get<ParameterRef>().index;
                 steps_.push_back(step);
                 return true;
@@ -105,7 +112,7 @@ class ScalarCode::Builder {
 
     /// int4pl, int84lt, int8: the names say what they do.
     bool add_call(const Expr& expr, Step step) {
-        if (expr.call().function->routine) return false;
+        if (expr.call().function->routine) return add_routine(expr, step);
         std::string_view name = expr.call().function->signature.name;
         if (!name.starts_with("int")) return false;
         name.remove_prefix(3);
@@ -125,8 +132,27 @@ class ScalarCode::Builder {
         if (expr.children.size() != wanted) return false;
         for (const ExprPtr& child : expr.children)
             if (child->type.oid == type_oid::kBool || !add(*child)) return false;
+        if (wanted == 2) step.source = Source::kStack;
+        if (wanted == 2 && expr.children[1]->children.empty()) {  // it need not be pushed
+            steps_.back().op = step.op;
+            steps_.back().type = step.type;
+            return true;
+        }
         steps_.push_back(step);
         return true;
+    }
+
+    bool add_routine(const Expr& expr, Step step) {
+        const std::size_t depth = depth_;
+        for (const ExprPtr& argument : expr.children) {
+            if (!add(*argument)) return false;
+            ++depth_;  // it stays on the stack
+        }
+        depth_ = depth;
+        step.op = Op::kCall;
+        step.call = &expr;
+        steps_.push_back(step);
+        return code_.calls_routines_ = true;
     }
 
     /// a AND b AND c, of which the first false one ends it.
@@ -135,7 +161,8 @@ class ScalarCode::Builder {
         std::vector<std::size_t> skips;
         for (std::size_t i = 0; i < expr.children.size(); ++i) {
             if (!add(*expr.children[i])) return false;
-            if (i > 0) steps_.push_back({all ? Op::kAnd : Op::kOr, Physical::kBool});
+            if (i > 0)
+                steps_.push_back({all ? Op::kAnd : Op::kOr, Physical::kBool, Source::kStack});
             if (i + 1 == expr.children.size()) break;
             skips.push_back(steps_.size());
             steps_.push_back({all ? Op::kSkipIfFalse : Op::kSkipIfTrue, Physical::kBool});
@@ -144,6 +171,7 @@ class ScalarCode::Builder {
         return true;
     }
 
+    ScalarCode& code_;
     std::vector<Step>& steps_;
     std::size_t depth_ = 0;
 };
@@ -155,133 +183,126 @@ std::shared_ptr<const ScalarCode> ScalarCode::compile(const Expr& expr) {
     return code;
 }
 
-Result<ScalarCode::Cell> ScalarCode::run(const std::vector<Value>& variables) const {
-    std::array<Cell, kDeepest + 1> stack;
-    std::size_t top = 0;  // the first free one
-    for (std::size_t at = 0; at < steps_.size(); ++at) {
-        const Step& step = steps_[at];
-        switch (step.op) {
-            case Op::kConstant:
-                stack[top++] = {step.constant, step.is_null};
-                continue;
-            case Op::kVariable: {
-                const Value& value = variables[step.at];
-                stack[top++] =
-                    value.is_null() ? Cell{0, true} : Cell{number_of(value, step.type), false};
-                continue;
-            }
-            case Op::kSkipIfFalse:
-            case Op::kSkipIfTrue: {
-                const Cell& cell = stack[top - 1];
-                if (!cell.is_null && (cell.value != 0) == (step.op == Op::kSkipIfTrue))
-                    at = step.at - 1;
-                continue;
-            }
-            case Op::kNot:
-                stack[top - 1].value = !stack[top - 1].value;
-                continue;
-            case Op::kIsNull:
-                stack[top - 1] = {stack[top - 1].is_null, false};
-                continue;
-            case Op::kIsNotNull:
-                stack[top - 1] = {!stack[top - 1].is_null, false};
-                continue;
-            case Op::kConvert:
-            case Op::kNegate: {
-                Cell& cell = stack[top - 1];
-                if (cell.is_null) continue;
-                if (step.op == Op::kNegate && __builtin_sub_overflow(0, cell.value, &cell.value))
-                    return out_of_range(step.type);
-                if (!fits(cell.value, step.type)) return out_of_range(step.type);
-                continue;
-            }
-            default:
-                break;
-        }
-        const Cell right = stack[--top];
-        Cell& left = stack[top - 1];
-        if (step.op == Op::kAnd || step.op == Op::kOr) {
-            // The left one does not decide it alone: it would have been skipped.
-            const bool decides = !right.is_null && (right.value != 0) == (step.op == Op::kOr);
-            left = decides ? right : Cell{step.op == Op::kAnd, left.is_null || right.is_null};
-            continue;
-        }
-        if (left.is_null || right.is_null) {
-            left.is_null = true;
-            continue;
-        }
-        bool overflows = false;
-        switch (step.op) {
-            case Op::kAdd:
-                overflows = __builtin_add_overflow(left.value, right.value, &left.value);
-                break;
-            case Op::kSubtract:
-                overflows = __builtin_sub_overflow(left.value, right.value, &left.value);
-                break;
-            case Op::kMultiply:
-                overflows = __builtin_mul_overflow(left.value, right.value, &left.value);
-                break;
-            case Op::kDivide:
-            case Op::kModulo:
-                if (right.value == 0) return Error(SqlState::kDivisionByZero, "division by zero");
-                if (right.value == -1) {
-                    if (step.op == Op::kModulo)
-                        left.value = 0;
-                    else
-                        overflows = __builtin_sub_overflow(0, left.value, &left.value);
-                } else {
-                    left.value = step.op == Op::kDivide ? left.value / right.value
-                                                        : left.value % right.value;
-                }
-                break;
-            case Op::kEqual:
-                left.value = left.value == right.value;
-                break;
-            case Op::kNotEqual:
-                left.value = left.value != right.value;
-                break;
-            case Op::kLess:
-                left.value = left.value < right.value;
-                break;
-            case Op::kLessEqual:
-                left.value = left.value <= right.value;
-                break;
-            case Op::kGreater:
-                left.value = left.value > right.value;
-                break;
-            default:
-                left.value = left.value >= right.value;
-                break;
-        }
-        if (overflows || !fits(left.value, step.type)) return out_of_range(step.type);
-    }
-    return stack[0];
-}
-
-Result<Value> ScalarCode::evaluate(const std::vector<Value>& variables) const {
-    Value value;
-    TRY(evaluate_into(variables, value));
-    return value;
-}
-
-Status ScalarCode::evaluate_into(const std::vector<Value>& variables, Value& into) const {
-    const Cell cell = TRY(run(variables));
-    if (cell.is_null)
-        into = Value::null(type_);
-    else if (type_.oid == type_oid::kInt4)
-        into = Value::int4(static_cast<std::int32_t>(cell.value));
-    else if (type_.oid == type_oid::kInt8)
-        into = Value::int8(cell.value);
-    else if (type_.oid == type_oid::kBool)
-        into = Value::boolean(cell.value != 0);
+void ScalarCode::store(Cell cell, Type type, Value& into) {
+    if (cell.is_null) [[unlikely]]
+        into = Value::null(type);
+    else if (type.oid == type_oid::kInt8)
+        into.set(type, cell.value);
+    else if (type.oid == type_oid::kInt4)
+        into.set(type, static_cast<std::int32_t>(cell.value));
+    else if (type.oid == type_oid::kBool)
+        into.set(type, cell.value != 0);
     else
-        into = Value::of(type_, static_cast<std::int16_t>(cell.value));
+        into.set(type, static_cast<std::int16_t>(cell.value));
+}
+
+[[gnu::noinline]] Status ScalarCode::call(const Expr& call, const Cell* arguments, FunctionSql& sql,
+                                          Cell& result) {
+    boost::container::small_vector<Value, 4> values(call.children.size());
+    for (std::size_t i = 0; i < values.size(); ++i)
+        store(arguments[i], call.children[i]->type, values[i]);
+    const Value value =
+        TRY(sql.call(*call.call().function->routine, {values.data(), values.size()}, call.type));
+    result = {value.is_null() ? 0 : number_of(value, *width_of(call.type.oid)), value.is_null()};
     return {};
 }
 
-Result<bool> ScalarCode::is_true(const std::vector<Value>& variables) const {
-    const Cell cell = TRY(run(variables));
-    return !cell.is_null && cell.value != 0;
+Status ScalarCode::evaluate(const std::vector<Value>& variables, FunctionSql& sql,
+                            Value& into) const {
+    std::array<Cell, kDeepest + 2> below;  // the top of the stack
+    Cell* end = below.data();
+    Cell top{0, false};
+    for (const Step *step = steps_.data(), *last = step + steps_.size(); step < last; ++step) {
+        Cell right{step->constant, step->is_null};
+        if (step->source == Source::kVariable) {
+            const Value& value = variables[step->at];
+            right =
+                value.is_null() ? Cell{0, true} : Cell{number_of(value, step->source_type), false};
+        } else if (step->source == Source::kStack) {
+            right = std::exchange(top, *--end);
+        }
+        bool overflows = false;
+        switch (step->op) {
+            case Op::kPush:
+                *end++ = std::exchange(top, right);
+                continue;
+            case Op::kCall: {
+                *end++ = top;
+                end -= step->call->children.size();
+                Cell result;
+                TRY(call(*step->call, end, sql, result));
+                top = result;
+                continue;
+            }
+            case Op::kSkipIfFalse:
+            case Op::kSkipIfTrue:
+                if (!top.is_null && (top.value != 0) == (step->op == Op::kSkipIfTrue))
+                    step = &steps_[step->at - 1];
+                continue;
+            case Op::kAnd:
+            case Op::kOr: {
+                // The left one does not decide it alone: it would have been skipped.
+                const bool decides = !right.is_null && (right.value != 0) == (step->op == Op::kOr);
+                top = decides ? right : Cell{step->op == Op::kAnd, top.is_null || right.is_null};
+                continue;
+            }
+            case Op::kIsNull:
+            case Op::kIsNotNull:
+                top = {top.is_null == (step->op == Op::kIsNull), false};
+                continue;
+            case Op::kNot:
+                top.value = !top.value;
+                break;
+            case Op::kConvert:
+                break;
+            case Op::kNegate:
+                overflows = __builtin_sub_overflow(0, top.value, &top.value);
+                break;
+            case Op::kAdd:
+                overflows = __builtin_add_overflow(top.value, right.value, &top.value);
+                break;
+            case Op::kSubtract:
+                overflows = __builtin_sub_overflow(top.value, right.value, &top.value);
+                break;
+            case Op::kMultiply:
+                overflows = __builtin_mul_overflow(top.value, right.value, &top.value);
+                break;
+            case Op::kDivide:
+            case Op::kModulo:
+                if (top.is_null || right.is_null) break;
+                if (right.value == 0) return zero_divisor();
+                if (step->op == Op::kModulo)
+                    top.value = right.value == -1 ? 0 : top.value % right.value;
+                else if (right.value == -1)
+                    overflows = __builtin_sub_overflow(0, top.value, &top.value);
+                else
+                    top.value /= right.value;
+                break;
+            case Op::kEqual:
+                top.value = top.value == right.value;
+                break;
+            case Op::kNotEqual:
+                top.value = top.value != right.value;
+                break;
+            case Op::kLess:
+                top.value = top.value < right.value;
+                break;
+            case Op::kLessEqual:
+                top.value = top.value <= right.value;
+                break;
+            case Op::kGreater:
+                top.value = top.value > right.value;
+                break;
+            case Op::kGreaterEqual:
+                top.value = top.value >= right.value;
+                break;
+        }
+        top.is_null |= right.is_null;
+        if ((overflows || !fits(top.value, step->type)) && !top.is_null) [[unlikely]]
+            return out_of_range(step->type);
+    }
+    store(top, type_, into);
+    return {};
 }
 
 }  // namespace aerolith

@@ -8,25 +8,25 @@
 
 namespace aerolith {
 
+class FunctionSql;
+
 /// An expression over integers and truth values alone, as loops count and test: steps of a stack
 /// machine, without the vectors that others are computed in. Immutable.
 class ScalarCode {
   public:
-    /// Null: something else is in it.
+    /// Null: something else is in it. The expression outlives it.
     static std::shared_ptr<const ScalarCode> compile(const Expr& expr);
 
-    /// The same errors as the functions that it stands for: 22003, 22012.
-    Result<Value> evaluate(const std::vector<Value>& variables) const;
-    /// The same into `into`, which may be one of the variables.
-    Status evaluate_into(const std::vector<Value>& variables, Value& into) const;
-    /// Of a condition: NULL is false.
-    Result<bool> is_true(const std::vector<Value>& variables) const;
+    /// Into `into`, which may be one of the variables. The same errors as the functions that it
+    /// stands for: 22003, 22012.
+    Status evaluate(const std::vector<Value>& variables, FunctionSql& sql, Value& into) const;
     Type type() const { return type_; }
+    bool calls_routines() const { return calls_routines_; }
 
   private:
     enum class Op : std::uint8_t {
-        kConstant,
-        kVariable,
+        kPush,
+        kCall,
         kAdd,
         kSubtract,
         kMultiply,
@@ -48,12 +48,17 @@ class ScalarCode {
         kSkipIfFalse,  // the rest of an AND
         kSkipIfTrue
     };
+    /// Where the last operand of a step is; one before it is on top of the stack.
+    enum class Source : std::uint8_t { kNone, kConstant, kVariable, kStack };
     struct Step {
-        Op op = Op::kConstant;
+        Op op = Op::kPush;
         Physical type = Physical::kInt64;  // of what it gives
+        Source source = Source::kNone;
+        Physical source_type = Physical::kInt64;
         bool is_null = false;
         std::uint32_t at = 0;  // a variable's place, or the step to go on with
         std::int64_t constant = 0;
+        const Expr* call = nullptr;
     };
     struct Cell {  // not initialised: there is a stack of them in every run
         std::int64_t value;
@@ -61,10 +66,12 @@ class ScalarCode {
     };
     class Builder;
 
-    Result<Cell> run(const std::vector<Value>& variables) const;
+    static void store(Cell cell, Type type, Value& into);
+    static Status call(const Expr& call, const Cell* arguments, FunctionSql& sql, Cell& result);
 
     std::vector<Step> steps_;
     Type type_;
+    bool calls_routines_ = false;
 };
 
 }  // namespace aerolith

@@ -16,15 +16,6 @@ const Shape& Program::shape_of(std::uint32_t record, const std::vector<RowTypeFi
     return *variable.shapes.back();
 }
 
-Result<Flow> Activation::run(const Steps& steps) {
-    for (const StepPtr& step : steps) {
-        current = step.get();
-        const Flow flow = TRY(step->run(*this));
-        if (flow != Flow::kNext) return flow;
-    }
-    return Flow::kNext;
-}
-
 namespace {
 
 Error not_null_violated(const Variable& variable) {

@@ -91,15 +91,11 @@ bool EmbeddedSql::fits(const Activation& function) const {
     return true;
 }
 
-/// A function that it was made of may have been replaced meanwhile.
-bool EmbeddedSql::has_code(Activation& function) const {
-    return code_ && fits(function) && prepared_->catalog_number == function.sql.catalog().number();
-}
-
 Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
     if (prepared_ && fits(function) && function.sql.is_current(*prepared_)) return prepared_;
     lone_.reset();
     code_.reset();
+    appends_to_.reset();
     records_.clear();
     tables_ = function.table_names;
     Names names(*this, function);
@@ -121,21 +117,33 @@ Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
     prepared_->variables = nullptr;
     if (std::shared_ptr<const Expr> expr = FunctionSql::lone_expression(*prepared_)) {
         code_ = ScalarCode::compile(*expr);
+        constexpr Oid kTextConcatenation = 1258;
+        if (expr->kind == ExprKind::kFunction &&
+            expr->call().function->spec->oid == kTextConcatenation &&
+            expr->children[0]->kind == ExprKind::kParameter) {
+            appends_to_ = expr->children[0]->get<ParameterRef>().index;
+            appended_ = std::make_shared<ReadyExpression>(
+                std::shared_ptr<const Expr>(expr, expr->children[1].get()));
+        }
         lone_ = std::make_shared<ReadyExpression>(std::move(expr));
     }
     return prepared_;
 }
 
 Result<Value> EmbeddedSql::evaluate(Activation& function) {
-    if (has_code(function)) {
-        Value value = TRY(code_->evaluate(function.values));
-        const bool is_wanted = wanted_.oid == kInvalidOid || wanted_.oid == value.type().oid;
-        return is_wanted ? std::move(value) : function.sql.convert(std::move(value), wanted_);
-    }
-    TRY(prepare(function));
     Value value;
-    // Kept: what it calls may plan it anew.
-    if (const std::shared_ptr<ReadyExpression> lone = lone_) {
+    if (has_plain_code(function)) {
+        TRY(code_->evaluate(function.values, function.sql, value));
+        if (wanted_.oid == kInvalidOid || wanted_.oid == value.type().oid) return value;
+        return function.sql.convert(std::move(value), wanted_);
+    }
+    // All are kept: what it calls may plan it anew.
+    const PreparedPtr prepared = TRY(prepare(function));
+    if (const std::shared_ptr<const ScalarCode> code = code_) {
+        const FunctionSql::OwnSnapshot snapshot(
+            function.sql, code->calls_routines() && !function.reads_as_caller);
+        TRY(code->evaluate(function.values, function.sql, value));
+    } else if (const std::shared_ptr<ReadyExpression> lone = lone_) {
         value = TRY(lone->evaluate(function.sql, function.values, function.reads_as_caller));
     } else {
         FirstRows first(2);
@@ -151,16 +159,25 @@ Result<Value> EmbeddedSql::evaluate(Activation& function) {
                                       : function.sql.convert(std::move(value), wanted_);
 }
 
-Result<bool> EmbeddedSql::evaluate_into(Activation& function, const Variable& variable) {
-    if (!has_code(function) || code_->type().oid != variable.type.oid || variable.not_null)
+/// What the variable has so far is not copied.
+Result<bool> EmbeddedSql::append(Activation& function) {
+    constexpr std::size_t kLongest = 256u << 20;  // beyond it || itself says when it is too long
+    const std::uint32_t slot = *appends_to_;
+    const Value& text = function.values[slot];
+    if (text.is_null() || text.type().oid != type_oid::kText || !fits(function) ||
+        !function.sql.is_current(*prepared_) || text.as<std::string_view>().size() > kLongest)
         return false;
-    TRY(code_->evaluate_into(function.values, function.values[variable.slot]));
+    const std::shared_ptr<ReadyExpression> appended = appended_;
+    const Value more =
+        TRY(appended->evaluate(function.sql, function.values, function.reads_as_caller));
+    if (more.is_null())
+        function.values[slot] = Value::null({type_oid::kText});
+    else
+        function.values[slot].append(more.as<std::string_view>());
     return true;
 }
 
 Result<bool> EmbeddedSql::is_true(Activation& function) {
-    if (has_code(function) && code_->type().oid == type_oid::kBool)
-        return code_->is_true(function.values);
     const Value value = TRY(evaluate(function));
     return !value.is_null() && value.as<bool>();
 }

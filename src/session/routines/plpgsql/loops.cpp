@@ -14,8 +14,8 @@ class LoopStep : public Step {
 
   protected:
     /// Nothing: the loop goes on.
-    Result<std::optional<Flow>> turn(Activation& function) {
-        constexpr unsigned kTurnsBetween = 16;
+    [[gnu::always_inline]] Result<std::optional<Flow>> turn(Activation& function) {
+        constexpr unsigned kTurnsBetween = 32;
         if (++turns_ % kTurnsBetween == 0) TRY(function.sql.eval().check_interrupts());
         const Flow flow = TRY(function.run(body));
         function.current = this;
@@ -58,7 +58,7 @@ class RangeLoop final : public LoopStep {
         const std::uint32_t slot = function.program.variables[variable].slot;
         for (; reverse ? at >= last : at <= last; at += reverse ? -by : by) {
             found = true;
-            function.values[slot] = Value::int4(static_cast<std::int32_t>(at));
+            function.values[slot].set({type_oid::kInt4}, static_cast<std::int32_t>(at));
             if (const std::optional<Flow> end = TRY(turn(function))) {
                 function.set_found(true);
                 return *end;

@@ -93,7 +93,14 @@ class Activation {
         shapes.resize(program.variables.size());
     }
 
-    Result<Flow> run(const Steps& steps);
+    Result<Flow> run(const Steps& steps) {
+        for (const StepPtr& step : steps) {
+            current = step.get();
+            Result<Flow> flow = step->run(*this);
+            if (!flow.ok() || *flow != Flow::kNext) return flow;
+        }
+        return Flow::kNext;
+    }
 
     Status assign(std::uint32_t variable, Value value);
     Status assign_row(std::uint32_t record, const std::vector<RowTypeField>& fields,
@@ -103,7 +110,8 @@ class Activation {
     Value value_of(std::uint32_t variable) const;
     std::vector<Value> row_of(std::uint32_t record) const;
     void set_found(bool found) {
-        if (program.found) values[program.variables[*program.found].slot] = Value::boolean(found);
+        if (program.found)
+            values[program.variables[*program.found].slot].set({type_oid::kBool}, found);
     }
 
     Program& program;
@@ -122,7 +130,8 @@ class Activation {
     std::optional<Value> result;
     std::vector<RowTypeField> result_columns;  // of rows
     std::optional<std::vector<Value>> result_row;
-    RowSpool* rows = nullptr;  // RETURN NEXT and QUERY
+    bool returns_fields = false;  // of a record, into `result_row`
+    RowSpool* rows = nullptr;     // RETURN NEXT and QUERY
     FunctionSql::RowsByNumber tables;
     std::vector<std::pair<std::string, std::vector<RowTypeField>>> table_names;
 };
@@ -138,8 +147,14 @@ class EmbeddedSql {
     /// The only column of the only row; NULL: there is none.
     Result<Value> evaluate(Activation& function);
     Result<bool> is_true(Activation& function);
-    /// Into a variable of that type, where that is the short way; else false.
-    Result<bool> evaluate_into(Activation& function, const Variable& variable);
+    /// Into a variable of its type, where that is the short way; else false.
+    Result<bool> evaluate_into(Activation& function, const Variable& variable) {
+        if (!has_plain_code(function) || code_->type().oid != variable.type.oid ||
+            variable.not_null)
+            return appends_to_ == variable.slot && !variable.not_null && TRY(append(function));
+        TRY(code_->evaluate(function.values, function.sql, function.values[variable.slot]));
+        return true;
+    }
     /// Ready to run, with names settled.
     Result<PreparedPtr> prepare(Activation& function);
     Result<std::uint64_t> run(Activation& function, PushTarget& target);
@@ -154,7 +169,13 @@ class EmbeddedSql {
   private:
     class Names;
     bool fits(const Activation& function) const;
-    bool has_code(Activation& function) const;
+    /// That calls nothing. A function that it was made of may have been replaced meanwhile.
+    bool has_plain_code(Activation& function) const {
+        return code_ && !code_->calls_routines() &&
+               prepared_->catalog_number == function.sql.catalog().number() &&
+               (records_.empty() || fits(function));
+    }
+    Result<bool> append(Activation& function);
     Error with_statement(Error failure) const;
 
     std::string text_;
@@ -167,6 +188,9 @@ class EmbeddedSql {
     std::vector<std::pair<std::string, std::vector<RowTypeField>>> tables_;
     std::shared_ptr<ReadyExpression> lone_;
     std::shared_ptr<const ScalarCode> code_;  // instead, where it will do
+    /// Of `text || more`: the place of the variable, and what is more.
+    std::optional<std::uint32_t> appends_to_;
+    std::shared_ptr<ReadyExpression> appended_;
 };
 using SqlPtr = std::unique_ptr<EmbeddedSql>;
 

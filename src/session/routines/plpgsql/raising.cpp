@@ -1,4 +1,5 @@
 #include "session/routines/plpgsql/compiler.h"
+#include "types/boolean/boolean.h"
 #include "types/type_info.h"
 
 /// RAISE and ASSERT, and the names of errors.
@@ -6,8 +7,8 @@ namespace aerolith::plpgsql {
 
 std::string code_of_condition(std::string_view name) {
     const bool is_code = name.size() == 5 && std::ranges::all_of(name, [](char c) {
-        return (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z');
-    });
+                             return (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z');
+                         });
     if (is_code) return std::string(name);
     const std::optional<SqlState> state = sqlstate_of_condition(name);
     return state ? std::string(sqlstate_code(*state)) : std::string();
@@ -68,8 +69,8 @@ class RaiseStep final : public Step {
                 diagnostic.state = SqlState::kWarning;
             else if (diagnostic.state == SqlState::kRaiseException && diagnostic.own_code.empty())
                 diagnostic.state = SqlState::kSuccessfulCompletion;
-            diagnostic.context = fmt::format("PL/pgSQL function {} line {} at RAISE",
-                                             function.program.name, line);
+            diagnostic.context =
+                fmt::format("PL/pgSQL function {} line {} at RAISE", function.program.name, line);
             function.sql.eval().notice(std::move(diagnostic));
             return Flow::kNext;
         }
@@ -132,7 +133,9 @@ class AssertStep final : public Step {
     using Step::Step;
     std::string_view name() const override { return "ASSERT"; }
     Result<Flow> run(Activation& function) override {
-        if (TRY(condition->is_true(function))) return Flow::kNext;
+        const std::string checks = TRY(function.sql.eval().setting("plpgsql.check_asserts", true));
+        const bool is_off = !checks.empty() && parse_boolean_word(checks) == false;
+        if (is_off || TRY(condition->is_true(function))) return Flow::kNext;
         std::string text = "assertion failed";
         if (message) text = TRY(text_of(function, *message));
         return Error(SqlState::kAssertFailure, std::move(text));

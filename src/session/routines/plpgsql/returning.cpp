@@ -10,7 +10,10 @@ class ReturnStep final : public Step {
     using Step::Step;
     std::string_view name() const override { return "RETURN"; }
     Result<Flow> run(Activation& function) override {
-        if (record)
+        const Shape* shape = record && function.returns_fields ? function.shapes[*record] : nullptr;
+        if (shape && !function.values[shape->existence()].is_null())
+            function.result_row = function.row_of(*record);
+        else if (record)
             function.result = function.value_of(*record);
         else if (value)
             function.result = TRY(value->evaluate(function));
@@ -63,8 +66,7 @@ class ReturnQueryStep final : public Step {
             ResultRows rows(function);
             const PreparedPtr prepared = TRY(sql.prepare(values));
             if (!prepared->returns_rows)
-                return Error(SqlState::kSyntaxError,
-                             "statement in RETURN QUERY must return data");
+                return Error(SqlState::kSyntaxError, "statement in RETURN QUERY must return data");
             TRY(rows.check(prepared->fields.size()));
             function.row_count = TRY(sql.run(values, rows));
             return {};
@@ -91,9 +93,10 @@ StepPtr make_return(const Statement& statement, const Return& returned, Compiler
     const int position = returned.value.position;
     Program& program = compiler.program();
     if (returned.kind != Kind::kValue && !compiler.returns_set)
-        compiler.fail(error(SqlState::kDatatypeMismatch, "cannot use RETURN {} in a non-SETOF function",
-                            returned.kind == Kind::kNext ? "NEXT" : "QUERY"),
-                      position);
+        compiler.fail(
+            error(SqlState::kDatatypeMismatch, "cannot use RETURN {} in a non-SETOF function",
+                  returned.kind == Kind::kNext ? "NEXT" : "QUERY"),
+            position);
     if (returned.kind == Kind::kQuery) {
         auto step = std::make_unique<ReturnQueryStep>(statement.line);
         step->query = compiler.query_text(returned.query);
@@ -129,7 +132,8 @@ StepPtr make_return(const Statement& statement, const Return& returned, Compiler
                       position);
     if (!has_value && !compiler.returns_set && program.outputs.empty() &&
         compiler.result.oid != type_oid::kVoid)
-        compiler.fail(Error(SqlState::kSyntaxError, "missing expression at or near \";\""), position);
+        compiler.fail(Error(SqlState::kSyntaxError, "missing expression at or near \";\""),
+                      position);
     if (!has_value) return step;
     step->record = named_record(returned.value, compiler);
     const TypeInfo* type = find_type(compiler.result.oid);
