@@ -29,6 +29,7 @@ struct Prepared {
     std::vector<ResultField> fields;
     bool returns_rows = false;
     bool is_for_cursor = false;
+    std::string declaration;      // the PREPARE or DECLARE that has made it, if one has
     std::vector<Oid> positioned;  // see BoundStatement
     ast::StatementKind kind = ast::StatementKind::kSelect;
     PhysicalPlanPtr plan;

@@ -151,7 +151,7 @@ Result<std::int64_t> SessionEval::nextval(Oid oid) {
 
 Result<std::int64_t> SessionEval::next_identity(Oid oid) {
     RelationPtr relation = TRY(locked_sequence(oid));
-    if (session_.transaction().read_only()) {
+    if (session_.transaction().read_only() && !relation->temporary) {
         return Error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute nextval() in a read-only transaction");
     }
@@ -178,7 +178,7 @@ Result<std::int64_t> SessionEval::lastval() {
 Result<std::int64_t> SessionEval::setval(Oid oid, std::int64_t value, bool is_called) {
     RelationPtr relation = TRY(locked_sequence(oid));
     TRY(require(*relation, privilege::kUpdate));
-    if (session_.transaction().read_only()) {
+    if (session_.transaction().read_only() && !relation->temporary) {
         return Error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute setval() in a read-only transaction");
     }

@@ -32,7 +32,7 @@ SessionImpl::SessionImpl(Instance& instance, SessionOptions options,
       eval_(*this),
       temp_(*parts_.temp),
       activity_(std::make_shared<Activity>()) {
-    routines_ = std::make_unique<RoutineCalls>(*this);
+    routines_ = std::make_unique<RoutineCalls>(*this, catalog_);
     slot_->set_database(database_);
     RAND_bytes(reinterpret_cast<unsigned char*>(&cancel_key_), sizeof(cancel_key_));
     eval_.set_format(&format_);

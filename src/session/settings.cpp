@@ -227,6 +227,12 @@ void Settings::end_transaction(bool committed) {
     in_transaction_ = false;
 }
 
+bool Settings::was_set_since(std::size_t depth, const SettingSpec& spec) const {
+    return std::ranges::any_of(
+        std::span(history_).subspan(std::min(depth, history_.size())),
+        [&](const Change& change) { return change.spec == &spec && !change.is_local; });
+}
+
 void Settings::rollback_to(std::size_t depth) {
     while (history_.size() > depth) {
         Change change = std::move(history_.back());

@@ -85,6 +85,8 @@ class Settings {
     /// Savepoints nest the same way.
     std::size_t savepoint_depth() const { return history_.size(); }
     void rollback_to(std::size_t depth);
+    /// Otherwise than for the transaction only.
+    bool was_set_since(std::size_t depth, const SettingSpec& spec) const;
 
     /// Raised when a value changes, for settings the session acts on; it may put the value in
     /// canonical form.

@@ -155,6 +155,21 @@ Status TableAlteration::drop_default(const ast::AlterTableCommand& command) {
     return save(changed);
 }
 
+Status TableAlteration::drop_expression(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    if (std::exchange(column->generated, 0)) {
+        TRY(save(changed));
+        return drop_default(command);
+    }
+    const std::string problem =
+        fmt::format("column \"{}\" of relation \"{}\" is not a stored generated column",
+                    column->name, changed.name);
+    if (!command.missing_ok) return Error(SqlState::kObjectNotInPrerequisiteState, problem);
+    context_.notice(Severity::kNotice, problem + ", skipping");
+    return {};
+}
+
 Status TableAlteration::set_not_null(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     ColumnDescriptor* column = TRY(column_of(changed, command.name));

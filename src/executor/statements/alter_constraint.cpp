@@ -1,4 +1,6 @@
+#include "catalog/index_methods.h"
 #include "executor/statements/drop_plan.h"
+#include "executor/statements/names.h"
 #include "executor/statements/referencing.h"
 #include "executor/statements/table_alteration.h"
 #include "executor/statements/table_builder.h"
@@ -39,6 +41,31 @@ Status drop_grouping_views(const RelationDescriptor& table, const ast::AlterTabl
     return plan.execute();
 }
 
+Status check_may_be_key(const IndexDescriptor& index, int location) {
+    auto refuse = [&](std::string message) {
+        return Error(SqlState::kWrongObjectType, std::move(message))
+            .detail("Cannot create a primary key or unique constraint using such an index.")
+            .at(location);
+    };
+    if (index.constraint != kInvalidOid || !index.valid) {
+        return error(SqlState::kObjectNotInPrerequisiteState, "index \"{}\" is {}", index.name,
+                     index.valid ? "already associated with a constraint" : "not valid")
+            .at(location);
+    }
+    if (!index.unique) return refuse(fmt::format("\"{}\" is not a unique index", index.name));
+    if (std::ranges::count(index.columns, 0, &IndexColumn::number) > 0)
+        return refuse(fmt::format("index \"{}\" contains expressions", index.name));
+    if (!index.predicate_sql.empty())
+        return refuse(fmt::format("\"{}\" is a partial index", index.name));
+    for (std::size_t i = 0; i < index.columns.size(); ++i) {
+        if (index.columns[i].descending || index.columns[i].nulls_first)
+            return refuse(
+                fmt::format("index \"{}\" column number {} does not have default sorting behavior",
+                            index.name, i + 1));
+    }
+    return {};
+}
+
 }  // namespace
 
 Status TableAlteration::validate_constraint(const ast::AlterTableCommand& command) {
@@ -73,7 +100,73 @@ Status TableAlteration::remove_index(RelationDescriptor& table, Oid oid) {
     return {};
 }
 
+Status TableAlteration::alter_constraint(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    const auto constraint =
+        std::ranges::find(changed.constraints, command.name, &ConstraintDescriptor::name);
+    if (constraint == changed.constraints.end())
+        return error(SqlState::kUndefinedObject,
+                     "constraint \"{}\" of relation \"{}\" does not exist", command.name,
+                     changed.name);
+    if (constraint->kind != 'f')
+        return error(SqlState::kWrongObjectType,
+                     "constraint \"{}\" of relation \"{}\" is not a foreign key constraint",
+                     command.name, changed.name);
+    constraint->deferrable = command.constraint->deferrable;
+    constraint->deferred = command.constraint->initially_deferred;
+    return save(changed);
+}
+
+Status TableAlteration::adopt_index(const ast::Constraint& syntax) {
+    RelationDescriptor changed = *table_;
+    const auto index =
+        std::ranges::find(changed.indexes, syntax.index_name, &IndexDescriptor::name);
+    if (index == changed.indexes.end())
+        return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", syntax.index_name)
+            .at(syntax.location);
+    TRY(check_may_be_key(*index, syntax.location));
+    const std::string name(syntax.name.empty() ? syntax.index_name : syntax.name);
+    if (name != index->name)
+        context_.notice(
+            Severity::kNotice,
+            fmt::format(
+                "ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index \"{}\" to \"{}\"",
+                index->name, name));
+    if (syntax.kind == ast::ConstraintKind::kUnique && !syntax.deferrable) {
+        if (changed.find_constraint(name))
+            return error(SqlState::kDuplicateObject,
+                         "constraint \"{}\" for relation \"{}\" already exists", name,
+                         changed.name);
+        TRY(context_.store().release_name(ObjectClass::kRelation, changed.schema, index->name));
+        TRY(claim_relation_name(changed.schema, name, index->oid, context_));
+        ConstraintDescriptor& constraint = changed.constraints.emplace_back();
+        constraint.oid = index->constraint = TRY(context_.new_oid());
+        constraint.name = index->name = name;
+        constraint.kind = 'u';
+        constraint.index = index->oid;
+        for (const IndexColumn& column : index->columns)
+            constraint.columns.push_back(column.number);
+        return save(changed);
+    }
+    // Other keys have their entries in another form: the index is made anew as theirs.
+    const RelationPtr table = table_;
+    std::vector<ast::Identifier> columns, included;
+    for (const IndexColumn& column : index->columns)
+        columns.push_back({table->column(column.number).name});
+    for (std::int16_t number : index->included) included.push_back({table->column(number).name});
+    ast::Constraint key = syntax;
+    key.name = name;
+    key.index_name = {};
+    key.columns = columns;
+    key.including = included;
+    key.nulls_not_distinct = index->nulls_not_distinct;
+    TRY(remove_index(changed, index->oid));
+    TRY(save(changed));
+    return add_constraint({.constraint = &key});
+}
+
 Status TableAlteration::add_constraint(const ast::AlterTableCommand& command) {
+    if (!command.constraint->index_name.empty()) return adopt_index(*command.constraint);
     RelationDescriptor changed = *table_;
     TableBuilder builder(changed, context_);
     TRY(builder.add_constraint(*command.constraint));

@@ -36,6 +36,7 @@ Pass pass_of(const ast::AlterTableCommand& command) {
         case ast::AlterTableKind::kDropNotNull:
         case ast::AlterTableKind::kDropIdentity:
         case ast::AlterTableKind::kDropDefault:
+        case ast::AlterTableKind::kDropExpression:
             return Pass::kDrop;
         case ast::AlterTableKind::kAlterColumnType:
             return Pass::kAlterType;
@@ -117,6 +118,10 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
             return alter_identity(command);
         case ast::AlterTableKind::kAddConstraint:
             return add_constraint(command);
+        case ast::AlterTableKind::kAlterConstraint:
+            return alter_constraint(command);
+        case ast::AlterTableKind::kDropExpression:
+            return drop_expression(command);
         case ast::AlterTableKind::kDropConstraint:
             return drop_constraint(command);
         case ast::AlterTableKind::kValidateConstraint:

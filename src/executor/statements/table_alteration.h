@@ -61,10 +61,14 @@ class TableAlteration {
     Status check_references(std::int16_t column);
     Status set_default(const ast::AlterTableCommand& command);
     Status drop_default(const ast::AlterTableCommand& command);
+    Status drop_expression(const ast::AlterTableCommand& command);
     Status set_not_null(const ast::AlterTableCommand& command);
     Status drop_not_null(const ast::AlterTableCommand& command);
     Status alter_identity(const ast::AlterTableCommand& command);
     Status add_constraint(const ast::AlterTableCommand& command);
+    /// ADD CONSTRAINT ... USING INDEX
+    Status adopt_index(const ast::Constraint& syntax);
+    Status alter_constraint(const ast::AlterTableCommand& command);
     Status drop_constraint(const ast::AlterTableCommand& command);
     /// Foreign keys of others stand on the key.
     Status drop_referencing(const ConstraintDescriptor& key, const IndexDescriptor& index,

@@ -53,7 +53,8 @@ Status check_has_order(Type type) {
 Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view column) {
     bool primary = syntax.kind == ast::ConstraintKind::kPrimaryKey;
     if (!syntax.index_name.empty())
-        return not_supported("a constraint USING INDEX", syntax.location);
+        return Error(SqlState::kFeatureNotSupported, "cannot use an existing index in CREATE TABLE")
+            .at(syntax.location);
     if (primary && table_.primary_key()) {
         return error(SqlState::kInvalidTableDefinition,
                      "multiple primary keys for table \"{}\" are not allowed", table_.name)

@@ -12,6 +12,8 @@ Status discard_everything(SessionImpl& session) {
         return Error(SqlState::kActiveSqlTransaction,
                      "DISCARD ALL cannot run inside a transaction block");
     std::erase_if(session.portals(), [](const auto& entry) { return entry.second->is_cursor; });
+    for (std::string_view name : {"session_authorization", "role"})
+        TRY(session.settings().reset(*find_setting(name)));
     session.settings().reset_all();
     session.prepared_statements().clear();
     session.storage().transactions().lock_manager().release_all_advisory(session.slot().locks());

@@ -41,7 +41,7 @@ Result<PortalPtr> find_cursor(std::string_view name, SessionImpl& session) {
 }  // namespace
 
 /// The tree of the statement must outlive it: it is parsed again from its own text.
-Result<std::string> execute_prepare(const ast::Statement& syntax, std::string_view,
+Result<std::string> execute_prepare(const ast::Statement& syntax, std::string_view text,
                                     SessionImpl& session, Client&) {
     const auto& statement = syntax.as<ast::PrepareStatement>();
     if (session.prepared_statements().contains(statement.name)) {
@@ -59,6 +59,7 @@ Result<std::string> execute_prepare(const ast::Statement& syntax, std::string_vi
         TRY(session.make_prepared(parsed.front(), statement.query_text, std::move(types), true));
     prepared->name = statement.name;
     prepared->from_sql = true;
+    prepared->declaration = text;
     prepared->fixed_result = true;
     prepared->prepare_time = session.eval().clock_time();
     session.prepared_statements().insert_or_assign(std::string(statement.name),
@@ -124,7 +125,7 @@ std::vector<Oid> types_of(const std::vector<Value>& values) {
     return types;
 }
 
-Result<std::string> execute_declare_cursor(const ast::Statement& syntax, std::string_view,
+Result<std::string> execute_declare_cursor(const ast::Statement& syntax, std::string_view text,
                                            SessionImpl& session, Client&) {
     const auto& statement = syntax.as<ast::DeclareCursorStatement>();
     if (!statement.hold && !session.in_transaction_block()) {
@@ -139,6 +140,7 @@ Result<std::string> execute_declare_cursor(const ast::Statement& syntax, std::st
     portal->parameters = session.utility_parameters();
     portal->statement = TRY(session.make_prepared(raw, "", types_of(portal->parameters)));
     portal->name = statement.name;
+    portal->statement->declaration = text;
     portal->is_cursor = portal->is_positioned = true;
     portal->holdable = statement.hold;
     portal->scrollable = statement.scroll;

@@ -42,6 +42,8 @@ Result<std::string> execute_discard(const ast::Statement& statement, std::string
                                     SessionImpl& session, Client& client);
 Result<std::string> execute_copy(const ast::Statement& statement, std::string_view text,
                                  SessionImpl& session, Client& client);
+/// Of the one column of an EXPLAIN.
+Oid explained_type(const ast::Statement& statement);
 Result<std::string> execute_explain(const ast::Statement& statement, std::string_view text,
                                     SessionImpl& session, Client& client);
 Result<std::string> execute_lock(const ast::Statement& statement, std::string_view text,

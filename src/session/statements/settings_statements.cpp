@@ -212,6 +212,7 @@ void describe_session_statement(const ast::Statement& statement, SessionImpl& se
     } else if (statement.kind == ast::StatementKind::kExplain) {
         description.returns_rows = true;
         description.fields = {text_field("QUERY PLAN")};
+        description.fields[0].type = {explained_type(statement)};
     }
 }
 

@@ -1,5 +1,6 @@
 #include <set>
 
+#include "executor/statements/column_readers.h"
 #include "executor/statements/extension.h"
 #include "functions/registry.h"
 #include "session/session_impl.h"
@@ -153,6 +154,15 @@ Status emit_index_owner(RowBuilder& row, Oid table, const IndexDescriptor& index
     return any ? Status() : emit_dependency(row, {kClassOfClasses, index.oid, table, 0, 'a'});
 }
 
+/// Generated columns depend on those that they are computed from.
+Status emit_readers(RowBuilder& row, const RelationDescriptor& table, std::int16_t column,
+                    SessionImpl& session) {
+    for (const std::string& name : TRY(generated_from(table, column, session)))
+        TRY(emit_dependency(
+            row, {kClassOfDefaults, table.find_column(name)->default_oid, table.oid, column, 'n'}));
+    return {};
+}
+
 /// What a view reads its rule depends on, and the rule is part of the view.
 Status emit_rule_uses(RowBuilder& row, const Catalog& catalog, const RelationDescriptor& view) {
     const Oid rule = rule_of_view(view.oid);
@@ -182,9 +192,12 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
             TRY(emit_dependency(
                 row, {kClassOfClasses, oid, sequence.owner_table, sequence.owner_column, kind}));
         }
+        const bool has_generated =
+            std::ranges::any_of(relation->columns, &ColumnDescriptor::generated);
         for (const ColumnDescriptor& column : relation->columns) {
             if (column.dropped) continue;
             TRY(emit_type_use(row, kClassOfClasses, oid, column.type.oid, column.number));
+            if (has_generated) TRY(emit_readers(row, *relation, column.number, context.session));
             if (column.default_sql.empty() || column.identity) continue;
             TRY(emit_dependency(row,
                                 {kClassOfDefaults, column.default_oid, oid, column.number, 'a'}));

@@ -4,6 +4,13 @@
 #include "types/type_info.h"
 
 namespace aerolith {
+namespace {
+
+const std::string& shown_text(const Prepared& prepared) {
+    return prepared.declaration.empty() ? prepared.text : prepared.declaration;
+}
+
+}  // namespace
 
 Status produce_pg_prepared_statements(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_prepared_statements", emit);
@@ -12,7 +19,7 @@ Status produce_pg_prepared_statements(SystemViewContext& context, const VirtualT
         std::vector<std::string> types;
         for (Oid type : statement->parameters) types.emplace_back(std::to_string(type));
         row.set("name", name)
-            .set("statement", statement->text)
+            .set("statement", shown_text(*statement))
             .set("prepare_time", statement->prepare_time);
         row.set("parameter_types", array_text(types)).set("from_sql", statement->from_sql);
         TRY(row.set("generic_plans", 0).set("custom_plans", 0).emit());
@@ -25,7 +32,7 @@ Status produce_pg_cursors(SystemViewContext& context, const VirtualTable::Emit& 
     for (const auto& [name, portal] : context.session.portals()) {
         if (!portal->is_cursor) continue;
         row.set("name", name)
-            .set("statement", portal->statement->text)
+            .set("statement", shown_text(*portal->statement))
             .set("is_holdable", portal->holdable);
         row.set("is_binary", !portal->formats.empty())
             .set("is_scrollable", portal->scrollable)
