@@ -16,8 +16,8 @@ void prefetch_rows_behind(std::string_view row) {
     const auto start = reinterpret_cast<std::uintptr_t>(row.data()) - kKeyBytes;
     for (std::size_t ahead : {1, 2, 3})
         for (std::size_t line : {0, 1, 2})
-            prefetch(reinterpret_cast<const void*>(start + ahead * (row.size() + kKeyBytes) +
-                                                   line * kLine));
+            prefetch_memory(reinterpret_cast<const void*>(start + ahead * (row.size() + kKeyBytes) +
+                                                          line * kLine));
 }
 
 class MvccCursor final : public ScanCursor {

@@ -121,14 +121,14 @@ std::uint32_t KeyTable::find(std::string_view key, std::uint64_t full_hash) cons
 void KeyTable::prefetch(std::span<const std::uint64_t> hashes) const {
     std::size_t mask = slots_.size() - 1;
     for (std::uint64_t hash : hashes)
-        aerolith::prefetch(&slots_[static_cast<std::uint32_t>(hash) & mask]);
+        prefetch_memory(&slots_[static_cast<std::uint32_t>(hash) & mask]);
     for (std::uint64_t hash : hashes) {
         std::uint32_t id = slots_[static_cast<std::uint32_t>(hash) & mask].id;
-        if (id != kNone) aerolith::prefetch(&keys_[id]);
+        if (id != kNone) prefetch_memory(&keys_[id]);
     }
     for (std::uint64_t hash : hashes) {
         std::uint32_t id = slots_[static_cast<std::uint32_t>(hash) & mask].id;
-        if (id != kNone) aerolith::prefetch(keys_[id].data());
+        if (id != kNone) prefetch_memory(keys_[id].data());
     }
 }
 

@@ -19,6 +19,12 @@ using plpgsql::Program;
 
 namespace {
 
+std::vector<Oid> actual_types(std::span<const Value> arguments) {
+    std::vector<Oid> types;
+    for (const Value& argument : arguments) types.push_back(argument.type().oid);
+    return types;
+}
+
 bool is_row(Oid type) {
     const TypeInfo* info = find_type(type);
     return type == type_oid::kRecord || (info && info->kind == 'c');
@@ -270,8 +276,7 @@ class RoutineCalls::DefinedRows final : public SetSource {
 
 Result<std::unique_ptr<SetSource>> RoutineCalls::open(const Routine& routine,
                                                       std::span<const Value> arguments) {
-    std::vector<Oid> actual;
-    for (const Value& argument : arguments) actual.push_back(argument.type().oid);
+    const std::vector<Oid> actual = actual_types(arguments);
     const std::vector<Oid> declared = routine.descriptor.input_types();
     std::vector<RowTypeField> fields;
     for (const auto& [name, type] : routine.columns)
@@ -290,8 +295,8 @@ Result<std::unique_ptr<SetSource>> RoutineCalls::open(const Routine& routine,
 Result<std::unique_ptr<SetSource>> RoutineCalls::rows_of(const Routine& routine,
                                                          std::vector<Value> arguments,
                                                          std::vector<RowTypeField> fields) {
-    const Oid result =
-        settled_type(routine.descriptor.result, routine.descriptor.input_types(), types);
+    const Oid result = settled_type(routine.descriptor.result, routine.descriptor.input_types(),
+                                    actual_types(arguments));
     const ProgramPtr program = TRY(program_of(routine, arguments));
     const std::unique_ptr<ExecContext> context = sql_.expression_context();
     auto rows =

@@ -46,7 +46,7 @@ inline void prefetch_document(const VectorView& documents, std::size_t row, std:
     if (row + kRowsAhead >= count) return;
     const auto bytes = documents.get<std::string_view>(row + kRowsAhead);
     for (std::size_t at = 0; at < std::min(bytes.size(), kMostBytes); at += kLine)
-        prefetch(bytes.data() + at);
+        prefetch_memory(bytes.data() + at);
 }
 
 bool is_part_of(std::string_view bytes, JsonbView document);
