@@ -1,5 +1,6 @@
 #include "planner/rules/condition_order.h"
 
+#include "types/array/array.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -43,6 +44,13 @@ bool reads_columns(const Expr& expr) {
     return !columns.empty();
 }
 
+double length_of(const Expr& array) {
+    constexpr double kUnknownLength = 10;
+    if (array.kind == ExprKind::kArray) return static_cast<double>(array.children.size());
+    if (!array.is_constant() || array.value().is_null()) return kUnknownLength;
+    return static_cast<double>(ArrayView(array.value().as<std::string_view>()).size());
+}
+
 /// Calls and conversions, as PostgreSQL counts them.
 double cost_of(const Expr& condition) {
     constexpr double kSubqueryCost = 1000;
@@ -57,6 +65,8 @@ double cost_of(const Expr& condition) {
                 cost += 2;
                 break;
             case ExprKind::kAnyAll:
+                cost += length_of(*node.children[1]) / 2;
+                break;
             case ExprKind::kArrayCast:
                 cost += 5;
                 break;

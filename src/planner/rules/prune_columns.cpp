@@ -21,6 +21,14 @@ void prune_project(LogicalProject& project, Needed& needed) {
     });
 }
 
+void prune_append(LogicalSetOperation& append, const Needed& needed) {
+    for (auto i = std::ssize(append.columns); i-- > 0;) {
+        if (needed.contains(append.columns.begin()[i].id)) continue;
+        append.columns.erase(append.columns.begin() + i);
+        for (std::vector<ColumnId>& inputs : append.inputs) inputs.erase(inputs.begin() + i);
+    }
+}
+
 void need_mark(const RowMark& mark, Needed& needed) {
     needed.insert(mark.row_key);
     for (const ScanColumn& column : mark.columns) needed.insert(column.id);
@@ -45,8 +53,9 @@ void prune(LogicalOp& op, Needed needed) {
                 [&](const AggregateItem& item) { return !needed.contains(item.column.id); });
             break;
         case LogicalKind::kSetOperation: {
-            // Rows are compared whole, so every column counts.
+            // But for UNION ALL rows are compared whole, so that every column counts.
             auto& set = static_cast<LogicalSetOperation&>(op);
+            if (set.is_append()) prune_append(set, needed);
             for (std::size_t i = 0; i < op.children.size(); ++i)
                 prune(*op.children[i], Needed(set.inputs[i].begin(), set.inputs[i].end()));
             return;

@@ -170,6 +170,30 @@ void push_free(LogicalPtr& op, Conditions conditions, int level) {
     place_filter(op, std::move(above));
 }
 
+/// Each arm of UNION ALL gets the conditions over its own columns.
+void push_into_arms(LogicalPtr& op, Conditions conditions, int level) {
+    const auto& append = static_cast<const LogicalSetOperation&>(*op);
+    const bool all_are_free = std::ranges::all_of(
+        conditions, [](const PushedCondition& condition) { return is_free(*condition.expr); });
+    Conditions below, above;
+    for (PushedCondition& condition : conditions) {
+        const bool moves = all_are_free || (is_free(*condition.expr) && !may_fail(*condition.expr));
+        (moves ? below : above).push_back(std::move(condition));
+    }
+    for (std::size_t arm = 0; arm < op->children.size(); ++arm) {
+        std::vector<ProjectItem> items;
+        for (const OutputColumn& column : append.columns)
+            items.push_back({column, make_column(append.inputs[arm][items.size()], column.type)});
+        Conditions own;
+        for (const PushedCondition& condition : below) {
+            own.push_back({condition.expr->clone(), condition.level});
+            substitute(own.back().expr, items);
+        }
+        push(op->children[arm], std::move(own), level);
+    }
+    place_filter(op, std::move(above));
+}
+
 void push(LogicalPtr& op, Conditions conditions, int level) {
     switch (op->kind) {
         case LogicalKind::kFilter: {
@@ -196,6 +220,9 @@ void push(LogicalPtr& op, Conditions conditions, int level) {
         case LogicalKind::kDistinct:
             if (static_cast<LogicalDistinct&>(*op).first_of_sorted) break;
             return push_free(op, std::move(conditions), level);
+        case LogicalKind::kSetOperation:
+            if (!static_cast<LogicalSetOperation&>(*op).is_append()) break;
+            return push_into_arms(op, std::move(conditions), level);
         case LogicalKind::kCte:
             push(op->children[0], {}, level);
             return push(op->children[1], std::move(conditions), level);
