@@ -6,7 +6,7 @@ options { tokenVocab = SqlLexer; superClass = ParserBase; }
 
 import Keywords, Names, Types, Expressions, SqlJson, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
        Sequence, Routine, Definition, Trigger, Policy, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
-       Prepare, Cursor, Notify, Call, Unsupported;
+       Prepare, Cursor, Notify, Call, Foreign, Unsupported;
 
 @parser::postinclude {
 #include "parser/antlr/parser_base.h"
@@ -60,13 +60,15 @@ statement
 createStatement
     : K_CREATE ( createDatabase | createSchema | createTable | createIndex | createView | createMaterializedView
                | createSequence | createRoutine | createTrigger | createPolicy | createType | createDomain | createRole
-               | createExtension | createAggregate | createOperator | createCast | createEventTrigger | unsupportedCreate )
+               | createExtension | createAggregate | createOperator | createCast | createEventTrigger
+               | createForeignWrapper | createForeignServer | createForeignTable | unsupportedCreate )
     ;
 
 alterStatement
     : K_ALTER ( alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterType
               | alterDomain | alterAggregate | alterOperator | alterEventTrigger | alterRole | alterGroup
-              | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | unsupportedAlter )
+              | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | alterForeignObject
+              | unsupportedAlter )
     ;
 
 dropStatement

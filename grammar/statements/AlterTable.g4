@@ -1,8 +1,8 @@
 parser grammar AlterTable;
 
-// TABLE, INDEX, VIEW, MATERIALIZED VIEW; sequences have a rule of their own in Sequence.g4.
+// TABLE, INDEX, VIEW, MATERIALIZED VIEW, FOREIGN TABLE; sequences have a rule of their own in Sequence.g4.
 alterTable
-    : (K_TABLE | K_INDEX | K_VIEW | K_MATERIALIZED K_VIEW) ifExists? relation
+    : (K_TABLE | K_INDEX | K_VIEW | K_MATERIALIZED K_VIEW | K_FOREIGN K_TABLE) ifExists? relation
       (alterRelationAction (COMMA alterRelationAction)* | K_DEPENDS anyTokens | K_NO K_DEPENDS anyTokens)
     | (K_TABLE | K_INDEX | K_MATERIALIZED K_VIEW) K_ALL K_IN anyTokens
     ;

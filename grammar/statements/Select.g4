@@ -63,6 +63,7 @@ joinType : K_INNER | (K_LEFT | K_RIGHT | K_FULL) K_OUTER? ;
 tablePrimary
     : (IDENT | kwUnreserved | kwUnreservedAs | kwColumnType | kwColumnAs | K_EXISTS | K_GROUPING | K_ROW) (DOT colLabel)*
       (STAR | callArguments (WITH_LA K_ORDINALITY)?)? tableAlias? tableSample?
+    | kwTypeFunction callArguments (WITH_LA K_ORDINALITY)? tableAlias?
     | K_ONLY (name | LP name RP) tableAlias? tableSample?
     | (sqlFunction | kwXml) (WITH_LA K_ORDINALITY)? tableAlias?
     | K_LATERAL (LP query RP | functionTable) tableAlias?

@@ -1,6 +1,7 @@
 #include "catalog/authority.h"
 
 #include <cctype>
+#include "types/type_info.h"
 
 namespace aerolith {
 
@@ -66,6 +67,15 @@ Privileges Authority::grantable(Oid role, const Acl& acl, Oid owner, AclKind kin
 Privileges Authority::on(Oid role, const RelationDescriptor& relation) const {
     AclKind kind = acl_kind(relation);
     return granted(role, effective_acl(relation.acl, kind, relation.owner), kind);
+}
+
+bool Authority::may_use_type(Oid role, Oid type) const {
+    const TypeInfo* info = find_type(type);
+    const bool is_array = info && info->kind == 'b' && info->element != kInvalidOid;
+    const TypePtr own = catalog_.types().find(is_array ? info->element : type);
+    return !own ||
+           (granted(role, effective_acl(own->acl, AclKind::kType, own->owner), AclKind::kType) &
+            privilege::kUsage) != 0;
 }
 
 Privileges Authority::on_column(Oid role, const RelationDescriptor& relation,

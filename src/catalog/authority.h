@@ -13,6 +13,8 @@ class Authority {
 
     bool is_superuser(Oid role) const;
     bool bypasses_row_security(Oid role) const;
+    /// USAGE; of an array type that of its elements.
+    bool may_use_type(Oid role, Oid type) const;
     /// Whether `role` may act as `group` without SET ROLE: it is it, or inherits it.
     bool acts_as(Oid role, Oid group) const;
     /// Whether `role` belongs to `group`, inheriting or not.

@@ -106,6 +106,11 @@ void Catalog::add(RolePtr role) {
     roles_[role->oid] = std::move(role);
 }
 
+std::span<const Oid> Catalog::children(Oid table) const {
+    const auto found = children_.find(table);
+    return found == children_.end() ? std::span<const Oid>() : found->second;
+}
+
 void Catalog::add(RelationPtr relation) {
     remove_relation(relation->oid);
     const Oid oid = relation->oid;
@@ -114,6 +119,12 @@ void Catalog::add(RelationPtr relation) {
     for (const IndexDescriptor& index : relation->indexes) {
         index_tables_.set(index.oid, oid);
         index_names_.set({relation->schema, index.name}, index.oid);
+    }
+    for (Oid parent : relation->parents) {
+        const std::span<const Oid> others = children(parent);
+        std::vector<Oid> all(others.begin(), others.end());
+        all.insert(std::ranges::upper_bound(all, oid), oid);
+        children_.set(parent, std::move(all));
     }
     relations_.set(oid, std::move(relation));
 }
@@ -137,6 +148,14 @@ void Catalog::remove_relation(Oid oid) {
     for (const IndexDescriptor& index : old.indexes) {
         index_tables_.erase(index.oid);
         index_names_.erase({old.schema, index.name});
+    }
+    for (Oid parent : old.parents) {
+        std::vector<Oid> others;
+        std::ranges::remove_copy(children(parent), std::back_inserter(others), oid);
+        if (others.empty())
+            children_.erase(parent);
+        else
+            children_.set(parent, std::move(others));
     }
     relations_.erase(oid);
 }

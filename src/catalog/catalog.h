@@ -2,6 +2,7 @@
 
 #include <map>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -56,6 +57,8 @@ class Catalog {
     IndexPlace find_index(Oid schema, std::string_view name) const;
     IndexPlace index(Oid oid) const;
     TableStatisticsPtr statistics(Oid table) const;
+    /// The tables that name it as a parent, the oldest first.
+    std::span<const Oid> children(Oid table) const;
 
     /// By OID, and by schema and name.
     template <class Object>
@@ -135,6 +138,7 @@ class Catalog {
     SharedMap<Oid, Oid> index_tables_;
     SharedMap<std::pair<Oid, std::string>, Oid> index_names_;
     SharedMap<Oid, Oid> row_types_;
+    SharedMap<Oid, std::vector<Oid>> children_;
     ObjectTables objects_;
     SharedMap<Oid, TableStatisticsPtr> statistics_;
     ObjectNumber number_;

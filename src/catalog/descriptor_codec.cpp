@@ -32,6 +32,8 @@ constexpr std::uint8_t kPoliciesFormat = 12;
 constexpr std::uint8_t kInvertedFormat = 13;
 /// Before it there were no aggregates, operators, casts or event triggers of one's own.
 constexpr std::uint8_t kOperatorsFormat = 14;
+/// Before it no table had parents, and there were no foreign tables.
+constexpr std::uint8_t kInheritanceFormat = 15;
 
 /// One list of fields serves both directions: `fields(archive, descriptor)` visits them in stored
 /// order.
@@ -186,6 +188,7 @@ void fields(A& a, D& d) {
         a(d.comment);
     a.since(kDetailsFormat, d.statistics_target), a.since(kDetailsFormat, d.storage),
         a.since(kDetailsFormat, d.compression);
+    a.since(kInheritanceFormat, d.is_local);
 }
 
 template <class A, class D>
@@ -210,6 +213,7 @@ void fields(A& a, D& d) {
     a(d.oid), a(d.name), a(d.kind), a(d.columns), a(d.check_sql), a(d.index), a(d.no_inherit);
     a(d.validated), a(d.referenced_table), a(d.referenced_columns), a(d.match_type), a(d.on_update);
     a(d.on_delete), a(d.set_columns), a(d.deferrable), a(d.deferred), a(d.comment);
+    a.since(kInheritanceFormat, d.is_local);
 }
 
 template <class A, class D>
@@ -302,6 +306,20 @@ void fields(A& a, D& d) {
 }
 
 template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, ForeignWrapperDescriptor>
+void fields(A& a, D& d) {
+    head_fields(a, d);
+    a(d.options);
+}
+
+template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, ForeignServerDescriptor>
+void fields(A& a, D& d) {
+    head_fields(a, d);
+    a(d.wrapper), a(d.type), a(d.version), a(d.options);
+}
+
+template <class A, class D>
 requires std::is_same_v<std::remove_const_t<D>, EnumLabel>
 void fields(A& a, D& d) {
     a(d.oid), a(d.name), a(d.place);
@@ -338,6 +356,7 @@ void fields(A& a, D& d) {
     a.since(kProgramsFormat, d.triggers);
     a.since(kPoliciesFormat, d.policies), a.since(kPoliciesFormat, d.row_security);
     a.since(kPoliciesFormat, d.forces_row_security);
+    a.since(kInheritanceFormat, d.parents), a.since(kInheritanceFormat, d.server);
 }
 
 template <class T>
@@ -378,6 +397,7 @@ bool has_details(const RelationDescriptor& relation) {
            });
 }
 std::uint8_t format_of(const RelationDescriptor& relation) {
+    if (!relation.parents.empty() || relation.server != kInvalidOid) return kInheritanceFormat;
     if (std::ranges::count(relation.indexes, IndexKind::kInverted, kind_of) > 0)
         return kInvertedFormat;
     if (!relation.policies.empty() || relation.row_security || relation.forces_row_security)
@@ -394,6 +414,12 @@ std::uint8_t format_of(const FunctionDescriptor& function) {
 }
 std::uint8_t format_of(const TypeDescriptor& type) {
     return type.implementation.empty() ? kProgramsFormat : kOperatorsFormat;
+}
+std::uint8_t format_of(const ForeignWrapperDescriptor&) {
+    return kInheritanceFormat;
+}
+std::uint8_t format_of(const ForeignServerDescriptor&) {
+    return kInheritanceFormat;
 }
 template <class D>
 std::uint8_t format_of(const D&) {
@@ -472,6 +498,8 @@ OBJECT_KIND(TypeDescriptor);
 OBJECT_KIND(OperatorDescriptor);
 OBJECT_KIND(CastDescriptor);
 OBJECT_KIND(EventTriggerDescriptor);
+OBJECT_KIND(ForeignWrapperDescriptor);
+OBJECT_KIND(ForeignServerDescriptor);
 #undef OBJECT_KIND
 
 }  // namespace aerolith

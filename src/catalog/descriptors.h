@@ -113,6 +113,7 @@ struct ColumnDescriptor {
     std::int16_t statistics_target = -1;  // pg_attribute.attstattarget; -1: the default
     char storage = 0;                     // pg_attribute.attstorage; 0: its type's
     char compression = 0;                 // pg_attribute.attcompression
+    bool is_local = true;                 // false: the table has it only because a parent has
 };
 
 struct IndexColumn {
@@ -165,6 +166,10 @@ struct ConstraintDescriptor {
     bool deferrable = false;
     bool deferred = false;
     std::string comment;
+    bool is_local = true;  // as a column's
+
+    /// Whether the children of its table have it, too.
+    bool is_inheritable() const { return kind == 'c' && !no_inherit; }
 };
 
 struct TriggerDescriptor {
@@ -246,6 +251,7 @@ enum class RelationKind : char {
     kView = 'v',
     kMaterializedView = 'm',
     kSequence = 'S',
+    kForeignTable = 'f',
     kIndex = 'i'
 };
 
@@ -287,6 +293,9 @@ struct RelationDescriptor : ObjectHead {
     /// Number of the next column; columns at or above the count when a row was written are
     /// "missing" in it.
     std::int16_t next_column = 1;
+    /// INHERITS: it has their columns and checks by name, and its rows are theirs, too.
+    std::vector<Oid> parents;
+    Oid server = kInvalidOid;  // of a foreign table, whose `options` are for the server
 
     bool has_rows() const {
         return kind == RelationKind::kTable || kind == RelationKind::kMaterializedView;

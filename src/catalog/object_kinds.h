@@ -4,6 +4,7 @@
 
 #include "catalog/cast_descriptor.h"
 #include "catalog/event_trigger_descriptor.h"
+#include "catalog/foreign_descriptors.h"
 #include "catalog/object_table.h"
 #include "catalog/operator_descriptor.h"
 #include "catalog/routine.h"
@@ -18,7 +19,8 @@ namespace aerolith {
 ///   needs()   the functions, types and operators that it goes with; may hold built-in and invalid OIDs
 using ObjectTables =
     std::tuple<ObjectTable<Routine>, ObjectTable<TypeDescriptor>, ObjectTable<OwnOperator>,
-               ObjectTable<CastDescriptor>, ObjectTable<EventTriggerDescriptor>>;
+               ObjectTable<CastDescriptor>, ObjectTable<EventTriggerDescriptor>,
+               ObjectTable<ForeignWrapperDescriptor>, ObjectTable<ForeignServerDescriptor>>;
 
 template <class Descriptor>
 concept ObjectDescriptor = requires {

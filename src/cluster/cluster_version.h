@@ -20,9 +20,10 @@ namespace aerolith {
 //   7  transactions that are prepared
 //   8  materialized views
 //   9  inverted indexes; functions, types, triggers, policies and their kin
+//  10  tables that inherit; foreign tables, their servers and wrappers
 
 inline constexpr std::uint32_t kOldestClusterVersion = 1;
-inline constexpr std::uint32_t kNewestClusterVersion = 9;
+inline constexpr std::uint32_t kNewestClusterVersion = 10;
 /// From here on commits say where the keys of their parts lie.
 inline constexpr std::uint32_t kPartKeysVersion = 3;
 /// Leaders whose programs speak it lock several tables in one go.
@@ -37,6 +38,8 @@ inline constexpr std::uint32_t kPreparedTransactionsVersion = 7;
 inline constexpr std::uint32_t kMaterializedViewsVersion = 8;
 /// From here on all who change a row keep its terms.
 inline constexpr std::uint32_t kInvertedIndexesVersion = 9, kObjectsVersion = 9;
+/// From here on all read the rows of a table's children with its own.
+inline constexpr std::uint32_t kInheritanceVersion = 10;
 
 class MvccStore;
 /// As the store's node has applied it. 55000: this program does not speak it.

@@ -201,7 +201,7 @@ Status SessionImpl::bind(std::string_view portal_name, std::string_view statemen
     if (!decoded.ok()) return fail(decoded.take_error());
     std::size_t columns = prepared->fields.size();
     if (prepared->raw && !prepared->is_query) {
-        StatementDescription shape;
+        StatementDescription shape{{}, prepared->fields, {}, prepared->returns_rows};
         describe_session_statement(*prepared->raw->statement, *this, shape);
         columns = shape.fields.size();
     }
@@ -265,7 +265,7 @@ Result<bool> SessionImpl::run_utility_portal(Portal& portal, std::uint64_t max_r
     const Prepared& prepared = *portal.statement;
     const bool is_first = !std::exchange(portal.done, true);
     if (is_first) {
-        StatementDescription shape;
+        StatementDescription shape{{}, prepared.fields, {}, prepared.returns_rows};
         describe_session_statement(*prepared.raw->statement, *this, shape);
         if (shape.returns_rows && max_rows > 0) portal.rows = new_cursor_rows();
         portal.answers_rows = shape.returns_rows;

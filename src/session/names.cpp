@@ -25,7 +25,8 @@ const Signature* find_signature(const Functions& functions, Oid oid) {
     return nullptr;
 }
 
-Result<Oid> find_function(std::string_view text) {
+/// `types`: those in the text's brackets, if it has some.
+Result<Oid> find_function(std::string_view text, const std::optional<std::vector<Oid>>& types) {
     std::vector<std::string> parts = TRY(split_name(text.substr(0, text.find('('))));
     const std::string& name = parts.back();
     if (const TypeFunction* known = find_type_function(name)) return known->oid;
@@ -36,9 +37,9 @@ Result<Oid> find_function(std::string_view text) {
     for (const AggregateFunction* function : registry.aggregates(name))
         found.push_back(function->spec->oid);
     for (const SetFunction* function : registry.sets(name)) found.push_back(function->spec->oid);
-    if (text.find('(') != std::string_view::npos) {
-        std::erase_if(found, [&](Oid oid) { return function_signature(oid) != text; });
-    }
+    if (types)
+        std::erase_if(found,
+                      [&](Oid oid) { return function_signature_of(oid)->arguments != *types; });
     if (found.empty())
         return error(SqlState::kUndefinedFunction, "function \"{}\" does not exist", text);
     if (found.size() > 1)
@@ -92,7 +93,9 @@ class SessionNames final : public ObjectNames {
             case type_oid::kRegproc:
             case type_oid::kRegprocedure: {
                 const std::optional<Oid> own = TRY(find_routine(name));
-                return own ? Result<Oid>(*own) : find_function(name);
+                if (own) return *own;
+                if (name.find('(') == name.npos) return find_function(name, std::nullopt);
+                return find_function(name, TRY(types_in_brackets(name)));
             }
             case type_oid::kRegrole: {
                 std::vector<std::string> parts = TRY(split_name(name));

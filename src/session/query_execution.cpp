@@ -8,6 +8,7 @@
 #include "parser/ast/explain.h"
 #include "runtime/fiber.h"
 #include "session/session_impl.h"
+#include "session/statements/session_statements.h"
 #include "txn/cluster_node.h"
 #include "types/type_info.h"
 
@@ -119,6 +120,8 @@ Result<PreparedPtr> SessionImpl::try_prepare(const RawStatement& raw, std::strin
             BoundStatement bound =
                 TRY(bind_statement(*inner, environment, prepared->parameters, more_parameters));
             prepared->parameters = bound.parameters;
+        } else if (raw.kind == ast::StatementKind::kCall && more_parameters) {
+            TRY(prepare_call(*prepared, *this));
         }
     }
     return prepared;

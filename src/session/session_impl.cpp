@@ -188,7 +188,10 @@ void SessionImpl::resolve_search_path() {
     };
     const SchemaDescriptor* temporary =
         has_temporary_schema_ ? catalog_->find_schema(temporary_schema_name()) : nullptr;
+    char before = 0;
     for (char c : settings_.value("search_path")) {
+        const bool is_doubled = std::exchange(before, c) == '"' && c == '"' && !quoted;
+        if (is_doubled) name += c;
         if (c == '"')
             quoted = !quoted;
         else if (c == ',' && !quoted)

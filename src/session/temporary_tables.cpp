@@ -50,7 +50,7 @@ Status SessionImpl::end_temporary_tables() {
         (relation->on_commit == 'c' ? dropped : emptied).push_back(relation);
     }
     for (const RelationPtr& table : emptied)
-        TRY(run_internal(fmt::format("DELETE FROM {}.{}", quoted_name(temporary_schema_name()),
+        TRY(run_internal(fmt::format("DELETE FROM ONLY {}.{}", quoted_name(temporary_schema_name()),
                                      quoted_name(table->name)),
                          {}, nullptr));
     if (dropped.empty()) return {};

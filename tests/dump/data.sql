@@ -13,3 +13,8 @@ ALTER LARGE OBJECT 4203 OWNER TO writer;
 CREATE MATERIALIZED VIEW priced AS SELECT code, price FROM shop.item WHERE price > 0;
 CREATE UNIQUE INDEX ON priced (code);
 CREATE MATERIALIZED VIEW later AS SELECT code FROM priced WITH NO DATA;
+CREATE TABLE long_line (more text DEFAULT 'm', CHECK (more <> '')) INHERITS (line);
+INSERT INTO long_line (amount) VALUES (4);
+CREATE FOREIGN DATA WRAPPER nowhere OPTIONS (debug 'on');
+CREATE SERVER away TYPE 'some' FOREIGN DATA WRAPPER nowhere OPTIONS (host 'h');
+CREATE FOREIGN TABLE far (id int NOT NULL) SERVER away OPTIONS (file 'f');

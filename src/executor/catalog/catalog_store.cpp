@@ -263,9 +263,13 @@ Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view k
 
 Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view bytes) {
     // Statements ask for the versions of the older formats themselves.
-    static_assert(kNewestDescriptorFormat == 14, "a new format takes a new version of the cluster");
-    constexpr char kFirstOfObjects = 11;
-    if (cluster_ && object_class != ObjectClass::kStatistics && bytes[0] >= kFirstOfObjects)
+    static_assert(kNewestDescriptorFormat == 15, "a new format takes a new version of the cluster");
+    constexpr char kFirstOfObjects = 11, kOfInheritance = 15;
+    const char format = cluster_ && object_class != ObjectClass::kStatistics ? bytes[0] : char{0};
+    if (format >= kOfInheritance)
+        TRY(cluster_->membership().check_version(kInheritanceVersion,
+                                                 "inheritance and foreign tables"));
+    else if (format >= kFirstOfObjects)
         TRY(cluster_->membership().check_version(
             kObjectsVersion, "functions, types, triggers, policies and their kin"));
     std::string key = descriptor_key(object_class, oid);

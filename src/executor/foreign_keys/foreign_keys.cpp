@@ -10,8 +10,9 @@
 namespace aerolith {
 namespace {
 
+/// Keys are not inherited.
 std::string table_name(const std::string& schema, const RelationDescriptor& table) {
-    return quoted_name(schema) + "." + quoted_name(table.name);
+    return "ONLY " + quoted_name(schema) + "." + quoted_name(table.name);
 }
 
 /// "a" = $1 AND "b" = $2

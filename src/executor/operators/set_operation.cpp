@@ -19,7 +19,8 @@ class SetOperationOperator final : public Operator {
         if (node_.op != LogicalSetOperation::Op::kUnion) return count(target);
         if (!node_.all) return unite(target);
         Side side(*this, target);
-        for (std::size_t i = 0; i < children_.size() && !side.stopped; ++i) TRY(run_side(i, side));
+        for (std::size_t i = 0; i < children_.size() && (!side.stopped || node_.changes_data); ++i)
+            TRY(run_side(i, side));
         return {};
     }
 

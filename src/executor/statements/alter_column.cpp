@@ -33,8 +33,14 @@ Status TableAlteration::add_column(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     TableBuilder builder(changed, context_);
     TRY(builder.add_column(definition));
+    TRY(fill_new_column(changed));
+    TRY(builder.finish_columns());
+    TRY(builder.finish_references());
+    return save(changed);
+}
+
+Status TableAlteration::fill_new_column(RelationDescriptor& changed) {
     ColumnDescriptor& column = changed.columns.back();
-    const std::int16_t number = column.number;
     BindEnvironment environment = context_.bind_environment();
     ParameterTypes parameters({}, false);
     ExprPtr value = TRY(Binder(environment, parameters).bind_default(column));
@@ -50,10 +56,8 @@ Status TableAlteration::add_column(const ast::AlterTableCommand& command) {
         }
         value = make_constant(std::move(now));
     }
-    values_[number] = {std::move(value)};
-    TRY(builder.finish_columns());
-    TRY(builder.finish_references());
-    return save(changed);
+    values_[column.number] = {std::move(value)};
+    return {};
 }
 
 Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {

@@ -167,6 +167,9 @@ Status TableAlteration::adopt_index(const ast::Constraint& syntax) {
 
 Status TableAlteration::add_constraint(const ast::AlterTableCommand& command) {
     if (!command.constraint->index_name.empty()) return adopt_index(*command.constraint);
+    if (const ConstraintDescriptor* known = table_->find_constraint(command.constraint->name);
+        known && !known->is_local && command.constraint->kind == ast::ConstraintKind::kCheck)
+        return adopt_check(*command.constraint);
     RelationDescriptor changed = *table_;
     TableBuilder builder(changed, context_);
     TRY(builder.add_constraint(*command.constraint));

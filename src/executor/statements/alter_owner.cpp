@@ -46,11 +46,14 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
     const SchemaObject object = TRY(get_object(statement.object_type, statement.object, context));
     TRY(require_owner_of(object.head, object.kind, context));
     const Oid owner = TRY(new_owner(*statement.owner, context));
-    if (statement.object_type == ast::ObjectType::kEventTrigger &&
+    const bool is_trigger = statement.object_type == ast::ObjectType::kEventTrigger;
+    if ((is_trigger || statement.object_type == ast::ObjectType::kForeignDataWrapper) &&
         !authority_of(context).is_superuser(owner))
         return error(SqlState::kInsufficientPrivilege,
-                     "permission denied to change owner of event trigger \"{}\"", object.head.name)
-            .hint("The owner of an event trigger must be a superuser.");
+                     "permission denied to change owner of {} \"{}\"", object.kind,
+                     object.head.name)
+            .hint(fmt::format("The owner of {} {} must be a superuser.", is_trigger ? "an" : "a",
+                              object.kind));
     TRY(change_head(
         object,
         [&](ObjectHead& head) {

@@ -2,7 +2,9 @@
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
+#include "executor/statements/objects.h"
 #include "executor/statements/online_alteration.h"
+#include "executor/statements/parents.h"
 #include "executor/statements/stored_type.h"
 #include "executor/statements/table_alteration.h"
 #include "executor/statements/table_builder.h"
@@ -61,6 +63,37 @@ std::vector<const ast::AlterTableCommand*> in_order(const ast::AlterTableStateme
     return commands;
 }
 
+RelationLockMode lock_of(const ast::AlterTableCommand& command) {
+    switch (command.kind) {
+        case ast::AlterTableKind::kSplitAt:
+        case ast::AlterTableKind::kSplitInto:
+        case ast::AlterTableKind::kMergeInto:
+            return RelationLockMode::kAccessShare;
+        case ast::AlterTableKind::kValidateConstraint:
+        case ast::AlterTableKind::kSetStatistics:
+        case ast::AlterTableKind::kSetOptions:
+        case ast::AlterTableKind::kResetOptions:
+            return RelationLockMode::kShareUpdateExclusive;
+        case ast::AlterTableKind::kEnableTrigger:
+        case ast::AlterTableKind::kDisableTrigger:
+            return RelationLockMode::kShareRowExclusive;
+        case ast::AlterTableKind::kAddConstraint:
+            return command.constraint->kind == ast::ConstraintKind::kForeignKey
+                       ? RelationLockMode::kShareRowExclusive
+                       : RelationLockMode::kAccessExclusive;
+        default:
+            return RelationLockMode::kAccessExclusive;
+    }
+}
+
+/// The strongest that one of its commands needs.
+RelationLockMode lock_of(const ast::AlterTableStatement& statement) {
+    RelationLockMode mode = RelationLockMode::kAccessShare;
+    for (const ast::AlterTableCommand& command : statement.commands)
+        mode = std::max(mode, lock_of(command));
+    return mode;
+}
+
 }  // namespace
 
 bool places_rows(const ast::AlterTableCommand& command) {
@@ -70,14 +103,37 @@ bool places_rows(const ast::AlterTableCommand& command) {
 }
 
 Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
+    std::vector<TableAlteration> descendants;
+    if (std::ranges::any_of(statement.commands, concerns_children)) {
+        for (RelationPtr& table :
+             TRY(lock_descendants(table_->oid, lock_of(statement), context_))) {
+            TRY(require_owner(*table, context_));
+            TRY(require_unused(*table, "ALTER TABLE", context_));
+            descendants.emplace_back(std::move(table), context_);
+        }
+    }
     for (const ast::AlterTableCommand* command : in_order(statement)) {
         if (places_rows(*command)) TRY(settle_rows());
+        TRY(check_inherited(*command, statement.only));
         TRY(apply(*command));
+        if (descendants.empty() || !concerns_children(*command)) continue;
+        for (TableAlteration& descendant : descendants)
+            TRY(descendant.follow(*command, *table_, statement.only));
+        table_ = context_.catalog().relation(table_->oid);
     }
-    return settle_rows();
+    TRY(settle_rows());
+    for (TableAlteration& descendant : descendants) {
+        descendant.table_ = context_.catalog().relation(descendant.table_->oid);
+        TRY(descendant.settle_rows());
+    }
+    return {};
 }
 
 Status TableAlteration::define(const ast::AlterTableStatement& statement) {
+    if (!table_->parents.empty() || !context_.catalog().children(table_->oid).empty())
+        return error(SqlState::kSerializationFailure,
+                     "table \"{}\" has got a parent or a child while its rows were copied",
+                     table_->name);
     for (const ast::AlterTableCommand* command : in_order(statement)) TRY(apply(*command));
     return {};
 }
@@ -128,6 +184,10 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
             return validate_constraint(command);
         case ast::AlterTableKind::kChangeOwner:
             return change_owner(command);
+        case ast::AlterTableKind::kInherit:
+            return add_parent(command);
+        case ast::AlterTableKind::kNoInherit:
+            return drop_parent(command);
         case ast::AlterTableKind::kSplitAt:
             return split_at(command);
         case ast::AlterTableKind::kSplitInto:
@@ -213,42 +273,11 @@ Status TableAlteration::change_owner(const ast::AlterTableCommand& command) {
 
 namespace {
 
-RelationLockMode lock_of(const ast::AlterTableCommand& command) {
-    switch (command.kind) {
-        case ast::AlterTableKind::kSplitAt:
-        case ast::AlterTableKind::kSplitInto:
-        case ast::AlterTableKind::kMergeInto:
-            return RelationLockMode::kAccessShare;
-        case ast::AlterTableKind::kValidateConstraint:
-        case ast::AlterTableKind::kSetStatistics:
-        case ast::AlterTableKind::kSetOptions:
-        case ast::AlterTableKind::kResetOptions:
-            return RelationLockMode::kShareUpdateExclusive;
-        case ast::AlterTableKind::kEnableTrigger:
-        case ast::AlterTableKind::kDisableTrigger:
-            return RelationLockMode::kShareRowExclusive;
-        case ast::AlterTableKind::kAddConstraint:
-            return command.constraint->kind == ast::ConstraintKind::kForeignKey
-                       ? RelationLockMode::kShareRowExclusive
-                       : RelationLockMode::kAccessExclusive;
-        default:
-            return RelationLockMode::kAccessExclusive;
-    }
-}
-
 bool suits_views(const ast::AlterTableCommand& command) {
     using enum ast::AlterTableKind;
     return std::ranges::count(
         std::array{kSetDefault, kDropDefault, kSetOptions, kResetOptions, kChangeOwner},
         command.kind);
-}
-
-/// The strongest that one of its commands needs.
-RelationLockMode lock_of(const ast::AlterTableStatement& statement) {
-    RelationLockMode mode = RelationLockMode::kAccessShare;
-    for (const ast::AlterTableCommand& command : statement.commands)
-        mode = std::max(mode, lock_of(command));
-    return mode;
 }
 
 }  // namespace
@@ -279,18 +308,15 @@ Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementC
         TRY(require_owner(*relation, context));
         relation = TRY(
             lock_table_or_view(statement.relation, RelationLockMode::kAccessExclusive, context));
+    } else if (relation->kind == RelationKind::kForeignTable && !only_owner) {
+        return not_supported("this change of a foreign table");
     } else if (statement.object_type == ast::ObjectType::kTable && !only_owner) {
         return error(SqlState::kWrongObjectType, "\"{}\" is not a table", relation->name);
     }
     TRY(require_owner(*relation, context));
     TableAlteration alteration(relation, context);
     TRY(alteration.apply(statement));
-    std::string_view word = statement.object_type == ast::ObjectType::kView ? "VIEW"
-                            : statement.object_type == ast::ObjectType::kMaterializedView
-                                ? "MATERIALIZED VIEW"
-                            : statement.object_type == ast::ObjectType::kSequence ? "SEQUENCE"
-                                                                                  : "TABLE";
-    return fmt::format("ALTER {}", word);
+    return alter_tag(statement.object_type);
 }
 
 }  // namespace aerolith

@@ -27,4 +27,7 @@ void change_owner(std::optional<Acl>& acl, Oid before, Oid after);
 
 Authority authority_of(StatementContext& context);
 
+/// 42501 unless the current role may make columns of the type.
+Status require_usage(Oid type, StatementContext& context);
+
 }  // namespace aerolith

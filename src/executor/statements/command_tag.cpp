@@ -6,7 +6,6 @@ namespace aerolith {
 namespace {
 
 using ast::ObjectType;
-using ast::StatementKind;
 
 /// The objects of a database.
 constexpr std::pair<ObjectType, std::string_view> kObjectWords[] = {
@@ -49,22 +48,23 @@ constexpr std::pair<ObjectType, std::string_view> kObjectWords[] = {
 };
 
 /// Those that are the same for all statements of a kind.
-constexpr std::pair<StatementKind, std::string_view> kFixedTags[] = {
-    {StatementKind::kCreateSchema, "CREATE SCHEMA"},
-    {StatementKind::kCreateExtension, "CREATE EXTENSION"},
-    {StatementKind::kCreateTable, "CREATE TABLE"},
-    {StatementKind::kCreateView, "CREATE VIEW"},
-    {StatementKind::kCreateIndex, "CREATE INDEX"},
-    {StatementKind::kCreateSequence, "CREATE SEQUENCE"},
-    {StatementKind::kAlterSequence, "ALTER SEQUENCE"},
-    {StatementKind::kCreateAggregate, "CREATE AGGREGATE"},
-    {StatementKind::kCreateOperator, "CREATE OPERATOR"},
-    {StatementKind::kAlterOperator, "ALTER OPERATOR"},
-    {StatementKind::kCreateCast, "CREATE CAST"},
-    {StatementKind::kCreateTrigger, "CREATE TRIGGER"},
-    {StatementKind::kCreateType, "CREATE TYPE"},
-    {StatementKind::kCreateDomain, "CREATE DOMAIN"},
-    {StatementKind::kRefreshMaterializedView, "REFRESH MATERIALIZED VIEW"},
+constexpr std::pair<ast::StatementKind, std::string_view> kFixedTags[] = {
+    {ast::StatementKind::kCreateSchema, "CREATE SCHEMA"},
+    {ast::StatementKind::kCreateExtension, "CREATE EXTENSION"},
+    {ast::StatementKind::kCreateForeignWrapper, "CREATE FOREIGN DATA WRAPPER"},
+    {ast::StatementKind::kCreateForeignServer, "CREATE SERVER"},
+    {ast::StatementKind::kCreateView, "CREATE VIEW"},
+    {ast::StatementKind::kCreateIndex, "CREATE INDEX"},
+    {ast::StatementKind::kCreateSequence, "CREATE SEQUENCE"},
+    {ast::StatementKind::kAlterSequence, "ALTER SEQUENCE"},
+    {ast::StatementKind::kCreateAggregate, "CREATE AGGREGATE"},
+    {ast::StatementKind::kCreateOperator, "CREATE OPERATOR"},
+    {ast::StatementKind::kAlterOperator, "ALTER OPERATOR"},
+    {ast::StatementKind::kCreateCast, "CREATE CAST"},
+    {ast::StatementKind::kCreateTrigger, "CREATE TRIGGER"},
+    {ast::StatementKind::kCreateType, "CREATE TYPE"},
+    {ast::StatementKind::kCreateDomain, "CREATE DOMAIN"},
+    {ast::StatementKind::kRefreshMaterializedView, "REFRESH MATERIALIZED VIEW"},
 };
 
 constexpr std::string_view kOtherTags[] = {"ALTER DEFAULT PRIVILEGES",
@@ -99,6 +99,8 @@ std::string_view object_words(ObjectType type) {
 std::string event_tag(const ast::Statement& statement) {
     for (const auto& [kind, tag] : kFixedTags)
         if (kind == statement.kind) return std::string(tag);
+    if (const auto* create = statement.try_as<ast::CreateTableStatement>())
+        return create->server.empty() ? "CREATE TABLE" : "CREATE FOREIGN TABLE";
     if (const auto* drop = statement.try_as<ast::DropStatement>())
         return tag_of("DROP", drop->object_type);
     if (const auto* alter = statement.try_as<ast::AlterTableStatement>())

@@ -15,12 +15,13 @@ Status on_relation(const ast::CommentStatement& statement, std::string text,
                    StatementContext& context) {
     ast::RelationName name = relation_name(statement.object.name);
     RelationPtr relation = TRY(find_relation(name, context));
-    RelationKind wanted = statement.object_type == ast::ObjectType::kView ? RelationKind::kView
-                          : statement.object_type == ast::ObjectType::kSequence
-                              ? RelationKind::kSequence
-                          : statement.object_type == ast::ObjectType::kMaterializedView
-                              ? RelationKind::kMaterializedView
-                              : RelationKind::kTable;
+    RelationKind wanted =
+        statement.object_type == ast::ObjectType::kView       ? RelationKind::kView
+        : statement.object_type == ast::ObjectType::kSequence ? RelationKind::kSequence
+        : statement.object_type == ast::ObjectType::kMaterializedView
+            ? RelationKind::kMaterializedView
+        : statement.object_type == ast::ObjectType::kForeignTable ? RelationKind::kForeignTable
+                                                                  : RelationKind::kTable;
     if (relation->kind != wanted)
         return error(SqlState::kWrongObjectType, "\"{}\" is not a {}", relation->name,
                      relation_kind_name(wanted));
@@ -126,6 +127,7 @@ Result<std::string> execute_comment(const ast::Statement& syntax, StatementConte
         case ast::ObjectType::kTable:
         case ast::ObjectType::kView:
         case ast::ObjectType::kMaterializedView:
+        case ast::ObjectType::kForeignTable:
         case ast::ObjectType::kSequence:
             TRY(on_relation(statement, std::move(text), context));
             break;

@@ -1,8 +1,10 @@
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/filled_table.h"
+#include "executor/statements/foreign_data.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/inner_query.h"
 #include "executor/statements/materialized_view.h"
+#include "executor/statements/parents.h"
 #include "executor/statements/row_places.h"
 #include "executor/statements/sharding.h"
 #include "executor/statements/storage_clauses.h"
@@ -13,8 +15,6 @@ namespace aerolith {
 namespace {
 
 Status refuse_unsupported(const ast::CreateTableStatement& statement) {
-    if (!statement.inherits.empty())
-        return not_supported("table inheritance", statement.relation.location);
     if (statement.of_type) return not_supported("a typed table");
     if (!statement.partition_of.name.empty() || statement.partition_by)
         return not_supported("a partitioned table");
@@ -66,13 +66,15 @@ Result<bool> exists_already(const ast::RelationName& name, Oid schema, bool if_n
 
 Result<std::string> execute_create_table(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateTableStatement>();
+    const bool is_foreign = !statement.server.empty();
+    const std::string tag = is_foreign ? "CREATE FOREIGN TABLE" : "CREATE TABLE";
     TRY(refuse_unsupported(statement));
     std::vector<std::string> parameters = TRY(table_storage(
         {statement.options, statement.tablespace, statement.access_method, statement.persistence},
         context));
     Oid schema = TRY(creation_schema(statement.relation, statement.persistence, context));
     if (TRY(exists_already(statement.relation, schema, statement.if_not_exists, context)))
-        return std::string("CREATE TABLE");
+        return tag;
     RelationDescriptor table = TRY(new_table(statement.relation, schema, context));
     TRY(mark_temporary(table, statement.on_commit, context));
     table.sharding = TRY(table_sharding(statement.options, table.temporary, context));
@@ -80,6 +82,8 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     TRY(claim_relation_name(table.schema, table.name, table.oid, context));
     table.options = std::move(parameters);
     TableBuilder builder(table, context);
+    NewChild child(table, context);
+    for (const ast::RelationName& parent : statement.inherits) TRY(child.add_parent(parent));
     std::vector<TableLike> models;
     for (const ast::TableElement& element : statement.elements) {
         if (element.column) TRY(builder.add_column(*element.column));
@@ -87,6 +91,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
         models.push_back(TRY(TableLike::find(element, table, context)));
         TRY(models.back().add_columns(builder));
     }
+    TRY(child.complete_columns());
     TRY(builder.finish_columns());
     const auto add_constraints = [&](bool foreign_keys) -> Status {
         for (const ast::TableElement& element : statement.elements) {
@@ -98,14 +103,16 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     };
     TRY(add_constraints(false));
     for (TableLike& model : models) TRY(model.add_constraints(builder));
+    TRY(inherit_checks(table, context));
     TRY(builder.finish_references());
     TRY(add_constraints(true));
     builder.place_rows();
     TRY(adopt_colocation(table, context));
+    if (is_foreign) TRY(become_foreign_table(table, statement, context));
     TRY(context.store().put(table));
     TRY(context.catalog_changed());
-    TRY(place_new_table(table, context));
-    return std::string("CREATE TABLE");
+    if (!is_foreign) TRY(place_new_table(table, context));
+    return tag;
 }
 
 Result<std::string> execute_create_table_as(const ast::Statement& syntax,

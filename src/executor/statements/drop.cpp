@@ -24,6 +24,7 @@ constexpr DropKind kRelationKinds[] = {
     {ast::ObjectType::kView, RelationKind::kView, "view"},
     {ast::ObjectType::kMaterializedView, RelationKind::kMaterializedView, "materialized view"},
     {ast::ObjectType::kSequence, RelationKind::kSequence, "sequence"},
+    {ast::ObjectType::kForeignTable, RelationKind::kForeignTable, "foreign table"},
 };
 
 /// Null: there is none, and IF EXISTS was said.

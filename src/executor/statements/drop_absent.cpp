@@ -17,8 +17,6 @@ struct AbsentKind {
     bool in_schema = false;
 };
 constexpr AbsentKind kAbsentKinds[] = {
-    {ObjectType::kMaterializedView, "materialized view", "DROP MATERIALIZED VIEW", true},
-    {ObjectType::kForeignTable, "foreign table", "DROP FOREIGN TABLE", true},
     {ObjectType::kType, "type", "DROP TYPE", true},
     {ObjectType::kDomain, "type", "DROP DOMAIN", true},
 
@@ -72,10 +70,7 @@ class AbsentObject {
                          "cannot drop type {} because it is required by the database system",
                          format_type({type->oid}));
         }
-        bool relation =
-            kind_.type == ObjectType::kMaterializedView || kind_.type == ObjectType::kForeignTable;
-        if (relation) TRY(check_other_relation());
-        return missing(relation ? SqlState::kUndefinedTable : SqlState::kUndefinedObject,
+        return missing(SqlState::kUndefinedObject,
                        fmt::format("{} \"{}\"", kind_.word, written_name(object_.name)), if_exists);
     }
 
@@ -88,13 +83,6 @@ class AbsentObject {
         if (!if_exists) return Error(state, what + " does not exist");
         context_.notice(Severity::kNotice, what + " does not exist, skipping");
         return {};
-    }
-    Status check_other_relation() {
-        RelationPtr other = TRY(find_relation(relation_name(object_.name), context_, true));
-        if (!other) return {};
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a {}", other->name, kind_.word)
-            .hint(fmt::format("Use DROP {} to remove a {}.", relation_kind_command(other->kind),
-                              relation_kind_name(other->kind)));
     }
     Status drop_on_relation(bool if_exists) {
         RelationPtr relation = TRY(find_relation(object_.on, context_, true));

@@ -1,5 +1,6 @@
 #include "executor/statements/drop_plan.h"
 
+#include "catalog/inheritance.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/extension.h"
@@ -139,6 +140,10 @@ void DropPlan::visit(Item item) {
                  item.text});
         }
         find_owned_sequences(*item.relation, 0, dependents);
+        for (Oid oid : context_.catalog().children(item.relation->oid)) {
+            const RelationPtr child = context_.catalog().relation(oid);
+            dependents.push_back({child, 0, oid, false, describe(*child), item.text});
+        }
         if (item.relation->row_type) {
             const CatalogNames names{context_.catalog(), context_.search_path()};
             find_users_of_type(item.relation->row_type, item.relation->row_array(),
@@ -179,7 +184,7 @@ void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& objec
         if (!uses(constraint.check_sql)) continue;
         const std::string name = quoted_name(constraint.name);
         add(constraint.oid, fmt::format("constraint {} on {}", name, describe(*relation)),
-            fmt::format("ALTER TABLE {} DROP CONSTRAINT {} CASCADE", table, name));
+            fmt::format("ALTER TABLE ONLY {} DROP CONSTRAINT {} CASCADE", table, name));
     }
     // An extension's operator class stands and falls with its functions.
     auto has_class_of_it = [&](const IndexColumn& column) {
@@ -214,7 +219,7 @@ DropPlan::Item DropPlan::column_item(const RelationPtr& relation, const ColumnDe
             fmt::format("column {} of {}", name, describe(*relation)),
             std::move(on),
             std::nullopt,
-            fmt::format("ALTER TABLE {} DROP COLUMN {} CASCADE",
+            fmt::format("ALTER TABLE ONLY {} DROP COLUMN {} CASCADE",
                         CatalogNames{context_.catalog(), {}}.relation(relation->oid), name)};
 }
 
@@ -273,7 +278,11 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
     const Oid oid = object.head.oid;
     const std::string on = object.text();
     find_readers(oid, 0, on, found);
-    for (const auto& [number, relation] : catalog.relations()) find_parts(relation, object, found);
+    for (const auto& [number, relation] : catalog.relations()) {
+        find_parts(relation, object, found);
+        if (relation->server == oid)
+            found.push_back({relation, 0, number, false, describe(*relation), on});
+    }
     if (const TypePtr type = catalog.types().find(oid))
         find_users_of_type(oid, type->array, on, found);
     else
@@ -422,6 +431,10 @@ Status DropPlan::execute_parts() {
         if (const std::optional<SchemaObject>& object = item.object)
             TRY(context_.store().release_name(object->object_class, object->head.schema,
                                               object->key));
+    // What a child has inherited is its own to drop once the parent has lost it.
+    std::ranges::stable_sort(items_, {}, [&](const Item& item) {
+        return item.relation ? generation_of(*item.relation, context_.catalog()) : 0;
+    });
     for (const Item& item : items_) {
         if (item.removal.empty() || (item.relation && seen_.contains({item.relation->oid, 0})))
             continue;
@@ -434,6 +447,22 @@ Status DropPlan::execute_parts() {
     return context_.catalog_changed();
 }
 
+/// A table that goes by CASCADE was not locked while its dependents were looked for.
+Status DropPlan::check_no_new_children() {
+    const std::uint64_t read_at = context_.catalog().read_at();
+    TRY(context_.refresh_catalog());
+    context_.store().set_read_at(read_at);
+    for (const auto& [oid, column] : seen_) {
+        for (Oid child : context_.catalog().children(oid)) {
+            if (column != 0 || seen_.contains({child, 0})) continue;
+            return Error(SqlState::kSerializationFailure,
+                         "could not serialize access due to concurrent update")
+                .detail("Another transaction has given a table to be dropped a child meanwhile.");
+        }
+    }
+    return {};
+}
+
 Status DropPlan::execute() {
     auto is_whole = [](const Item& item) {
         return !item.object && item.removal.empty() && item.column == 0;
@@ -444,6 +473,7 @@ Status DropPlan::execute() {
         TRY(context_.transaction().lock_relation(item.relation->oid,
                                                  RelationLockMode::kAccessExclusive));
     }
+    TRY(check_no_new_children());
     std::map<Oid, RelationDescriptor> without_defaults;
     for (const Item& item : items_) {
         if (item.object || !item.removal.empty() || is_whole(item) ||

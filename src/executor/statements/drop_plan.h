@@ -52,6 +52,7 @@ class DropPlan {
                            std::vector<Item>& found) const;
     bool needs_column(const TriggerDescriptor& trigger, const RelationDescriptor& table,
                       std::int16_t column) const;
+    Status check_no_new_children();
     Status execute_parts();
     void find_readers(Oid relation, std::int16_t column, const std::string& on,
                       std::vector<Item>& found) const;

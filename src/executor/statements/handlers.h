@@ -34,6 +34,10 @@ Result<std::string> execute_create_trigger(const ast::Statement& statement,
                                            StatementContext& context);
 Result<std::string> execute_create_event_trigger(const ast::Statement& statement,
                                                  StatementContext& context);
+Result<std::string> execute_create_foreign_wrapper(const ast::Statement& statement,
+                                                   StatementContext& context);
+Result<std::string> execute_create_foreign_server(const ast::Statement& statement,
+                                                  StatementContext& context);
 Result<std::string> execute_alter_event_trigger(const ast::Statement& statement,
                                                 StatementContext& context);
 Result<std::string> execute_owned(const ast::Statement& statement, StatementContext& context);

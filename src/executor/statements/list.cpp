@@ -25,6 +25,8 @@ constexpr UtilityEntry kUtilities[] = {
     {ast::StatementKind::kCreateTrigger, execute_create_trigger},
     {ast::StatementKind::kCreateEventTrigger, execute_create_event_trigger},
     {ast::StatementKind::kAlterEventTrigger, execute_alter_event_trigger},
+    {ast::StatementKind::kCreateForeignWrapper, execute_create_foreign_wrapper},
+    {ast::StatementKind::kCreateForeignServer, execute_create_foreign_server},
     {ast::StatementKind::kPolicy, execute_policy},
     {ast::StatementKind::kCreateType, execute_create_type},
     {ast::StatementKind::kCreateDomain, execute_create_domain},

@@ -86,6 +86,8 @@ std::string_view relation_kind_name(RelationKind kind) {
             return "materialized view";
         case RelationKind::kSequence:
             return "sequence";
+        case RelationKind::kForeignTable:
+            return "foreign table";
         case RelationKind::kIndex:
             return "index";
     }

@@ -37,6 +37,14 @@ std::vector<RoutinePtr> routines_named(const ast::ObjectName& name, StatementCon
                        name.base());
 }
 
+template <class Descriptor>
+std::optional<SchemaObject> find_without_schema(const ast::ObjectReference& reference,
+                                                StatementContext& context) {
+    const auto found =
+        context.catalog().objects<Descriptor>().find(kInvalidOid, reference.name.base());
+    return found ? std::optional(object_of(*found, context)) : std::nullopt;
+}
+
 }  // namespace
 
 std::string written_name(const ast::ObjectName& name) {
@@ -90,7 +98,8 @@ std::vector<SchemaObject> all_objects(StatementContext& context) {
 bool is_schema_object(ObjectType type) {
     return is_routine_type(type) || type == ObjectType::kType || type == ObjectType::kDomain ||
            type == ObjectType::kOperator || type == ObjectType::kCast ||
-           type == ObjectType::kEventTrigger;
+           type == ObjectType::kEventTrigger || type == ObjectType::kForeignDataWrapper ||
+           type == ObjectType::kForeignServer;
 }
 
 std::string alter_tag(ObjectType type) {
@@ -102,11 +111,12 @@ Result<std::optional<SchemaObject>> find_object(ObjectType type,
                                                 StatementContext& context) {
     if (type == ObjectType::kOperator) return find_operator_object(reference, context);
     if (type == ObjectType::kCast) return find_cast_object(reference, context);
-    if (type == ObjectType::kEventTrigger) {
-        const auto trigger = context.catalog().objects<EventTriggerDescriptor>().find(
-            kInvalidOid, reference.name.base());
-        return trigger ? std::optional(object_of(*trigger, context)) : std::nullopt;
-    }
+    if (type == ObjectType::kEventTrigger)
+        return find_without_schema<EventTriggerDescriptor>(reference, context);
+    if (type == ObjectType::kForeignDataWrapper)
+        return find_without_schema<ForeignWrapperDescriptor>(reference, context);
+    if (type == ObjectType::kForeignServer)
+        return find_without_schema<ForeignServerDescriptor>(reference, context);
     if (is_routine_type(type)) {
         const std::vector<RoutinePtr> named = routines_named(reference.name, context);
         if (named.empty()) return std::optional<SchemaObject>();
@@ -174,6 +184,11 @@ Error missing_object(ObjectType type, const ast::ObjectReference& reference,
         return error(SqlState::kUndefinedObject, "type \"{}\" does not exist", name);
     if (type == ObjectType::kEventTrigger)
         return error(SqlState::kUndefinedObject, "event trigger \"{}\" does not exist", name);
+    if (type == ObjectType::kForeignDataWrapper)
+        return error(SqlState::kUndefinedObject, "foreign-data wrapper \"{}\" does not exist",
+                     name);
+    if (type == ObjectType::kForeignServer)
+        return error(SqlState::kUndefinedObject, "server \"{}\" does not exist", name);
     Result<std::vector<Oid>> types = types_named(reference.argument_types, context);
     if (!types.ok()) return types.take_error();
     std::vector<std::string> shown;

@@ -25,6 +25,8 @@ SchemaObject object_of(const TypeDescriptor& type, StatementContext& context);
 SchemaObject object_of(const OperatorDescriptor& op, StatementContext& context);
 SchemaObject object_of(const CastDescriptor& cast, StatementContext& context);
 SchemaObject object_of(const EventTriggerDescriptor& trigger, StatementContext& context);
+SchemaObject object_of(const ForeignWrapperDescriptor& wrapper, StatementContext& context);
+SchemaObject object_of(const ForeignServerDescriptor& server, StatementContext& context);
 /// REQUIRES: it is there.
 SchemaObject object_of(Oid oid, StatementContext& context);
 std::vector<SchemaObject> all_objects(StatementContext& context);

@@ -54,7 +54,10 @@ bool may_alter_online(const ast::AlterTableStatement& statement, const RelationD
                       StatementContext& context) {
     ClusterNode* cluster = context.storage().cluster();
     return context.is_whole_transaction() && table.kind == RelationKind::kTable &&
-           !table.temporary &&
+           !table.temporary && table.parents.empty() &&
+           context.catalog().children(table.oid).empty() &&
+           std::ranges::count(statement.commands, ast::AlterTableKind::kInherit,
+                              &ast::AlterTableCommand::kind) == 0 &&
            context.transaction().isolation() == IsolationLevel::kReadCommitted &&
            std::ranges::any_of(statement.commands, may_write_rows) &&
            !context.transaction().has_writes() &&  // as a part of a DROP, or behind a trigger

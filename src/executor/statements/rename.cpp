@@ -2,29 +2,13 @@
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
+#include "executor/statements/parents.h"
 #include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_parts.h"
 #include "parser/ast/alter_object.h"
 
 namespace aerolith {
 namespace {
-
-std::string tag_for(ast::ObjectType type) {
-    switch (type) {
-        case ast::ObjectType::kView:
-            return "ALTER VIEW";
-        case ast::ObjectType::kMaterializedView:
-            return "ALTER MATERIALIZED VIEW";
-        case ast::ObjectType::kSequence:
-            return "ALTER SEQUENCE";
-        case ast::ObjectType::kIndex:
-            return "ALTER INDEX";
-        case ast::ObjectType::kSchema:
-            return "ALTER SCHEMA";
-        default:
-            return "ALTER TABLE";
-    }
-}
 
 /// Its own and those of its indexes.
 std::vector<std::string> names_of(const RelationDescriptor& relation) {
@@ -98,6 +82,39 @@ Status rename_constraint(const RelationPtr& relation, const ast::RenameStatement
     return context.catalog_changed();
 }
 
+/// A column or a constraint, which descendants have under the same name.
+Status rename_in_family(const RelationPtr& relation, const ast::RenameStatement& statement,
+                        StatementContext& context) {
+    const bool is_column = statement.object_type == ast::ObjectType::kColumn;
+    const std::string_view word = is_column ? "column" : "constraint";
+    const auto passes_on = [&](const RelationDescriptor& table) {
+        const ConstraintDescriptor* constraint = table.find_constraint(statement.old_name);
+        return is_column ? table.find_column(statement.old_name) != nullptr
+                         : constraint && constraint->is_inheritable();
+    };
+    std::vector<Oid> family{relation->oid};
+    if (passes_on(*relation)) {
+        for (const RelationPtr& table :
+             TRY(lock_descendants(relation->oid, RelationLockMode::kAccessExclusive, context)))
+            family.push_back(table->oid);
+    }
+    if (statement.only && family.size() > 1)
+        return error(SqlState::kInvalidTableDefinition,
+                     "inherited {} \"{}\" must be renamed in child tables too", word,
+                     statement.old_name);
+    for (Oid oid : family) {
+        const RelationPtr table = context.catalog().relation(oid);
+        TRY(require_owner(*table, context));
+        // Those of the family have been renamed by now.
+        for (Oid parent : table->parents)
+            if (passes_on(*context.catalog().relation(parent)))
+                return error(SqlState::kInvalidTableDefinition, "cannot rename inherited {} \"{}\"",
+                             word, statement.old_name);
+        TRY((is_column ? rename_column : rename_constraint)(table, statement, context));
+    }
+    return {};
+}
+
 /// A relation of the user's own, locked against everybody else; null, with a NOTICE, if there is
 /// none and that may be.
 Result<RelationPtr> lock_owned(const ast::RelationName& name, bool if_exists,
@@ -139,7 +156,7 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
     const auto& statement = syntax.as<ast::RenameStatement>();
     if (statement.object_type == ast::ObjectType::kSchema) {
         TRY(rename_schema(statement, context));
-        return tag_for(statement.object_type);
+        return alter_tag(statement.object_type);
     }
     if (is_schema_object(statement.object_type)) {
         const SchemaObject object =
@@ -158,6 +175,7 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
                        statement.object_type == ast::ObjectType::kView ||
                        statement.object_type == ast::ObjectType::kMaterializedView ||
                        statement.object_type == ast::ObjectType::kSequence ||
+                       statement.object_type == ast::ObjectType::kForeignTable ||
                        statement.object_type == ast::ObjectType::kIndex;
     if (!of_relation && !is_relation) return not_supported("renaming this kind of object");
     if (statement.object_type == ast::ObjectType::kIndex ||
@@ -168,18 +186,16 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
             TRY(context.transaction().lock_relation(place.table->oid,
                                                     RelationLockMode::kShareUpdateExclusive));
             TRY(rename_index(place, statement.new_name, context));
-            return tag_for(statement.object_type);
+            return alter_tag(statement.object_type);
         }
     }
     const RelationPtr relation = TRY(lock_owned(statement.relation, statement.if_exists, context));
-    if (!relation) return tag_for(statement.object_type);
-    if (statement.object_type == ast::ObjectType::kColumn)
-        TRY(rename_column(relation, statement, context));
-    else if (statement.object_type == ast::ObjectType::kTableConstraint)
-        TRY(rename_constraint(relation, statement, context));
+    if (!relation) return alter_tag(statement.object_type);
+    if (of_relation)
+        TRY(rename_in_family(relation, statement, context));
     else
         TRY(rename_relation(relation, statement.new_name, context));
-    return tag_for(of_relation ? ast::ObjectType::kTable : statement.object_type);
+    return alter_tag(of_relation ? ast::ObjectType::kTable : statement.object_type);
 }
 
 /// ALTER ... SET SCHEMA
@@ -200,7 +216,7 @@ Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
         return alter_tag(statement.object_type);
     }
     const RelationPtr relation = TRY(lock_owned(statement.relation, statement.if_exists, context));
-    if (!relation) return tag_for(statement.object_type);
+    if (!relation) return alter_tag(statement.object_type);
     std::vector<Oid> moved{relation->oid};
     for (const auto& [oid, other] : context.catalog().relations())
         if (other->sequence && other->sequence->owner_table == relation->oid) moved.push_back(oid);
@@ -216,7 +232,7 @@ Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
         changed.schema = target;
         TRY(put_renamed(changed, context));
     }
-    return tag_for(statement.object_type);
+    return alter_tag(statement.object_type);
 }
 
 }  // namespace aerolith

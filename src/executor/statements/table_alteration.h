@@ -7,6 +7,8 @@ namespace aerolith {
 
 /// A command that cuts the rows as they lie in the store, at once and for good.
 bool places_rows(const ast::AlterTableCommand& command);
+/// One that the table's descendants may have to follow.
+bool concerns_children(const ast::AlterTableCommand& command);
 
 /// The commands of an ALTER TABLE, one after the other over the definition as the last one left it.
 /// What they mean for the rows is done at the end, in one pass (PostgreSQL manual, ALTER TABLE,
@@ -16,6 +18,7 @@ class TableAlteration {
     TableAlteration(RelationPtr table, StatementContext& context)
         : before_(table), table_(std::move(table)), context_(context) {}
 
+    /// Also to the table's descendants, where a command is for them too.
     Status apply(const ast::AlterTableStatement& statement);
 
     // --- For who copies the rows while others write to the table
@@ -43,6 +46,8 @@ class TableAlteration {
     Result<ColumnDescriptor*> column_of(RelationDescriptor& table, std::string_view name);
     Status check_shape_unused() const;
     Status add_column(const ast::AlterTableCommand& command);
+    /// The rows that there are get the default of the last column.
+    Status fill_new_column(RelationDescriptor& changed);
     Status drop_column(const ast::AlterTableCommand& command);
     /// Columns computed from the one that goes.
     Status drop_generated_from(const ast::AlterTableCommand& command,
@@ -94,6 +99,18 @@ class TableAlteration {
     Status set_storage(const ast::AlterTableCommand& command);
     Status set_compression(const ast::AlterTableCommand& command);
     Status enable_triggers(const ast::AlterTableCommand& command);
+    // alter_family.cpp
+    /// Refuses what would leave the table, or with ONLY its children, without what is inherited.
+    Status check_inherited(const ast::AlterTableCommand& command, bool only) const;
+    /// Of a descendant: what a command that `root` has carried out means for it.
+    Status follow(const ast::AlterTableCommand& command, const RelationDescriptor& root, bool only);
+    Status follow_columns(const ast::AlterTableCommand& command, const RelationDescriptor& root);
+    /// What it has only by inheritance, and no parent has any more, goes or becomes its own.
+    Status settle_orphans(bool keeps, ast::DropBehavior behavior);
+    /// ADD CONSTRAINT of a check that the table has inherited makes it its own, too.
+    Status adopt_check(const ast::Constraint& syntax);
+    Status add_parent(const ast::AlterTableCommand& command);
+    Status drop_parent(const ast::AlterTableCommand& command);
     // policy.cpp
     Status set_row_security(const ast::AlterTableCommand& command);
     /// The sequences of its columns go along.

@@ -2,7 +2,9 @@
 
 #include "catalog/system_columns.h"
 #include "executor/statements/alter_identity.h"
+#include "executor/statements/authorize.h"
 #include "executor/statements/default_privileges.h"
+#include "executor/statements/parents.h"
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/stored_expressions.h"
 #include "types/type_info.h"
@@ -62,19 +64,41 @@ std::vector<std::string> TableBuilder::own_names() const {
     return names;
 }
 
-Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
-    if (table_.find_column(syntax.name)) {
-        return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
-                     syntax.name);
+Error too_many_columns() {
+    return error(SqlState::kTooManyColumns, "tables can have at most {} columns", kMaxColumns);
+}
+
+Result<ColumnDescriptor*> TableBuilder::place_column(ColumnDescriptor column) {
+    const ColumnDescriptor* known = table_.find_column(column.name);
+    if (!known) {
+        if (table_.columns.size() >= kMaxColumns) return too_many_columns();
+        column.number = table_.next_column++;
+        ++own_columns_;
+        return &table_.columns.emplace_back(std::move(column));
     }
+    if (known->is_local)
+        return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
+                     column.name);
+    column.number = known->number;
+    Diagnostic notice;
+    notice.severity = Severity::kNotice;
+    notice.state = SqlState::kSuccessfulCompletion;
+    notice.message = fmt::format("merging column \"{}\" with inherited definition", column.name);
+    if (++own_columns_ != column.number) {
+        notice.message.insert(0, "moving and ");
+        notice.detail = "User-specified column moved to the position of the inherited column.";
+    }
+    context_.notice(std::move(notice));
+    TRY(check_same_type(*known, column, "column"));
+    return &(table_.columns[static_cast<std::size_t>(column.number) - 1] = column);
+}
+
+Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
     if (find_system_column(syntax.name)) {
         return error(SqlState::kDuplicateColumn,
                      "column name \"{}\" conflicts with a system column name", syntax.name);
     }
-    if (table_.columns.size() >= 1600)
-        return Error(SqlState::kTooManyColumns, "tables can have at most 1600 columns");
     ColumnDescriptor column;
-    column.number = table_.next_column++;
     column.name = syntax.name;
     Oid serial = serial_type(*syntax.type);
     BindEnvironment environment = context_.bind_environment();
@@ -91,15 +115,14 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
         if (collation != "C" && collation != "POSIX" && collation != "default")
             return not_supported("a column's collation other than C", syntax.location);
     }
-    table_.columns.push_back(column);
-    ColumnDescriptor& added = table_.columns.back();
+    TRY(require_usage(column.type.oid, context_));
+    ColumnDescriptor& current = *TRY(place_column(std::move(column)));
     if (serial != kInvalidOid) {
         SequenceDescriptor options = TRY(sequence_options({}, nullptr, {serial}, context_));
-        TRY(add_owned_sequence(added, options));
-        added.not_null = true;
+        TRY(add_owned_sequence(current, options));
+        current.not_null = true;
     }
     for (const ast::Constraint& constraint : syntax.constraints) {
-        ColumnDescriptor& current = table_.columns.back();
         switch (constraint.kind) {
             case ast::ConstraintKind::kNull:
                 if (current.not_null) {

@@ -6,6 +6,9 @@
 
 namespace aerolith {
 
+inline constexpr std::size_t kMaxColumns = 1600;
+Error too_many_columns();
+
 /// Adds columns, constraints and indexes to a table's descriptor, for CREATE TABLE, ALTER TABLE and
 /// CREATE INDEX. Claims the names it uses; writing the descriptor is left to the caller.
 class TableBuilder {
@@ -15,6 +18,8 @@ class TableBuilder {
 
     /// The column with its column constraints; table constraints come out in `pending`.
     Status add_column(const ast::ColumnDefinition& syntax);
+    /// Gives it a number: the next, or that of the inherited column of its name, which it replaces.
+    Result<ColumnDescriptor*> place_column(ColumnDescriptor column);
     Status add_constraint(const ast::Constraint& syntax, std::string_view column = {});
     /// Constraints written with columns, once all columns are known.
     Status finish_columns();
@@ -75,6 +80,7 @@ class TableBuilder {
     };
     std::vector<PendingConstraint> pending_;
     std::vector<RelationDescriptor> sequences_;
+    int own_columns_ = 0;  // placed so far
 };
 
 /// Row `row` columns as expressions over a table see them, without a plan: ids 1, 2, ...

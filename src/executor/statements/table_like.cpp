@@ -38,12 +38,9 @@ Result<TableLike> TableLike::find(const ast::TableElement& element, RelationDesc
 Status TableLike::add_columns(TableBuilder& builder) {
     for (const ColumnDescriptor& column : model_->columns) {
         if (column.dropped) continue;
-        if (table_.find_column(column.name))
-            return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
-                         column.name);
-        numbers_[column.number] = table_.next_column;
-        ColumnDescriptor& copy = table_.columns.emplace_back(
-            ColumnDescriptor{table_.next_column++, column.name, column.type, column.not_null});
+        ColumnDescriptor& copy =
+            *TRY(builder.place_column({0, column.name, column.type, column.not_null}));
+        numbers_[column.number] = copy.number;
         if (includes(ast::kLikeComments)) copy.comment = column.comment;
         if (includes(ast::kLikeStorage)) copy.storage = column.storage;
         if (includes(ast::kLikeCompression)) copy.compression = column.compression;
@@ -81,7 +78,7 @@ Status TableLike::add_constraints(TableBuilder& builder) {
 Result<ConstraintDescriptor> TableLike::copy_of(const ConstraintDescriptor& constraint) {
     ConstraintDescriptor copy = constraint;
     copy.oid = TRY(context_.new_oid());
-    copy.validated = true;
+    copy.validated = copy.is_local = true;
     for (std::int16_t& number : copy.columns) number = numbers_.at(number);
     if (!includes(ast::kLikeComments)) copy.comment.clear();
     return copy;

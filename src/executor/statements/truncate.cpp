@@ -2,6 +2,7 @@
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
+#include "executor/statements/parents.h"
 #include "executor/statements/referencing.h"
 #include "executor/statements/table_rewrite.h"
 #include "executor/triggers/row_triggers.h"
@@ -10,7 +11,7 @@ namespace aerolith {
 
 namespace {
 
-/// Tables to empty: those named and, with CASCADE, those that refer to them.
+/// Tables to empty: those named, their descendants and, with CASCADE, those that refer to them.
 Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement& statement,
                                                     StatementContext& context) {
     std::vector<RelationPtr> tables;
@@ -20,11 +21,22 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
         if (named->kind == RelationKind::kTable)
             TRY(require_privilege(*named, privilege::kTruncate, context));
         tables.push_back(TRY(lock_table(ref->name, RelationLockMode::kAccessExclusive, context)));
+        TRY(require_privilege(*tables.back(), privilege::kTruncate, context));
     }
     auto listed = [&](Oid oid) {
         return std::ranges::any_of(tables,
                                    [&](const RelationPtr& table) { return table->oid == oid; });
     };
+    for (std::size_t i = 0; i < statement.relations.size(); ++i) {
+        if (statement.relations[i]->only) continue;
+        for (RelationPtr& descendant :
+             TRY(lock_descendants(tables[i]->oid, RelationLockMode::kAccessExclusive, context))) {
+            const bool is_of_another =
+                descendant->temporary && context.catalog().schema(descendant->schema)->name !=
+                                             context.temporary_schema_name();
+            if (!is_of_another && !listed(descendant->oid)) tables.push_back(std::move(descendant));
+        }
+    }
     for (std::size_t i = 0; i < tables.size(); ++i) {
         for (const ForeignKeyUse& use : referencing_constraints(*tables[i], context.catalog())) {
             if (listed(use.table->oid)) continue;
@@ -41,6 +53,7 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
                            fmt::format("truncate cascades to table \"{}\"", use.table->name));
             TRY(context.transaction().lock_relation(use.table->oid,
                                                     RelationLockMode::kAccessExclusive));
+            TRY(require_privilege(*use.table, privilege::kTruncate, context));
             tables.push_back(use.table);
         }
     }
@@ -74,7 +87,6 @@ Result<std::string> execute_truncate(const ast::Statement& syntax, StatementCont
     const std::vector<RelationPtr> tables = TRY(tables_to_truncate(statement, context));
     TRY(fire_triggers(tables, &Triggers::before_statement, context));
     for (const RelationPtr& table : tables) {
-        TRY(require_privilege(*table, privilege::kTruncate, context));
         drop_storage(*table, context);
         RelationDescriptor changed = *table;
         TRY(renew_storage(changed, context));

@@ -309,7 +309,7 @@ Status check_stored_values(const TypeDescriptor& domain, StatementContext& conte
                 broken += fmt::format(" OR (SELECT NOT ({}) FROM (SELECT x.{}::{} AS value) v)",
                                       check.sql, name, format_type(domain.base));
             const std::string sql =
-                fmt::format("SELECT 1 FROM {} x WHERE {} LIMIT 1", table, broken);
+                fmt::format("SELECT 1 FROM ONLY {} x WHERE {} LIMIT 1", table, broken);
             if (TRY(context.internal_queries().run_internal(sql, {})) == 0) continue;
             return error(
                 domain.not_null ? SqlState::kNotNullViolation : SqlState::kCheckViolation,

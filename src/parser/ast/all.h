@@ -18,6 +18,7 @@
 #include "parser/ast/dml.h"
 #include "parser/ast/drop.h"
 #include "parser/ast/explain.h"
+#include "parser/ast/foreign.h"
 #include "parser/ast/grant.h"
 #include "parser/ast/json.h"
 #include "parser/ast/maintenance.h"

@@ -77,6 +77,8 @@ struct CreateTableStatement : StatementOf<StatementKind::kCreateTable> {
     OnCommit on_commit = OnCommit::kNone;
     std::string_view tablespace;
     std::string_view access_method;
+    std::string_view server;  ///< Of CREATE FOREIGN TABLE.
+    List<Option> server_options;
 };
 
 /// The table that CREATE TABLE AS, SELECT INTO and CREATE MATERIALIZED VIEW fill.

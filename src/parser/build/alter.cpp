@@ -25,6 +25,8 @@ const ast::Statement* TreeBuilder::alter(Cursor c) {
             return alter_trigger(body);
         case sql::RuleAlterEventTrigger:
             return alter_event_trigger(body);
+        case sql::RuleAlterForeignObject:
+            return alter_foreign_object(body);
         case sql::RuleAlterPolicy:
             return alter_policy(body);
         case sql::RuleAlterType:

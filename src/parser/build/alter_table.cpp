@@ -6,12 +6,7 @@ using Kind = ast::AlterTableKind;
 
 const ast::Statement* TreeBuilder::alter_table(Cursor c) {
     int location = place(c.token());
-    ast::ObjectType type = c.is(sql::K_TABLE)   ? ast::ObjectType::kTable
-                           : c.is(sql::K_INDEX) ? ast::ObjectType::kIndex
-                           : c.is(sql::K_VIEW)  ? ast::ObjectType::kView
-                                                : ast::ObjectType::kMaterializedView;
-    c.skip();
-    if (type == ast::ObjectType::kMaterializedView) c.accept(sql::K_VIEW);
+    const ast::ObjectType type = object_type(c);
     if (c.is(sql::K_ALL)) refuse(not_supported("ALTER ... ALL IN TABLESPACE", location));
     bool if_exists = flag(c, sql::RuleIfExists);
     const ast::RelationRef* target_table = relation(c.enter());

@@ -25,6 +25,12 @@ const ast::Statement* TreeBuilder::create(Cursor c, int location) {
             return create_routine(body);
         case sql::RuleCreateEventTrigger:
             return create_event_trigger(body);
+        case sql::RuleCreateForeignWrapper:
+            return create_foreign_wrapper(body);
+        case sql::RuleCreateForeignServer:
+            return create_foreign_server(body);
+        case sql::RuleCreateForeignTable:
+            return create_foreign_table(body);
         case sql::RuleCreateAggregate:
             return create_aggregate(body);
         case sql::RuleCreateOperator:

@@ -369,6 +369,11 @@ class TreeBuilder {
     const ast::Statement* alter_trigger(Cursor c);
     const ast::Statement* create_event_trigger(Cursor c);
     const ast::Statement* alter_event_trigger(Cursor c);
+    const ast::Statement* create_foreign_wrapper(Cursor c);
+    const ast::Statement* create_foreign_server(Cursor c);
+    const ast::Statement* create_foreign_table(Cursor c);
+    const ast::Statement* alter_foreign_object(Cursor c);
+    ast::List<ast::Option> foreign_options(Cursor& c);
 
     // definitions.cpp: aggregates, operators, casts
     const ast::Statement* create_aggregate(Cursor c);

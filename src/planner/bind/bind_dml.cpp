@@ -3,6 +3,7 @@
 #include "functions/misc/next_identity.h"
 #include "functions/registry.h"
 #include "planner/bind/column_names.h"
+#include "planner/bind/family_binder.h"
 #include "planner/bind/select_level.h"
 #include "types/type_info.h"
 
@@ -215,10 +216,8 @@ Result<BoundStatement> Binder::bind_change(const ast::Statement& statement) {
             bound = TRY(bind_insert(statement.as<ast::InsertStatement>()));
             break;
         case ast::StatementKind::kUpdate:
-            bound = TRY(bind_update(statement.as<ast::UpdateStatement>()));
-            break;
         case ast::StatementKind::kDelete:
-            bound = TRY(bind_delete(statement.as<ast::DeleteStatement>()));
+            bound = TRY(FamilyBinder(*this).bind_change(statement));
             break;
         default:
             bound = TRY(bind_merge(statement.as<ast::MergeStatement>()));

@@ -55,6 +55,7 @@ Result<ExprPtr> Binder::bind_expr(const ast::Expr& expr, const Scope& scope, Exp
             auto parameter =
                 std::make_unique<Expr>(ExprKind::kParameter, Type{type}, expr.location);
             parameter->payload = ParameterRef{index};
+            if (parameters_.are_of_client()) return with_domain_checks(std::move(parameter));
             return parameter;
         }
         case ast::ExprKind::kTypeCast:

@@ -1,6 +1,8 @@
+#include "catalog/foreign_tables.h"
 #include "parser/ast/select.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/column_names.h"
+#include "planner/bind/family_binder.h"
 #include "planner/bind/json/json_binder.h"
 #include "planner/bind/views/view_change.h"
 #include "runtime/stack_depth.h"
@@ -195,13 +197,16 @@ Result<LogicalPtr> Binder::bind_relation_ref(const ast::RelationRef& ref, Scope&
         return bind_view(relation, ref, scope);
     }
     if (relation->kind == RelationKind::kSequence) return bind_sequence_ref(*relation, ref, scope);
+    if (relation->kind == RelationKind::kForeignTable) return no_handler(*relation, catalog);
     use_table(relation, TableAccess::kRead);
     const bool is_target = relation->oid == std::exchange(changed_target_, kInvalidOid);
     if (!is_target) access(relation->oid, check_as_).needed |= privilege::kSelect;
-    LogicalPtr scan = scan_table(relation, alias, scope);
+    const bool has_children = !ref.only && !catalog.children(relation->oid).empty();
+    LogicalPtr scan = has_children && !is_target && !recording_
+                          ? FamilyBinder(*this).scan(relation, alias, scope)
+                          : scan_table(relation, alias, scope);
     if (TRY(is_secured(*relation))) TRY(secure_scan(scan, scope.tables.back(), is_target));
-    const SchemaDescriptor* schema = catalog.schema(relation->schema);
-    return finish(std::move(scan), schema ? schema->name : std::string_view{});
+    return finish(std::move(scan), schema_name(*relation));
 }
 
 Status Binder::check_views_allowed(const RelationDescriptor& view) {

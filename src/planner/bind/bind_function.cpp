@@ -127,6 +127,12 @@ Result<ExprPtr> Binder::bind_function(const ast::FunctionCall& call, const Scope
     std::string_view schema = call.name.qualified() ? call.name.parts[0] : std::string_view{};
     std::string_view name = call.name.base();
     if (name == "aerolith_assign_part") return bind_part_assignment(call, scope, place);
+    if (const auto kept = parameters_.without_void(call.arguments);
+        kept.size() < call.arguments.size()) {
+        ast::FunctionCall shorter = call;
+        shorter.arguments = kept;
+        return bind_function(shorter, scope, place);
+    }
     std::vector<ExprPtr> arguments;
     for (const ast::FunctionArgument& argument : call.arguments) {
         ExprPtr row = TRY(bind_row_star(*argument.value, scope, place, true));

@@ -88,6 +88,12 @@ Result<SetFunctionItem> Binder::bind_from_function(const ast::Expr& call,
     SetFunctionItem item;
     const auto* function = call.try_as<ast::FunctionCall>();
     if (function && !function->over && !function->filter) {
+        if (const auto kept = parameters_.without_void(function->arguments);
+            kept.size() < function->arguments.size()) {
+            ast::FunctionCall shorter = *function;
+            shorter.arguments = kept;
+            return bind_from_function(shorter, definitions, scope);
+        }
         std::vector<ExprPtr> arguments;
         for (const ast::FunctionArgument& argument : function->arguments)
             arguments.push_back(TRY(bind_expr(*argument.value, scope, ExprPlace::kFunctionInFrom)));
@@ -102,7 +108,8 @@ Result<SetFunctionItem> Binder::bind_from_function(const ast::Expr& call,
             (resolved.result == type_oid::kRecord || (routine && has_columns(resolved.result))))
             item.function = rows;
         if (resolved.kind == CallKind::kSet) item.function = resolved.set;
-        if (item.function) {
+        // What is wrong with a procedure here is what is wrong with it in any expression.
+        if (item.function && !(routine && routine->is_procedure())) {
             item.arguments = TRY(convert_arguments(resolved, std::move(arguments)));
             resolved.set = item.function;
             TRY(define_columns(item, resolved.result, definitions, call.location));

@@ -149,10 +149,10 @@ bool is_grouped(const std::vector<ProjectItem>& groups, ColumnId id) {
 /// Whether the groups contain the table's primary key, which then determines all its columns.
 bool key_is_grouped(const ScopeTable& table, const std::function<bool(ColumnId)>& is_group) {
     const IndexDescriptor* key = table.relation ? table.relation->primary_key() : nullptr;
-    if (!key || !key->unique || !table.scan) return false;
+    if (!key || !key->unique) return false;
     for (const IndexColumn& part : key->columns) {
         bool found = false;
-        for (const ScanColumn& column : table.scan->columns) {
+        for (const ScanColumn& column : table.stored_columns()) {
             found = found || (column.number == part.number && is_group(column.id));
         }
         if (!found) return false;

@@ -68,23 +68,28 @@ Status Binder::lock_table(const ast::LockingClause& clause, Scope& scope, std::s
     static constexpr RowLockStrength kStrengths[] = {
         RowLockStrength::kKeyShare, RowLockStrength::kShare, RowLockStrength::kNoKeyUpdate,
         RowLockStrength::kUpdate};
-    if (!scope.tables[table].scan) return {};
-    if (const RelationDescriptor& relation = *scope.tables[table].relation; relation.has_query())
+    const ScopeTable& entry = scope.tables[table];
+    if (!entry.scan && !entry.family) return {};
+    if (entry.relation->has_query())
         return error(SqlState::kWrongObjectType, "cannot lock rows in materialized view \"{}\"",
-                     relation.name);
-    RowMark mark = mark_target(scope.tables[table], kStrengths[static_cast<int>(clause.strength)]);
-    mark.wait = static_cast<LockWait>(clause.wait);
-    use_table(mark.table, TableAccess::kLockRows);
-    access(mark.table->oid, check_as_).needed |= privilege::kUpdate;
-    TRY(hide_rows(scope.tables[table], 'w'));
-    // Several clauses on one table: the strongest lock, the least patient wait.
-    for (RowMark& other : lock.marks) {
-        if (other.alias != mark.alias) continue;
-        other.strength = std::max(other.strength, mark.strength);
-        other.wait = std::max(other.wait, mark.wait);
-        return {};
+                     entry.relation->name);
+    access(entry.relation->oid, check_as_).needed |= privilege::kUpdate;
+    TRY(hide_rows(entry, 'w'));
+    const RowLockStrength strength = kStrengths[static_cast<int>(clause.strength)];
+    for (RowMark mark :
+         entry.family ? entry.family->marks : std::vector{mark_target(entry, strength)}) {
+        mark.strength = strength;
+        mark.wait = static_cast<LockWait>(clause.wait);
+        use_table(mark.table, TableAccess::kLockRows);
+        const auto other = std::ranges::find(lock.marks, mark.row_key, &RowMark::row_key);
+        if (other == lock.marks.end()) {
+            lock.marks.push_back(std::move(mark));
+            continue;
+        }
+        // Several clauses on one table: the strongest lock, the least patient wait.
+        other->strength = std::max(other->strength, mark.strength);
+        other->wait = std::max(other->wait, mark.wait);
     }
-    lock.marks.push_back(std::move(mark));
     return {};
 }
 

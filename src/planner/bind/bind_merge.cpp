@@ -1,3 +1,4 @@
+#include "catalog/foreign_tables.h"
 #include "planner/bind/binder.h"
 
 namespace aerolith {
@@ -42,6 +43,8 @@ bool inserts(const LogicalMerge& merge) {
 Status Binder::check_merge_target(const ast::RelationName& name) {
     const RelationPtr relation = TRY(find_relation(name, true));
     if (!relation || relation->kind == RelationKind::kTable) return {};
+    if (relation->kind == RelationKind::kForeignTable)
+        return no_handler(*relation, environment_.catalog);
     return error(SqlState::kFeatureNotSupported, "cannot execute MERGE on relation \"{}\"",
                  relation->name)
         .detail(fmt::format("This operation is not supported for {}.",
@@ -56,6 +59,9 @@ Result<BoundStatement> Binder::bind_merge(const ast::MergeStatement& statement) 
     auto merge = std::make_unique<LogicalMerge>();
     merge->table = TRY(find_target(statement.relation->name));
     const RelationDescriptor& table = *merge->table;
+    if (!statement.relation->only && !environment_.catalog.children(table.oid).empty())
+        return not_supported("MERGE into a table with children", statement.relation->location)
+            .hint("MERGE INTO ONLY changes the rows of the table itself.");
     changed_target_ = table.oid;
     Scope& target = *scopes_.emplace_back(std::make_unique<Scope>());
     LogicalPtr target_rows = TRY(bind_relation_ref(*statement.relation, target));

@@ -94,7 +94,7 @@ Status Binder::hide_rows(const ScopeTable& table, char command) {
     if (!table.barrier) return {};
     std::vector<ExprPtr>& conditions = table.barrier->conditions;
     for (RowCheck& check :
-         TRY(policy_checks(*table.relation, command, table.scan->columns, false))) {
+         TRY(policy_checks(*table.relation, command, table.stored_columns(), false))) {
         auto is_known = [&](const ExprPtr& other) { return same_expr(*other, *check.condition); };
         if (std::ranges::none_of(conditions, is_known))
             conditions.push_back(std::move(check.condition));

@@ -56,6 +56,8 @@ std::optional<std::size_t> Binder::key_position(const ScopeTable& table) const {
 /// goes through the join with the row.
 ExprPtr Binder::existence_of(const ScopeTable& table) {
     if (table.scan) return make_column(row_key_of(*table.scan), {type_oid::kBytea});
+    if (table.family)
+        return make_column(table.family->columns.back().id, {type_oid::kOid});  // tableoid
     const Type boolean{type_oid::kBool};
     if (ColumnId mark = table.existence_mark()) return make_column(mark, boolean);
     auto marked = std::make_unique<LogicalProject>();
@@ -86,7 +88,7 @@ ExprPtr Binder::whole_row(const ScopeTable& table, int location, bool is_value) 
         std::ranges::transform(own, call.names.begin(), &RowField::name);
     ExprPtr row = make_expr(ExprKind::kRow, type, std::move(fields), location);
     note_columns(*row);
-    if (is_value && table.nullable && !recording_ && (table.scan || table.place)) {
+    if (is_value && table.nullable && !recording_ && (table.relation || table.place)) {
         const std::optional<std::size_t> key = key_position(table);
         call.existence = static_cast<std::ptrdiff_t>(key.value_or(call.names.size()));
         if (!key) row->children.push_back(existence_of(table));

@@ -1,3 +1,4 @@
+#include "catalog/foreign_tables.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/recheck.h"
 #include "planner/bind/views/view_change.h"
@@ -25,6 +26,7 @@ Result<RelationPtr> Binder::find_target(const ast::RelationName& name, std::uint
         return error(SqlState::kWrongObjectType, "cannot change materialized view \"{}\"",
                      table->name);
     }
+    if (table->kind == RelationKind::kForeignTable) return no_handler(*table, environment_.catalog);
     if (table->kind == RelationKind::kSequence) {
         return error(SqlState::kWrongObjectType, "cannot change sequence \"{}\"", table->name)
             .at(name.location);

@@ -139,6 +139,7 @@ Result<BoundStatement> Binder::bind_update(const ast::UpdateStatement& statement
     const RelationDescriptor& table = *update->table;
     access(table.oid, check_as_).needed |= privilege::kUpdate;
     changed_target_ = table.oid;
+    update->only = statement.relation->only;
     update->alias = statement.relation->alias.name.empty()
                         ? table.name
                         : std::string(statement.relation->alias.name);
@@ -184,6 +185,7 @@ Result<BoundStatement> Binder::bind_delete(const ast::DeleteStatement& statement
     erase->table = TRY(find_target(statement.relation->name, TriggerDescriptor::kDelete));
     access(erase->table->oid, check_as_).needed |= privilege::kDelete;
     changed_target_ = erase->table->oid;
+    erase->only = statement.relation->only;
     erase->alias = statement.relation->alias.name.empty()
                        ? erase->table->name
                        : std::string(statement.relation->alias.name);

@@ -23,8 +23,7 @@ namespace aerolith {
 
 struct TypeInfo;
 
-/// What binding needs of its surroundings. All references outlive the bound statement's making
-/// only.
+/// What binding needs of its surroundings. References have to outlive the binding only.
 struct BindEnvironment {
     const Catalog& catalog;
     /// Schemas in search order, pg_catalog where it belongs included.
@@ -126,6 +125,7 @@ class Binder {
     const Coercer& coercer() const { return coercer_; }
 
   private:
+    friend class FamilyBinder;
     friend class JsonBinder;
     friend class ViewChange;
 
@@ -582,7 +582,6 @@ class Binder {
     std::vector<std::pair<const Scope*, ExprPlace>> sub_links_;  // being bound, innermost last
     int view_depth_ = 0;
     std::vector<Oid> secured_;  // tables whose policies are being bound, the innermost last
-
     bool ignores_policies_ = environment_.ignores_policies;
     int aggregate_depth_ = 0;
     bool recording_ = false;

@@ -136,6 +136,17 @@ Result<Oid> ParameterTypes::type_of(std::uint32_t index, int location) {
     return types_[index];
 }
 
+std::vector<ast::FunctionArgument> ParameterTypes::without_void(
+    ast::List<ast::FunctionArgument> arguments) const {
+    std::vector<ast::FunctionArgument> kept;
+    for (const ast::FunctionArgument& argument : arguments) {
+        const auto* parameter = argument.value->try_as<ast::Param>();
+        const auto index = static_cast<std::size_t>(parameter ? parameter->number - 1 : -1);
+        if (index >= types_.size() || types_[index] != type_oid::kVoid) kept.push_back(argument);
+    }
+    return kept;
+}
+
 Status ParameterTypes::deduce(std::uint32_t index, Oid type, int location) {
     Oid& known = types_[index];
     if (known == type_oid::kUnknown || known == kInvalidOid) {
@@ -204,6 +215,10 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
     if (from == to.oid) return apply_typmod(std::move(expr), to, is_explicit);
     if (to.oid == type_oid::kAny || is_polymorphic(to.oid)) return expr;
     if (is_domain(to.oid)) {
+        if (from == type_oid::kUnknown && expr->kind == ExprKind::kParameter) {
+            TRY(parameters_.deduce(expr->get<ParameterRef>().index, to.oid, expr->location));
+            expr->type = {to.oid};
+        }
         ExprPtr value = TRY(coerce(std::move(expr), base_type(to), context, location));
         return as_domain(std::move(value), to, is_explicit);
     }

@@ -6,6 +6,7 @@
 #include "catalog/catalog.h"
 #include "common/result.h"
 #include "functions/function.h"
+#include "parser/ast/expressions.h"
 #include "planner/logical/expr.h"
 
 namespace aerolith {
@@ -18,6 +19,11 @@ class ParameterTypes {
         : types_(std::move(given)), may_grow_(may_grow) {}
     /// kUnknown while undetermined; an error when $n is out of the given list.
     Result<Oid> type_of(std::uint32_t index, int location);
+    /// Their values come from outside: nobody has checked them.
+    bool are_of_client() const { return may_grow_; }
+    /// Without the parameters of type void, by which JDBC marks the places of OUT parameters.
+    std::vector<ast::FunctionArgument> without_void(
+        ast::List<ast::FunctionArgument> arguments) const;
     Status deduce(std::uint32_t index, Oid type, int location);
     /// Fails on the first parameter whose type nothing told (42P18).
     Result<std::vector<Oid>> finish() const;

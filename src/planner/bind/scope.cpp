@@ -29,7 +29,7 @@ ColumnId ScopeTable::existence_mark() const {
 bool ScopeTable::owns(ColumnId id) const {
     auto has_id = [&](const auto& column) { return column.id == id; };
     return std::ranges::any_of(columns, has_id) || existence_mark() == id ||
-           (scan && std::ranges::any_of(scan->columns, has_id));
+           ((scan || family) && std::ranges::any_of(stored_columns(), has_id));
 }
 
 bool Scope::owns(ColumnId id) const {

@@ -27,6 +27,12 @@ struct ScopeTable {
     LogicalScan* scan = nullptr;       // the scan that reads it; lives in the plan being built
     LogicalFilter* barrier = nullptr;  // above the scan, where row-level security hides rows
     std::vector<ScanColumn>* system = nullptr;  // where it reads system columns, likewise
+    /// Of a table that is read with its children, instead of a scan.
+    struct Family {
+        std::vector<ScanColumn> columns;  // the parent's and system columns
+        std::vector<RowMark> marks;       // of each member, if its rows are to be locked
+    };
+    std::shared_ptr<Family> family;
     std::vector<ScopeColumn> columns;
     bool visible = true;               // false below an aliased join
     bool of_function = false;          // of functions only: a lone column is the row
@@ -38,6 +44,10 @@ struct ScopeTable {
     const LogicalOp* plan = nullptr;   // that gives its rows
     LogicalPtr* place = nullptr;       // of the plan in the join above it; null: no join yet
 
+    /// REQUIRES: it is a stored table.
+    const std::vector<ScanColumn>& stored_columns() const {
+        return scan ? scan->columns : family->columns;
+    }
     /// The column that is NULL where an outer join found no row, once one was asked for; 0: none.
     ColumnId existence_mark() const;
     /// Whether the column is one of it, those included that no name stands for.

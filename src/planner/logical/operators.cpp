@@ -61,7 +61,8 @@ LogicalModify::LogicalModify(const LogicalModify& other)
       given(other.given),
       generated(clone_all(other.generated)),
       references(other.references),
-      referenced_by(other.referenced_by) {
+      referenced_by(other.referenced_by),
+      only(other.only) {
     for (const RowCheck& check : other.checks) checks.push_back(check.clone());
     returning.present = other.returning.present;
     for (const ProjectItem& item : other.returning.items)
@@ -364,6 +365,20 @@ std::size_t count_cte_references(const LogicalOp& op, std::uint32_t cte) {
         });
     });
     return count;
+}
+
+bool is_repeatable(const LogicalOp& op) {
+    if (is_modify(op.kind) || op.kind == LogicalKind::kLockRows) return false;
+    bool repeatable = true;
+    for_each_expr(op, [&](const Expr& expr) {
+        repeatable = repeatable && volatility_of(expr) != Volatility::kVolatile;
+        walk(expr, [&](const Expr& node) {
+            if (node.kind == ExprKind::kSubquery)
+                repeatable = repeatable && is_repeatable(*node.get<SubqueryCall>().plan);
+        });
+    });
+    for (const LogicalPtr& child : op.children) repeatable = repeatable && is_repeatable(*child);
+    return repeatable;
 }
 
 bool changes_data(const LogicalOp& op) {

@@ -259,6 +259,8 @@ struct LogicalSetOperation : LogicalOp {
     bool all = false;
     std::vector<OutputColumn> columns;
     std::vector<std::vector<ColumnId>> inputs;  // per child, the columns that feed `columns`
+
+    bool is_append() const { return op == Op::kUnion && all; }
 };
 
 struct LogicalCte : LogicalOp {
@@ -364,6 +366,7 @@ struct LogicalModify : LogicalOp {
     std::vector<ForeignKeyUse> references;     // foreign keys and deferrable keys of the table
     std::vector<ForeignKeyUse> referenced_by;  // those of other tables to it, and its own to itself
     ReturningClause returning;
+    bool only = false;  // ONLY was written before the table: its children's rows stay
 };
 
 struct ConflictClause {
@@ -440,6 +443,10 @@ bool reads_cte(const LogicalOp& op, const std::set<std::uint32_t>& ctes);
 
 /// How often a tree reads one of the WITH queries; what may run again and again counts as many.
 std::size_t count_cte_references(const LogicalOp& op, std::uint32_t cte);
+
+/// Whether a tree may run more or less often than it is written: it writes and locks nothing, and
+/// calls nothing volatile.
+bool is_repeatable(const LogicalOp& op);
 
 /// Whether a tree inserts, updates or deletes rows; not what expressions hold.
 bool changes_data(const LogicalOp& op);

@@ -375,6 +375,7 @@ PhysicalBuilder::Built PhysicalBuilder::build_set_operation(const LogicalSetOper
     auto node = std::make_unique<PhysicalSetOperation>();
     node->op = op.op;
     node->all = op.all;
+    node->changes_data = changes_data(op);
     add_columns(op.columns, *node);
     node->rows = estimator_.rows(op);
     for (std::size_t i = 0; i < op.children.size(); ++i) {

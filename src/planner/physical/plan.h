@@ -255,6 +255,7 @@ struct PhysicalSetOperation : PhysicalNode {
     LogicalSetOperation::Op op = LogicalSetOperation::Op::kUnion;
     bool all = false;
     std::vector<std::vector<std::uint32_t>> inputs;  // per child, slots that feed the output
+    bool changes_data = false;                       // all children run though nobody reads them
 };
 
 struct PhysicalCte : PhysicalNode {

@@ -8,20 +8,6 @@
 namespace aerolith {
 namespace {
 
-bool may_move(const LogicalOp& op) {
-    if (is_modify(op.kind) || op.kind == LogicalKind::kLockRows) return false;
-    bool movable = true;
-    for_each_expr(op, [&](const Expr& expr) {
-        movable = movable && volatility_of(expr) != Volatility::kVolatile;
-        walk(expr, [&](const Expr& node) {
-            if (node.kind == ExprKind::kSubquery)
-                movable = movable && may_move(*node.get<SubqueryCall>().plan);
-        });
-    });
-    for (const LogicalPtr& child : op.children) movable = movable && may_move(*child);
-    return movable;
-}
-
 void replace_reference(LogicalPtr& op, std::uint32_t cte, LogicalPtr& definition,
                        const std::vector<ColumnId>& columns) {
     if (op->kind == LogicalKind::kCteScan && static_cast<LogicalCteScan&>(*op).cte == cte) {
@@ -55,7 +41,7 @@ void inline_into(LogicalPtr& op) {
         return;
     }
     const bool stays = cte.materialized && !is_recursive(cte.child(0));
-    if (stays || !may_move(cte.child(0)) || references != 1) return;
+    if (stays || !is_repeatable(cte.child(0)) || references != 1) return;
     LogicalPtr definition = std::move(cte.children[0]), body = std::move(cte.children[1]);
     replace_reference(body, cte.cte, definition, cte.columns);
     op = std::move(body);

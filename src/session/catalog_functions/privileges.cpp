@@ -4,6 +4,7 @@
 #include "session/session_impl.h"
 #include "types/array/array.h"
 #include "types/oid/object_names.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -173,7 +174,7 @@ Result<Value> has_any_column_privilege(SessionImpl& session, const std::vector<V
         answer_for(session, questions, split.role, acl, relation->owner, AclKind::kTable));
 }
 
-/// Of a schema or database, null when split.rest[0] names none: an unknown oid has no answer, an
+/// Of a schema, database, function or type, null when split.rest[0] names none: an unknown oid has no answer, an
 /// unknown name is an error.
 template <class Descriptor>
 Result<Value> answer_on(const Descriptor* object, AclKind kind, std::string_view what,
@@ -210,7 +211,36 @@ Result<Value> has_database_privilege(SessionImpl& session, const std::vector<Val
                      session, split);
 }
 
-/// Functions, types, languages and tablespaces are everybody's to use.
+/// The object that a text names, read as a value of regprocedure or regtype.
+Result<Oid> registered_oid(Oid type, const Value& name, SessionImpl& session) {
+    if (is_oid(name)) return oid_of(name);
+    return ObjectNames::of(session.format())->find(type, name.as<std::string_view>());
+}
+
+/// What is built in has the default privileges.
+const ObjectHead kBuiltIn{kInvalidOid, kPgCatalogSchema, "", kBootstrapRole, {}, ""};
+
+Result<Value> has_function_privilege(SessionImpl& session, const std::vector<Value>& arguments) {
+    const Arguments split = TRY(split_arguments(session, arguments, 2));
+    const Oid oid = TRY(registered_oid(type_oid::kRegprocedure, split.rest[0], session));
+    const RoutinePtr own = session.catalog().routines().find(oid);
+    const ObjectHead* function = own ? &own->descriptor : oid < kFirstUserOid ? &kBuiltIn : nullptr;
+    return answer_on(function, AclKind::kFunction, "function", SqlState::kUndefinedFunction,
+                     session, split);
+}
+
+Result<Value> has_type_privilege(SessionImpl& session, const std::vector<Value>& arguments) {
+    const Arguments split = TRY(split_arguments(session, arguments, 2));
+    const TypeInfo* info =
+        find_type(TRY(registered_oid(type_oid::kRegtype, split.rest[0], session)));
+    const bool is_array = info && info->kind == 'b' && info->element != kInvalidOid;
+    const TypePtr own =
+        info ? session.catalog().types().find(is_array ? info->element : info->oid) : nullptr;
+    const ObjectHead* type = own ? own.get() : info ? &kBuiltIn : nullptr;
+    return answer_on(type, AclKind::kType, "type", SqlState::kUndefinedObject, session, split);
+}
+
+/// Languages and tablespaces are everybody's to use.
 template <Privileges allowed>
 Result<Value> has_common_privilege(SessionImpl&, const std::vector<Value>& arguments) {
     TRY(parse_questions(arguments.back().as<std::string_view>(), allowed));
@@ -284,13 +314,13 @@ constexpr CatalogFunction kPrivilegeFunctions[] = {
     {"has_any_column_privilege", has_any_column_privilege},
     {"has_column_privilege", has_column_privilege},
     {"has_database_privilege", has_database_privilege},
-    {"has_function_privilege", has_common_privilege<privilege::kExecute>},
+    {"has_function_privilege", has_function_privilege},
     {"has_language_privilege", has_common_privilege<privilege::kUsage>},
     {"has_schema_privilege", has_schema_privilege},
     {"has_sequence_privilege", has_sequence_privilege},
     {"has_table_privilege", has_table_privilege},
     {"has_tablespace_privilege", has_common_privilege<privilege::kCreate>},
-    {"has_type_privilege", has_common_privilege<privilege::kUsage>},
+    {"has_type_privilege", has_type_privilege},
     {"pg_has_role", has_role},
     {"pg_get_userbyid", user_name_by_oid},
     {"row_security_active", row_security_is_active},

@@ -1,3 +1,4 @@
+#include "catalog/inheritance.h"
 #include "executor/expression/evaluator.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/names.h"
@@ -327,11 +328,17 @@ Result<std::string> execute_lock(const ast::Statement& syntax, std::string_view,
             return error(SqlState::kWrongObjectType, "\"{}\" is not a table", relation->name);
         auto mode = static_cast<RelationLockMode>(statement.mode);
         if (!may_lock(*relation, mode, session)) return permission_denied(*relation);
-        LockOutcome outcome = TRY(session.transaction().lock_relation(
-            relation->oid, mode, statement.no_wait ? WaitPolicy::kNoWait : WaitPolicy::kBlock));
-        if (outcome == LockOutcome::kNotAvailable)
-            return error(SqlState::kLockNotAvailable, "could not obtain lock on relation \"{}\"",
-                         relation->name);
+        std::vector<RelationPtr> family{relation};
+        if (!ref->only)
+            std::ranges::move(descendants_of(relation->oid, session.catalog()),
+                              std::back_inserter(family));
+        for (const RelationPtr& table : family) {
+            LockOutcome outcome = TRY(session.transaction().lock_relation(
+                table->oid, mode, statement.no_wait ? WaitPolicy::kNoWait : WaitPolicy::kBlock));
+            if (outcome == LockOutcome::kNotAvailable)
+                return error(SqlState::kLockNotAvailable,
+                             "could not obtain lock on relation \"{}\"", table->name);
+        }
     }
     return std::string("LOCK TABLE");
 }

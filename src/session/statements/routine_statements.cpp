@@ -6,6 +6,36 @@
 /// DO and CALL.
 namespace aerolith {
 
+namespace {
+
+std::vector<ResultField> output_fields(const Binder::BoundCall& call) {
+    const FunctionDescriptor& procedure = call.routine->descriptor;
+    std::vector<Oid> actual;
+    for (std::size_t i = 0; i < procedure.parameters.size(); ++i)
+        if (procedure.parameters[i].is_input()) actual.push_back(call.arguments[i]->type.oid);
+    std::vector<ResultField> fields;
+    for (const FunctionParameter& parameter : procedure.parameters) {
+        if (parameter.is_output())
+            fields.push_back(
+                {parameter.name, {settled_type(parameter.type, procedure.input_types(), actual)}});
+    }
+    return fields;
+}
+
+}  // namespace
+
+Status prepare_call(Prepared& prepared, SessionImpl& session) {
+    BindEnvironment environment = session.bind_environment();
+    ParameterTypes parameters(prepared.parameters, true);
+    const Binder::BoundCall call =
+        TRY(Binder(environment, parameters)
+                .bind_call(*prepared.raw->statement->as<ast::CallStatement>().call));
+    prepared.parameters = TRY(parameters.finish());
+    prepared.fields = output_fields(call);
+    prepared.returns_rows = !prepared.fields.empty();
+    return {};
+}
+
 Result<std::string> execute_do(const ast::Statement& syntax, std::string_view, SessionImpl& session,
                                Client&) {
     const auto& statement = syntax.as<ast::DoStatement>();
@@ -30,21 +60,15 @@ Result<std::string> execute_call(const ast::Statement& syntax, std::string_view,
     context->parameters = session.utility_parameters();
     std::vector<Value> inputs;
     std::vector<std::size_t> outputs;
-    std::vector<ResultField> fields;
     for (std::size_t i = 0; i < procedure.parameters.size(); ++i) {
         const FunctionParameter& parameter = procedure.parameters[i];
         if (parameter.is_input()) {
             const FunctionSql::OwnSnapshot snapshot(session.routines().sql(), true);
             inputs.push_back(TRY(evaluate_scalar(*call.arguments[i], *context)));
         }
-        if (!parameter.is_output()) continue;
-        outputs.push_back(i);
-        fields.push_back({parameter.name, {parameter.type}});
+        if (parameter.is_output()) outputs.push_back(i);
     }
-    std::vector<Oid> actual;
-    for (const Value& input : inputs) actual.push_back(input.type().oid);
-    for (ResultField& field : fields)
-        field.type = {settled_type(field.type.oid, procedure.input_types(), actual)};
+    const std::vector<ResultField> fields = output_fields(call);
     const std::vector<Value> row =
         TRY(session.routines().call_procedure(*call.routine, std::move(inputs)));
     session.call_outputs() = outputs;

@@ -56,6 +56,8 @@ Result<std::string> execute_unlisten(const ast::Statement& statement, std::strin
                                      SessionImpl& session, Client& client);
 Result<std::string> execute_do(const ast::Statement& statement, std::string_view text,
                                SessionImpl& session, Client& client);
+/// Of a CALL that a client parses: the types of its parameters, and the row that it answers with.
+Status prepare_call(Prepared& prepared, SessionImpl& session);
 Result<std::string> execute_call(const ast::Statement& statement, std::string_view text,
                                  SessionImpl& session, Client& client);
 Result<std::string> execute_set_constraints(const ast::Statement& statement, std::string_view text,

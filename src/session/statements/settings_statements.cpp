@@ -1,3 +1,4 @@
+#include "functions/text/text_functions.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
@@ -58,10 +59,9 @@ std::string list_text(const ast::SetStatement& statement) {
     for (const ast::SettingValue& value : statement.values) {
         if (!text.empty()) text += ", ";
         std::string item = value_text(value);
-        bool plain =
-            !item.empty() &&
-            item.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") == std::string::npos;
-        text += names && !plain ? "\"" + item + "\"" : item;
+        const bool is_number =
+            item.find_first_not_of("0123456789") == std::string::npos && !item.empty();
+        text += names && !is_number ? quoted_name(item) : item;
     }
     return text;
 }

@@ -101,8 +101,7 @@ Status produce_columns(SystemViewContext& context, const VirtualTable::Emit& emi
     std::string database = context.session.database_name();
     const ShownTo role(context.session);
     for (const auto& [oid, relation] : catalog.relations()) {
-        if (relation->kind != RelationKind::kTable && relation->kind != RelationKind::kView)
-            continue;
+        if (relation->sequence || relation->kind == RelationKind::kMaterializedView) continue;
         Owner owner{catalog, database, catalog.schema(relation->schema)->name, relation->name,
                     relation->kind == RelationKind::kTable};
         for (const ColumnDescriptor& column : relation->columns) {

@@ -14,9 +14,11 @@ const char* yes_or_no(bool truth) {
 }
 
 Status emit_table(RowBuilder& row, const std::string& database, std::string_view schema,
-                  std::string_view name, bool is_view, bool insertable) {
+                  std::string_view name, char kind, bool insertable) {
     row.set("table_catalog", database).set("table_schema", schema).set("table_name", name);
-    row.set("table_type", is_view ? "VIEW" : "BASE TABLE")
+    row.set("table_type", kind == 'v'   ? "VIEW"
+                          : kind == 'f' ? "FOREIGN"
+                                        : "BASE TABLE")
         .set("is_insertable_into", yes_or_no(insertable));
     return row.set("is_typed", "NO").emit();
 }
@@ -42,17 +44,15 @@ Status produce_tables(SystemViewContext& context, const VirtualTable::Emit& emit
     const Catalog& catalog = context.session.catalog();
     const ShownTo role(context.session);
     for (const auto& [oid, relation] : catalog.relations()) {
-        if (relation->kind != RelationKind::kTable && relation->kind != RelationKind::kView)
-            continue;
+        if (relation->sequence || relation->kind == RelationKind::kMaterializedView) continue;
         if (!role.has(*relation)) continue;
-        bool is_view = relation->kind == RelationKind::kView;
         TRY(emit_table(row, context.session.database_name(), catalog.schema(relation->schema)->name,
-                       relation->name, is_view,
+                       relation->name, static_cast<char>(relation->kind),
                        is_updatable(*relation, 0, context.session.bind_environment())));
     }
     for (const TableFact& fact : table_facts()) {
-        TRY(emit_table(row, context.session.database_name(), fact.schema, fact.name,
-                       fact.kind == 'v', fact.kind == 'r'));
+        TRY(emit_table(row, context.session.database_name(), fact.schema, fact.name, fact.kind,
+                       fact.kind == 'r'));
     }
     return {};
 }

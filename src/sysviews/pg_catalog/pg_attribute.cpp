@@ -1,3 +1,4 @@
+#include "catalog/inheritance.h"
 #include "catalog/system_columns.h"
 #include "session/session_impl.h"
 #include "sysviews/acl_text.h"
@@ -39,7 +40,9 @@ Status emit_column(RowBuilder& row, SessionImpl& session, Oid relation,
         .set("attnotnull", column.not_null);
     row.set("atthasdef", !column.default_sql.empty() && !column.identity)
         .set("atthasmissing", column.missing_value.has_value());
-    row.set("attstattarget", column.statistics_target);
+    row.set("attstattarget", column.statistics_target).set("attislocal", column.is_local);
+    if (const RelationPtr table = session.catalog().relation(relation))
+        row.set("attinhcount", inherited_count(*table, column, session.catalog()));
     if (column.storage) row.set("attstorage", column.storage);
     if (column.compression) row.set("attcompression", column.compression);
     if (column.generated) row.set("attgenerated", column.generated);

@@ -69,7 +69,8 @@ Status emit_relation(RowBuilder& row, SessionImpl& session, const RelationDescri
     }
     if (relation.sequence) row.set("relpages", 1).set("reltuples", 1.0F);
     const std::vector<std::string> options = table_options(relation, catalog);
-    if (!options.empty()) row.set("reloptions", array_text(options));
+    if (!options.empty() && !relation.server) row.set("reloptions", array_text(options));
+    row.set("relhassubclass", !catalog.children(relation.oid).empty());
     if (relation.acl) row.set("relacl", acl_array(session, *relation.acl));
     return row.emit();
 }
@@ -86,6 +87,19 @@ Status emit_index(RowBuilder& row, const RelationDescriptor& table, const IndexD
 }
 
 }  // namespace
+
+Status produce_pg_inherits(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_inherits", emit);
+    for (const auto& [oid, table] : context.session.catalog().relations()) {
+        std::int64_t position = 0;
+        for (Oid parent : table->parents)
+            TRY(row.set("inhrelid", oid)
+                    .set("inhparent", parent)
+                    .set("inhseqno", ++position)
+                    .emit());
+    }
+    return {};
+}
 
 Status produce_pg_class(SystemViewContext& context, const VirtualTable::Emit& emit) {
     const Catalog& catalog = context.session.catalog();

@@ -1,3 +1,4 @@
+#include "catalog/inheritance.h"
 #include "session/session_impl.h"
 #include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
@@ -43,7 +44,9 @@ Status produce_pg_constraint(SystemViewContext& context, const VirtualTable::Emi
             row.set("contype", constraint.kind)
                 .set("convalidated", constraint.validated)
                 .set("conrelid", oid);
-            row.set("conindid", constraint.index).set("conislocal", true);
+            row.set("conindid", constraint.index).set("conislocal", constraint.is_local);
+            row.set("coninhcount",
+                    inherited_count(*relation, constraint, context.session.catalog()));
             row.set("connoinherit", constraint.kind != 'c' || constraint.no_inherit);
             bool foreign = constraint.kind == 'f';
             row.set("confupdtype", foreign ? constraint.on_update : ' ')

@@ -226,6 +226,10 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
                                       'i', kClassOfTypes}));
         }
         if (relation->has_query()) TRY(emit_rule_uses(row, catalog, *relation));
+        for (Oid parent : relation->parents)
+            TRY(emit_dependency(row, {kClassOfClasses, oid, parent, 0, 'n'}));
+        if (relation->server)
+            TRY(emit_dependency(row, use_of(catalog, kClassOfClasses, oid, {relation->server, 0})));
         // So that a dump makes the other table first.
         if (const Oid other = relation->sharding.colocated_with; catalog.relation(other))
             TRY(emit_dependency(row, {kClassOfClasses, oid, other, 0, 'n'}));

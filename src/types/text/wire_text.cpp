@@ -63,10 +63,10 @@ Status convert_record(const Conversion& to, std::string_view wire) {
 Status convert_wire_value(TextConversion convert, const Encoding& encoding, const TypeInfo& type,
                           std::string_view wire, std::string& out) {
     const Conversion to{convert, encoding, out};
-    if (type.oid == type_oid::kRecord) return convert_record(to, wire);
+    if (type.oid == type_oid::kRecord || type.category == 'C') return convert_record(to, wire);
     if (type.category == 'A') return convert_array(to, find_type(type.element), wire);
     if (type.oid == type_oid::kJsonb) copy(wire, 1, out);  // the version before the text
-    const bool is_text = type.category == 'S' || type.category == 'X' ||
+    const bool is_text = type.category == 'S' || type.category == 'X' || type.category == 'E' ||
                          type.oid == type_oid::kJson || type.oid == type_oid::kJsonb;
     if (is_text) return convert(encoding, wire, out);
     out += wire;

@@ -106,6 +106,7 @@ Status ViewChange::descend() {
     binder_.access(simple_.base->oid, binder_.check_as_).needed |= words_for(event_).privilege;
     change_.table = TRY(as_target(simple_.base, event_, binder_.environment_));
     change_.alias = change_.table->name;
+    change_.only = simple_.query().from[0]->as<ast::RelationRef>().only;
 
     const std::vector<ScanColumn> row =
         std::exchange(change_.row, binder_.row_columns(*simple_.base));

@@ -1,0 +1,15 @@
+#pragma once
+
+#include "catalog/catalog.h"
+
+namespace aerolith {
+
+/// What reading or writing a foreign table ends with.
+inline Error no_handler(const RelationDescriptor& table, const Catalog& catalog) {
+    const Oid wrapper = catalog.objects<ForeignServerDescriptor>().find(table.server)->wrapper;
+    return error(SqlState::kObjectNotInPrerequisiteState,
+                 "foreign-data wrapper \"{}\" has no handler",
+                 catalog.objects<ForeignWrapperDescriptor>().find(wrapper)->name);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,48 @@
+#include "catalog/inheritance.h"
+
+#include <algorithm>
+#include <set>
+
+namespace aerolith {
+
+std::vector<RelationPtr> descendants_of(Oid table, const Catalog& catalog) {
+    std::vector<RelationPtr> found;
+    std::set<Oid> seen;
+    const auto add_children = [&](Oid parent) {
+        for (Oid child : catalog.children(parent))
+            if (seen.insert(child).second) found.push_back(catalog.relation(child));
+    };
+    add_children(table);
+    for (std::size_t i = 0; i < found.size(); ++i) add_children(found[i]->oid);
+    return found;
+}
+
+std::size_t generation_of(const RelationDescriptor& table, const Catalog& catalog) {
+    std::size_t steps = 0;
+    for (std::set<Oid> level(table.parents.begin(), table.parents.end()); !level.empty(); ++steps) {
+        std::set<Oid> above;
+        for (Oid oid : level)
+            if (const RelationPtr parent = catalog.relation(oid))
+                above.insert(parent->parents.begin(), parent->parents.end());
+        level = std::move(above);
+    }
+    return steps;
+}
+
+std::int32_t inherited_count(const RelationDescriptor& table, const ColumnDescriptor& column,
+                             const Catalog& catalog) {
+    return static_cast<std::int32_t>(std::ranges::count_if(table.parents, [&](Oid parent) {
+        return catalog.relation(parent)->find_column(column.name) != nullptr;
+    }));
+}
+
+std::int32_t inherited_count(const RelationDescriptor& table,
+                             const ConstraintDescriptor& constraint, const Catalog& catalog) {
+    return static_cast<std::int32_t>(std::ranges::count_if(table.parents, [&](Oid parent) {
+        const ConstraintDescriptor* same =
+            catalog.relation(parent)->find_constraint(constraint.name);
+        return same && same->is_inheritable();
+    }));
+}
+
+}  // namespace aerolith

@@ -1,0 +1,164 @@
+#include "executor/statements/parents.h"
+
+#include "catalog/inheritance.h"
+#include "executor/statements/authorize.h"
+#include "executor/statements/names.h"
+#include "executor/statements/table_builder.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+
+Result<RelationPtr> lock_parent(const ast::RelationName& name, const RelationDescriptor& child,
+                                StatementContext& context) {
+    const RelationPtr named = TRY(find_relation(name, context));
+    if (named->kind == RelationKind::kForeignTable)
+        return not_supported("a foreign table as a parent", name.location);
+    if (named->kind != RelationKind::kTable)
+        return error(SqlState::kWrongObjectType,
+                     "inherited relation \"{}\" is not a table or foreign table", named->name);
+    TRY(require_owner(*named, context));
+    RelationPtr parent =
+        TRY(lock_other_table(name, RelationLockMode::kShareUpdateExclusive, context));
+    if (parent->temporary && !child.temporary)
+        return error(SqlState::kWrongObjectType, "cannot inherit from temporary relation \"{}\"",
+                     parent->name);
+    if (std::ranges::count(child.parents, parent->oid) > 0)
+        return error(SqlState::kDuplicateTable,
+                     "relation \"{}\" would be inherited from more than once", parent->name);
+    return parent;
+}
+
+Result<std::vector<RelationPtr>> lock_descendants(Oid table, RelationLockMode mode,
+                                                  StatementContext& context) {
+    // Who was waited for may have added some.
+    for (std::set<Oid> locked;;) {
+        std::vector<RelationPtr> all = descendants_of(table, context.catalog());
+        const std::size_t known = locked.size();
+        for (const RelationPtr& descendant : all)
+            if (locked.insert(descendant->oid).second)
+                TRY(context.transaction().lock_relation(descendant->oid, mode));
+        if (locked.size() > known) {
+            TRY(context.refresh_catalog());
+            continue;
+        }
+        std::ranges::stable_sort(all, {}, [&](const RelationPtr& descendant) {
+            return generation_of(*descendant, context.catalog());
+        });
+        return all;
+    }
+}
+
+Status check_same_type(const ColumnDescriptor& first, const ColumnDescriptor& second,
+                       std::string_view which) {
+    if (first.type == second.type) return {};
+    return error(SqlState::kDatatypeMismatch, "{} \"{}\" has a type conflict", which, first.name)
+        .detail(fmt::format("{} versus {}", format_type(first.type), format_type(second.type)));
+}
+
+Result<ColumnDescriptor> inherited_column(const ColumnDescriptor& column,
+                                          StatementContext& context) {
+    ColumnDescriptor copy{0, column.name, column.type, column.not_null};
+    copy.is_local = false;
+    copy.storage = column.storage;
+    copy.compression = column.compression;
+    if (column.identity || column.default_sql.empty()) return copy;
+    copy.generated = column.generated;
+    copy.default_sql = column.default_sql;
+    copy.default_uses = column.default_uses;
+    copy.default_oid = TRY(context.new_oid());
+    return copy;
+}
+
+Status check_merges(const ConstraintDescriptor& own, const ConstraintDescriptor& inherited,
+                    const RelationDescriptor& table) {
+    if (own.check_sql != inherited.check_sql)
+        return error(SqlState::kDuplicateObject,
+                     "constraint \"{}\" for relation \"{}\" already exists", own.name, table.name);
+    if (!own.no_inherit && (own.validated || !inherited.validated)) return {};
+    return error(SqlState::kInvalidObjectDefinition,
+                 "constraint \"{}\" conflicts with {} constraint on relation \"{}\"", own.name,
+                 own.no_inherit ? "inherited" : "NOT VALID", table.name);
+}
+
+Status inherit_checks(RelationDescriptor& table, StatementContext& context) {
+    for (Oid oid : table.parents) {
+        const RelationPtr parent = context.catalog().relation(oid);
+        for (const ConstraintDescriptor& check : parent->constraints) {
+            if (!check.is_inheritable()) continue;
+            if (const ConstraintDescriptor* own = table.find_constraint(check.name)) {
+                TRY(check_merges(*own, check, table));
+                continue;
+            }
+            ConstraintDescriptor& copy = table.constraints.emplace_back(check);
+            copy.oid = TRY(context.new_oid());
+            copy.is_local = false;
+            copy.validated |= !context.catalog().relation(table.oid);  // it has no rows yet
+            copy.comment.clear();
+            for (std::int16_t& number : copy.columns)
+                number = table.find_column(parent->column(number).name)->number;
+        }
+    }
+    return {};
+}
+
+Status NewChild::add_parent(const ast::RelationName& name) {
+    const RelationPtr parent = TRY(lock_parent(name, table_, context_));
+    table_.parents.push_back(parent->oid);
+    for (const ColumnDescriptor& column : parent->columns) {
+        if (column.dropped) continue;
+        if (const ColumnDescriptor* known = table_.find_column(column.name)) {
+            context_.notice(Severity::kNotice,
+                            fmt::format("merging multiple inherited definitions of column \"{}\"",
+                                        column.name));
+            TRY(check_same_type(*known, column, "inherited column"));
+            continue;
+        }
+        if (table_.columns.size() >= kMaxColumns) return too_many_columns();
+        table_.columns.push_back({table_.next_column++, column.name, column.type});
+        table_.columns.back().is_local = false;
+    }
+    return {};
+}
+
+Status NewChild::complete_columns() {
+    for (ColumnDescriptor& column : table_.columns) TRY(complete(column));
+    return {};
+}
+
+Status NewChild::complete(ColumnDescriptor& column) {
+    const bool has_own = !column.default_sql.empty() || column.generated;
+    for (Oid parent : table_.parents) {
+        const ColumnDescriptor* source =
+            context_.catalog().relation(parent)->find_column(column.name);
+        if (!source) continue;
+        const ColumnDescriptor given = TRY(inherited_column(*source, context_));
+        column.not_null |= given.not_null;
+        if (!column.storage) column.storage = given.storage;
+        if (!column.compression) column.compression = given.compression;
+        if (has_own && given.generated && column.generated)
+            return error(SqlState::kInvalidColumnDefinition,
+                         "child column \"{}\" specifies generation expression", column.name)
+                .hint(
+                    "Omit the generation expression in the definition of the child table column "
+                    "to inherit the generation expression from the parent table.");
+        if (has_own && given.generated)
+            return error(SqlState::kInvalidColumnDefinition,
+                         "column \"{}\" inherits from generated column but specifies {}",
+                         column.name, column.identity ? "identity" : "default");
+        if (has_own || given.default_sql.empty()) continue;
+        if (!column.default_sql.empty() &&
+            (column.default_sql != given.default_sql || column.generated != given.generated))
+            return error(SqlState::kInvalidColumnDefinition,
+                         "column \"{}\" inherits conflicting {}", column.name,
+                         given.generated ? "generation expressions" : "default values")
+                .hint(given.generated ? ""
+                                      : "To resolve the conflict, specify a default explicitly.");
+        column.generated = given.generated;
+        column.default_sql = given.default_sql;
+        column.default_uses = given.default_uses;
+        column.default_oid = given.default_oid;
+    }
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,47 @@
+#pragma once
+
+#include "executor/statements/statement_context.h"
+
+/// What a table takes from those that it inherits from.
+namespace aerolith {
+
+/// Locks a table that `child` is to have as its next parent, and checks that it may.
+Result<RelationPtr> lock_parent(const ast::RelationName& name, const RelationDescriptor& child,
+                                StatementContext& context);
+/// The table's descendants, locked, each behind its parents.
+Result<std::vector<RelationPtr>> lock_descendants(Oid table, RelationLockMode mode,
+                                                  StatementContext& context);
+
+/// A parent's column as a child has it; without a number.
+Result<ColumnDescriptor> inherited_column(const ColumnDescriptor& column,
+                                          StatementContext& context);
+/// Whether a table's own check can stand for the inherited one of its name.
+Status check_merges(const ConstraintDescriptor& own, const ConstraintDescriptor& inherited,
+                    const RelationDescriptor& table);
+/// Gives the table those checks of its parents that it lacks. 42710: it has another under the name
+/// of one. REQUIRES: it has their columns.
+Status inherit_checks(RelationDescriptor& table, StatementContext& context);
+
+/// INHERITS of CREATE TABLE, in two steps around the table's own columns.
+class NewChild {
+  public:
+    NewChild(RelationDescriptor& table, StatementContext& context)
+        : table_(table), context_(context) {}
+
+    /// Names and types, which columns of its own may take the places of.
+    Status add_parent(const ast::RelationName& name);
+    /// NOT NULL, defaults, generation and storage.
+    Status complete_columns();
+
+  private:
+    Status complete(ColumnDescriptor& column);
+
+    RelationDescriptor& table_;
+    StatementContext& context_;
+};
+
+/// 42804 unless two columns that are to be one have the same type. `which`: "inherited column".
+Status check_same_type(const ColumnDescriptor& first, const ColumnDescriptor& second,
+                       std::string_view which);
+
+}  // namespace aerolith

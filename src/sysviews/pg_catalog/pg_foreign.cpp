@@ -1,0 +1,42 @@
+#include "session/session_impl.h"
+#include "sysviews/row_builder.h"
+#include "sysviews/sources.h"
+
+namespace aerolith {
+
+Status produce_pg_foreign_data_wrapper(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_foreign_data_wrapper", emit);
+    for (const auto& [oid, wrapper] :
+         context.session.catalog().objects<ForeignWrapperDescriptor>()) {
+        if (!wrapper->options.empty()) row.set("fdwoptions", array_text(wrapper->options));
+        TRY(row.set("oid", oid)
+                .set("fdwname", wrapper->name)
+                .set("fdwowner", wrapper->owner)
+                .emit());
+    }
+    return {};
+}
+
+Status produce_pg_foreign_server(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_foreign_server", emit);
+    for (const auto& [oid, server] : context.session.catalog().objects<ForeignServerDescriptor>()) {
+        row.set("oid", oid).set("srvname", server->name).set("srvowner", server->owner);
+        if (server->type) row.set("srvtype", *server->type);
+        if (server->version) row.set("srvversion", *server->version);
+        if (!server->options.empty()) row.set("srvoptions", array_text(server->options));
+        TRY(row.set("srvfdw", server->wrapper).emit());
+    }
+    return {};
+}
+
+Status produce_pg_foreign_table(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_foreign_table", emit);
+    for (const auto& [oid, table] : context.session.catalog().relations()) {
+        if (table->kind != RelationKind::kForeignTable) continue;
+        if (!table->options.empty()) row.set("ftoptions", array_text(table->options));
+        TRY(row.set("ftrelid", oid).set("ftserver", table->server).emit());
+    }
+    return {};
+}
+
+}  // namespace aerolith
