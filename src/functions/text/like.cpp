@@ -24,6 +24,12 @@ std::size_t byte_width(char) {
     return 1;
 }
 
+/// Most characters are one byte, and most differ in the first: memcmp() is not called for those.
+bool stands_at(std::string_view text, std::size_t at, std::string_view character) {
+    return text[at] == character[0] &&
+           (character.size() == 1 || text.substr(at).starts_with(character));
+}
+
 /// PostgreSQL looks at what follows a % and its neighbours before it looks for it: an escape with
 /// nothing behind it fails there, whether or not the text goes so far.
 template <StepLength length_of>
@@ -58,12 +64,12 @@ Result<bool> matches_pattern(std::string_view text, std::string_view pattern,
         bool matched = false;
         std::size_t length = length_of(text[at]), consumed = 0;
         if (place < pattern.size()) {
-            bool escaped = !escape.empty() && pattern.substr(place).starts_with(escape);
+            bool escaped = !escape.empty() && stands_at(pattern, place, escape);
             std::size_t from = place + (escaped ? escape.size() : 0);
             if (escaped && from >= pattern.size()) return pattern_ends_with_escape();
             std::size_t width = length_of(pattern[from]);
             matched = (!escaped && pattern[from] == '_') ||
-                      pattern.substr(from, width) == text.substr(at, length);
+                      stands_at(text, at, pattern.substr(from, width));
             consumed = from + width - place;
         }
         if (matched) {

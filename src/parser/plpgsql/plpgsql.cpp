@@ -19,7 +19,7 @@ antlr_glue::LexerTables& sql_lexer() {
 }
 
 /// What reading one function takes, kept for the next.
-class Reader {
+class BodyReader {
   public:
     Result<plpgsql::Function> read(std::string_view body) {
         const StackGuard guard = StackGuard::here();
@@ -97,7 +97,7 @@ class Reader {
 
 // Not inlined: between two calls a fiber may change its thread, and with it the reader.
 [[gnu::noinline]] Result<plpgsql::Function> parse_plpgsql(std::string_view body) {
-    thread_local Reader reader;
+    thread_local BodyReader reader;
     return reader.read(body);
 }
 
