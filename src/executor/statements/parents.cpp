@@ -127,11 +127,15 @@ Status NewChild::complete_columns() {
 
 Status NewChild::complete(ColumnDescriptor& column) {
     const bool has_own = !column.default_sql.empty() || column.generated;
+    std::optional<char> generated;  // of the parents so far
     for (Oid parent : table_.parents) {
         const ColumnDescriptor* source =
             context_.catalog().relation(parent)->find_column(column.name);
         if (!source) continue;
         const ColumnDescriptor given = TRY(inherited_column(*source, context_));
+        if (std::exchange(generated, given.generated).value_or(given.generated) != given.generated)
+            return error(SqlState::kDatatypeMismatch,
+                         "inherited column \"{}\" has a generation conflict", column.name);
         column.not_null |= given.not_null;
         if (!column.storage) column.storage = given.storage;
         if (!column.compression) column.compression = given.compression;

@@ -1,3 +1,4 @@
+#include "catalog/system_columns.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
@@ -19,8 +20,8 @@ std::vector<std::string> names_of(const RelationDescriptor& relation) {
 
 Status rename_relation(const RelationPtr& relation, std::string_view new_name,
                        StatementContext& context) {
-    TRY(context.store().release_name(ObjectClass::kRelation, relation->schema, relation->name));
     TRY(claim_relation_name(relation->schema, new_name, relation->oid, context));
+    TRY(context.store().release_name(ObjectClass::kRelation, relation->schema, relation->name));
     RelationDescriptor changed = *relation;
     changed.name = new_name;
     return put_renamed(changed, context);
@@ -49,6 +50,10 @@ Status rename_column(const RelationPtr& relation, const ast::RenameStatement& st
     if (!changed.find_column(statement.old_name)) {
         return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist",
                      statement.old_name);
+    }
+    if (changed.kind != RelationKind::kView && find_system_column(statement.new_name)) {
+        return error(SqlState::kDuplicateColumn,
+                     "column name \"{}\" conflicts with a system column name", statement.new_name);
     }
     if (changed.find_column(statement.new_name)) {
         return error(SqlState::kDuplicateColumn, "column \"{}\" of relation \"{}\" already exists",

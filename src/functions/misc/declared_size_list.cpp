@@ -1,5 +1,6 @@
 #include "functions/families.h"
 #include "functions/misc/declared_size.h"
+#include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/type_info.h"
 
