@@ -27,10 +27,6 @@ Status put_plpgsql(std::optional<std::string> comment, StatementContext& context
     return context.catalog_changed();
 }
 
-bool has_plpgsql(StatementContext& context) {
-    return context.catalog().find_database(context.database_name())->plpgsql.has_value();
-}
-
 Status require_superuser(StatementContext& context) {
     if (authority_of(context).is_superuser(context.current_role())) return {};
     return error(SqlState::kInsufficientPrivilege, "must be owner of extension {}", kPlpgsql);
@@ -64,6 +60,10 @@ Status install(const AvailableExtension& source, std::string_view schema,
 }
 
 }  // namespace
+
+bool has_plpgsql(StatementContext& context) {
+    return context.catalog().find_database(context.database_name())->plpgsql.has_value();
+}
 
 std::vector<ExtensionDescriptor> extensions_of(StatementContext& context) {
     return context.catalog().databases().at(context.database())->extensions;

@@ -6,6 +6,9 @@
 // comment on it, but nothing hangs on it except its line in pg_extension and pg_language.
 namespace aerolith {
 
+/// Whether the database has that extension: it may have been dropped.
+bool has_plpgsql(StatementContext& context);
+
 /// Of this database, without plpgsql.
 std::vector<ExtensionDescriptor> extensions_of(StatementContext& context);
 Status put_extensions(std::vector<ExtensionDescriptor> extensions, StatementContext& context);

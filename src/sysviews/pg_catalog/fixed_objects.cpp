@@ -1,5 +1,6 @@
 #include "catalog/authority.h"
 #include "catalog/own_schema.h"
+#include "executor/statements/extension.h"
 #include "session/session_impl.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/row_builder.h"
@@ -31,10 +32,6 @@ Status produce_pg_init_privs(SystemViewContext& context, const VirtualTable::Emi
                 .emit());
     }
     return {};
-}
-
-bool has_plpgsql(SessionImpl& session) {
-    return session.catalog().find_database(session.database_name())->plpgsql.has_value();
 }
 
 Oid extension_of_server(SessionImpl& session) {
