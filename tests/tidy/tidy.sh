@@ -55,6 +55,9 @@ rule "Files have at most 600 lines ($here/long_files.txt)" "$(awk '
     FNR == 601 && !excused[FILENAME] { print FILENAME ":601: longer than 600 lines" }
     ' "$here/long_files.txt" "${code[@]}" $(files g4 sh) dev)"
 
+rule "No TRY in the arguments of new: its return would not free the memory" \
+    "$(grep -nE '\bnew [A-Za-z:<>]+[({].*TRY\(' "${code[@]}" | cut -c1-120)"
+
 rule "No tabs" "$(grep -nP '\t' "${text[@]}" dev | cut -c1-120)"
 
 rule "No trailing white space" "$(grep -nE '[[:space:]]+$' "${text[@]}" dev | cut -c1-120)"

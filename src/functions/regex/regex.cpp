@@ -37,7 +37,8 @@ Regex::~Regex() {
         if (entry != cache.begin()) cache.splice(cache.begin(), cache, entry);
         return cache.front().regex;
     }
-    std::shared_ptr<const Regex> regex(new Regex(TRY(parse_regex(pattern, options))));
+    RegexSyntax syntax = TRY(parse_regex(pattern, options));
+    std::shared_ptr<const Regex> regex(new Regex(std::move(syntax)));
     cache.push_front({std::string(pattern), options, regex});
     if (cache.size() > kMostCached) cache.pop_back();
     return regex;
