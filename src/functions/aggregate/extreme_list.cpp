@@ -39,7 +39,7 @@ struct Extreme {
             state.room = static_cast<std::uint32_t>(bytes.size() * 2 + 8);
             to = static_cast<char*>(arena.allocate(state.room, 1));
         }
-        std::memcpy(to, bytes.data(), bytes.size());
+        bytes.copy(to, bytes.size());
         state.best = Datum::of(std::string_view(to, bytes.size()));
     }
     static bool is_better(const TypeInfo& type, Datum value, const State& state) {

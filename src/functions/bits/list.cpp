@@ -150,9 +150,11 @@ Result<Integer> bits_to_integer(std::string_view value) {
 /// The lowest bits; the sign fills what is wider than the number.
 template <class Integer>
 void integer_to_bits(Integer number, std::int32_t length, std::string& out) {
-    Bits bits(static_cast<std::size_t>(std::max(length, 1)));
+    constexpr std::int32_t kLongest = 2147483640;  // PostgreSQL takes a length beyond it for none
+    Bits bits(length < 1 || length > kLongest ? 1 : static_cast<std::size_t>(length));
     constexpr std::size_t kWidth = sizeof(Integer) * 8;
     for (std::size_t at = 0; at < bits.size(); ++at) {
+        if (at % 4096 == 0) stop_point();
         const std::size_t power = std::min(bits.size() - 1 - at, kWidth - 1);
         bits.set(at, number >> power & 1);
     }
