@@ -140,16 +140,11 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     table.options = std::move(parameters);
     if (into.columns.size() > bound.fields.size())
         return Error(SqlState::kSyntaxError, "too many column names were specified");
+    TableBuilder builder(table, context);
     for (std::size_t i = 0; i < bound.fields.size(); ++i) {
-        ColumnDescriptor column;
-        column.number = table.next_column++;
-        column.name =
-            i < into.columns.size() ? std::string(into.columns[i].name) : bound.fields[i].name;
-        column.type = bound.fields[i].type;
-        if (table.find_column(column.name))
-            return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
-                         column.name);
-        table.columns.push_back(std::move(column));
+        const ResultField& field = bound.fields[i];
+        const std::string name(i < into.columns.size() ? into.columns[i].name : field.name);
+        TRY(builder.place_column({0, name, field.type}));
     }
     if (statement.materialized_view)
         TRY(become_materialized_view(table, statement, bound, context));

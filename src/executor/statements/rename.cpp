@@ -32,8 +32,8 @@ Status rename_index(const Catalog::IndexPlace& place, std::string_view new_name,
     RelationDescriptor changed = *place.table;
     Oid oid = place.index->oid;
     std::string old_name = place.index->name;
-    TRY(context.store().release_name(ObjectClass::kRelation, changed.schema, old_name));
     TRY(claim_relation_name(changed.schema, new_name, oid, context));
+    TRY(context.store().release_name(ObjectClass::kRelation, changed.schema, old_name));
     for (IndexDescriptor& index : changed.indexes) {
         if (index.oid == oid) index.name = new_name;
     }

@@ -69,6 +69,11 @@ Error too_many_columns() {
 }
 
 Result<ColumnDescriptor*> TableBuilder::place_column(ColumnDescriptor column) {
+    if (find_system_column(column.name)) {
+        return error(SqlState::kDuplicateColumn,
+                     "column name \"{}\" conflicts with a system column name", column.name);
+    }
+    TRY(require_usage(column.type.oid, context_));
     const ColumnDescriptor* known = table_.find_column(column.name);
     if (!known) {
         if (table_.columns.size() >= kMaxColumns) return too_many_columns();
@@ -94,10 +99,6 @@ Result<ColumnDescriptor*> TableBuilder::place_column(ColumnDescriptor column) {
 }
 
 Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
-    if (find_system_column(syntax.name)) {
-        return error(SqlState::kDuplicateColumn,
-                     "column name \"{}\" conflicts with a system column name", syntax.name);
-    }
     ColumnDescriptor column;
     column.name = syntax.name;
     Oid serial = serial_type(*syntax.type);
@@ -115,7 +116,6 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
         if (collation != "C" && collation != "POSIX" && collation != "default")
             return not_supported("a column's collation other than C", syntax.location);
     }
-    TRY(require_usage(column.type.oid, context_));
     ColumnDescriptor& current = *TRY(place_column(std::move(column)));
     if (serial != kInvalidOid) {
         SequenceDescriptor options = TRY(sequence_options({}, nullptr, {serial}, context_));
