@@ -8,6 +8,7 @@
 #include "session/routines/compile.h"
 #include "session/routines/plpgsql/compiler.h"
 #include "session/session_impl.h"
+#include "session/statements/session_statements.h"
 #include "types/array/array.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
@@ -18,12 +19,6 @@ using plpgsql::Activation;
 using plpgsql::Program;
 
 namespace {
-
-std::vector<Oid> actual_types(std::span<const Value> arguments) {
-    std::vector<Oid> types;
-    for (const Value& argument : arguments) types.push_back(argument.type().oid);
-    return types;
-}
 
 bool is_row(Oid type) {
     const TypeInfo* info = find_type(type);
@@ -276,7 +271,7 @@ class RoutineCalls::DefinedRows final : public SetSource {
 
 Result<std::unique_ptr<SetSource>> RoutineCalls::open(const Routine& routine,
                                                       std::span<const Value> arguments) {
-    const std::vector<Oid> actual = actual_types(arguments);
+    const std::vector<Oid> actual = types_of(arguments);
     const std::vector<Oid> declared = routine.descriptor.input_types();
     std::vector<RowTypeField> fields;
     for (const auto& [name, type] : routine.columns)
@@ -296,7 +291,7 @@ Result<std::unique_ptr<SetSource>> RoutineCalls::rows_of(const Routine& routine,
                                                          std::vector<Value> arguments,
                                                          std::vector<RowTypeField> fields) {
     const Oid result = settled_type(routine.descriptor.result, routine.descriptor.input_types(),
-                                    actual_types(arguments));
+                                    types_of(arguments));
     const ProgramPtr program = TRY(program_of(routine, arguments));
     const std::unique_ptr<ExecContext> context = sql_.expression_context();
     auto rows =

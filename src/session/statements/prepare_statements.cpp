@@ -120,7 +120,7 @@ Result<std::string> execute_deallocate(const ast::Statement& syntax, std::string
     return std::string("DEALLOCATE");
 }
 
-std::vector<Oid> types_of(const std::vector<Value>& values) {
+std::vector<Oid> types_of(std::span<const Value> values) {
     std::vector<Oid> types;
     for (const Value& value : values) types.push_back(value.type().oid);
     return types;

@@ -20,7 +20,7 @@ void describe_session_statement(const ast::Statement& statement, SessionImpl& se
                                 Session::StatementDescription& description);
 
 /// For the parameters of a query inside another statement.
-std::vector<Oid> types_of(const std::vector<Value>& values);
+std::vector<Oid> types_of(std::span<const Value> values);
 
 Result<std::string> execute_set(const ast::Statement& statement, std::string_view text,
                                 SessionImpl& session, Client& client);
