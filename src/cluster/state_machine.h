@@ -84,6 +84,8 @@ class StateMachine {
         large_bytes_ = large_bytes;
         on_progress_ = std::move(told);
     }
+    /// See ApplyBatch::load_from(). REQUIRES: before the first entry is applied.
+    void load_from(std::size_t bytes) { least_loaded_ = bytes; }
     /// `taken`: told where an entry is that asks for digests, and of the newest commit up to it,
     /// before anything else is applied. `changed`: digests have been put into the state. Both on
     /// the thread that applies. REQUIRES: before the first entry is applied.
@@ -115,6 +117,7 @@ class StateMachine {
     std::function<void()> on_shard_map_;
     std::uint64_t large_bytes_ = kLargeTransaction;
     std::function<void()> on_progress_;
+    std::size_t least_loaded_ = 0;
     std::atomic<std::uint64_t> visible_{0};
     std::atomic<std::uint64_t> told_{0};  // of what is visible
     std::atomic<std::uint64_t> waiting_{0};

@@ -17,6 +17,13 @@ std::size_t padded(std::size_t bytes) {
 std::uint32_t seed_of(std::uint64_t salt) {
     return static_cast<std::uint32_t>(salt ^ salt >> 32);
 }
+constexpr std::size_t kLongRecord = 1u << 20;
+
+std::string_view padding_of(std::string_view data) {
+    static constexpr char kZeros[8] = {};
+    return {kZeros, padded(data.size()) - data.size()};
+}
+
 Error damaged_log(const std::string& name) {
     return error(SqlState::kDataCorrupted, "log segment \"{}\" is damaged", name);
 }
@@ -62,10 +69,14 @@ Result<std::unique_ptr<LogSegment>> LogSegment::open(std::unique_ptr<File> file,
     return segment;
 }
 
-void LogSegment::encode_batch(std::span<const LogRecord> records, std::uint64_t sequence,
-                              std::uint64_t durable, std::string& out) const {
+std::string_view LogSegment::encode_batch(std::span<const LogRecord> records,
+                                          std::uint64_t sequence, std::uint64_t durable,
+                                          std::string& out) const {
+    const bool ends_long = !records.empty() && records.back().data.size() >= kLongRecord;
+    const std::string_view rest = ends_long ? records.back().data : std::string_view();
+    const std::uint64_t bytes = encoded_batch_bytes(records);
     out.clear();
-    out.reserve(encoded_batch_bytes(records));
+    out.reserve(bytes - rest.size());
     out.resize(kBatchHeadBytes);
     for (const LogRecord& record : records) {
         append_little(out, static_cast<std::uint32_t>(record.data.size()));
@@ -73,24 +84,31 @@ void LogSegment::encode_batch(std::span<const LogRecord> records, std::uint64_t 
         append_little(out, record.group);
         append_little(out, record.index);
         append_little(out, record.term);
+        if (ends_long && &record == &records.back()) break;
         out.append(record.data);
         out.resize(padded(out.size()));
     }
     std::string_view body = std::string_view(out).substr(kBatchHeadBytes);
     std::uint32_t body_crc = crc32c(seed_of(salt_), body);
+    if (ends_long) body_crc = crc32c(crc32c(body_crc, rest), padding_of(rest));
     store_little(out.data() + 4, kBatchMark);
     store_little(out.data() + 8, sequence);
     store_little(out.data() + 16, durable);
-    store_little(out.data() + 24, static_cast<std::uint64_t>(body.size()));
+    store_little(out.data() + 24, std::uint64_t{bytes - kBatchHeadBytes});
     store_little(out.data() + 32, static_cast<std::uint32_t>(records.size()));
     store_little(out.data() + 36, body_crc);
     store_little(out.data(),
                  crc32c(seed_of(salt_), std::string_view(out).substr(4, kBatchHeadBytes - 4)));
+    return rest;
 }
 
-Status LogSegment::write(std::string_view batch) {
-    TRY(file_->pwrite(batch, end_));
-    end_ += batch.size();
+Status LogSegment::write(std::string_view batch, std::string_view rest) {
+    std::uint64_t end = end_;
+    for (std::string_view piece : {batch, rest, padding_of(rest)}) {
+        if (!piece.empty()) TRY(file_->pwrite(piece, end));
+        end += piece.size();
+    }
+    end_ = end;
     return {};
 }
 

@@ -46,10 +46,11 @@ class LogSegment {
     bool fits(std::uint64_t bytes) const { return end_ + bytes <= size_; }
     File& file() { return *file_; }
 
-    /// A whole batch of the records for this segment.
-    void encode_batch(std::span<const LogRecord> records, std::uint64_t sequence,
-                      std::uint64_t durable, std::string& out) const;
-    Status write(std::string_view batch);
+    /// A batch of the records for this segment. The data of a last record that is long is not
+    /// copied: it is the result, and follows `out`.
+    std::string_view encode_batch(std::span<const LogRecord> records, std::uint64_t sequence,
+                                  std::uint64_t durable, std::string& out) const;
+    Status write(std::string_view batch, std::string_view rest);
 
     struct BatchHead {
         std::uint64_t sequence, durable, body_bytes;

@@ -9,7 +9,8 @@
 namespace aerolith {
 
 MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()> before_flush)
-    : engine_(std::move(engine)),
+    : before_flush_(std::move(before_flush)),
+      engine_(std::move(engine)),
       segments_(std::make_unique<SegmentStore>(*engine_)),
       watched_(watch_store(*engine_, *segments_)) {
     auto is_garbage = [this](Family family, std::string_view value) {
@@ -17,7 +18,7 @@ MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()>
         if (!head.ok() || head->timestamp > horizon()) return false;
         return family == Family::kHistory || (family == Family::kRows && head->deleted);
     };
-    engine_->set_hooks({std::move(is_garbage), std::move(before_flush)});
+    engine_->set_hooks({std::move(is_garbage), before_flush_});
 }
 
 MvccStore::~MvccStore() = default;
@@ -95,7 +96,13 @@ ApplyBatch::ApplyBatch(MvccStore& store, bool several)
 
 Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_view row,
                          Timestamp commit) {
-    if (effect != WriteEffect::kInsertNew) TRY(supersede(key, commit));
+    if (effect != WriteEffect::kInsertNew) {
+        TRY(supersede(key, commit));
+    } else if (least_loaded_ > 0 && (new_rows_.empty() || new_rows_.back().key < key)) {
+        new_rows_.push_back({key, row, commit});
+        new_bytes_ += key.size() + row.size();
+        return {};
+    }
     VersionHead head{commit, effect == WriteEffect::kDelete || effect == WriteEffect::kMove,
                      effect == WriteEffect::kReplaceKeepingKeys};
     moved_ += head.deleted;
@@ -143,7 +150,30 @@ void ApplyBatch::put(Family family, std::string_view key, const Version& version
     batch_->put(family, key, {head, sizeof head}, version.row);
 }
 
+/// All that came before is durable first: replayed, it would be laid over these.
+Status ApplyBatch::load_new_rows() {
+    const std::unique_ptr<StoreLoad> load = store_.engine_->new_load();
+    std::string value;
+    for (const RowChange& change : new_rows_) {
+        value.resize(VersionHead::kBytes);
+        VersionHead{change.commit, false, false}.store(value.data());
+        TRY(load->put(Family::kRows, change.key, value.append(change.row)));
+    }
+    if (store_.before_flush_) store_.before_flush_();
+    TRY(store_.engine_->flush());
+    TRY(load->finish());
+    for (const RowChange& change : new_rows_) store_.segments_->note({&change, 1});
+    new_rows_.clear();
+    return {};
+}
+
 void ApplyBatch::put_gathered() {
+    for (const RowChange& change : new_rows_) {
+        put(Family::kRows, change.key, {{change.commit, false, false}, change.row});
+        changes_.push_back(change);
+    }
+    new_rows_.clear();
+    new_bytes_ = 0;
     std::vector<std::pair<std::string_view, Version>> rows(pending_.begin(), pending_.end());
     auto by_key = [](const auto& entry) { return entry.first; };
     std::ranges::sort(rows, {}, by_key);
@@ -170,6 +200,8 @@ void ApplyBatch::drop_span(const KeySpan& span) {
 }
 
 Status ApplyBatch::commit() {
+    // Where that fails they are written as all others are, which tells what is wrong with the disk.
+    if (new_bytes_ > 0 && new_bytes_ >= least_loaded_) (void)load_new_rows();
     put_gathered();
     TRY(store_.engine_->write(*batch_));
     store_.segments_->note(changes_);

@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <boost/unordered/unordered_flat_map.hpp>
+#include <deque>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -50,6 +51,10 @@ class ApplyBatch {
     /// `several`: more than one transaction goes in, so later ones must see what earlier ones
     /// wrote.
     ApplyBatch(MvccStore& store, bool several);
+    /// New rows go straight into the store's files if they have so many bytes, and are durable ahead
+    /// of the rest. REQUIRES: of one transaction, which is applied again after a crash; nobody else
+    /// loads anything into the store.
+    void load_from(std::size_t bytes) { least_loaded_ = bytes; }
 
     Status write(WriteEffect effect, std::string_view key, std::string_view row, Timestamp commit);
     void put_state(std::string_view name, std::string_view value) {
@@ -77,6 +82,7 @@ class ApplyBatch {
     void move_to_history(std::string_view key, const Version& old, Timestamp superseded);
     void put(Family family, std::string_view key, const Version& version);
     void put_gathered();
+    Status load_new_rows();
 
     MvccStore& store_;
     std::unique_ptr<StoreBatch> batch_;
@@ -87,6 +93,9 @@ class ApplyBatch {
     std::vector<std::pair<std::string_view, Version>> superseded_;
     std::vector<RowChange> changes_;  // these and the next: for the segments
     std::vector<KeySpan> dropped_;
+    std::size_t least_loaded_ = 0;
+    std::deque<RowChange> new_rows_;  // that may be loaded, ascending
+    std::size_t new_bytes_ = 0;
     Arena arena_;
     std::string old_value_;
     std::string history_key_;
@@ -156,6 +165,7 @@ class MvccStore {
     std::atomic<std::uint64_t> horizon_{0};
     std::atomic<std::uint64_t> garbage_{0};
     std::atomic<std::uint64_t> replacements_{0};
+    const std::function<void()> before_flush_;
     std::unique_ptr<OrderedStore> engine_;  // behind the horizon, at which its threads look
     std::unique_ptr<SegmentStore> segments_;
     std::unique_ptr<OrderedStore> watched_;

@@ -1,6 +1,7 @@
 #include "storage/mvcc_store.h"
 
 #include <doctest/doctest.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <map>
@@ -129,6 +130,45 @@ void run_model(std::unique_ptr<OrderedStore> engine, std::uint64_t seed) {
         }
         if (random.below(30) == 0) REQUIRE(store.engine().flush().ok());
     }
+}
+
+TEST_CASE("rows that are loaded are durable behind the log and all that came before") {
+    const auto path = std::filesystem::temp_directory_path() / fmt::format("loaded_{}", getpid());
+    std::filesystem::remove_all(path);
+    {
+        std::atomic<int> log_syncs = 0;
+        MvccStore store(open_rocks_store(path, {}).value(), [&] { ++log_syncs; });
+        const std::string long_row(100, 'x');
+        auto apply = [&](std::uint64_t commit, std::string_view key, WriteEffect effect,
+                         std::string_view row) {
+            ApplyBatch batch(store, false);
+            batch.load_from(long_row.size());
+            REQUIRE(batch.write(effect, key, row, {commit}).ok());
+            batch.put_state("applied", std::to_string(commit));
+            REQUIRE(batch.commit().ok());
+        };
+        auto durable = [&] {
+            std::string commit;
+            return store.get_durable_state("applied", commit).value() ? commit : "nothing";
+        };
+        auto row_at = [&](std::string_view key, std::uint64_t at) {
+            RowBuffer row;
+            return store.get(key, {at}, row).value() ? std::string(row.view()) : "none";
+        };
+        apply(1, "a", WriteEffect::kInsertNew, long_row);
+        CHECK(log_syncs > 0);  // though there was nothing to flush
+        apply(2, "b", WriteEffect::kInsertNew, "short");
+        apply(3, "b", WriteEffect::kDelete, "");
+        CHECK(durable() == "nothing");
+        apply(4, "b", WriteEffect::kInsertNew, long_row);
+        CHECK(durable() == "3");
+        apply(4, "b", WriteEffect::kInsertNew, long_row);  // as after a crash
+        CHECK(row_at("a", 0) == "none");
+        CHECK(row_at("b", 2) == "short");
+        CHECK(row_at("b", 3) == "none");
+        CHECK(row_at("b", 4) == long_row);
+    }
+    std::filesystem::remove_all(path);
 }
 
 TEST_CASE("MVCC over a map agrees with a naive model") {

@@ -20,8 +20,8 @@ RocksLoad::~RocksLoad() {
 Status RocksLoad::open(Family family) {
     Files& files = files_[number(family)];
     rocksdb::ColumnFamilyHandle* handle = families_[number(family)];
-    files.writer = std::make_unique<rocksdb::SstFileWriter>(rocksdb::EnvOptions(),
-                                                            db_.GetOptions(handle), handle);
+    files.writer = std::make_unique<rocksdb::SstFileWriter>(
+        rocksdb::EnvOptions(), db_.GetOptions(handle), handle, /*invalidate_page_cache=*/false);
     files.finished.push_back(fmt::format("{}/{}.sst", directory_, ++count_));
     return from_rocks(files.writer->Open(files.finished.back()));
 }

@@ -47,6 +47,10 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
     table.cache_index_and_filter_blocks = true;
     table.pin_l0_filter_and_index_blocks_in_cache = true;
     if (family != Family::kHistory) {
+        // A row that is asked for by its key costs one look into the cache, and few into its block.
+        table.metadata_cache_options.unpartitioned_pinning = rocksdb::PinningTier::kAll;
+        table.data_block_index_type = rocksdb::BlockBasedTableOptions::kDataBlockBinaryAndHash;
+        table.block_restart_interval = 4;
         table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
         table.whole_key_filtering = true;
     }

@@ -162,18 +162,17 @@ Result<std::uint64_t> SegmentLog::write_batch(std::span<const LogRecord> records
         target = TRY(new_segment(bytes));
         start_segment_ = false;
     }
-    target->encode_batch(records, next_sequence_, durable, buffer_);
-    Status written = target->write(buffer_);
+    const std::string_view rest = target->encode_batch(records, next_sequence_, durable, buffer_);
+    Status written = target->write(buffer_, rest);
     if (!written.ok()) {
         if (written.error().state() == SqlState::kDiskFull) return written.take_error();
         (void)fatal(written.error().clone());
         return written.take_error();
     }
-    const std::size_t buffer_bytes = buffer_.size();
     if (buffer_.capacity() > 4u << 20) std::string().swap(buffer_);
     std::lock_guard lock(mutex_);
     for (const LogRecord& record : records) note(record, *target);
-    appended_bytes_ += buffer_bytes;
+    appended_bytes_ += bytes;
     return next_sequence_++;
 }
 

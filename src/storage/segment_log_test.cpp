@@ -59,6 +59,22 @@ void flip_byte(const std::string& path, std::uint64_t at) {
     REQUIRE(file->pwrite({&byte, 1}, at).ok());
 }
 
+TEST_CASE("a long record, which is written from where it lies, is read as any other") {
+    LogDirectory directory;
+    Entries want;
+    for (std::size_t beyond = 0; beyond <= 8; ++beyond) {
+        auto log = directory.open();
+        REQUIRE((entries_of(*log) == want));
+        const std::string first = "short",
+                          last((1u << 20) + beyond, static_cast<char>('a' + beyond));
+        const LogRecord records[] = {{LogRecordKind::kEntry, 1, want.size() + 1, 1, first},
+                                     {LogRecordKind::kEntry, 1, want.size() + 2, 1, last}};
+        REQUIRE(log->append(records, true).ok());
+        for (const LogRecord& record : records) want.emplace_back(record.index, record.data);
+    }
+    CHECK((entries_of(*directory.open()) == want));
+}
+
 TEST_CASE("the log replays what was appended, over segments, large entries and restarts") {
     LogDirectory directory;
     Entries want;

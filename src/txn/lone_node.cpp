@@ -24,13 +24,15 @@ LoneNode::LoneNode(MvccStore& store, LogStore& log, Runtime& runtime, DigestOpti
 
 Result<std::unique_ptr<LoneNode>> LoneNode::open(MvccStore& store, LogStore& log, Runtime& runtime,
                                                  std::chrono::microseconds log_poll,
-                                                 OnNotified notified, DigestOptions digests) {
+                                                 std::size_t least_loaded, OnNotified notified,
+                                                 DigestOptions digests) {
     digests.leadership = [self = digests.self] { return Leadership{1, self}; };
     digests.interval = {};  // there is nobody to compare with
     digests.jury = [] { return DigestJury(); };
     std::unique_ptr<LoneNode> node(new LoneNode(store, log, runtime, std::move(digests)));
     node->replica_.set_digest_hooks(node->digests_.hooks());
     node->replica_.set_notified(std::move(notified));
+    node->replica_.load_from(least_loaded);
     TRY(node->replica_.recover());
     node->replica_.start(log_poll);
     const Timestamp recovered = TRY(recovered_timestamp(store, node->replica_));

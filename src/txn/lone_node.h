@@ -13,10 +13,11 @@ namespace aerolith {
 /// A node that is in no cluster decides about everything itself.
 class LoneNode {
   public:
+    /// `least_loaded`: see ApplyBatch::load_from().
     static Result<std::unique_ptr<LoneNode>> open(MvccStore& store, LogStore& log, Runtime& runtime,
                                                   std::chrono::microseconds log_poll,
-                                                  OnNotified notified = {},
-                                                  DigestOptions digests = {});
+                                                  std::size_t least_loaded, OnNotified notified,
+                                                  DigestOptions digests);
     /// Nothing is decided or applied from here on.
     void stop();
 

@@ -76,8 +76,9 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
     if (TRY(NodeIdentity(data_directory).exists(runtime.disk)))
         TRY(join_cluster(data_directory, options));
     else
-        alone = TRY(LoneNode::open(*store, *log, runtime, options.log_poll, options.notified,
-                                   digest_options(options)));
+        alone =
+            TRY(LoneNode::open(*store, *log, runtime, options.log_poll, options.memtable_bytes / 4,
+                               options.notified, digest_options(options)));
     make_transactions(options);
     maintenance = std::make_unique<Maintenance>(
         *store, *log, replica(), [this](std::uint64_t appended) { return droppable(appended); },
