@@ -35,5 +35,8 @@ measure 'fib(25), recursive' 'SELECT fib(25)'
 measure 'a text of 100,000 letters, one by one' "DO \$\$ DECLARE s text := ''; BEGIN FOR i IN 1..100000 LOOP s := s || 'x'; END LOOP; END \$\$"
 measure "$thousands,000 rows through a BEFORE trigger" "INSERT INTO guarded (a) SELECT g FROM generate_series(1, $thousands * 1000) g"
 measure 'the same without a trigger' "INSERT INTO plain (a) SELECT g FROM generate_series(1, $thousands * 1000) g"
+# Both scans meet the table as it is once it has been read a few times.
+sql ours -c 'ALTER TABLE plain SET (segments = on)' -c 'SELECT sum(a) FROM plain' > /dev/null
+sql pg -c 'VACUUM plain' -c 'SELECT sum(a) FROM plain' > /dev/null
 measure 'a SQL function in a scan' 'SELECT sum(small(a)::bigint) FROM plain'
 measure 'its expression written out' 'SELECT sum((a * 2 + 1)::bigint) FROM plain'

@@ -68,7 +68,7 @@ alterStatement
     : K_ALTER ( alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterType
               | alterDomain | alterAggregate | alterOperator | alterEventTrigger | alterRole | alterGroup
               | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | alterForeignObject
-              | unsupportedAlter )
+              | alterSystem | unsupportedAlter )
     ;
 
 dropStatement

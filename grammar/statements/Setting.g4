@@ -21,6 +21,7 @@ settingValue : signedNumber | STRING | word | K_TRUE | K_FALSE | K_ON ;
 resetStatement
     : K_RESET (K_ALL | K_TIME K_ZONE | K_TRANSACTION K_ISOLATION K_LEVEL | K_SESSION K_AUTHORIZATION | settingName)
     ;
+alterSystem : K_SYSTEM (K_SET settingClause | resetStatement) ;
 showStatement
     : K_SHOW (K_ALL | K_TIME K_ZONE | K_TRANSACTION K_ISOLATION K_LEVEL | K_SESSION K_AUTHORIZATION | settingName)
     ;

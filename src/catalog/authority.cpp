@@ -71,7 +71,7 @@ Privileges Authority::on(Oid role, const RelationDescriptor& relation) const {
 
 bool Authority::may_use_type(Oid role, Oid type) const {
     const TypeInfo* info = find_type(type);
-    const bool is_array = info && info->kind == 'b' && info->element != kInvalidOid;
+    const bool is_array = info && info->is_array();
     const TypePtr own = catalog_.types().find(is_array ? info->element : type);
     return !own ||
            (granted(role, effective_acl(own->acl, AclKind::kType, own->owner), AclKind::kType) &

@@ -3,6 +3,7 @@
 #include <atomic>
 
 #include "catalog/own_schema.h"
+#include "catalog/virtual_table.h"
 #include "functions/registry.h"
 
 namespace aerolith {
@@ -89,6 +90,10 @@ Catalog::IndexPlace Catalog::index(Oid oid) const {
     IndexPlace place{relation(found->second), nullptr};
     place.index = place.table->find_index(oid);
     return place;
+}
+
+Catalog::IndexPlace Catalog::listed_index(Oid oid) const {
+    return (oid < kFirstUserOid ? VirtualTables::keys() : *this).index(oid);
 }
 
 TableStatisticsPtr Catalog::statistics(Oid table) const {

@@ -56,6 +56,8 @@ class Catalog {
     };
     IndexPlace find_index(Oid schema, std::string_view name) const;
     IndexPlace index(Oid oid) const;
+    /// The same with the keys of system tables, which can only be looked at.
+    IndexPlace listed_index(Oid oid) const;
     TableStatisticsPtr statistics(Oid table) const;
     /// The tables that name it as a parent, the oldest first.
     std::span<const Oid> children(Oid table) const;

@@ -34,6 +34,8 @@ constexpr std::uint8_t kInvertedFormat = 13;
 constexpr std::uint8_t kOperatorsFormat = 14;
 /// Before it no table had parents, and there were no foreign tables.
 constexpr std::uint8_t kInheritanceFormat = 15;
+/// Before it roles had no settings.
+constexpr std::uint8_t kRoleSettingsFormat = 16;
 
 /// One list of fields serves both directions: `fields(archive, descriptor)` visits them in stored
 /// order.
@@ -167,11 +169,18 @@ void fields(A& a, D& d) {
 }
 
 template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, RoleSettings>
+void fields(A& a, D& d) {
+    a(d.database), a(d.settings);
+}
+
+template <class A, class D>
 requires std::is_same_v<std::remove_const_t<D>, RoleDescriptor>
 void fields(A& a, D& d) {
     a(d.oid), a(d.name), a(d.superuser), a(d.inherit), a(d.create_role), a(d.create_database);
     a(d.can_login), a(d.replication), a(d.bypass_row_security), a(d.connection_limit);
     a(d.password), a(d.valid_until), a(d.member_of), a(d.comment);
+    a.since(kRoleSettingsFormat, d.settings);
 }
 
 template <class A, class D>
@@ -408,6 +417,9 @@ std::uint8_t format_of(const RelationDescriptor& relation) {
     if (relation.copy || relation.was_copied) return kCopyFormat;
     if (!std::ranges::all_of(relation.indexes, &IndexDescriptor::valid)) return kValidIndexFormat;
     return relation.placement.empty() ? kReplicasFormat : kPlacementFormat;
+}
+std::uint8_t format_of(const RoleDescriptor& role) {
+    return role.settings.empty() ? kReplicasFormat : kRoleSettingsFormat;
 }
 std::uint8_t format_of(const FunctionDescriptor& function) {
     return function.aggregate ? kOperatorsFormat : kProgramsFormat;

@@ -69,6 +69,12 @@ struct Membership {
     bool admin = false;
 };
 
+/// What sessions of a role begin with.
+struct RoleSettings {
+    Oid database = kInvalidOid;         // invalid: in any
+    std::vector<std::string> settings;  // "name=value"
+};
+
 struct RoleDescriptor {
     Oid oid = kInvalidOid;
     std::string name;
@@ -84,6 +90,7 @@ struct RoleDescriptor {
     std::string valid_until;  // timestamptz text, empty: for ever
     std::vector<Membership> member_of;
     std::string comment;
+    std::vector<RoleSettings> settings;  // in the order of their databases
 };
 
 /// A column of a relation, or with number 0 the relation, function or type itself, that stored SQL

@@ -1,5 +1,6 @@
 #include "catalog/virtual_table.h"
 
+#include "catalog/catalog.h"
 #include "catalog/own_schema.h"
 
 namespace aerolith {
@@ -10,9 +11,15 @@ std::vector<VirtualTable>& installed() {
     return tables;
 }
 
+Catalog& installed_keys() {
+    static Catalog keys;
+    return keys;
+}
+
 }  // namespace
 
-void VirtualTables::install(std::vector<VirtualTable> tables) {
+void VirtualTables::install(std::vector<VirtualTable> tables, Catalog keys) {
+    installed_keys() = std::move(keys);
     installed() = std::move(tables);
 }
 
@@ -29,6 +36,10 @@ const VirtualTable* VirtualTables::find(Oid oid) {
         if (table.oid == oid) return &table;
     }
     return nullptr;
+}
+
+const Catalog& VirtualTables::keys() {
+    return installed_keys();
 }
 
 const std::vector<VirtualTable>& VirtualTables::all() {

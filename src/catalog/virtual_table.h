@@ -12,6 +12,7 @@
 
 namespace aerolith {
 
+class Catalog;
 struct SystemViewContext;  // what a row source may read; defined where it is implemented
 
 /// A table of pg_catalog, information_schema or aerolith whose rows are computed. Declared here so
@@ -39,10 +40,12 @@ struct VirtualTable {
 /// above).
 class VirtualTables {
   public:
-    static void install(std::vector<VirtualTable> tables);
+    static void install(std::vector<VirtualTable> tables, Catalog keys);
     static const VirtualTable* find(std::string_view schema, std::string_view name);
     static const VirtualTable* find(Oid oid);
     static const std::vector<VirtualTable>& all();
+    /// Those that have keys, described as tables with an index for each.
+    static const Catalog& keys();
 };
 
 }  // namespace aerolith

@@ -21,9 +21,10 @@ namespace aerolith {
 //   8  materialized views
 //   9  inverted indexes; functions, types, triggers, policies and their kin
 //  10  tables that inherit; foreign tables, their servers and wrappers
+//  11  settings of roles
 
 inline constexpr std::uint32_t kOldestClusterVersion = 1;
-inline constexpr std::uint32_t kNewestClusterVersion = 10;
+inline constexpr std::uint32_t kNewestClusterVersion = 11;
 /// From here on commits say where the keys of their parts lie.
 inline constexpr std::uint32_t kPartKeysVersion = 3;
 /// Leaders whose programs speak it lock several tables in one go.
@@ -40,6 +41,8 @@ inline constexpr std::uint32_t kMaterializedViewsVersion = 8;
 inline constexpr std::uint32_t kInvertedIndexesVersion = 9, kObjectsVersion = 9;
 /// From here on all read the rows of a table's children with its own.
 inline constexpr std::uint32_t kInheritanceVersion = 10;
+/// From here on all can read such roles.
+inline constexpr std::uint32_t kRoleSettingsVersion = 11;
 
 class MvccStore;
 /// As the store's node has applied it. 55000: this program does not speak it.

@@ -8,6 +8,8 @@ namespace aerolith {
 using Oid = std::uint32_t;
 
 inline constexpr Oid kInvalidOid = 0;
+/// Types below it are built in; from here on they are in the catalog, those of the system first.
+inline constexpr Oid kFirstCatalogType = 12000;
 inline constexpr Oid kFirstUserOid = 16384;
 
 }  // namespace aerolith

@@ -65,6 +65,7 @@ Families all_families() {
         client_functions(),
         declared_size_functions(),
         enum_functions(),
+        sample_functions(),
         session_functions(),
         cluster_functions(),
         text_functions(),

@@ -222,7 +222,6 @@ TEST_CASE("what is not built yet is known by name") {
         {"create operator family f using btree", "CREATE OPERATOR FAMILY"},
         {"create publication p for table t", "CREATE PUBLICATION"},
         {"create rule r as on insert to t do (select 1; select 2)", "CREATE RULE"},
-        {"alter system set a = 1", "ALTER SYSTEM"},
         {"drop tablespace a", "DROP TABLESPACE"},
     };
     for (auto [sql, name] : kCases) {

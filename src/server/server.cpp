@@ -124,7 +124,7 @@ void announce(const ServerOptions& options, const WireServer& wire, double secon
                           kReadyMark, choose_socket_directory(options), options.port));
 }
 
-void wait_for_stop(WireServer& wire) {
+void wait_for_stop(WireServer& wire, Instance& instance) {
     sigset_t signals = watched_signals();
     for (;;) {
         int signal = 0;
@@ -140,6 +140,8 @@ void wait_for_stop(WireServer& wire) {
             sigprocmask(SIG_UNBLOCK, &signals, nullptr);
             return;
         }
+        if (Status read = instance.reload_settings(); !read.ok())
+            write_log(Severity::kError, "kept the old settings: " + read.error().message());
         Status reloaded = wire.reload();
         if (reloaded.ok()) {
             write_log(Severity::kLog, "read pg_hba.conf again");
@@ -190,7 +192,7 @@ Status run_server(ServerOptions options) {
     double seconds = static_cast<double>(system_clock().monotonic_nanos() - begin) / 1e9;
     announce(options, *wire, seconds);
 
-    wait_for_stop(*wire);
+    wait_for_stop(*wire, *instance);
     if (restart_requested()) return begin_anew(*wire, *instance);
     if (const std::uint64_t next = instance->step_down(); next != 0)
         write_log(Severity::kLog, fmt::format("node {} leads from here on", next));

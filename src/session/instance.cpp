@@ -193,6 +193,9 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     parts->temp =
         std::make_unique<TempDirectory>(system_disk(), parts->options.data_directory + "/tmp");
     TRY(parts->temp->prepare());
+    parts->setting_files =
+        std::make_unique<SettingFiles>(system_disk(), parts->options.data_directory);
+    TRY(parts->setting_files->open());
     parts->workers =
         std::make_unique<WorkerPool>("worker", std::max(2u, std::thread::hardware_concurrency()));
     parts->watch = thread_scheduler().start_service({"watch", {}, std::chrono::milliseconds(20)},
@@ -361,6 +364,10 @@ void Instance::terminate_sessions() {
 void Instance::Parts::end_sessions(CancelReason reason) {
     std::lock_guard lock(sessions_mutex);
     for (auto& [process_id, entry] : sessions) entry.cancel->cancel(reason);
+}
+
+Status Instance::reload_settings() {
+    return parts_->setting_files->reload();
 }
 
 int Instance::session_count() const {

@@ -60,6 +60,8 @@ class Instance {
     std::uint64_t step_down();
     /// Ends all sessions: each cancels with 57P01.
     void terminate_sessions();
+    /// See SettingFiles::reload().
+    Status reload_settings();
     int session_count() const;
     const InstanceOptions& options() const;
     NodeStorage& storage();

@@ -15,6 +15,7 @@
 #include "session/instance.h"
 #include "session/node_counters.h"
 #include "session/notifications.h"
+#include "session/setting_files.h"
 #include "session/table_sizes.h"
 
 namespace aerolith {
@@ -59,6 +60,7 @@ struct Instance::Parts {
     NodeCounters counters;
 
     std::unique_ptr<NodeStorage> storage;
+    std::unique_ptr<SettingFiles> setting_files;
     std::unique_ptr<RowIdAllocator> row_ids;
     std::unique_ptr<TableSizes> table_sizes;
     std::unique_ptr<TempDirectory> temp;

@@ -133,6 +133,10 @@ Result<TriggerOutcome> SessionImpl::fire(const TriggerCall& call) {
     return routines_->fire(call);
 }
 
+Chunk SessionImpl::fire_quietly(const TriggerCall& call, const Chunk* before, const Chunk& after) {
+    return routines_->fire_quietly(call, before, after);
+}
+
 void SessionImpl::defer(ForeignKeyEvent event) {
     deferred_events_.push_back(std::move(event));
 }

@@ -198,8 +198,9 @@ Result<Oid> SessionEval::relation_oid(std::string_view text) {
     const Catalog& catalog = session_.catalog();
     auto in_schema = [&](Oid schema, const std::string& name) -> Oid {
         if (RelationPtr relation = catalog.find_relation(schema, name)) return relation->oid;
-        if (Catalog::IndexPlace place = catalog.find_index(schema, name); place.index)
-            return place.index->oid;
+        for (const Catalog* among : {&catalog, &VirtualTables::keys()})
+            if (const IndexDescriptor* index = among->find_index(schema, name).index)
+                return index->oid;
         const SchemaDescriptor* descriptor = catalog.schema(schema);
         const VirtualTable* table =
             descriptor ? VirtualTables::find(descriptor->name, name) : nullptr;

@@ -68,10 +68,20 @@ Status SessionImpl::start(const DatabaseDescriptor& database, const RoleDescript
     settings_.set_internal("listen_addresses", parts_.options.listen_address);
     settings_.set_internal("max_connections", std::to_string(parts_.options.max_connections));
     slot_->set_deadlock_timeout(std::chrono::milliseconds(settings_.integer("deadlock_timeout")));
-    for (const std::string& setting : database.settings) {
-        const std::size_t equals = setting.find('=');
-        // One that a newer version refuses keeps nobody out.
-        (void)settings_.set_initial(setting.substr(0, equals), setting.substr(equals + 1));
+    settings_.set_internal("config_file", parts_.setting_files->main_file());
+    follow_setting_files();
+    auto take = [&](const std::vector<std::string>& settings, SettingSource source) {
+        for (const std::string& setting : settings) {
+            const std::size_t equals = setting.find('=');
+            // One that a newer version refuses keeps nobody out.
+            (void)settings_.set_initial(setting.substr(0, equals), setting.substr(equals + 1),
+                                        source);
+        }
+    };
+    take(database.settings, SettingSource::kDatabase);
+    for (const auto& [in, settings] : role.settings) {
+        if (in == kInvalidOid) take(settings, SettingSource::kRole);
+        if (in == database.oid) take(settings, SettingSource::kRoleInDatabase);
     }
     settings_.set_internal("is_superuser", role.superuser ? "on" : "off");
     for (const auto& [name, value] : options_.settings) {
@@ -81,6 +91,13 @@ Status SessionImpl::start(const DatabaseDescriptor& database, const RoleDescript
     if (!options_.application_name.empty())
         TRY(settings_.set_initial("application_name", options_.application_name));
     return {};
+}
+
+/// Between transactions.
+void SessionImpl::follow_setting_files() {
+    const std::uint64_t generation = parts_.setting_files->generation();
+    if (transaction_ || std::exchange(settings_generation_, generation) == generation) return;
+    settings_.take_from_files(parts_.setting_files->values());
 }
 
 void SessionImpl::refresh_hot_settings(const SettingSpec& spec, const std::string& value) {
@@ -406,6 +423,7 @@ bool SessionImpl::can_run_anew(const Error& error, const DelayedAnswer& answer, 
 
 Status SessionImpl::simple_query(std::string_view sql, Client& client) {
     client_ = &client;
+    follow_setting_files();
     cancel_token().clear_statement();
     set_activity("active", sql);
     const CancelTimer timer(executor_, cancel_token(), statement_timeout());

@@ -108,6 +108,7 @@ class SessionImpl final : public Session, public StatementContext, public Intern
                                                    const PhysicalPlanPtr& plan);
     void forget_sequence_on_commit(Oid sequence, std::uint32_t generation) override;
     Result<SettingChange> read_setting(const ast::SetStatement& statement) override;
+    void become(Oid role) override;
     int sessions_in(Oid database) override;
     double stored_bytes(const RelationDescriptor& table) override;
     Status check_routine(const FunctionDescriptor& function) override;
@@ -137,6 +138,7 @@ class SessionImpl final : public Session, public StatementContext, public Intern
     std::vector<ForeignKeyEvent> take_events() override;
     void defer(ForeignKeyEvent event) override;
     Result<TriggerOutcome> fire(const TriggerCall& call) override;
+    Chunk fire_quietly(const TriggerCall& call, const Chunk* before, const Chunk& after) override;
     bool is_deferred(const TriggerDescriptor& trigger) override;
     Status settle_deferred(bool all);
     Status set_constraints(const ast::SetConstraintsStatement& statement);
@@ -252,8 +254,6 @@ class SessionImpl final : public Session, public StatementContext, public Intern
     /// Of the statement that runs, the innermost.
     Snapshot& running_snapshot() { return running_snapshot_; }
     RoutineCalls& routines() { return *routines_; }
-    /// SECURITY DEFINER: until it is called again.
-    void become(Oid role);
 
   private:
     enum class State : std::uint8_t { kIdle, kImplicit, kBlock, kFailed };
@@ -288,6 +288,7 @@ class SessionImpl final : public Session, public StatementContext, public Intern
     void show_transaction_options(const TransactionOptions& options, bool uncommitted);
     void refresh_hot_settings(const SettingSpec& spec, const std::string& value);
     Status setting_changed(const SettingSpec& spec, std::string& value);
+    void follow_setting_files();
     void resolve_search_path();
     // session_role.cpp
     Status set_role(std::string_view name);
@@ -323,6 +324,7 @@ class SessionImpl final : public Session, public StatementContext, public Intern
     StatementUse use_{slot_->cancel()};
     StatementMeter meter_{use_};
     Settings settings_;
+    std::uint64_t settings_generation_ = 0;  // of the files
     /// Settings every statement asks for, in the form it needs them.
     struct HotSettings {
         TransactionOptions default_options;

@@ -41,6 +41,9 @@ bool is_for_superusers(const SettingSpec& spec) {
     return spec.context == SettingContext::kSuperuser ||
            spec.context == SettingContext::kSuperuserFixed;
 }
+Error no_such_setting(std::string_view name) {
+    return error(SqlState::kUndefinedObject, "unrecognized configuration parameter \"{}\"", name);
+}
 bool has_one_value(const SettingSpec& spec) {
     return spec.context == SettingContext::kFixed ||
            spec.context == SettingContext::kSuperuserFixed;
@@ -117,7 +120,7 @@ const SettingSpec* Settings::find_or_declare(std::string_view name) {
     entry->second = std::make_unique<SettingSpec>(SettingSpec{
         entry->first, SettingType::kString, "", SettingContext::kUser, "", 0, 0, "", ""});
     values_[entry->first] = "";
-    initial_[entry->first] = "";
+    initial_[entry->first] = {};
     return entry->second.get();
 }
 
@@ -130,7 +133,7 @@ std::int64_t Settings::integer(std::string_view name) const {
 }
 const std::string& Settings::initial_value(const SettingSpec& spec) const {
     auto set = initial_.find(spec.name);
-    return set != initial_.end() ? set->second : default_values().find(spec.name)->second;
+    return set != initial_.end() ? set->second.value : default_values().find(spec.name)->second;
 }
 
 Status Settings::assign(const SettingSpec& spec, std::string value) {
@@ -161,16 +164,20 @@ Status Settings::check_may_set(const SettingSpec& spec) const {
                  spec.name);
 }
 
+Result<std::string> Settings::checked(const SettingSpec& spec, std::string_view value) const {
+    std::string wanted = TRY(canonical_setting(spec, value));
+    if (!has_one_value(spec) || same_setting_word(wanted, this->value(spec.name))) return wanted;
+    return error(SqlState::kFeatureNotSupported,
+                 "parameter \"{}\" cannot have the value \"{}\" yet", spec.name, value);
+}
+
 Status Settings::set(const SettingSpec& spec, std::string_view value, bool is_local) {
     TRY(check_may_set(spec));
-    std::string wanted = TRY(canonical_setting(spec, value));
     std::string before = this->value(spec.name);
-    if (has_one_value(spec) && !same_setting_word(wanted, before)) {
-        return error(SqlState::kFeatureNotSupported,
-                     "parameter \"{}\" cannot have the value \"{}\" yet", spec.name, value);
-    }
-    TRY(assign(spec, std::move(wanted)));
-    if (in_transaction_) history_.push_back({&spec, std::move(before), is_local});
+    TRY(assign(spec, TRY(checked(spec, value))));
+    const bool was_set =
+        is_local ? set_by_session_.contains(&spec) : !set_by_session_.insert(&spec).second;
+    if (in_transaction_) history_.push_back({&spec, std::move(before), is_local, was_set});
     return {};
 }
 
@@ -182,7 +189,8 @@ Status Settings::reset(const SettingSpec& spec) {
 Status Settings::restore(const SettingSpec& spec) {
     std::string before = value(spec.name);
     TRY(assign(spec, initial_value(spec)));
-    if (in_transaction_) history_.push_back({&spec, std::move(before), false});
+    const bool was_set = set_by_session_.erase(&spec) > 0;
+    if (in_transaction_) history_.push_back({&spec, std::move(before), false, was_set});
     return {};
 }
 
@@ -197,14 +205,53 @@ void Settings::reset_all() {
     for (const SettingSpec* spec : changed) restore(*spec).value();
 }
 
-Status Settings::set_initial(std::string_view name, std::string_view value) {
+Status Settings::set_initial(std::string_view name, std::string_view value, SettingSource source) {
     const SettingSpec* spec = find_or_declare(name);
-    if (!spec)
-        return error(SqlState::kUndefinedObject, "unrecognized configuration parameter \"{}\"",
-                     name);
-    TRY(set(*spec, value, false));
-    initial_[std::string(spec->name)] = this->value(spec->name);
+    if (!spec) return no_such_setting(name);
+    // The others were asked when they stored it.
+    if (source == SettingSource::kClient) TRY(check_may_set(*spec));
+    const auto known = initial_.find(spec->name);
+    if (known != initial_.end() && known->second.source > source) return {};
+    std::string wanted = TRY(checked(*spec, value));
+    if (!set_by_session_.contains(spec)) {
+        TRY(assign(*spec, std::move(wanted)));
+        wanted = this->value(spec->name);
+    }
+    initial_[std::string(spec->name)] = {std::move(wanted), source};
     return {};
+}
+
+void Settings::take_from_files(const std::map<std::string, std::string>& values) {
+    for (auto& [name, initial] : initial_) {
+        if (initial.source != SettingSource::kFile || values.contains(name)) continue;
+        (void)set_initial(name, find(name)->default_value, SettingSource::kFile);
+        initial.source = SettingSource::kDefault;
+    }
+    for (const auto& [name, value] : values) (void)set_initial(name, value, SettingSource::kFile);
+}
+
+SettingSource Settings::source(const SettingSpec& spec) const {
+    const bool is_local = std::ranges::any_of(
+        history_, [&](const Change& change) { return change.spec == &spec && change.is_local; });
+    if (is_local || set_by_session_.contains(&spec)) return SettingSource::kSession;
+    const auto initial = initial_.find(spec.name);
+    return initial == initial_.end() ? SettingSource::kDefault : initial->second.source;
+}
+
+Result<std::string> try_setting(std::string_view name, std::optional<std::string_view> value,
+                                bool is_superuser) {
+    Settings trial;
+    trial.set_internal("is_superuser", is_superuser ? "on" : "off");
+    FormatSettings format;
+    trial.on_change = [&format](const SettingSpec& spec, std::string& given) -> Status {
+        TRY(apply_format_setting(spec, given, format));
+        return check_setting(spec, given);
+    };
+    const SettingSpec* spec = trial.find_or_declare(name);
+    if (!spec) return no_such_setting(name);
+    if (!is_of_session(*spec)) return not_supported("this setting for other sessions");
+    TRY(value ? trial.set(*spec, *value, false) : trial.reset(*spec));
+    return std::string(spec->name);
 }
 
 void Settings::begin_transaction() {
@@ -237,6 +284,10 @@ void Settings::rollback_to(std::size_t depth) {
     while (history_.size() > depth) {
         Change change = std::move(history_.back());
         history_.pop_back();
+        if (change.was_set_by_session)
+            set_by_session_.insert(change.spec);
+        else
+            set_by_session_.erase(change.spec);
         // A value that was valid before stays so.
         assign(*change.spec, change.before).value();
     }

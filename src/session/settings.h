@@ -4,6 +4,8 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -53,6 +55,17 @@ bool is_listed(const SettingSpec& spec);
 /// Whether the value makes sense, for settings that are more than a number or a word.
 Status check_setting(const SettingSpec& spec, std::string_view value);
 
+/// Who has said what a setting is, the weakest first.
+enum class SettingSource : std::uint8_t {
+    kDefault,
+    kFile,
+    kDatabase,
+    kRole,
+    kRoleInDatabase,
+    kClient,
+    kSession
+};
+
 /// Values of one session in canonical text ("on", "4MB" as kilobytes "4096"), with what a rollback
 /// restores.
 class Settings {
@@ -73,8 +86,13 @@ class Settings {
     Status set(const SettingSpec& spec, std::string_view value, bool is_local);
     Status reset(const SettingSpec& spec);
     void reset_all();
-    /// At start: what RESET goes back to. A name with a dot comes into being.
-    Status set_initial(std::string_view name, std::string_view value);
+    /// What RESET goes back to, and the value unless the session has set another. Nothing happens
+    /// where a stronger source has spoken. A name with a dot comes into being.
+    Status set_initial(std::string_view name, std::string_view value,
+                       SettingSource source = SettingSource::kClient);
+    /// Those of the server's files, in the place of what they had before.
+    void take_from_files(const std::map<std::string, std::string>& values);
+    SettingSource source(const SettingSpec& spec) const;
     void set_internal(std::string_view name, std::string value) {
         values_[std::string(name)] = std::move(value);
     }
@@ -94,21 +112,32 @@ class Settings {
 
   private:
     Status check_may_set(const SettingSpec& spec) const;
+    Result<std::string> checked(const SettingSpec& spec, std::string_view value) const;
     Status restore(const SettingSpec& spec);
     Status assign(const SettingSpec& spec, std::string value);
 
     /// Those that are not what every session begins with.
     std::map<std::string, std::string, std::less<>> values_;
     std::map<std::string, std::unique_ptr<SettingSpec>, std::less<>> custom_;
-    std::map<std::string, std::string, std::less<>> initial_;
+    struct Initial {
+        std::string value;
+        SettingSource source = SettingSource::kDefault;
+    };
+    std::map<std::string, Initial, std::less<>> initial_;
+    std::set<const SettingSpec*> set_by_session_;
     struct Change {
         const SettingSpec* spec;
         std::string before;
         bool is_local;
+        bool was_set_by_session;
     };
     std::vector<Change> history_;
     bool in_transaction_ = false;
 };
+
+/// Fails as SET would in a new session. The name as it is spelt.
+Result<std::string> try_setting(std::string_view name, std::optional<std::string_view> value,
+                                bool is_superuser);
 
 /// DateStyle, TimeZone and their kin as formatting needs them.
 /// "ISO, MDY"

@@ -54,6 +54,7 @@ void SessionImpl::show_transaction_options(const TransactionOptions& options, bo
 
 Status SessionImpl::ensure_transaction() {
     if (transaction_) return {};
+    follow_setting_files();
     transaction_ = parts_.storage->transactions().begin(*slot_, hot_.default_options);
     show_transaction_options(hot_.default_options, hot_.default_uncommitted);
     store_.emplace(*transaction_, database_, parts_.storage->cluster());

@@ -3,6 +3,7 @@
 #include <map>
 #include <vector>
 
+#include "catalog/system_domains.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -64,6 +65,10 @@ std::span<const TableFact> table_facts() {
 const TableFact* find_table_fact(Oid oid) {
     auto found = facts().by_oid.find(oid);
     return found == facts().by_oid.end() ? nullptr : found->second;
+}
+
+Type declared_type(const TableFact& table, const ColumnFact& column) {
+    return table.schema == "information_schema" ? system_domain_over(column.type) : column.type;
 }
 
 bool is_not_null(Oid table, std::string_view column) {

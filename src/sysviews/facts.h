@@ -26,6 +26,8 @@ struct TableFact {
 std::span<const TableFact> table_facts();
 /// Null: no such system table.
 const TableFact* find_table_fact(Oid oid);
+/// As the catalog lists it: in information_schema a domain, whose base the values are of.
+Type declared_type(const TableFact& table, const ColumnFact& column);
 bool is_not_null(Oid table, std::string_view column);
 
 }  // namespace aerolith

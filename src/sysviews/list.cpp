@@ -1,7 +1,9 @@
 #include "sysviews/list.h"
 
 #include <algorithm>
+#include <sstream>
 
+#include "catalog/catalog.h"
 #include "sysviews/facts.h"
 #include "sysviews/fixed_rows.h"
 #include "sysviews/sources.h"
@@ -25,6 +27,57 @@ constexpr std::string_view kForSuperusers[] = {
     "pg_statistic",      "pg_statistic_ext_data",
     "pg_subscription",   "pg_user_mapping",
 };
+
+struct KeyFact {
+    Oid oid;
+    std::string_view name;
+    Oid table;
+    char kind;
+    const char* columns;
+};
+constexpr KeyFact kKeys[] = {
+#define KEY(...) {__VA_ARGS__},
+#include "sysviews/facts/keys.def"
+#undef KEY
+};
+
+RelationDescriptor described(const TableFact& fact) {
+    RelationDescriptor table;
+    table.oid = fact.oid;
+    table.schema = kPgCatalogSchema;
+    table.name = fact.name;
+    table.owner = kBootstrapRole;
+    for (const ColumnFact& known : fact.columns) {
+        ColumnDescriptor& column = table.columns.emplace_back();
+        column.number = static_cast<std::int16_t>(table.columns.size());
+        column.name = known.name;
+        column.type = known.type;
+    }
+    return table;
+}
+
+Catalog describe_keys() {
+    std::map<Oid, RelationDescriptor> tables;
+    for (const KeyFact& key : kKeys) {
+        if (!tables.contains(key.table)) tables[key.table] = described(*find_table_fact(key.table));
+        RelationDescriptor& table = tables[key.table];
+        IndexDescriptor& index = table.indexes.emplace_back();
+        index.oid = key.oid;
+        index.name = key.name;
+        index.unique = true;
+        index.primary = key.kind == 'p';
+        std::istringstream numbers(key.columns);
+        for (std::int16_t number = 0; numbers >> number;) {
+            IndexColumn& column = index.columns.emplace_back();
+            column.number = number;
+            column.type = table.column(number).type;
+        }
+    }
+    Catalog keys;
+    for (auto& [oid, table] : tables)
+        keys.add(std::make_shared<const RelationDescriptor>(std::move(table)));
+    return keys;
+}
 
 Status produce_nothing(SystemViewContext&, const VirtualTable::Emit&) {
     return {};
@@ -58,7 +111,7 @@ void install_system_views() {
         attach_source(table);
         tables.push_back(std::move(table));
     }
-    VirtualTables::install(std::move(tables));
+    VirtualTables::install(std::move(tables), describe_keys());
 }
 
 }  // namespace aerolith

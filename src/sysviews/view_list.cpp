@@ -13,19 +13,24 @@ constexpr ViewSource kViews[] = {
     {"pg_catalog", "pg_roles",
      "SELECT rolname, rolsuper, rolinherit, rolcreaterole, rolcreatedb, rolcanlogin, "
      "rolreplication, rolconnlimit, "
-     "'********'::text AS rolpassword, rolvaliduntil, rolbypassrls, NULL::text[] AS rolconfig, oid "
+     "'********'::text AS rolpassword, rolvaliduntil, rolbypassrls, "
+     "(SELECT s.setconfig FROM pg_catalog.pg_db_role_setting s "
+     "WHERE s.setrole = pg_authid.oid AND s.setdatabase = 0) AS rolconfig, oid "
      "FROM pg_catalog.pg_authid"},
     {"pg_catalog", "pg_shadow",
      "SELECT rolname AS usename, oid AS usesysid, rolcreatedb AS usecreatedb, rolsuper AS "
      "usesuper, rolreplication AS userepl, "
-     "rolbypassrls AS usebypassrls, rolpassword AS passwd, rolvaliduntil AS valuntil, NULL::text[] "
+     "rolbypassrls AS usebypassrls, rolpassword AS passwd, rolvaliduntil AS valuntil, "
+     "(SELECT s.setconfig FROM pg_catalog.pg_db_role_setting s "
+     "WHERE s.setrole = pg_authid.oid AND s.setdatabase = 0) "
      "AS useconfig "
      "FROM pg_catalog.pg_authid WHERE rolcanlogin"},
     {"pg_catalog", "pg_user",
      "SELECT rolname AS usename, oid AS usesysid, rolcreatedb AS usecreatedb, rolsuper AS "
      "usesuper, rolreplication AS userepl, "
      "rolbypassrls AS usebypassrls, '********'::text AS passwd, rolvaliduntil AS valuntil, "
-     "NULL::text[] AS useconfig "
+     "(SELECT s.setconfig FROM pg_catalog.pg_db_role_setting s "
+     "WHERE s.setrole = pg_authid.oid AND s.setdatabase = 0) AS useconfig "
      "FROM pg_catalog.pg_authid WHERE rolcanlogin"},
     {"pg_catalog", "pg_group",
      "SELECT rolname AS groname, oid AS grosysid, ARRAY(SELECT m.member FROM "

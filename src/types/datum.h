@@ -95,6 +95,11 @@ class Datum {
   public:
     Datum() : int64_(0) {}
     template <class T>
+    void set(T value) {
+        int64_ = 0;
+        slot<T>() = value;
+    }
+    template <class T>
     static Datum of(T value) {
         Datum datum;
         datum.slot<T>() = value;

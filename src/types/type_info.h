@@ -48,25 +48,28 @@ class TypeMethod<R(Args...)> {
 struct TypeInfo {
     virtual ~TypeInfo() = default;
 
+    /// No domain over one, and no pseudo type.
+    bool is_array() const { return kind == 'b' && category == 'A' && element != kInvalidOid; }
+
     Oid oid = kInvalidOid;
-    std::string_view name;        // pg_type.typname
-    std::string_view sql_name;    // format_type without a modifier: "integer"
-    std::int16_t length = -1;     // pg_type.typlen
-    bool by_value = false;        // pg_type.typbyval
-    char kind = 'b';              // pg_type.typtype: b base, c composite, d domain, e enum, p pseudo
-    char category = 'U';          // pg_type.typcategory
-    bool preferred = false;       // pg_type.typispreferred
-    char alignment = 'i';         // pg_type.typalign
-    char storage = 'p';           // pg_type.typstorage
-    Oid element = kInvalidOid;    // of an array type
-    Oid array = kInvalidOid;      // the array type over this one
+    std::string_view name;      // pg_type.typname
+    std::string_view sql_name;  // format_type without a modifier: "integer"
+    std::int16_t length = -1;   // pg_type.typlen
+    bool by_value = false;      // pg_type.typbyval
+    char kind = 'b';            // pg_type.typtype: b base, c composite, d domain, e enum, p pseudo
+    char category = 'U';        // pg_type.typcategory
+    bool preferred = false;     // pg_type.typispreferred
+    char alignment = 'i';       // pg_type.typalign
+    char storage = 'p';         // pg_type.typstorage
+    Oid element = kInvalidOid;  // of an array type
+    Oid array = kInvalidOid;    // the array type over this one
     Oid collation = kInvalidOid;  // 100 default for collatable types
     Physical physical = Physical::kBytes;
 
     /// Text form in (the type's input function). For kBytes types the value's bytes go to `bytes`
     /// and the returned Datum is ignored; for the others the Datum is the value.
     TypeMethod<Result<Datum>(std::string_view text, std::int32_t typmod,
-                               const FormatSettings& settings, std::string& bytes)>
+                             const FormatSettings& settings, std::string& bytes)>
         parse;
     /// Text form out, appended.
     TypeMethod<void(Datum value, const FormatSettings& settings, std::string& out)> print;
@@ -90,7 +93,7 @@ struct TypeInfo {
     /// Fits a value to a modifier (varchar(n), numeric(p,s), timestamp(n)); `is_explicit` casts
     /// truncate silently where assignment fails. Same contract as parse.
     TypeMethod<Result<Datum>(Datum value, std::int32_t typmod, bool is_explicit,
-                               std::string& bytes)>
+                             std::string& bytes)>
         apply_typmod;
 };
 

@@ -48,7 +48,7 @@ class Value {
         type_ = type;
         is_null_ = false;
         physical_ = physical_of<T>();
-        scalar_ = Datum::of(scalar);
+        scalar_.set(scalar);
     }
     /// REQUIRES: it has bytes.
     void append(std::string_view bytes) { bytes_ += bytes; }
@@ -62,7 +62,10 @@ class Value {
     }
     template <class T>
     T as() const {
-        return datum().as<T>();
+        if constexpr (std::is_same_v<T, std::string_view>)
+            return datum().as<T>();
+        else
+            return scalar_.as<T>();
     }
 
   private:

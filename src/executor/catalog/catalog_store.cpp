@@ -3,6 +3,7 @@
 #include <set>
 
 #include "catalog/published_types.h"
+#include "catalog/system_domains.h"
 #include "common/bytes.h"
 #include "executor/catalog/statistics_codec.h"
 #include "functions/text/text_functions.h"
@@ -114,6 +115,14 @@ Status check_nesting(Oid type, std::string_view name,
     return {};
 }
 
+Status check_changeable(ObjectClass object_class, Oid oid) {
+    if (object_class != ObjectClass::kType || !is_system_domain(oid)) return {};
+    return error(SqlState::kDependentObjectsStillExist,
+                 "cannot change type information_schema.{} because it is required by the database "
+                 "system",
+                 type_info(oid).name);
+}
+
 }  // namespace
 
 Oid CatalogStore::scope_of(ObjectClass object_class) const {
@@ -163,6 +172,8 @@ Status CatalogStore::load_scope(const Snapshot& snapshot, Oid scope, Catalog& ca
 Result<std::shared_ptr<Catalog>> CatalogStore::load(Timestamp now) {
     auto catalog = std::make_shared<Catalog>();
     catalog->set_read_at(now.value);
+    for (const TypeDescriptor& domain : system_domains()) catalog->add(domain);
+    publish_types(*catalog, false);
     Snapshot snapshot{now, UINT32_MAX};
     transaction_.pin(snapshot);
     Status loaded = load_scope(snapshot, kInvalidOid, *catalog);
@@ -263,15 +274,18 @@ Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view k
 
 Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view bytes) {
     // Statements ask for the versions of the older formats themselves.
-    static_assert(kNewestDescriptorFormat == 15, "a new format takes a new version of the cluster");
-    constexpr char kFirstOfObjects = 11, kOfInheritance = 15;
+    static_assert(kNewestDescriptorFormat == 16, "a new format takes a new version of the cluster");
+    constexpr char kFirstOfObjects = 11, kOfInheritance = 15, kOfRoleSettings = 16;
     const char format = cluster_ && object_class != ObjectClass::kStatistics ? bytes[0] : char{0};
-    if (format >= kOfInheritance)
+    if (format >= kOfRoleSettings)
+        TRY(cluster_->membership().check_version(kRoleSettingsVersion, "settings of roles"));
+    else if (format >= kOfInheritance)
         TRY(cluster_->membership().check_version(kInheritanceVersion,
                                                  "inheritance and foreign tables"));
     else if (format >= kFirstOfObjects)
         TRY(cluster_->membership().check_version(
             kObjectsVersion, "functions, types, triggers, policies and their kin"));
+    TRY(check_changeable(object_class, oid));
     std::string key = descriptor_key(object_class, oid);
     TRY(lock_unchanged(object_class, key));
     changes_.push_back(key);
@@ -300,6 +314,7 @@ Status CatalogStore::put(Oid table, const TableStatistics& statistics) {
 }
 
 Status CatalogStore::erase(ObjectClass object_class, Oid oid) {
+    TRY(check_changeable(object_class, oid));
     std::string key = descriptor_key(object_class, oid);
     TRY(lock_unchanged(object_class, key));
     changes_.push_back(key);

@@ -59,6 +59,9 @@ class InternalQueries {
     virtual bool may_show(Oid relation, std::span<const std::int16_t> columns) = 0;
     /// Calls the trigger's function if its WHEN holds.
     virtual Result<TriggerOutcome> fire(const TriggerCall& call) = 0;
+    /// See Triggers::before_quietly(). The rows are these, not those of `call`.
+    virtual Chunk fire_quietly(const TriggerCall& call, const Chunk* before,
+                               const Chunk& after) = 0;
     virtual bool is_deferred(const TriggerDescriptor& trigger) = 0;
 };
 

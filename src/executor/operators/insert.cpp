@@ -35,7 +35,8 @@ class InsertOperator final : public Operator, ModifyBase {
         TRY(triggers_.before_statement(Change::kInsert));
         if (updates) TRY(triggers_.before_statement(Change::kUpdate));
         // Functions and triggers that may read the table meanwhile make rows pass in turn.
-        const bool is_alone = !context_.in_turn && context_.ctes.empty() && !node_.has_returning;
+        const bool is_alone = !context_.in_turn && context_.ctes.empty() && !node_.has_returning &&
+                              !triggers_.fires_before(Change::kInsert);
         if (is_alone && !updates) writer_.begin_load();
         TRY(child_->run(sink));
         TRY(writer_.end_load());
@@ -58,7 +59,7 @@ class InsertOperator final : public Operator, ModifyBase {
             if (op.node_.conflict != ConflictClause::Action::kNone)
                 return op.insert_or_resolve(rows, target);
             if (!op.triggers_.fires_before(Change::kInsert)) return op.insert(rows, target);
-            for (std::size_t row = 0; row < rows.size; ++row) {
+            for (std::size_t row = TRY(op.insert_quietly(rows, target)); row < rows.size; ++row) {
                 TRY(op.context_.eval.check_interrupts());
                 Chunk one = row_at(rows, row);
                 TRY(op.insert(one, target));
@@ -71,6 +72,20 @@ class InsertOperator final : public Operator, ModifyBase {
 
     Result<bool> insert(Chunk& rows, PushTarget& target) {
         if (!TRY(admit(Change::kInsert, nullptr, &rows))) return true;
+        return write(rows, target);
+    }
+
+    /// The first rows, as far as their triggers are quiet; gives how many these are.
+    Result<std::size_t> insert_quietly(const Chunk& proposed, PushTarget& target) {
+        if (!triggers_.may_be_quiet(proposed.size)) return std::size_t{0};
+        Chunk rows = triggers_.before_quietly(Change::kInsert, nullptr, proposed);
+        if (rows.size == 0) return rows.size;
+        TRY(check_rows(Change::kInsert, rows));
+        TRY(write(rows, target));
+        return rows.size;
+    }
+
+    Result<bool> write(const Chunk& rows, PushTarget& target) {
         TRY(writer_.insert(rows));
         TRY(note(Change::kInsert, nullptr, &rows));
         return push_returning(rows, nullptr, target);
@@ -134,6 +149,7 @@ class InsertOperator final : public Operator, ModifyBase {
         LatestVersion latest = TRY(context_.transaction.latest(conflict.row_key, buffer_));
         if (!latest.exists())
             return Error(SqlState::kIndexCorrupted, "a unique index points to a missing row");
+        const CommandId seen_at = context_.transaction.command();
         bool ours = latest.source == LatestVersion::Source::kOwn &&
                     latest.command == context_.transaction.command();
         if (ours || !touched_.insert(conflict.row_key).inserted) {
@@ -159,7 +175,8 @@ class InsertOperator final : public Operator, ModifyBase {
             changed.columns[node_.conflict_assignments[i].first] =
                 TRY(assignments_[i]->evaluate(both));
         }
-        if (!TRY(admit(Change::kUpdate, &existing, &changed))) return {};
+        if (!TRY(admit_change(Change::kUpdate, conflict.row_key, seen_at, existing, &changed)))
+            return {};
         TRY(update_row(conflict.row_key, existing, changed, 0, keys_));
         TRY(note(Change::kUpdate, &existing, &changed));
         // Who locked the row first is still in it, as clients expect that tell the two apart.

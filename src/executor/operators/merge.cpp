@@ -199,6 +199,7 @@ class MergeOperator final : public Operator, ModifyBase {
             if (!changed_.insert(seen.at(clause.rows[at]).as<std::string_view>()).inserted)
                 return merged_twice();
             const auto key = clause.row_keys.at(at).as<std::string_view>();
+            TRY(check_untouched(key, command_, {}));
             if (clause.kind == Kind::kUpdate) {
                 TRY(update_row(key, clause.before, clause.after, at, clause.keys));
             } else {
@@ -223,11 +224,12 @@ class MergeOperator final : public Operator, ModifyBase {
             if (clause.kind != Kind::kDelete) after = row_at(clause.after, at);
             Chunk* const old_row = has_before ? &before : nullptr;
             Chunk* const new_row = clause.kind != Kind::kDelete ? &after : nullptr;
-            if (!TRY(admit(operation, old_row, new_row))) continue;
             if (clause.kind == Kind::kInsert) {
+                if (!TRY(admit(operation, nullptr, new_row))) continue;
                 TRY(writer_.insert(after));
             } else {
                 const auto key = clause.row_keys.at(at).as<std::string_view>();
+                if (!TRY(admit_change(operation, key, command_, before, new_row))) continue;
                 TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
                 TRY(clause.kind == Kind::kUpdate ? writer_.update(key, before, after, 0)
                                                  : writer_.erase(key, before, 0));

@@ -25,6 +25,29 @@ Result<bool> ModifyBase::admit(Triggers::Operation operation, const Chunk* befor
     return true;
 }
 
+Result<bool> ModifyBase::admit_change(Triggers::Operation operation, std::string_view key,
+                                      CommandId seen_at, const Chunk& before, Chunk* after) {
+    if (triggers_.fires_before(operation)) TRY(check_untouched(key, seen_at, "updated"));
+    if (!TRY(admit(operation, &before, after))) return false;
+    TRY(check_untouched(key, seen_at, after ? "updated" : "deleted"));
+    return true;
+}
+
+Status ModifyBase::check_untouched(std::string_view key, CommandId seen_at,
+                                   std::string_view change) {
+    if (context_.transaction.command() <= seen_at) [[likely]]
+        return {};
+    const LatestVersion latest = TRY(context_.transaction.latest(key, latest_));
+    if (latest.source != LatestVersion::Source::kOwn || latest.command <= seen_at) return {};
+    return error(SqlState::kTriggeredDataChangeViolation,
+                 "tuple to be {} was already modified by an operation triggered by the current "
+                 "command",
+                 modify_.kind == PlanKind::kMerge ? "updated or deleted" : change)
+        .hint(
+            "Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to "
+            "other rows.");
+}
+
 Status ModifyBase::note(Triggers::Operation operation, const Chunk* before, const Chunk* after) {
     if (after) TRY(checks_.check(RowCheck::Kind::kViewOption, operation, *after));
     if (operation == Change::kInsert) TRY(foreign_keys_.inserted(*after));

@@ -20,6 +20,12 @@ class ModifyBase {
     /// Before a row is written: BEFORE triggers, which may change it (then `after` has one row), then
     /// check_rows(). False: the row is left out.
     Result<bool> admit(Triggers::Operation operation, const Chunk* before, Chunk* after);
+    /// The same for the row of the key, which the statement has seen as of the command `seen_at`.
+    /// 27000: a trigger or function has changed it since, and what that did would be lost.
+    Result<bool> admit_change(Triggers::Operation operation, std::string_view key,
+                              CommandId seen_at, const Chunk& before, Chunk* after);
+    /// 27000 likewise. `change`: "updated", "deleted"
+    Status check_untouched(std::string_view key, CommandId seen_at, std::string_view change);
     /// Behind it: notes what foreign keys and AFTER triggers are to be told at the statement's end.
     Status note(Triggers::Operation operation, const Chunk* before, const Chunk* after);
     /// Runs the child between the triggers of the statement.
@@ -42,6 +48,7 @@ class ModifyBase {
     ForeignKeyWatch foreign_keys_;
     Triggers triggers_;
     const RowChecks checks_;
+    const CommandId command_ = context_.snapshot.visible_before;
     std::int32_t deleter_ = 0;  // what xmax of a written row is
     const RowPace pace_{true, context_};
 
@@ -50,6 +57,7 @@ class ModifyBase {
     std::vector<Vector> system_columns();
 
     std::vector<WrittenRow> written_;  // as long as RETURNING wants system columns
+    RowBuffer latest_;
     std::vector<EvaluatorPtr> generated_;
     std::vector<EvaluatorPtr> returning_;
 };

@@ -34,14 +34,16 @@ class UpdateOperator final : public Operator, ModifyBase {
         struct Sink final : RowSink {
             Sink(UpdateOperator& op, PushTarget& to) : op(op), target(to) {}
             Result<bool> push(Chunk& chunk) override {
-                return op.pace_.each_part(chunk, *this, [this](Chunk& part) { return update(part); });
+                return op.pace_.each_part(chunk, *this,
+                                          [this](Chunk& part) { return update(part); });
             }
             Result<bool> update(Chunk& chunk) {
                 TRY(op.locker_.lock(chunk, true, op.strengths_for(chunk)));
                 if (!op.triggers_.fires_before(Change::kUpdate)) return op.update(chunk, target);
-                for (std::size_t row = 0; row < chunk.size; ++row) {
-                    Chunk one = row_at(chunk, row);
-                    TRY(op.update(one, target));
+                for (std::size_t row = TRY(op.update_quietly(chunk, target)); row < chunk.size;
+                     ++row) {
+                    TRY(op.context_.eval.check_interrupts());
+                    TRY(op.update_one(row_at(chunk, row), target));
                 }
                 return true;
             }
@@ -52,14 +54,51 @@ class UpdateOperator final : public Operator, ModifyBase {
     }
 
   private:
-    Result<bool> update(Chunk& chunk, PushTarget& target) {
+    Result<Chunk> assigned(const Chunk& chunk, Chunk rows) {
+        for (std::size_t i = 0; i < assignments_.size(); ++i)
+            rows.columns[node_.assignments[i].first] = TRY(assignments_[i]->evaluate(chunk));
+        return rows;
+    }
+
+    Result<bool> update(const Chunk& chunk, PushTarget& target) {
         if (chunk.size == 0) return true;
-        Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
-        Chunk new_rows = old_rows;
-        for (std::size_t i = 0; i < assignments_.size(); ++i) {
-            new_rows.columns[node_.assignments[i].first] = TRY(assignments_[i]->evaluate(chunk));
-        }
-        if (!TRY(admit(Change::kUpdate, &old_rows, &new_rows))) return true;
+        const Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
+        return check_and_write(chunk, old_rows, TRY(assigned(chunk, old_rows)), target);
+    }
+
+    Result<bool> update_one(const Chunk& one, PushTarget& target) {
+        const Chunk old_row = old_rows_of(one, node_.mark, node_.row);
+        Chunk new_row = TRY(assigned(one, old_row));
+        const auto key = one.columns[node_.mark.row_key_slot].at(0).as<std::string_view>();
+        if (!TRY(admit_change(Change::kUpdate, key, command_, old_row, &new_row))) return true;
+        return write(one, old_row, new_row, target);
+    }
+
+    /// The first rows, as far as their triggers are quiet; gives how many these are.
+    Result<std::size_t> update_quietly(const Chunk& chunk, PushTarget& target) {
+        if (!triggers_.may_be_quiet(chunk.size)) return std::size_t{0};
+        const Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
+        Result<Chunk> proposed = assigned(chunk, old_rows);
+        if (!proposed.ok()) return std::size_t{0};  // it fails again in its turn
+        const Chunk rows = triggers_.before_quietly(Change::kUpdate, &old_rows, *proposed);
+        if (rows.size > 0)
+            TRY(check_and_write(rows_between(chunk, 0, rows.size),
+                                rows_between(old_rows, 0, rows.size), rows, target));
+        return rows.size;
+    }
+
+    Result<bool> check_and_write(const Chunk& chunk, const Chunk& old_rows, Chunk new_rows,
+                                 PushTarget& target) {
+        TRY(checks_.check(RowCheck::Kind::kPolicyOfOldRow, Change::kUpdate, old_rows));
+        TRY(check_rows(Change::kUpdate, new_rows));
+        const VectorView keys = chunk.columns[node_.mark.row_key_slot].view();
+        for (std::size_t row = 0; row < chunk.size; ++row)
+            TRY(check_untouched(keys.get<std::string_view>(row), command_, "updated"));
+        return write(chunk, old_rows, new_rows, target);
+    }
+
+    Result<bool> write(const Chunk& chunk, const Chunk& old_rows, const Chunk& new_rows,
+                       PushTarget& target) {
         const Vector& keys = chunk.columns[node_.mark.row_key_slot];
         lock_entries_ahead(new_rows, keys);
         for (std::size_t row = 0; row < chunk.size; ++row)
@@ -126,10 +165,13 @@ class DeleteOperator final : public Operator, ModifyBase {
     Result<bool> erase(Chunk& chunk, PushTarget& target) {
         if (chunk.size == 0) return true;
         Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
-        if (!TRY(admit(Change::kDelete, &old_rows, nullptr))) return true;
         const Vector& keys = chunk.columns[node_.mark.row_key_slot];
+        auto key = [&](std::size_t row) { return keys.at(row).as<std::string_view>(); };
+        // Where triggers may leave one out, there is no other.
+        if (!TRY(admit_change(Change::kDelete, key(0), command_, old_rows, nullptr))) return true;
         for (std::size_t row = 0; row < chunk.size; ++row) {
-            TRY(writer_.erase(keys.at(row).as<std::string_view>(), old_rows, row));
+            if (row > 0) TRY(check_untouched(key(row), command_, "deleted"));
+            TRY(writer_.erase(key(row), old_rows, row));
         }
         TRY(note(Change::kDelete, &old_rows, nullptr));
         return push_returning(old_rows, &chunk, target);

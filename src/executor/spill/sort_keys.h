@@ -18,7 +18,7 @@ struct SortEntry {
 
     static std::uint64_t head_of(std::string_view key) {
         char bytes[8] = {};
-        std::memcpy(bytes, key.data(), std::min<std::size_t>(8, key.size()));
+        key.copy(bytes, sizeof bytes);
         std::uint64_t head = 0;
         std::memcpy(&head, bytes, 8);
         return __builtin_bswap64(head);

@@ -1,3 +1,4 @@
+#include "executor/statements/authorize.h"
 #include "executor/statements/definitions.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
@@ -160,6 +161,7 @@ class AggregateMaker {
 
     Status read_state(const std::string& prefix, AggregateMethod& method) {
         method.state = TRY(option_type(*option(prefix + "stype"), context_));
+        TRY(require_usage(method.state, context_));
         const TypeInfo& type = type_info(method.state);
         if (type.name == "internal")
             return not_supported("an aggregate whose state is of type internal");

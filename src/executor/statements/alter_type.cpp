@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "executor/statements/alter_identity.h"
+#include "executor/statements/authorize.h"
 #include "executor/statements/column_readers.h"
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/referencing.h"
@@ -25,6 +26,7 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
     ParameterTypes parameters({}, false);
     Binder binder(environment, parameters);
     Type type = TRY(binder.bind_type_name(*command.definition->type));
+    TRY(require_usage(type.oid, context_));
     ExprPtr value;
     if (command.expr && column->generated)
         return error(SqlState::kInvalidColumnDefinition,
@@ -70,6 +72,15 @@ Status TableAlteration::check_nothing_reads(const ColumnDescriptor& column) {
                      "cannot alter type of a column used by a view or rule")
             .detail(fmt::format("rule _RETURN on {} depends on column \"{}\"",
                                 DropPlan(context_).describe(*view), column.name));
+    }
+    for (const auto& [oid, routine] : context_.catalog().routines()) {
+        const FunctionDescriptor& function = routine->descriptor;
+        if (std::ranges::count(function.depends_on, ObjectUse{table_->oid, column.number}) == 0)
+            continue;
+        return Error(SqlState::kFeatureNotSupported,
+                     "cannot alter type of a column used by a function or procedure")
+            .detail(fmt::format("{} depends on column \"{}\"", object_of(function, context_).text(),
+                                column.name));
     }
     for (const PolicyDescriptor& policy : table_->policies) {
         if (std::ranges::find(policy.depends_on, ObjectUse{table_->oid, column.number}) ==

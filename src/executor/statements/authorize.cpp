@@ -98,9 +98,8 @@ void change_owner(std::optional<Acl>& acl, Oid before, Oid after) {
 Status require_usage(Oid type, StatementContext& context) {
     if (authority_of(context).may_use_type(context.current_role(), type)) return {};
     const TypeInfo& info = type_info(type);
-    const bool is_array = info.kind == 'b' && info.element != kInvalidOid;
     return error(SqlState::kInsufficientPrivilege, "permission denied for type {}",
-                 format_type({is_array ? info.element : type}));
+                 format_type({info.is_array() ? info.element : type}));
 }
 
 }  // namespace aerolith

@@ -13,8 +13,7 @@ Error wrong_cast(std::string message) {
 }
 
 Oid owner_of_type(Oid type, const Catalog& catalog) {
-    if (const TypeInfo& info = type_info(type); info.category == 'A' && info.kind == 'b')
-        type = info.element;
+    if (const TypeInfo& info = type_info(type); info.is_array()) type = info.element;
     if (const TypePtr own = catalog.types().find(type)) return own->owner;
     const RelationPtr table = catalog.relation_of_type(type);
     return table ? table->owner : kBootstrapRole;
@@ -107,6 +106,7 @@ Status require_owner_of_cast(const CastSpec& cast, StatementContext& context) {
 Result<std::string> execute_create_cast(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateCastStatement>();
     const std::vector<Oid> types = TRY(types_named(statement.types.argument_types, context));
+    for (Oid type : types) TRY(require_usage(type, context));
     const TypeInfo &source = type_info(types[0]), &target = type_info(types[1]);
     for (const auto& [type, word] : {std::pair(&source, "source"), std::pair(&target, "target")})
         if (type->kind == 'p')

@@ -1,11 +1,13 @@
 #include "parser/ast/database.h"
 
+#include "catalog/system_domains.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/large_object.h"
 #include "executor/statements/objects.h"
 #include "executor/statements/required_version.h"
+#include "executor/statements/stored_settings.h"
 #include "txn/cluster_node.h"
 #include "txn/prepared/prepared_transaction.h"
 #include "types/text/utf8.h"
@@ -23,19 +25,6 @@ Status require_database_creator(StatementContext& context) {
     const RoleDescriptor* self = context.catalog().role(context.current_role());
     if (self && (self->superuser || self->create_database)) return {};
     return Error(SqlState::kInsufficientPrivilege, "permission denied to create database");
-}
-
-void change_setting(std::vector<std::string>& settings, const SettingChange& change) {
-    const std::string start = change.name + "=";
-    const auto found = std::ranges::find_if(
-        settings, [&](const std::string& setting) { return setting.starts_with(start); });
-    if (!change.value) {
-        if (found != settings.end()) settings.erase(found);
-    } else if (found != settings.end()) {
-        *found = start + *change.value;
-    } else {
-        settings.push_back(start + *change.value);
-    }
 }
 
 /// What ALTER DATABASE can change, too; false: another option.
@@ -144,10 +133,7 @@ Result<std::string> execute_alter_database(const ast::Statement& syntax,
         return std::string("ALTER DATABASE");
     }
     TRY(require_version(2, "settings of databases", context));
-    if (statement.set->set_kind == ast::SetKind::kResetAll)
-        changed.settings.clear();
-    else
-        change_setting(changed.settings, TRY(context.read_setting(*statement.set)));
+    TRY(change_settings(changed.settings, *statement.set, context));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     return std::string("ALTER DATABASE");
@@ -188,7 +174,9 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
     for (const auto& [relation_oid, relation] : contents->relations())
         TRY(erase_relation(*relation, inside, context));
     std::vector<SchemaObject> made;
-    contents->for_each_object([&](const auto& each) { made.push_back(object_of(each, context)); });
+    contents->for_each_object([&](const auto& each) {
+        if (!is_system_domain(each.oid)) made.push_back(object_of(each, context));
+    });
     for (const SchemaObject& object : made) TRY(erase_object(object, inside));
     LargeObjectStore objects(context, oid);
     TRY(objects.for_each(
@@ -197,6 +185,7 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
         TRY(inside.release_name(ObjectClass::kSchema, kInvalidOid, schema->name));
         TRY(inside.erase(ObjectClass::kSchema, schema_oid));
     }
+    TRY(forget_role_settings(oid, context));
     TRY(context.store().release_name(ObjectClass::kDatabase, kInvalidOid, statement.name));
     TRY(context.store().erase(ObjectClass::kDatabase, oid));
     TRY(context.catalog_changed());

@@ -15,6 +15,20 @@ namespace aerolith {
 
 namespace {
 
+class ActingAs {
+  public:
+    ActingAs(Oid role, StatementContext& context)
+        : context_(context), before_(context.current_role()) {
+        context_.become(role);
+    }
+    ~ActingAs() { context_.become(before_); }
+    ActingAs(const ActingAs&) = delete;
+
+  private:
+    StatementContext& context_;
+    const Oid before_;
+};
+
 /// Stands for a foreign key among the parts of its table.
 std::int16_t foreign_key_part(std::size_t position) {
     return static_cast<std::int16_t>(-1 - static_cast<std::int16_t>(position));
@@ -54,6 +68,12 @@ std::string DropPlan::describe(const RelationDescriptor& relation) const {
 
 void DropPlan::find_readers(Oid relation, std::int16_t column, const std::string& on,
                             std::vector<Item>& found) const {
+    for (const auto& [oid, routine] : context_.catalog().routines()) {
+        if (std::ranges::count(routine->descriptor.depends_on, ObjectUse{relation, column}) == 0)
+            continue;
+        SchemaObject user = object_of(routine->descriptor, context_);
+        found.push_back({nullptr, 0, oid, false, user.text(), on, std::move(user)});
+    }
     for (const auto& [oid, candidate] : context_.catalog().relations()) {
         if (candidate->reads(relation, column))
             found.push_back({candidate, 0, oid, false, describe(*candidate), on});
@@ -440,6 +460,9 @@ Status DropPlan::execute_parts() {
             continue;
         const std::vector<RawStatement> parsed = TRY(Parser().parse(item.removal));
         const ast::Statement& statement = *parsed[0].statement;
+        // CASCADE needs no right to what it takes along.
+        const ActingAs owner(item.relation ? item.relation->owner : context_.current_role(),
+                             context_);
         TRY(find_utility(statement.kind)(statement, context_));
     }
     for (const Item& item : items_)

@@ -59,6 +59,9 @@ Result<std::string> execute_reindex(const ast::Statement& statement, StatementCo
 Result<std::string> execute_vacuum(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_checkpoint(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_create_role(const ast::Statement& statement, StatementContext& context);
+Result<std::string> execute_alter_role_set(const ast::Statement& statement,
+                                           StatementContext& context);
+Status rename_role(std::string_view name, std::string_view new_name, StatementContext& context);
 Result<std::string> execute_alter_role(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_drop_role(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_create_database(const ast::Statement& statement,

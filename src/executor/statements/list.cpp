@@ -43,6 +43,7 @@ constexpr UtilityEntry kUtilities[] = {
     {ast::StatementKind::kCheckpoint, execute_checkpoint},
     {ast::StatementKind::kCreateRole, execute_create_role},
     {ast::StatementKind::kAlterRole, execute_alter_role},
+    {ast::StatementKind::kAlterRoleSet, execute_alter_role_set},
     {ast::StatementKind::kDropRole, execute_drop_role},
     {ast::StatementKind::kOwned, execute_owned},
     {ast::StatementKind::kCreateDatabase, execute_create_database},

@@ -163,6 +163,10 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
         TRY(rename_schema(statement, context));
         return alter_tag(statement.object_type);
     }
+    if (statement.object_type == ast::ObjectType::kRole) {
+        TRY(rename_role(statement.object.name.base(), statement.new_name, context));
+        return std::string("ALTER ROLE");
+    }
     if (is_schema_object(statement.object_type)) {
         const SchemaObject object =
             TRY(get_object(statement.object_type, statement.object, context));

@@ -71,6 +71,12 @@ Result<std::vector<std::string>> objects_of(Oid role, StatementContext& context)
     return lines;
 }
 
+Status check_not_reserved(std::string_view name) {
+    if (!name.starts_with("pg_")) return {};
+    return error(SqlState::kReservedName, "role name \"{}\" is reserved", name)
+        .detail("Role names starting with \"pg_\" are reserved.");
+}
+
 bool names_members(const ast::RoleOption& entry) {
     return entry.option.name == "rolemembers" || entry.option.name == "adminmembers";
 }
@@ -152,10 +158,7 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
 Result<std::string> execute_create_role(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateRoleStatement>();
     TRY(check_may_create(statement.options, context));
-    if (statement.name.starts_with("pg_")) {
-        return error(SqlState::kReservedName, "role name \"{}\" is reserved", statement.name)
-            .detail("Role names starting with \"pg_\" are reserved.");
-    }
+    TRY(check_not_reserved(statement.name));
     RoleDescriptor role;
     role.name = statement.name;
     role.can_login = statement.type == ast::CreateRoleStatement::Type::kUser;
@@ -181,6 +184,29 @@ Result<std::string> execute_alter_role(const ast::Statement& syntax, StatementCo
     TRY(context.catalog_changed());
     TRY(change_members(changed.name, statement.options, statement.action > 0, context));
     return std::string("ALTER ROLE");
+}
+
+Status rename_role(std::string_view name, std::string_view new_name, StatementContext& context) {
+    const RoleDescriptor* found = context.catalog().find_role(name);
+    if (!found) return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", name);
+    RoleDescriptor role = *found;
+    if (role.oid == context.session_role() || role.oid == context.current_role())
+        return error(SqlState::kFeatureNotSupported, "{} user cannot be renamed",
+                     role.oid == context.session_role() ? "session" : "current");
+    if (role.oid == kBootstrapRole) return not_supported("renaming the first superuser");
+    if (new_name == "public" || new_name == "none")
+        return error(SqlState::kReservedName, "role name \"{}\" is reserved", new_name);
+    TRY(check_not_reserved(name));
+    TRY(check_not_reserved(new_name));
+    if (!TRY(context.store().claim_name(ObjectClass::kRole, kInvalidOid, new_name, role.oid)))
+        return error(SqlState::kDuplicateObject, "role \"{}\" already exists", new_name);
+    if (role.superuser && !authority_of(context).is_superuser(context.current_role()))
+        return Error(SqlState::kInsufficientPrivilege, "must be superuser to rename superusers");
+    TRY(require_role_creator(context, "rename"));
+    TRY(context.store().release_name(ObjectClass::kRole, kInvalidOid, role.name));
+    role.name = new_name;
+    TRY(context.store().put(role));
+    return context.catalog_changed();
 }
 
 Result<std::string> execute_drop_role(const ast::Statement& syntax, StatementContext& context) {

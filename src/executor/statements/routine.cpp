@@ -7,7 +7,9 @@
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
 #include "executor/statements/stored_expressions.h"
+#include "executor/statements/stored_settings.h"
 #include "planner/bind/polymorphic.h"
+#include "planner/deparse/body_uses.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
 
@@ -128,10 +130,12 @@ class RoutineMaker {
         if (parameter.default_value) {
             if (!made.is_input()) return invalid("only input parameters can have default values");
             const bool is_fixed = type.kind != 'p';
-            made.default_sql =
+            const StoredSql stored =
                 TRY(print_stored(*parameter.default_value, nullptr, ExprPlace::kDefault, context_,
-                                 is_fixed ? Type{made.type} : Type{}))
-                    .text;
+                                 is_fixed ? Type{made.type} : Type{}));
+            made.default_sql = stored.text;
+            function_.depends_on.insert(function_.depends_on.end(), stored.uses.begin(),
+                                        stored.uses.end());
         } else if (made.is_input()) {
             for (const FunctionParameter& before : function_.parameters)
                 if (before.is_input() && !before.default_sql.empty())
@@ -242,6 +246,15 @@ Status check_replaced(const FunctionDescriptor& before, const FunctionDescriptor
     return {};
 }
 
+Status put_uses_of_body(FunctionDescriptor function, StatementContext& context) {
+    std::set<ObjectUse> uses = TRY(uses_of_body(function, context.bind_environment()));
+    uses.insert(function.depends_on.begin(), function.depends_on.end());
+    uses.erase({function.oid, 0});
+    function.depends_on.assign(uses.begin(), uses.end());
+    TRY(context.store().put(function));
+    return context.catalog_changed();
+}
+
 }  // namespace
 
 std::string routine_key(const FunctionDescriptor& function) {
@@ -296,18 +309,8 @@ Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor
                              "parameter \"parallel\" must be SAFE, RESTRICTED, or UNSAFE");
             function.parallel = option.text[0];
             return {};
-        case OptionKind::kSetting: {
-            if (option.set->set_kind == ast::SetKind::kResetAll) {
-                function.settings.clear();
-                return {};
-            }
-            const SettingChange change = TRY(context.read_setting(*option.set));
-            std::erase_if(function.settings, [&](const std::string& setting) {
-                return setting.starts_with(change.name + "=");
-            });
-            if (change.value) function.settings.push_back(change.name + "=" + *change.value);
-            return {};
-        }
+        case OptionKind::kSetting:
+            return change_settings(function.settings, *option.set, context);
         case OptionKind::kTransform:
             return not_supported("TRANSFORM");
         case OptionKind::kWindow:
@@ -326,6 +329,9 @@ Result<std::vector<FunctionParameter>> make_parameters(ast::List<ast::RoutinePar
 }
 
 Status put_routine(FunctionDescriptor& function, bool replace, StatementContext& context) {
+    for (const FunctionParameter& parameter : function.parameters)
+        TRY(require_usage(parameter.type, context));
+    TRY(require_usage(function.result, context));
     function.owner = context.current_role();
     function.acl = initial_acl(AclKind::kFunction, function.owner, function.schema, context);
     RoutinePtr replaced;
@@ -364,6 +370,7 @@ Result<std::string> execute_create_routine(const ast::Statement& syntax,
     // Its body may call itself.
     if (Status checked = context.check_routine(function); !checked.ok())
         return in_statement(checked.take_error(), function.body, statement.body_location);
+    if (function.has_standard_body) TRY(put_uses_of_body(function, context));
     return std::string(statement.is_procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION");
 }
 

@@ -77,6 +77,8 @@ class StatementContext {
     virtual void forget_sequence_on_commit(Oid sequence, std::uint32_t generation) = 0;
     /// Fails as the statement would; changes nothing in this session.
     virtual Result<SettingChange> read_setting(const ast::SetStatement& statement) = 0;
+    /// CURRENT_USER, until it is called again.
+    virtual void become(Oid role) = 0;
     /// Sessions connected to a database.
     virtual int sessions_in(Oid database) = 0;
 

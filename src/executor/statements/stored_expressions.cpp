@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include "catalog/system_domains.h"
 
 namespace aerolith {
 namespace {
@@ -99,6 +100,7 @@ class Reprinter {
             if (changed) TRY(context_.store().put(function));
         }
         for (const auto& [oid, current] : catalog.types()) {
+            if (is_system_domain(oid)) continue;
             TypeDescriptor type = *current;
             const RelationDescriptor value = domain_row(type.base);
             bool changed =

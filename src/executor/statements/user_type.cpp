@@ -44,7 +44,9 @@ Result<std::string> put_new_type(TypeDescriptor type, const ast::ObjectName& nam
 Result<Type> type_named(const ast::TypeName& name, StatementContext& context) {
     BindEnvironment environment = context.bind_environment();
     ParameterTypes parameters;
-    return Binder(environment, parameters).bind_type_name(name);
+    const Type type = TRY(Binder(environment, parameters).bind_type_name(name));
+    TRY(require_usage(type.oid, context));
+    return type;
 }
 
 Result<ColumnDescriptor> attribute_of(const ast::ColumnDefinition& definition, std::size_t position,

@@ -8,12 +8,6 @@ namespace {
 
 constexpr std::uint32_t kFirstTransitionTable = 1u << 30;
 
-std::vector<Value> row_of(const Chunk& rows, std::size_t at) {
-    std::vector<Value> row;
-    for (const Vector& column : rows.columns) row.push_back(column.value(at));
-    return row;
-}
-
 }  // namespace
 
 class SpooledRows final : public WithRows {
@@ -35,6 +29,12 @@ struct TransitionRows {
         : before(types, context), after(types, context) {}
     SpooledRows before, after;
 };
+
+std::vector<Value> row_of(const Chunk& rows, std::size_t at) {
+    std::vector<Value> row;
+    for (const Vector& column : rows.columns) row.push_back(column.value(at));
+    return row;
+}
 
 std::string_view operation_name(std::uint8_t operation) {
     return operation == TriggerDescriptor::kInsert   ? "INSERT"
@@ -74,14 +74,31 @@ bool Triggers::fires_before(Operation operation) const {
     });
 }
 
-Result<bool> Triggers::before_row(Operation operation, const Chunk* before, Chunk* after) {
-    std::vector<Value> old_row, new_row;
-    if (before) old_row = row_of(*before, 0);
-    if (after) new_row = row_of(*after, 0);
+TriggerCall Triggers::call_for(Operation operation) const {
     TriggerCall call;
     call.table = table_;
     call.operation = operation_name(operation);
     call.fields = trigger_fields(*table_, row_);
+    return call;
+}
+
+Chunk Triggers::before_quietly(Operation operation, const Chunk* before, const Chunk& after) {
+    TriggerCall call = call_for(operation);
+    Chunk rows = after;
+    for (const TriggerDescriptor* trigger : triggers_) {
+        if (rows.size == 0 || !fires(*trigger, 'b', true, operation)) continue;
+        call.trigger = trigger;
+        rows = context_.internal->fire_quietly(call, before, rows);
+    }
+    is_quiet_ = rows.size == after.size;
+    return rows;
+}
+
+Result<bool> Triggers::before_row(Operation operation, const Chunk* before, Chunk* after) {
+    std::vector<Value> old_row, new_row;
+    if (before) old_row = row_of(*before, 0);
+    if (after) new_row = row_of(*after, 0);
+    TriggerCall call = call_for(operation);
     call.old_row = before ? &old_row : nullptr;
     call.new_row = after ? &new_row : nullptr;
     for (const TriggerDescriptor* trigger : triggers_) {
@@ -141,11 +158,8 @@ Status Triggers::after_rows(Operation operation, const Chunk* before, const Chun
 Status Triggers::before_statement(Operation operation) {
     for (const TriggerDescriptor* trigger : triggers_) {
         if (!fires(*trigger, 'b', false, operation)) continue;
-        TriggerCall call;
-        call.table = table_;
+        TriggerCall call = call_for(operation);
         call.trigger = trigger;
-        call.operation = operation_name(operation);
-        call.fields = trigger_fields(*table_, row_);
         TRY(context_.internal->fire(call));
     }
     return {};

@@ -36,6 +36,12 @@ class Triggers {
     bool fires_before(Operation operation) const;
     /// BEFORE EACH ROW of the only row of the chunks; may change `after`. False: it is left out.
     Result<bool> before_row(Operation operation, const Chunk* before, Chunk* after);
+    /// Whether before_quietly() is worth a try with so many rows.
+    bool may_be_quiet(std::size_t rows) const { return rows > 1 && is_quiet_; }
+    /// BEFORE EACH ROW of many rows at once: the first of them as the triggers want them, as far as
+    /// those are *quiet*, which is to compute a row and do nothing else. Nobody can tell then that
+    /// the rows before were not written yet. The others have to be given to before_row().
+    Chunk before_quietly(Operation operation, const Chunk* before, const Chunk& after);
     /// AFTER EACH ROW, once the statement has ended.
     Status after_rows(Operation operation, const Chunk* before, const Chunk* after);
     /// FOR EACH STATEMENT
@@ -45,6 +51,7 @@ class Triggers {
   private:
     bool fires(const TriggerDescriptor& trigger, char timing, bool each_row,
                Operation operation) const;
+    TriggerCall call_for(Operation operation) const;
     std::shared_ptr<TransitionRows> transition_rows(Operation operation);
 
     RelationPtr table_;
@@ -52,10 +59,12 @@ class Triggers {
     ExecContext& context_;
     std::vector<const TriggerDescriptor*> triggers_;  // that are awake
     std::vector<std::int16_t> updated_;
+    bool is_quiet_ = true;  // so far
     std::map<Operation, std::shared_ptr<TransitionRows>> rows_;
 };
 
 const TriggerDescriptor& trigger_of(const TriggerEvent& event);
+std::vector<Value> row_of(const Chunk& rows, std::size_t at);
 std::string_view operation_name(std::uint8_t operation);
 std::vector<RowTypeField> trigger_fields(const RelationDescriptor& table,
                                          const std::vector<std::int16_t>& row);

@@ -178,7 +178,7 @@ Result<Value> populate_row(AnyJson object, std::span<const RowTypeField> fields,
 
 Status check_domains(const Value& value, EvalContext& context) {
     const Oid type = value.type().oid;
-    if (type < kFirstUserOid || type_info(type).kind == 'e') return {};
+    if (type < kFirstCatalogType || type_info(type).kind == 'e') return {};
     return context.check_domain(type, Vector::constant(value), 1);
 }
 

@@ -152,7 +152,7 @@ class JsonQueryCall {
         return set_text(truth ? "true" : "false");
     }
     Status set_text(Bytes text) {
-        if (type_.oid >= kFirstUserOid || !info_.parse)
+        if (type_.oid >= kFirstCatalogType || !info_.parse)
             return set(TRY(value_of_text(text, type_, format())));
         parsed_.clear();
         const Datum datum = TRY(info_.parse(text, type_.typmod, format(), parsed_));

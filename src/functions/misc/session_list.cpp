@@ -140,7 +140,7 @@ Status count_nulls(EvalContext&, std::span<const Vector> arguments, std::size_t 
 
 std::string shown_type_name(EvalContext& context, Type type) {
     if (type.oid == kInvalidOid) return "-";
-    ObjectNames* names = type.oid < kFirstUserOid ? nullptr : ObjectNames::of(context.format());
+    ObjectNames* names = type.oid < kFirstCatalogType ? nullptr : ObjectNames::of(context.format());
     if (!names) return find_type(type.oid) ? format_type(type) : "???";
     const std::string name = names->name_of(type_oid::kRegtype, type.oid);
     return name.empty() ? "???" : name;

@@ -17,9 +17,9 @@ enum class RecordOrder : std::uint8_t {
     kGreaterEqual
 };
 
-template <RecordOrder kOrder>
+template <RecordOrder kOrder, RecordComparison kBy = RecordComparison::kValues>
 Result<bool> order_records(std::string_view left, std::string_view right) {
-    int order = TRY(compare_records(left, right));
+    int order = TRY(compare_records(left, right, kBy));
     switch (kOrder) {
         case RecordOrder::kEqual:
             return order == 0;
@@ -73,6 +73,18 @@ constexpr FunctionSpec kRecordFunctions[] = {
     internal(2986, "record_ge(record, record) -> boolean",
              vectorise<order_records<RecordOrder::kGreaterEqual>>),
     internal(2987, "btrecordcmp(record, record) -> integer", vectorise<compare_record_values>),
+    internal(3181, "record_image_eq(record, record) -> boolean",
+             vectorise<order_records<RecordOrder::kEqual, RecordComparison::kImages>>),
+    internal(3182, "record_image_ne(record, record) -> boolean",
+             vectorise<order_records<RecordOrder::kNotEqual, RecordComparison::kImages>>),
+    internal(3183, "record_image_lt(record, record) -> boolean",
+             vectorise<order_records<RecordOrder::kLess, RecordComparison::kImages>>),
+    internal(3184, "record_image_gt(record, record) -> boolean",
+             vectorise<order_records<RecordOrder::kGreater, RecordComparison::kImages>>),
+    internal(3185, "record_image_le(record, record) -> boolean",
+             vectorise<order_records<RecordOrder::kLessEqual, RecordComparison::kImages>>),
+    internal(3186, "record_image_ge(record, record) -> boolean",
+             vectorise<order_records<RecordOrder::kGreaterEqual, RecordComparison::kImages>>),
     by_format(function(3155, "row_to_json(record) -> json", row_to_json, "A row as a JSON object.",
                        {"SELECT row_to_json(row(1, 'foo'))", "{\"f1\":1,\"f2\":\"foo\"}"})),
     by_format(function(3156, "row_to_json(record, boolean) -> json", row_to_json,

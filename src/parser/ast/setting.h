@@ -53,6 +53,10 @@ struct SetStatement : StatementOf<StatementKind::kSet> {
     TransactionModes modes;
 };
 
+struct AlterSystemStatement : StatementOf<StatementKind::kAlterSystem> {
+    const SetStatement* set = nullptr;
+};
+
 struct ShowStatement : StatementOf<StatementKind::kShow> {
     std::string_view name;  ///< "all" for SHOW ALL.
 };

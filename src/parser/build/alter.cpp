@@ -41,6 +41,12 @@ const ast::Statement* TreeBuilder::alter(Cursor c) {
             return default_privileges(body);
         case sql::RuleAlterLargeObject:
             return alter_large_object(body);
+        case sql::RuleAlterSystem: {
+            auto* alter = make<ast::AlterSystemStatement>(location);
+            body.accept(sql::K_SYSTEM);
+            alter->set = set_or_reset(body);
+            return alter;
+        }
         case sql::RuleAlterNode:
             return alter_node(body, location);
         case sql::RuleAlterShard:
@@ -156,6 +162,14 @@ const ast::Statement* TreeBuilder::alter_database(Cursor c) {
     return alter;
 }
 
+const ast::SetStatement* TreeBuilder::set_or_reset(Cursor& c) {
+    if (c.is_rule(sql::RuleResetStatement)) return reset(c.enter());
+    auto* set = make<ast::SetStatement>(place(c.token()));
+    c.accept(sql::K_SET);
+    setting_clause(c.enter(), *set);
+    return set;
+}
+
 const ast::Statement* TreeBuilder::alter_role(Cursor c) {
     int location = place(c.token());
     c.skip();
@@ -179,14 +193,7 @@ const ast::Statement* TreeBuilder::alter_role(Cursor c) {
             c.accept(sql::K_DATABASE);
             alter->database = ident(c);
         }
-        if (c.is_rule(sql::RuleResetStatement)) {
-            alter->set = reset(c.enter());
-        } else {
-            auto* set = make<ast::SetStatement>(place(c.token()));
-            c.accept(sql::K_SET);
-            setting_clause(c.enter(), *set);
-            alter->set = set;
-        }
+        alter->set = set_or_reset(c);
         return alter;
     }
     auto* alter = make<ast::AlterRoleStatement>(location);

@@ -440,6 +440,7 @@ class TreeBuilder {
     ast::SettingValue word_value(Cursor& c);
     std::string_view setting_name(Cursor& c);
     const ast::SetStatement* reset(Cursor c);
+    const ast::SetStatement* set_or_reset(Cursor& c);
     const ast::Statement* show(Cursor c);
     ast::TransactionModes transaction_modes(Cursor c);
     const ast::Statement* transaction(Cursor c);

@@ -21,6 +21,7 @@ Status Binder::bind_with(const ast::WithClause& with, const Scope* outer,
         auto binding = std::make_unique<CteBinding>();
         binding->name = syntax.name;
         binding->syntax = &syntax;
+        binding->query_depth = query_depth_;
         frame.bindings.push_back(binding.get());
         cte_storage_.push_back(std::move(binding));
     }
@@ -66,13 +67,14 @@ Status Binder::bind_pending_cte(CteBinding& binding, int location) {
 
 Status Binder::bind_common_table(WithFrame& frame, CteBinding& binding) {
     const ast::CommonTableExpr& syntax = *binding.syntax;
-    if (syntax.search) return not_supported("a SEARCH clause", syntax.search->location);
-    if (syntax.cycle) return not_supported("a CYCLE clause", syntax.cycle->location);
     SelectOutput output = TRY(bind_cte_query(frame, binding));
-    if (syntax.columns.size() > output.columns.size()) {
+    if ((syntax.search || syntax.cycle) && binding.self_references == 0)
+        return Error(SqlState::kSyntaxError, "WITH query is not recursive").at(syntax.location);
+    if (syntax.columns.size() > output.columns.size() - binding.added_columns) {
         return error(SqlState::kInvalidColumnReference,
                      "WITH query \"{}\" has {} columns available but {} columns specified",
-                     syntax.name, output.columns.size(), syntax.columns.size())
+                     syntax.name, output.columns.size() - binding.added_columns,
+                     syntax.columns.size())
             .at(syntax.location);
     }
     binding.id = next_cte_++;
@@ -145,6 +147,10 @@ Result<LogicalPtr> Binder::bind_cte_scan(CteBinding& binding, const ast::Relatio
         entry.columns.push_back({column.name, scan->columns.back().id, column.type, 0});
         if (auto source = sources_.find(column.id); source != sources_.end())
             sources_[scan->columns.back().id] = source->second;
+    }
+    if (recursive || query_depth_ > binding.query_depth) {
+        for (ScopeColumn& column : std::span(entry.columns).last(binding.added_columns))
+            column.in_star = false;
     }
     scope.tables.push_back(std::move(entry));
     return scan;

@@ -39,6 +39,8 @@ Result<LogicalPtr> Binder::bind_table_ref(const ast::TableRef& ref, Scope& scope
         case ast::TableRefKind::kRelation:
             plan = TRY(bind_relation_ref(ref.as<ast::RelationRef>(), scope));
             record_table(ref, scope);
+            if (ref.as<ast::RelationRef>().sample)
+                plan = TRY(bind_sample(ref.as<ast::RelationRef>(), std::move(plan), scope));
             break;
         case ast::TableRefKind::kSubquery:
             plan = TRY(bind_subquery_ref(ref.as<ast::SubqueryRef>(), scope));
@@ -77,7 +79,7 @@ Status Binder::add_table(ScopeTable table, const ast::Alias& alias, Scope& scope
     std::size_t position = scope.tables.size();
     for (ScopeColumn& column : table.columns) {
         column.table = position;
-        scope.visible.push_back({column.name, make_column(column.id, column.type)});
+        scope.visible.push_back({column.name, make_column(column.id, column.type), column.in_star});
     }
     scope.tables.push_back(std::move(table));
     return {};
@@ -127,7 +129,6 @@ LogicalPtr Binder::scan_virtual(const VirtualTable& table, std::string_view alia
 }
 
 Result<LogicalPtr> Binder::bind_relation_ref(const ast::RelationRef& ref, Scope& scope) {
-    if (ref.sample) return not_supported("TABLESAMPLE", ref.sample->location);
     std::string_view alias = ref.alias.name.empty() ? ref.name.name : ref.alias.name;
     // What is changed is a table, whatever WITH queries are called.
     if (ref.name.schema.empty() && changed_target_ == kInvalidOid) {
@@ -463,7 +464,8 @@ Result<LogicalPtr> Binder::bind_join(const ast::JoinRef& ref, Scope& scope) {
             const Expr& expr = *scope.visible[i].expr;
             if (expr.kind != ExprKind::kColumn)
                 return not_supported("an alias over a full join with USING", ref.location);
-            entry.columns.push_back({scope.visible[i].name, expr.column(), expr.type, 0});
+            entry.columns.push_back(
+                {scope.visible[i].name, expr.column(), expr.type, 0, scope.visible[i].in_star});
         }
         for (std::size_t i = left_tables; i < scope.tables.size(); ++i)
             scope.tables[i].visible = false;

@@ -37,7 +37,6 @@ std::string output_name(const Routine* routine) {
 /// unnest(a, b, ...) is unnest(a), unnest(b), ... side by side.
 Result<std::vector<SetFunctionItem>> Binder::bind_many_unnest(const ast::FunctionCall& call,
                                                               Scope& scope) {
-    if (recording_) return not_supported("unnest of several arrays in a view", call.location);
     std::vector<SetFunctionItem> items;
     for (const ast::FunctionArgument& argument : call.arguments) {
         std::vector<ExprPtr> one;

@@ -1,4 +1,5 @@
 #include "planner/bind/binder.h"
+#include "planner/bind/search_cycle.h"
 #include "types/type_info.h"
 
 /// WITH RECURSIVE: the first arm of the UNION gives the columns and the first rows, the second
@@ -131,8 +132,10 @@ Result<Binder::SelectOutput> Binder::bind_recursive_union(const ast::SelectState
     const auto& names = binding.syntax->columns;
     for (std::size_t i = 0; i < names.size() && i < binding.columns.size(); ++i)
         binding.columns[i].name = names[i].name;
+    SearchCycle extras(*this, binding);
+    TRY(extras.extend_first(select, left));
     binding.state = CteBinding::State::kRecursiveTerm;
-    SelectOutput right = TRY(bind_select(*select.right, outer, false));
+    SelectOutput right = TRY(extras.bind_next(*select.right, outer));
     if (binding.self_references == 0) {
         // Types of both arms count here: bind them again as a plain UNION, without its WITH, which
         // stays.

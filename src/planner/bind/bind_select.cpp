@@ -1,3 +1,4 @@
+#include "common/scoped_value.h"
 #include "common/stack_depth.h"
 #include "parser/ast/create_table.h"
 #include "planner/bind/column_names.h"
@@ -14,6 +15,7 @@ Result<Binder::SelectOutput> Binder::bind_select(const ast::SelectStatement& sel
     std::size_t visible_ctes = ctes_.size();
     QueryRecord* outer_record = record_;
     std::shared_ptr<QueryRecord> record = open_record(select);
+    const ScopedValue depth(query_depth_, query_depth_ + 1);
     const SetCalls outer_calls = std::exchange(set_calls_, {});
     std::vector<ast::LockingClause> locks = std::exchange(outer_locks_, {});
     if (select.with) TRY(bind_with(*select.with, outer, definitions));

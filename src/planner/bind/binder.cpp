@@ -1,6 +1,7 @@
 #include "planner/bind/binder.h"
 
 #include "catalog/authority.h"
+#include "planner/bind/settings_update.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -13,6 +14,7 @@ Binder::Binder(BindEnvironment& environment, ParameterTypes& parameters)
                 [this](const Routine& routine) { return use_routine(routine); }}) {}
 
 Result<BoundStatement> Binder::bind(const ast::Statement& statement) {
+    if (auto query = TRY(bind_settings_update(statement, *this))) return std::move(*query);
     BoundStatement bound;
     switch (statement.kind) {
         case ast::StatementKind::kSelect: {
@@ -202,6 +204,7 @@ Status Binder::expand_star(const ast::ColumnRef& ref, const Scope& scope,
             return error(SqlState::kSyntaxError, "SELECT * with no tables specified is not valid")
                 .at(ref.location);
         for (const Scope::Visible& column : scope.visible) {
+            if (!column.in_star) continue;
             note_columns(*column.expr);
             add(column.name, column.expr->clone());
         }
@@ -222,6 +225,7 @@ Status Binder::expand_star(const ast::ColumnRef& ref, const Scope& scope,
             .at(ref.location);
     }
     for (const ScopeColumn& column : found.table->columns) {
+        if (!column.in_star) continue;
         ExprPtr expr = make_column(column.id, column.type, ref.location);
         note_columns(*expr);
         add(column.name, std::move(expr));

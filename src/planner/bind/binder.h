@@ -127,6 +127,7 @@ class Binder {
   private:
     friend class FamilyBinder;
     friend class JsonBinder;
+    friend class SearchCycle;
     friend class ViewChange;
 
     struct SelectOutput {
@@ -148,6 +149,8 @@ class Binder {
             kDone
         } state = State::kPending;
         std::size_t self_references = 0;
+        std::size_t added_columns = 0;  // by SEARCH and CYCLE
+        int query_depth = 0;            // of its WITH
         const ast::CommonTableExpr* syntax = nullptr;
         std::shared_ptr<const QueryRecord> record;
     };
@@ -158,14 +161,6 @@ class Binder {
         std::size_t hidden;  // WITH queries known before this clause
         std::vector<CteBinding*> bindings;
         std::vector<LogicalPtr>& definitions;
-    };
-    /// What a recursive reference must not stand in.
-    enum class RecursionContext : std::uint8_t {
-        kAllowed,
-        kSubquery,
-        kOuterJoin,
-        kIntersect,
-        kExcept
     };
     struct Level;  // state of one query level (bind_select.cpp)
 
@@ -277,6 +272,7 @@ class Binder {
                            Scope& scope);
     Result<LogicalPtr> bind_cte_scan(CteBinding& binding, const ast::RelationRef& ref,
                                      Scope& scope);
+    Result<LogicalPtr> bind_sample(const ast::RelationRef& ref, LogicalPtr scan, Scope& scope);
     Status check_views_allowed(const RelationDescriptor& view);
     Result<LogicalPtr> bind_view(const RelationPtr& view, const ast::RelationRef& ref,
                                  Scope& scope);
@@ -580,6 +576,7 @@ class Binder {
     ExprPtr as_of_;
     SetCalls set_calls_;
     std::vector<std::pair<const Scope*, ExprPlace>> sub_links_;  // being bound, innermost last
+    int query_depth_ = 0;
     int view_depth_ = 0;
     std::vector<Oid> secured_;  // tables whose policies are being bound, the innermost last
     bool ignores_policies_ = environment_.ignores_policies;

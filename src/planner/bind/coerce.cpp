@@ -73,13 +73,13 @@ bool is_any_nonarray(Oid oid) {
 }
 
 bool is_domain(Oid oid) {
-    const TypeInfo* info = oid < kFirstUserOid ? nullptr : find_type(oid);
+    const TypeInfo* info = oid < kFirstCatalogType ? nullptr : find_type(oid);
     return info && info->kind == 'd';
 }
 
 /// Whether values have parts of a domain, which reading their text does not check.
 bool holds_domains(Oid oid) {
-    const TypeInfo* info = oid < kFirstUserOid ? nullptr : find_type(oid);
+    const TypeInfo* info = oid < kFirstCatalogType ? nullptr : find_type(oid);
     if (!info || info->kind == 'd') return false;
     auto is_checked = [](Oid part) { return is_domain(part) || holds_domains(part); };
     if (info->category == 'A') return is_checked(info->element);

@@ -1,4 +1,5 @@
 #include "parser/parser.h"
+#include "planner/bind/argument_names.h"
 #include "planner/bind/binder.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
@@ -7,31 +8,6 @@ namespace aerolith {
 namespace {
 
 constexpr std::size_t kDeepest = 8;
-
-/// The parameters of the function, each a parameter of its number.
-class ArgumentNames final : public Variables {
-  public:
-    explicit ArgumentNames(const FunctionDescriptor& function) : function_(function) {}
-
-    Result<std::optional<Variable>> find(std::span<const std::string_view> name) override {
-        if (name.size() == 2 && name[0] != function_.name) return std::optional<Variable>();
-        if (name.size() > 2) return std::optional<Variable>();
-        for (std::size_t i = 0; i < function_.parameters.size(); ++i) {
-            const FunctionParameter& parameter = function_.parameters[i];
-            if (parameter.name != name.back()) continue;
-            return std::optional(
-                Variable{parameter.name,
-                         false,
-                         {{parameter.name, static_cast<std::uint32_t>(i), Type{parameter.type}}}});
-        }
-        return std::optional<Variable>();
-    }
-    std::vector<Oid> parameter_types() const override { return function_.input_types(); }
-    Conflict conflict() const override { return Conflict::kColumn; }
-
-  private:
-    const FunctionDescriptor& function_;
-};
 
 bool is_plain(Oid oid) {
     const TypeInfo* type = find_type(oid);

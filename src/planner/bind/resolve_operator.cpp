@@ -90,7 +90,7 @@ Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid rig
     // Rows of all types compare as records.
     const auto plain = [&](Oid type) {
         const Oid base = base_type({type}).oid;
-        const TypeInfo* info = base < kFirstUserOid || has_own ? nullptr : find_type(base);
+        const TypeInfo* info = base < kFirstCatalogType || has_own ? nullptr : find_type(base);
         return info && info->kind == 'c' ? type_oid::kRecord : base;
     };
     left = plain(left);

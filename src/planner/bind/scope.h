@@ -9,12 +9,16 @@
 
 namespace aerolith {
 
+/// What a recursive reference must not stand in.
+enum class RecursionContext : std::uint8_t { kAllowed, kSubquery, kOuterJoin, kIntersect, kExcept };
+
 struct ScopeColumn {
     std::string name;
     ColumnId id = 0;
     Type type;
     /// Position in Scope::tables.
     std::size_t table = 0;
+    bool in_star = true;  // false: it has to be named
 };
 
 /// A range table entry: what `alias.column` may name.
@@ -84,7 +88,8 @@ class Scope {
     struct Visible {
         std::string name;
         ExprPtr expr;  // kColumn, or COALESCE of a full join's pair
-        Visible clone() const { return {name, expr->clone()}; }
+        bool in_star = true;
+        Visible clone() const { return {name, expr->clone(), in_star}; }
     };
     std::vector<Visible> visible;
 

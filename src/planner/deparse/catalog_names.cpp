@@ -13,8 +13,9 @@ bool CatalogNames::is_visible(Oid oid, std::string_view name) const {
         if (const VirtualTable* table = VirtualTables::find(descriptor->name, name))
             return table->oid == oid;
         if (RelationPtr found = catalog.find_relation(schema, name)) return found->oid == oid;
-        if (Catalog::IndexPlace found = catalog.find_index(schema, name); found.index)
-            return found.index->oid == oid;
+        for (const Catalog* among : {&catalog, &VirtualTables::keys()})
+            if (const IndexDescriptor* found = among->find_index(schema, name).index)
+                return found->oid == oid;
     }
     return false;
 }
@@ -28,7 +29,7 @@ std::string CatalogNames::relation(Oid oid) const {
         if (is_visible(oid, name)) return quoted(name);
         return quoted(schema) + "." + quoted(name);
     }
-    if (Catalog::IndexPlace found = catalog.index(oid); found.index) {
+    if (Catalog::IndexPlace found = catalog.listed_index(oid); found.index) {
         if (is_visible(oid, found.index->name)) return quoted(found.index->name);
         return quoted(catalog.schema(found.table->schema)->name) + "." + quoted(found.index->name);
     }
@@ -52,10 +53,10 @@ std::string CatalogNames::in_schema(const ObjectHead& object, bool is_found) con
 
 std::string CatalogNames::type(Type type) const {
     const TypeInfo* info = find_type(type.oid);
-    if (!info || info->oid < kFirstUserOid) return format_type(type);
-    const bool is_array = info->category == 'A' && info->kind == 'b';
+    if (!info || info->oid < kFirstCatalogType) return format_type(type);
+    const bool is_array = info->is_array();
     const Oid oid = is_array ? info->element : info->oid;
-    if (is_array && oid < kFirstUserOid) return format_type(type);
+    if (is_array && oid < kFirstCatalogType) return format_type(type);
     const TypePtr own = catalog.types().find(oid);
     const RelationPtr relation = own ? nullptr : catalog.relation_of_type(oid);
     if (!own && !relation) return format_type(type);

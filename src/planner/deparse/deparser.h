@@ -46,6 +46,7 @@ class Deparser {
     void put(const Expr& expr, bool show_implicit);
     void put_paren(const Expr& expr, bool show_implicit, const Expr& parent);
     void put_list(const std::vector<ExprPtr>& list, std::size_t from = 0);
+    void put_search_and_cycle(const ast::CommonTableExpr& syntax, const QueryRecord& query);
     void put_bool(const Expr& expr);
     bool put_between(const Expr& expr, const Expr& parent);
     void put_test(const Expr& expr);

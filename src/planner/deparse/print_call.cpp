@@ -7,7 +7,7 @@ namespace aerolith {
 std::string Deparser::shown_type(Type type) {
     const TypeInfo* info = find_type(type.oid);
     const Oid own = info && info->category == 'A' ? info->element : type.oid;
-    if (own < kFirstUserOid) return type_text(type);
+    if (own < kFirstCatalogType) return type_text(type);
     named_.insert(own);
     return names_.type(type);
 }

@@ -1,4 +1,5 @@
 #include "planner/deparse/deparser.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 
@@ -80,6 +81,14 @@ void Deparser::put_from_item(const QueryRecord& query, const ast::TableRef& ref)
                                               : names_.quoted(relation.name.name);
     }
     put_alias(query, ref);
+    const auto* relation = ref.try_as<ast::RelationRef>();
+    if (!relation || !relation->sample) return;
+    out_ += " TABLESAMPLE " + names_.quoted(relation->sample->method.base());
+    for (std::size_t i = 0; i < table.values.size(); ++i) {
+        out_ += i == 0 ? " (" : " REPEATABLE (";
+        put(*table.values[i], false);
+        out_ += ')';
+    }
 }
 
 /// Whether functions in FROM read other tables of the same FROM.
@@ -100,12 +109,20 @@ bool Deparser::reads_beside(const QueryRecord& query, const TableRecord& table) 
 void Deparser::put_table_function(const QueryRecord& query, const ast::FunctionRef& ref) {
     const TableRecord& table = query.tables.at(&ref);
     if (reads_beside(query, table)) out_ += "LATERAL ";
-    if (ref.rows_from) out_ += "ROWS FROM(";
+    const bool only_unnests = table.functions.size() > 1 &&
+                              std::ranges::all_of(table.functions, [](const SetFunctionItem& item) {
+                                  return item.function && !item.function->routine &&
+                                         !item.is_defined &&
+                                         item.function->signature.name == "unnest" &&
+                                         type_info(item.arguments[0]->type.oid).is_array();
+                              });
+    const bool is_list = ref.rows_from || only_unnests;
+    if (is_list) out_ += only_unnests ? "UNNEST(" : "ROWS FROM(";
     for (std::size_t i = 0; i < table.functions.size(); ++i) {
         const SetFunctionItem& item = table.functions[i];
         if (i > 0) out_ += ", ";
-        if (!item.function) {
-            put(*item.scalar, true);
+        if (only_unnests || !item.function) {
+            put(only_unnests ? *item.arguments[0] : *item.scalar, true);
             continue;
         }
         if (item.function->spec->takes_definitions)
@@ -120,7 +137,7 @@ void Deparser::put_table_function(const QueryRecord& query, const ast::FunctionR
             put_definitions(item);
         }
     }
-    if (ref.rows_from) out_ += ')';
+    if (is_list) out_ += ')';
     if (ref.with_ordinality) out_ += " WITH ORDINALITY";
 }
 

@@ -84,9 +84,33 @@ void Deparser::put_with(const QueryRecord& query) {
         put_query(*query.ctes[i], nullptr, true, indent_);
         keyword("", 0, 0, 0);
         out_ += ')';
+        put_search_and_cycle(syntax, *query.ctes[i]);
     }
     indent_ -= kStep;
     keyword("", 0, 0, 0);
+}
+
+void Deparser::put_search_and_cycle(const ast::CommonTableExpr& syntax, const QueryRecord& query) {
+    auto put_columns = [&](ast::List<ast::Identifier> columns, std::string_view set) {
+        for (std::size_t i = 0; i < columns.size(); ++i)
+            out_ += (i ? ", " : "") + names_.quoted(columns[i].name);
+        out_ += " SET " + names_.quoted(set);
+    };
+    if (syntax.search) {
+        out_ +=
+            syntax.search->breadth_first ? " SEARCH BREADTH FIRST BY " : " SEARCH DEPTH FIRST BY ";
+        put_columns(syntax.search->columns, syntax.search->sequence_column);
+    }
+    if (!syntax.cycle) return;
+    out_ += " CYCLE ";
+    put_columns(syntax.cycle->columns, syntax.cycle->mark_column);
+    if (query.marked) {
+        out_ += " TO ";
+        put(*query.marked, false);
+        out_ += " DEFAULT ";
+        put(*query.unmarked, false);
+    }
+    out_ += " USING " + names_.quoted(syntax.cycle->path_column);
 }
 
 void Deparser::put_operand(const QueryRecord& query, Names columns, bool visible_names) {

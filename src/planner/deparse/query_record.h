@@ -24,7 +24,7 @@ struct TableRecord {
     std::vector<Column> columns;
     std::shared_ptr<const QueryRecord> query;  // of a subquery
     std::vector<SetFunctionItem> functions;
-    std::vector<ExprPtr> values;  // of JSON_TABLE's columns
+    std::vector<ExprPtr> values;  // of JSON_TABLE's columns, or of TABLESAMPLE
     /// Of a join: its condition as written, and the columns of USING or NATURAL.
     ExprPtr on;
     std::vector<std::string> merged;
@@ -46,6 +46,7 @@ struct QueryRecord {
     std::vector<ProjectItem> targets;
     std::size_t visible_targets = 0;
     ExprPtr where, having, limit, offset;
+    ExprPtr marked, unmarked;  // of its CYCLE clause, if they are written
     std::vector<ExprPtr> groups;
     std::vector<std::vector<std::size_t>> grouping_sets;  // positions in `groups`
     std::vector<SortKey> order;

@@ -71,7 +71,8 @@ Result<StoredSql> print_expression(std::string_view text, const RelationDescript
 Result<StoredSql> print_query(const ast::SelectStatement& syntax,
                               const std::vector<std::string>* columns, BindEnvironment& binding,
                               const PrintOptions& options) {
-    ParameterTypes parameters({}, false);
+    ParameterTypes parameters(
+        binding.variables ? binding.variables->parameter_types() : std::vector<Oid>(), false);
     Binder binder(binding, parameters);
     binder.record_form();
     BoundStatement bound = TRY(binder.bind(syntax));

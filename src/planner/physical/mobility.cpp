@@ -27,7 +27,8 @@ bool prints_names(Oid type) {
 
 bool converts_anywhere(const Expr& expr) {
     // Only the session knows the constraints of domains.
-    const bool is_checked = expr.type.oid >= kFirstUserOid && type_info(expr.type.oid).kind != 'e';
+    const bool is_checked =
+        expr.type.oid >= kFirstCatalogType && type_info(expr.type.oid).kind != 'e';
     return !is_checked && !prints_names(expr.type.oid) && prints_no_names(expr.children);
 }
 

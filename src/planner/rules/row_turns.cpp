@@ -5,9 +5,19 @@ namespace {
 
 struct Effects {
     std::size_t calls = 0;
+    int triggers = 0;  // among the calls
     bool runs_statements = false;
     bool changes_data = false;
 };
+
+/// Whether the operator itself has the rows that it is given wait for each other's triggers.
+bool takes_turns_itself(const LogicalModify& change) {
+    if (!change.table->has_rows()) return false;
+    return change.kind == LogicalKind::kUpdate ||
+           (change.kind == LogicalKind::kInsert &&
+            static_cast<const LogicalInsert&>(change).conflict.action ==
+                ConflictClause::Action::kNone);
+}
 
 void collect(const LogicalOp& op, Effects& effects) {
     auto add_call = [&](const auto& function) {
@@ -31,6 +41,7 @@ void collect(const LogicalOp& op, Effects& effects) {
             return trigger.each_row && trigger.timing != 'a';
         });
         effects.calls += fires;
+        effects.triggers += fires;
         effects.runs_statements |= fires;
     }
     for (const LogicalPtr& child : op.children) collect(*child, effects);
@@ -41,6 +52,10 @@ void collect(const LogicalOp& op, Effects& effects) {
 bool needs_row_turns(const LogicalOp& plan) {
     Effects effects;
     collect(plan, effects);
+    const bool only_triggers = effects.calls == 1 && effects.triggers == 1;
+    if (only_triggers && is_modify(plan.kind) &&
+        takes_turns_itself(static_cast<const LogicalModify&>(plan)))
+        return false;
     return effects.calls > 1 || (effects.runs_statements && effects.changes_data);
 }
 

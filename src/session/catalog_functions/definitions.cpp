@@ -2,6 +2,7 @@
 
 #include "catalog/operator_classes/operator_class.h"
 #include "executor/statements/objects.h"
+#include "planner/bind/settings_update.h"
 #include "planner/deparse/catalog_names.h"
 #include "planner/deparse/stored_sql.h"
 #include "session/catalog_functions/list.h"
@@ -58,7 +59,7 @@ std::string index_column_options(SessionImpl& session, const IndexColumn& column
 }
 
 Result<Value> get_index_definition(SessionImpl& session, const std::vector<Value>& arguments) {
-    Catalog::IndexPlace place = session.catalog().index(oid_at(arguments, 0));
+    Catalog::IndexPlace place = session.catalog().listed_index(oid_at(arguments, 0));
     if (!place.index) return no_text();
     std::int32_t number = arguments.size() > 1 ? arguments[1].as<std::int32_t>() : 0;
     bool pretty = arguments.size() > 2 && arguments[2].as<bool>();
@@ -142,6 +143,13 @@ Result<Value> get_serial_sequence(SessionImpl& session, const std::vector<Value>
     return no_text();
 }
 
+Result<Value> get_rule_definition(SessionImpl&, const std::vector<Value>& arguments) {
+    const auto* rule = std::ranges::find(kSettingsRules, oid_at(arguments, 0), &SettingsRule::oid);
+    if (rule == std::end(kSettingsRules)) return no_text();
+    return Value::text(fmt::format("CREATE RULE {} AS\n    ON UPDATE TO pg_catalog.pg_settings{};",
+                                   rule->name, rule->action));
+}
+
 Result<Value> get_nothing(SessionImpl&, const std::vector<Value>&) {
     return no_text();
 }
@@ -161,7 +169,7 @@ constexpr CatalogFunction kDefinitionFunctions[] = {
     {"pg_get_expr", get_expression},
     {"pg_get_viewdef", get_view_definition},
     {"pg_get_serial_sequence", get_serial_sequence},
-    {"pg_get_ruledef", get_nothing},
+    {"pg_get_ruledef", get_rule_definition},
     {"pg_get_partkeydef", get_nothing},
     {"pg_get_partition_constraintdef", get_nothing},
     {"pg_get_statisticsobjdef_columns", get_nothing},

@@ -16,7 +16,7 @@ Value no_answer() {
 }
 
 const IndexDescriptor* find_index(SessionImpl& session, const Value& oid) {
-    return session.catalog().index(static_cast<Oid>(oid.as<std::int32_t>())).index;
+    return session.catalog().listed_index(static_cast<Oid>(oid.as<std::int32_t>())).index;
 }
 
 /// What an index can do less for the method it was asked to be of.

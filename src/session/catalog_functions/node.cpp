@@ -42,7 +42,8 @@ Result<Value> relation_size(SessionImpl& session, const std::vector<Value>& argu
     }
     if (const IndexDescriptor* index = session.catalog().index(oid).index)
         return Value::int8(with_rows ? stored_bytes(session, index->storage) : 0);
-    return VirtualTables::find(oid) ? Value::int8(0) : Value::null({type_oid::kInt8});
+    const bool is_computed = VirtualTables::find(oid) || session.catalog().listed_index(oid).index;
+    return is_computed ? Value::int8(0) : Value::null({type_oid::kInt8});
 }
 
 Result<Value> database_size(SessionImpl& session, const std::vector<Value>&) {
@@ -137,6 +138,9 @@ Result<Value> is_false(SessionImpl&, const std::vector<Value>&) {
 }
 Result<Value> reload_configuration(SessionImpl& session, const std::vector<Value>&) {
     TRY(require_superuser(session, "pg_reload_conf"));
+    // At once, so that the next statement has them.
+    if (Status read = session.parts().setting_files->reload(); !read.ok())
+        session.notice(Severity::kWarning, "kept the old settings: " + read.error().message());
     const std::function<void()>& reload = session.parts().options.reload;
     if (reload) reload();
     return Value::boolean(reload != nullptr);

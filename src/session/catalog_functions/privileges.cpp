@@ -143,6 +143,7 @@ Result<Value> has_column_privilege(SessionImpl& session, const std::vector<Value
         if (number < 1 || static_cast<std::size_t>(number) > relation->columns.size())
             return Value::null({type_oid::kBool});
         column = &relation->column(number);
+        if (column->dropped) return Value::null({type_oid::kBool});
     } else {
         column = relation->find_column(split.rest[1].as<std::string_view>());
         if (!column) {
@@ -233,7 +234,7 @@ Result<Value> has_type_privilege(SessionImpl& session, const std::vector<Value>&
     const Arguments split = TRY(split_arguments(session, arguments, 2));
     const TypeInfo* info =
         find_type(TRY(registered_oid(type_oid::kRegtype, split.rest[0], session)));
-    const bool is_array = info && info->kind == 'b' && info->element != kInvalidOid;
+    const bool is_array = info && info->is_array();
     const TypePtr own =
         info ? session.catalog().types().find(is_array ? info->element : info->oid) : nullptr;
     const ObjectHead* type = own ? own.get() : info ? &kBuiltIn : nullptr;

@@ -1,5 +1,6 @@
 #include "session/catalog_functions/programs.h"
 
+#include "catalog/foreign_key_triggers.h"
 #include "functions/text/text_functions.h"
 #include "planner/deparse/stored_sql.h"
 #include "session/catalog_functions/list.h"
@@ -176,6 +177,12 @@ Result<Value> get_trigger_definition(SessionImpl& session, const std::vector<Val
         for (const TriggerDescriptor& trigger : table->triggers)
             if (trigger.oid == oid_at(arguments, 0))
                 return Value::text(trigger_definition(session, *table, trigger, pretty));
+        for (const ConstraintDescriptor& key : table->constraints) {
+            if (key.oid != foreign_key_of_trigger(oid_at(arguments, 0))) continue;
+            for (const auto& [on, trigger] : foreign_key_triggers(table, key, session.catalog()))
+                if (trigger.oid == oid_at(arguments, 0))
+                    return Value::text(trigger_definition(session, *on, trigger, pretty));
+        }
     }
     return no_text();
 }
@@ -243,8 +250,10 @@ std::string trigger_definition(SessionImpl& session, const RelationDescriptor& t
         text += " WHEN (" + (condition.ok() ? condition->text : trigger.when_sql) + ")";
     }
     const RoutinePtr routine = catalog.routines().find(trigger.function);
-    text +=
-        " EXECUTE FUNCTION " + (routine ? shown_routine(session, routine->descriptor) : "?") + "(";
+    text += " EXECUTE FUNCTION " +
+            (routine ? shown_routine(session, routine->descriptor)
+                     : quoted_name(function_name(trigger.function))) +
+            "(";
     for (std::size_t i = 0; i < trigger.arguments.size(); ++i) {
         if (i) text += ", ";
         quote_literal(trigger.arguments[i], text);

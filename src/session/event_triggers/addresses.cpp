@@ -111,7 +111,7 @@ class AddressList {
         constexpr std::string_view kWords[] = {"numeric", "interval", "bit"};
         const bool is_word =
             element.sql_name != element.name || std::ranges::count(kWords, element.name);
-        return element.oid >= kFirstUserOid || is_word ? name : "pg_catalog." + name;
+        return element.oid >= kFirstCatalogType || is_word ? name : "pg_catalog." + name;
     }
 
     ObjectAddress in_schema(Oid catalog, const ObjectHead& object, std::string type) const {

@@ -167,10 +167,12 @@ void declare_parameters(const FunctionDescriptor& function, const std::vector<Oi
         program.columns.clear();
 }
 
-void declare_trigger_variables(Compiler& compiler) {
+void declare_trigger_variables(std::string body, Compiler& compiler) {
     Program& program = compiler.program();
     program.new_row = compiler.declare("new", {type_oid::kRecord});
     program.old_row = compiler.declare("old", {type_oid::kRecord});
+    for (char& c : body) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+    if (body.find("tg_") == std::string::npos) return;
     for (std::string_view name : {"tg_name", "tg_when", "tg_level", "tg_op", "tg_relname",
                                   "tg_table_name", "tg_table_schema"})
         program.trigger_facts[std::string(name)] =
@@ -202,13 +204,11 @@ Status read_plpgsql(const FunctionDescriptor& function, Compiler& compiler) {
                            ? Variables::Conflict::kVariable
                            : Variables::Conflict::kRefuse;
     program.found = compiler.declare("found", {type_oid::kBool});
-    if (compiler.is_trigger) declare_trigger_variables(compiler);
+    if (compiler.is_trigger) declare_trigger_variables(function.body, compiler);
     if (function.result == kEventTriggerType)
         for (const char* name : {"tg_event", "tg_tag"})
             program.trigger_facts[name] = compiler.declare(name, {type_oid::kText});
-    std::string body = function.body;
-    for (char& c : body) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    program.reads_trigger_facts = body.find("tg_") != std::string::npos;
+    program.is_trigger = compiler.is_trigger || function.result == kEventTriggerType;
     try {
         program.body = compiler.step(program.tree.block);
     } catch (plpgsql::CompileFailure& failure) {

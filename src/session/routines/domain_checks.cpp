@@ -1,3 +1,4 @@
+#include "session/catalog_functions/stored_text.h"
 #include "session/routines/routine_calls.h"
 #include "session/session_impl.h"
 #include "types/array/array.h"
@@ -38,7 +39,7 @@ Result<RoutineCalls::Domain*> RoutineCalls::domain(Oid oid) {
 /// Values of an array or row type, whose elements or fields are of domains.
 Status RoutineCalls::check_parts(const TypeInfo& type, const Vector& values, std::size_t count) {
     auto check = [&](Oid oid, bool is_null, Datum datum) -> Status {
-        if (oid < kFirstUserOid) return {};
+        if (oid < kFirstCatalogType) return {};
         const Value value =
             is_null ? Value::null({oid}) : Value::from({oid}, physical_of_type(oid), datum);
         return check_domain(oid, Vector::constant(value), 1);
@@ -62,16 +63,16 @@ Status RoutineCalls::check_domain(Oid oid, const Vector& values, std::size_t cou
     if (const TypeInfo& type = type_info(oid); type.kind != 'd')
         return check_parts(type, values, count);
     const Domain domain = *TRY(this->domain(oid));
-    const std::string name = format_type({outermost ? outermost : oid});
+    auto name = [&] { return shown_names(session_).type({outermost ? outermost : oid}); };
     const SchemaDescriptor* schema = session_.catalog().schema(domain.type->schema);
     // A domain of a domain has the constraints of both.
-    if (domain.type->base.oid >= kFirstUserOid)
+    if (domain.type->base.oid >= kFirstCatalogType)
         TRY(check_domain(domain.type->base.oid, values, count, outermost ? outermost : oid));
     for (std::size_t row = 0; row < count; ++row) {
         const bool is_null = values.is_null(row);
         if (is_null && domain.type->not_null) {
             Error failure =
-                error(SqlState::kNotNullViolation, "domain {} does not allow null values", name);
+                error(SqlState::kNotNullViolation, "domain {} does not allow null values", name());
             failure.diagnostic().schema_name = schema ? schema->name : "";
             return std::move(failure).data_type(domain.type->name);
         }
@@ -80,7 +81,7 @@ Status RoutineCalls::check_domain(Oid oid, const Vector& values, std::size_t cou
             if (truth.is_null() || truth.as<bool>()) continue;
             Error failure =
                 error(SqlState::kCheckViolation,
-                      "value for domain {} violates check constraint \"{}\"", name, check);
+                      "value for domain {} violates check constraint \"{}\"", name(), check);
             failure.diagnostic().schema_name = schema ? schema->name : "";
             return std::move(failure).data_type(domain.type->name).constraint(check);
         }

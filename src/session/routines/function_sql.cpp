@@ -19,10 +19,12 @@ ReadyExpression::ReadyExpression(std::shared_ptr<const Expr> expr) : expr_(std::
             (node.kind == ExprKind::kFunction && node.call().function->routine) ||
             (node.kind == ExprKind::kAnyAll && node.get<AnyAllCall>().comparison->routine);
     });
+    is_volatile_ = volatility_of(*expr_) == Volatility::kVolatile;
 }
 
 Result<Value> ReadyExpression::evaluate(FunctionSql& sql, const std::vector<Value>& variables,
                                         bool reads_as_caller) {
+    if (calls_routines_ || is_volatile_) TRY(sql.may_act());
     const FunctionSql::OwnSnapshot snapshot(sql, calls_routines_ && !reads_as_caller);
     Instance instance;
     if (!idle_.empty()) {
@@ -52,6 +54,11 @@ FunctionSql::OwnSnapshot::OwnSnapshot(FunctionSql& sql, bool is_needed) {
 }
 FunctionSql::OwnSnapshot::~OwnSnapshot() {
     if (session_) session_->running_snapshot() = *before_;
+}
+
+Status FunctionSql::may_act() const {
+    if (!is_quiet) return {};
+    return Error(SqlState::kInternalError, "a trigger that is tried quietly wants to act");
 }
 
 EvalContext& FunctionSql::eval() {
@@ -110,6 +117,7 @@ std::unique_ptr<ExecContext> FunctionSql::expression_context() {
 Result<std::uint64_t> FunctionSql::run(Prepared& prepared, const std::vector<Value>& variables,
                                        bool reads_as_caller, PushTarget& target,
                                        const RowsByNumber* rows) {
+    TRY(may_act());
     if (!prepared.is_query && prepared.returns_rows)
         return push_answer(prepared, variables, target);
     return session_.run_embedded(prepared, variables, reads_as_caller, target, rows);
@@ -117,6 +125,7 @@ Result<std::uint64_t> FunctionSql::run(Prepared& prepared, const std::vector<Val
 
 Result<std::string> FunctionSql::run_other(Prepared& prepared, Variables& names,
                                            const std::vector<Value>& variables, Client& client) {
+    TRY(may_act());
     return session_.run_embedded_utility(prepared, {&names, &variables}, client);
 }
 std::vector<std::size_t> FunctionSql::call_outputs() {
@@ -126,6 +135,7 @@ std::vector<std::size_t> FunctionSql::call_outputs() {
 Result<std::string> FunctionSql::open(PreparedPtr prepared, std::vector<Value> variables,
                                       std::string name, std::optional<bool> scroll,
                                       bool is_positioned) {
+    TRY(may_act());
     if (name.empty()) name = session_.new_cursor_name();
     if (session_.portals().contains(name))
         return error(SqlState::kDuplicateCursor, "cursor \"{}\" already in use", name);
@@ -177,6 +187,7 @@ void FunctionSql::keep_beyond_transaction(const std::string& cursor) {
 }
 
 Result<Chunk> FunctionSql::fetch(const std::string& cursor, std::uint64_t rows) {
+    TRY(may_act());
     auto found = session_.portals().find(cursor);
     if (found == session_.portals().end())
         return error(SqlState::kInvalidCursorName, "cursor \"{}\" does not exist", cursor);
@@ -201,6 +212,7 @@ Result<Chunk> FunctionSql::fetch(const std::string& cursor, std::uint64_t rows) 
 }
 
 Status FunctionSql::close(const std::string& cursor) {
+    TRY(may_act());
     auto found = session_.portals().find(cursor);
     if (found == session_.portals().end())
         return error(SqlState::kInvalidCursorName, "cursor \"{}\" does not exist", cursor);
@@ -210,6 +222,7 @@ Status FunctionSql::close(const std::string& cursor) {
 
 Result<FunctionSql::Fetched> FunctionSql::move(const std::string& cursor, std::string_view verb,
                                                const std::string& direction) {
+    TRY(may_act());
     const std::string text =
         fmt::format("{} {} FROM {}", verb, direction, quoted_name(cursor, true));
     const std::vector<RawStatement> parsed = TRY(Parser().parse(text));
@@ -302,6 +315,7 @@ Status FunctionSql::end_subtransaction(std::size_t subtransaction, bool undo) {
     return session_.end_subtransaction(subtransaction, undo);
 }
 Status FunctionSql::end_transaction(bool commit, bool chain) {
+    TRY(may_act());
     return session_.end_transaction_of_procedure(commit, chain);
 }
 

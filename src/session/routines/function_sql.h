@@ -35,6 +35,7 @@ class ReadyExpression {
     };
     std::shared_ptr<const Expr> expr_;
     bool calls_routines_ = false;
+    bool is_volatile_ = false;
     std::vector<Instance> idle_;
 };
 
@@ -50,6 +51,11 @@ class FunctionSql {
     BindEnvironment bind_environment();
     /// Another one with each transaction: what was opened in an earlier one is of no use.
     std::uint64_t epoch() const;
+
+    /// Fails while triggers are tried quietly (Triggers::before_quietly()). Asked before whatever
+    /// anybody could notice, or that could notice a row.
+    Status may_act() const;
+    bool is_quiet = false;
 
     /// One statement, or none: empty text. `wanted`: what the only column is to be converted to.
     Result<PreparedPtr> prepare(const std::string& text, Variables& variables, Type wanted = {});

@@ -5,11 +5,10 @@
 #include "planner/physical/builder.h"
 #include "runtime/stack_depth.h"
 #include "session/event_triggers/event_triggers.h"
+#include "session/routines/caller.h"
 #include "session/routines/compile.h"
-#include "session/routines/plpgsql/compiler.h"
 #include "session/session_impl.h"
 #include "session/statements/session_statements.h"
-#include "types/array/array.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
 
@@ -84,39 +83,6 @@ class ReturnedRows final : public SetSource {
     std::size_t page_ = 0;
 };
 
-/// SECURITY DEFINER and SET, for as long as the function runs.
-class RoutineCalls::Caller {
-  public:
-    Caller(SessionImpl& session, const FunctionDescriptor& function)
-        : session_(session),
-          role_(session.current_role()),
-          depth_(session.settings().savepoint_depth()) {
-        if (function.security_definer) session_.become(function.owner);
-        for (const std::string& setting : function.settings) {
-            const std::size_t equals = setting.find('=');
-            const SettingSpec* spec =
-                session_.settings().find_or_declare(setting.substr(0, equals));
-            if (!spec) continue;
-            settings_.emplace_back(spec, session_.settings().value(spec->name));
-            (void)session_.settings().set(*spec, setting.substr(equals + 1), true);
-        }
-    }
-    ~Caller() {
-        for (auto at = settings_.rbegin(); at != settings_.rend(); ++at)
-            if (!session_.settings().was_set_since(depth_, *at->first))
-                (void)session_.settings().set(*at->first, at->second, true);
-        if (session_.current_role() != role_) session_.become(role_);
-    }
-    Caller(const Caller&) = delete;
-    Caller& operator=(const Caller&) = delete;
-
-  private:
-    SessionImpl& session_;
-    const Oid role_;
-    const std::size_t depth_;
-    std::vector<std::pair<const SettingSpec*, std::string>> settings_;
-};
-
 Result<RoutineCalls::ProgramPtr> RoutineCalls::program_of(const Routine& routine,
                                                           std::span<const Value> arguments) {
     const FunctionDescriptor& function = routine.descriptor;
@@ -158,6 +124,7 @@ Status RoutineCalls::give_arguments(Activation& function, std::span<Value> argum
 
 Status RoutineCalls::run(Program& program, const Routine& routine, Activation& function) {
     TRY(check_stack_depth());
+    TRY(sql_.may_act());
     const Caller caller(session_, routine.descriptor);
     function.reads_as_caller = routine.descriptor.volatility != 'v';
     const ScopedValue depth(depth_, depth_ + 1);
@@ -233,7 +200,7 @@ Result<Value> RoutineCalls::call_one(const Routine& routine, std::span<Value> ar
                                      Type result) {
     TRY(session_.eval().check_interrupts());
     const ProgramPtr program = TRY(program_of(routine, arguments));
-    if (!program->trigger_facts.empty())
+    if (program->is_trigger)
         return Error(SqlState::kFeatureNotSupported,
                      "trigger functions can only be called as triggers");
     if (routine.descriptor.strict && std::ranges::any_of(arguments, &Value::is_null))
@@ -382,109 +349,6 @@ Status RoutineCalls::run_block(std::string_view language, std::string_view body)
     function.in_procedure = depth_ == 0 || may_end_transaction_;
     TRY(give_arguments(function, {}));
     return run(**program, *routine, function);
-}
-
-Result<bool> RoutineCalls::holds(const TriggerCall& call) {
-    const std::string& sql = call.trigger->when_sql;
-    if (sql.empty()) return true;
-    Condition& condition = conditions_[call.trigger->oid];
-    if (!condition.expression || condition.sql != sql) {
-        condition.sql = sql;
-        condition.program = std::make_unique<Program>();
-        plpgsql::Compiler compiler(*condition.program, sql_, false, {type_oid::kBool});
-        compiler.open_scope("");
-        condition.program->new_row = compiler.declare("new", {type_oid::kRecord});
-        condition.program->old_row = compiler.declare("old", {type_oid::kRecord});
-        condition.expression = compiler.query("SELECT " + sql, {type_oid::kBool});
-    }
-    Activation rows(*condition.program, sql_);
-    TRY(rows.assign_row(*condition.program->new_row, call.fields,
-                        call.new_row ? *call.new_row : std::vector<Value>()));
-    TRY(rows.assign_row(*condition.program->old_row, call.fields,
-                        call.old_row ? *call.old_row : std::vector<Value>()));
-    return condition.expression->is_true(rows);
-}
-
-/// TG_NAME and its kin.
-void RoutineCalls::set_trigger_facts(const TriggerCall& call, Activation& function) {
-    const SchemaDescriptor* schema = session_.catalog().schema(call.table->schema);
-    const TriggerDescriptor& trigger = *call.trigger;
-    auto set = [&](const std::string& fact, Value value) {
-        const plpgsql::Variable& variable =
-            function.program.variables[function.program.trigger_facts.at(fact)];
-        value.set_type(variable.type);
-        function.values[variable.slot] = std::move(value);
-    };
-    set("tg_name", Value::text(trigger.name));
-    set("tg_when", Value::text(trigger.timing == 'b'   ? "BEFORE"
-                               : trigger.timing == 'a' ? "AFTER"
-                                                       : "INSTEAD OF"));
-    set("tg_level", Value::text(trigger.each_row ? "ROW" : "STATEMENT"));
-    set("tg_op", Value::text(call.operation));
-    set("tg_relname", Value::text(call.table->name));
-    set("tg_table_name", Value::text(call.table->name));
-    set("tg_table_schema", Value::text(schema ? schema->name : ""));
-    set("tg_relid", Value::int4(static_cast<std::int32_t>(call.table->oid)));
-    set("tg_nargs", Value::int4(static_cast<std::int32_t>(trigger.arguments.size())));
-    ArrayBuilder arguments(type_oid::kText);
-    for (const std::string& argument : trigger.arguments)
-        arguments.add(Datum::of(std::string_view(argument)));
-    std::string bytes;
-    // TG_ARGV counts from 0.
-    if (trigger.arguments.empty())
-        arguments.finish(bytes);
-    else
-        arguments.finish({{static_cast<std::int32_t>(trigger.arguments.size()), 0}}, bytes);
-    set("tg_argv", Value::of<std::string_view>({type_oid::kTextArray}, bytes));
-}
-
-Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
-    TriggerOutcome outcome;
-    if (!TRY(holds(call))) {
-        outcome.row.emplace();
-        return outcome;
-    }
-    outcome.was_called = true;
-    const RoutinePtr found = session_.catalog().routines().find(call.trigger->function);
-    if (!found)
-        return error(SqlState::kUndefinedFunction, "function with OID {} does not exist",
-                     call.trigger->function);
-    const Routine& routine = *found;
-    const ProgramPtr program = TRY(program_of(routine, {}));
-    Activation function(*program, sql_);
-    function.result_type = {type_oid::kRecord};
-    function.returns_fields = true;
-    function.tables = call.tables;
-    for (const std::string& name : call.table_names)
-        function.table_names.emplace_back(name, call.fields);
-    TRY(give_arguments(function, {}));
-    if (program->reads_trigger_facts) set_trigger_facts(call, function);
-    for (const auto& [variable, row] :
-         {std::pair(program->new_row, call.new_row), std::pair(program->old_row, call.old_row)}) {
-        // One that there is not is NULL in all its fields.
-        TRY(function.assign_row(*variable, call.fields, row ? *row : std::vector<Value>()));
-    }
-    {
-        const TablesInUse::Hold table(session_.tables_in_use(), call.table->oid);
-        const ScopedValue depth(trigger_depth_, trigger_depth_ + 1);
-        TRY(run(*program, routine, function));
-    }
-    if (function.result && !function.result->is_null())
-        function.result_row = plpgsql::row_of_record(*function.result).values;
-    if (!function.result_row) return outcome;
-    std::vector<Value>& row = *function.result_row;
-    for (std::size_t at = 0; at < std::min(row.size(), call.fields.size()); ++at) {
-        row[at] = TRY(sql_.convert(std::move(row[at]), call.fields[at].type));
-        row[at].set_type(call.fields[at].type);
-    }
-    if (row.size() != call.fields.size())
-        return Error(SqlState::kDatatypeMismatch,
-                     "returned row structure does not match the structure of the triggering table")
-            .detail(fmt::format("Number of returned columns ({}) does not match expected column "
-                                "count ({}).",
-                                row.size(), call.fields.size()));
-    outcome.row = std::move(row);
-    return outcome;
 }
 
 Status RoutineCalls::fire(const Routine& routine, const DdlEvent& event) {

@@ -37,6 +37,8 @@ class RoutineCalls {
     /// The trigger's function, if its WHEN holds: gives the row that it wants in the place of the new
     /// one.
     Result<TriggerOutcome> fire(const TriggerCall& call);
+    /// See InternalQueries::fire_quietly().
+    Chunk fire_quietly(const TriggerCall& call, const Chunk* before, const Chunk& after);
     /// The function of an event trigger.
     Status fire(const Routine& routine, const DdlEvent& event);
     /// The innermost that is being fired; null: none.
@@ -49,6 +51,7 @@ class RoutineCalls {
                         Oid outermost = kInvalidOid);
     /// How many triggers run, one within the other.
     int trigger_depth() const { return trigger_depth_; }
+    bool is_running() const { return depth_ > 0; }
     FunctionSql& sql() { return sql_; }
 
   private:
@@ -77,9 +80,12 @@ class RoutineCalls {
     Status add_one(const Value& row, class ReturnedRows& rows);
     Result<Domain*> domain(Oid oid);
     Status check_parts(const TypeInfo& type, const Vector& values, std::size_t count);
+    Status begin_trigger(const TriggerCall& call, plpgsql::Activation& function);
     void set_trigger_facts(const TriggerCall& call, plpgsql::Activation& function);
     /// WHEN
     Result<bool> holds(const TriggerCall& call);
+    Result<bool> holds(const TriggerCall& call, const Chunk* before, const Chunk& after,
+                       std::size_t row);
 
     SessionImpl& session_;
     FunctionSql sql_;

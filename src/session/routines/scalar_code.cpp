@@ -27,7 +27,7 @@ std::optional<Physical> width_of(Oid type) {
     }
 }
 
-std::int64_t number_of(const Value& value, Physical type) {
+[[gnu::always_inline]] inline std::int64_t number_of(const Value& value, Physical type) {
     switch (type) {
         case Physical::kBool:
             return value.as<bool>();
@@ -183,7 +183,7 @@ std::shared_ptr<const ScalarCode> ScalarCode::compile(const Expr& expr) {
     return code;
 }
 
-void ScalarCode::store(Cell cell, Type type, Value& into) {
+[[gnu::always_inline]] inline void ScalarCode::store(Cell cell, Type type, Value& into) {
     if (cell.is_null) [[unlikely]]
         into = Value::null(type);
     else if (type.oid == type_oid::kInt8)

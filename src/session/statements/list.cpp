@@ -19,6 +19,7 @@ bool names_role(const ast::Statement& statement) {
 
 constexpr SessionStatementEntry kSessionStatements[] = {
     {ast::StatementKind::kSet, execute_set, Looks::kAtRoles},
+    {ast::StatementKind::kAlterSystem, execute_alter_system},
     {ast::StatementKind::kShow, execute_show, Looks::kAtSession},
     {ast::StatementKind::kPrepare, execute_prepare},
     {ast::StatementKind::kExecute, execute_execute},

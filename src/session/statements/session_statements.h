@@ -24,6 +24,8 @@ std::vector<Oid> types_of(std::span<const Value> values);
 
 Result<std::string> execute_set(const ast::Statement& statement, std::string_view text,
                                 SessionImpl& session, Client& client);
+Result<std::string> execute_alter_system(const ast::Statement& statement, std::string_view text,
+                                         SessionImpl& session, Client& client);
 Result<std::string> execute_show(const ast::Statement& statement, std::string_view text,
                                  SessionImpl& session, Client& client);
 Result<std::string> execute_prepare(const ast::Statement& statement, std::string_view text,

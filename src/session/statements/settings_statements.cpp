@@ -1,8 +1,10 @@
+#include "executor/statements/authorize.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
 #include "parser/ast/setting.h"
+#include "session/routines/routine_calls.h"
 #include "session/statements/session_statements.h"
 #include "types/datetime/interval.h"
 
@@ -104,8 +106,9 @@ Result<std::string> execute_set(const ast::Statement& syntax, std::string_view,
         }
         case ast::SetKind::kDefault: {
             const SettingSpec* spec = TRY(setting_named(statement.name, session));
-            TRY(session.settings().set(*spec, session.settings().initial_value(*spec),
-                                       statement.is_local));
+            Settings& settings = session.settings();
+            TRY(statement.is_local ? settings.set(*spec, settings.initial_value(*spec), true)
+                                   : settings.reset(*spec));
             return std::string("SET");
         }
         case ast::SetKind::kReset: {
@@ -134,27 +137,39 @@ Result<std::string> execute_set(const ast::Statement& syntax, std::string_view,
 }
 
 Result<SettingChange> SessionImpl::read_setting(const ast::SetStatement& statement) {
-    Settings trial;
-    trial.set_internal("is_superuser", settings_.value("is_superuser"));
-    FormatSettings format;
-    trial.on_change = [&format](const SettingSpec& spec, std::string& value) -> Status {
-        TRY(apply_format_setting(spec, value, format));
-        return check_setting(spec, value);
-    };
-    const SettingSpec* spec = trial.find_or_declare(statement.name);
     (void)settings_.find_or_declare(statement.name);  // as in PostgreSQL
-    if (!spec)
-        return error(SqlState::kUndefinedObject, "unrecognized configuration parameter \"{}\"",
-                     statement.name);
-    if (!is_of_session(*spec)) return not_supported("this setting for other sessions");
-    SettingChange change{std::string(spec->name), {}};
-    if (statement.set_kind == ast::SetKind::kReset || statement.set_kind == ast::SetKind::kDefault)
-        return change;
-    change.value = statement.set_kind == ast::SetKind::kCurrent
-                       ? settings_.show(*TRY(setting_named(statement.name, *this)))
-                       : list_text(statement);
-    TRY(trial.set(*spec, *change.value, false));
+    SettingChange change;
+    if (statement.set_kind == ast::SetKind::kCurrent)
+        change.value = settings_.show(*TRY(setting_named(statement.name, *this)));
+    else if (statement.set_kind == ast::SetKind::kValue)
+        change.value = list_text(statement);
+    change.name = TRY(try_setting(statement.name, change.value, settings_.boolean("is_superuser")));
     return change;
+}
+
+Result<std::string> execute_alter_system(const ast::Statement& syntax, std::string_view,
+                                         SessionImpl& session, Client&) {
+    const ast::SetStatement& statement = *syntax.as<ast::AlterSystemStatement>().set;
+    if (session.in_transaction_block() || session.routines().is_running())
+        return Error(SqlState::kActiveSqlTransaction,
+                     session.in_transaction_block()
+                         ? "ALTER SYSTEM cannot run inside a transaction block"
+                         : "ALTER SYSTEM cannot be executed from a function");
+    const bool is_all = statement.set_kind == ast::SetKind::kResetAll;
+    if (!authority_of(session).is_superuser(session.current_role()))
+        return Error(
+            SqlState::kInsufficientPrivilege,
+            is_all ? "permission denied to perform ALTER SYSTEM RESET ALL"
+                   : fmt::format("permission denied to set parameter \"{}\"", statement.name));
+    SettingFiles& files = *session.parts().setting_files;
+    if (is_all) {
+        TRY(files.reset_all());
+    } else {
+        TRY(check_may_be_in_files(statement.name));
+        const SettingChange change = TRY(session.read_setting(statement));
+        TRY(files.alter(change.name, change.value));
+    }
+    return std::string("ALTER SYSTEM");
 }
 
 Result<std::string> execute_show(const ast::Statement& syntax, std::string_view,

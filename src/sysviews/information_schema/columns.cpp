@@ -28,8 +28,7 @@ struct TypePlace {
 };
 
 TypePlace place_of(const Catalog& catalog, const TypeInfo& type) {
-    const bool is_array = type.category == 'A' && type.kind == 'b';
-    const Oid oid = is_array ? type.element : type.oid;
+    const Oid oid = type.is_array() ? type.element : type.oid;
     const TypePtr own = catalog.types().find(oid);
     const RelationPtr relation = own ? nullptr : catalog.relation_of_type(oid);
     if (!own && !relation) return {"pg_catalog", type.name};
@@ -126,7 +125,7 @@ Status produce_columns(SystemViewContext& context, const VirtualTable::Emit& emi
         std::int64_t number = 0;
         for (const ColumnFact& column : fact.columns) {
             set_column(row, {catalog, database, fact.schema, fact.name, fact.kind == 'r'}, ++number,
-                       column.name, column.type, column.not_null);
+                       column.name, declared_type(fact, column), column.not_null);
             TRY(row.emit());
         }
     }

@@ -103,11 +103,15 @@ Status produce_pg_attribute(SystemViewContext& context, const VirtualTable::Emit
         for (const ColumnDescriptor& attribute : type->attributes)
             TRY(emit_column(row, context.session, type->relation, attribute));
     }
+    for (const auto& [oid, table] : VirtualTables::keys().relations()) {
+        for (const IndexDescriptor& index : table->indexes)
+            TRY(emit_index_columns(row, *table, index));
+    }
     for (const TableFact& fact : table_facts()) {
         if (fact.kind == 'r') TRY(emit_system_columns(row, fact.oid));
         std::int64_t number = 0;
         for (const ColumnFact& column : fact.columns) {
-            TRY(attribute_part(row, fact.oid, ++number, column.name, column.type)
+            TRY(attribute_part(row, fact.oid, ++number, column.name, declared_type(fact, column))
                     .set("attnotnull", column.not_null)
                     .emit());
         }

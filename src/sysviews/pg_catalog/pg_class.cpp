@@ -129,7 +129,10 @@ Status produce_pg_class(SystemViewContext& context, const VirtualTable::Emit& em
         common_part(row, fact.oid, fact.name, schema->oid, kBootstrapRole, fact.kind);
         row.set("relam", fact.kind == 'r' ? kHeapMethod : kInvalidOid)
             .set("relnatts", fact.columns.size());
-        TRY(row.set("relhasrules", fact.kind == 'v').emit());
+        const RelationPtr keyed = VirtualTables::keys().relation(fact.oid);
+        TRY(row.set("relhasrules", fact.kind == 'v').set("relhasindex", keyed != nullptr).emit());
+        if (!keyed) continue;
+        for (const IndexDescriptor& index : keyed->indexes) TRY(emit_index(row, *keyed, index));
     }
     return {};
 }

@@ -47,7 +47,7 @@ Dependency use_of(const Catalog& catalog, Oid class_oid, Oid object, const Objec
 Status emit_type_use(RowBuilder& row, Oid class_oid, Oid object, Oid type,
                      std::int16_t column = 0) {
     const TypeInfo* info = find_type(type);
-    if (info && info->category == 'A' && info->kind == 'b') type = info->element;
+    if (info && info->is_array()) type = info->element;
     if (type < kFirstUserOid) return {};
     row.set("objsubid", column);
     return emit_dependency(row, {class_oid, object, type, 0, 'n', kClassOfTypes});
@@ -172,10 +172,31 @@ Status emit_rule_uses(RowBuilder& row, const Catalog& catalog, const RelationDes
     return {};
 }
 
+/// The functions of information_schema are the only ones of the system that anything depends on.
+Status emit_system_calls(RowBuilder& row) {
+    constexpr Oid kCharacterLength = 15922, kOctetLength = 15923;
+    TRY(emit_dependency(
+        row, {kClassOfProcedures, kOctetLength, kCharacterLength, 0, 'n', kClassOfProcedures}));
+    for (const VirtualTable& view : VirtualTables::all()) {
+        if (view.view_sql.find("_pg_") == std::string::npos) continue;
+        const Oid rule = rule_of_view(view.oid);
+        TRY(emit_dependency(row, {kClassOfRules, rule, view.oid, 0, 'i'}));
+        for (const ScalarFunction& function : Registry::instance().all_scalars()) {
+            if (function.signature.schema != "information_schema" ||
+                view.view_sql.find(function.signature.name) == std::string::npos)
+                continue;
+            TRY(emit_dependency(
+                row, {kClassOfRules, rule, function.spec->oid, 0, 'n', kClassOfProcedures}));
+        }
+    }
+    return {};
+}
+
 }  // namespace
 
 Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_depend", emit);
+    TRY(emit_system_calls(row));
     TRY(emit_extension(row, extension_of_server(context.session)));
     for (const ExtensionDescriptor& extension : extensions_of(context.session)) {
         TRY(emit_dependency(

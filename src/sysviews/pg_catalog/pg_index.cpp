@@ -49,9 +49,10 @@ Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
 
 Status produce_pg_index(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_index", emit);
-    for (const auto& [oid, relation] : context.session.catalog().relations()) {
-        for (const IndexDescriptor& index : relation->indexes)
-            TRY(emit_index_row(row, *relation, index));
+    for (const Catalog* catalog : {&context.session.catalog(), &VirtualTables::keys()}) {
+        for (const auto& [oid, relation] : catalog->relations())
+            for (const IndexDescriptor& index : relation->indexes)
+                TRY(emit_index_row(row, *relation, index));
     }
     return {};
 }

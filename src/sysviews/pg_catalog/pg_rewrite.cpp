@@ -1,3 +1,4 @@
+#include "planner/bind/settings_update.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/session_impl.h"
 #include "sysviews/facts.h"
@@ -28,6 +29,12 @@ Status produce_pg_rewrite(SystemViewContext& context, const VirtualTable::Emit& 
     }
     for (const TableFact& fact : table_facts()) {
         if (fact.kind == 'v') TRY(emit_rule(row, fact.oid, ""));
+    }
+    for (const SettingsRule& rule : kSettingsRules) {
+        row.set("oid", rule.oid).set("rulename", rule.name).set("is_instead", rule.is_instead);
+        row.set("ev_class", VirtualTables::find("pg_catalog", "pg_settings")->oid);
+        row.set("ev_type", '2').set("ev_enabled", 'O').set("ev_qual", "<>");
+        TRY(row.set("ev_action", rule.action).emit());
     }
     return {};
 }

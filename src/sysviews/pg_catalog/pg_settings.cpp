@@ -6,6 +6,9 @@
 namespace aerolith {
 namespace {
 
+constexpr std::string_view kSources[] = {
+    "default", "configuration file", "database", "user", "database user", "client", "session"};
+
 std::string_view type_word(SettingType type) {
     switch (type) {
         case SettingType::kBool:
@@ -74,7 +77,7 @@ Status produce_pg_settings(SystemViewContext& context, const VirtualTable::Emit&
             .set("short_desc", spec.summary);
         if (!spec.unit.empty()) row.set("unit", spec.unit);
         row.set("context", context_word(spec.context)).set("vartype", type_word(spec.type));
-        row.set("source", value == settings.initial_value(spec) ? "default" : "session");
+        row.set("source", kSources[static_cast<std::size_t>(settings.source(spec))]);
         if (type_word(spec.type) == "integer" || spec.type == SettingType::kReal) {
             row.set("min_val", limit_text(spec, spec.minimum))
                 .set("max_val", limit_text(spec, spec.maximum));
@@ -83,6 +86,18 @@ Status produce_pg_settings(SystemViewContext& context, const VirtualTable::Emit&
         row.set("boot_val", TRY(canonical_setting(spec, spec.default_value)))
             .set("reset_val", settings.initial_value(spec));
         TRY(row.set("pending_restart", false).emit());
+    }
+    return {};
+}
+
+Status produce_pg_file_settings(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_file_settings", emit);
+    int number = 0;
+    for (const FileSetting& setting : TRY(context.session.parts().setting_files->read())) {
+        row.set("sourcefile", setting.file).set("sourceline", setting.line).set("seqno", ++number);
+        if (!setting.name.empty()) row.set("name", setting.name).set("setting", setting.value);
+        if (!setting.error.empty()) row.set("error", setting.error);
+        TRY(row.set("applied", setting.applied).emit());
     }
     return {};
 }

@@ -1,4 +1,6 @@
+#include "catalog/foreign_key_triggers.h"
 #include "session/session_impl.h"
+#include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -29,28 +31,41 @@ std::string argument_bytes(const std::vector<std::string>& arguments) {
     return text;
 }
 
+Status emit_trigger(RowBuilder& row, Oid table, const TriggerDescriptor& trigger) {
+    row.set("oid", trigger.oid)
+        .set("tgrelid", table)
+        .set("tgname", trigger.name)
+        .set("tgfoid", trigger.function);
+    row.set("tgtype", type_bits(trigger))
+        .set("tgenabled", trigger.enabled)
+        .set("tgconstrrelid", trigger.referenced_table)
+        .set("tgconstraint", trigger.constraint);
+    row.set("tgdeferrable", trigger.deferrable).set("tginitdeferred", trigger.deferred);
+    row.set("tgnargs", trigger.arguments.size())
+        .set("tgattr", vector_text(trigger.columns))
+        .set("tgargs", argument_bytes(trigger.arguments));
+    if (!trigger.when_sql.empty()) row.set("tgqual", trigger.when_sql);
+    if (!trigger.old_table.empty()) row.set("tgoldtable", trigger.old_table);
+    if (!trigger.new_table.empty()) row.set("tgnewtable", trigger.new_table);
+    return row.emit();
+}
+
 }  // namespace
 
 Status produce_pg_trigger(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_trigger", emit);
-    for (const auto& [oid, relation] : context.session.catalog().relations()) {
+    const Catalog& catalog = context.session.catalog();
+    for (const auto& [oid, relation] : catalog.relations()) {
         for (const TriggerDescriptor& trigger : relation->triggers) {
-            row.set("oid", trigger.oid)
-                .set("tgrelid", oid)
-                .set("tgname", trigger.name)
-                .set("tgfoid", trigger.function);
-            row.set("tgtype", type_bits(trigger))
-                .set("tgenabled", trigger.enabled)
-                .set("tgconstrrelid", trigger.referenced_table)
-                .set("tgconstraint", trigger.constraint);
-            row.set("tgdeferrable", trigger.deferrable).set("tginitdeferred", trigger.deferred);
-            row.set("tgnargs", trigger.arguments.size())
-                .set("tgattr", vector_text(trigger.columns))
-                .set("tgargs", argument_bytes(trigger.arguments));
-            if (!trigger.when_sql.empty()) row.set("tgqual", trigger.when_sql);
-            if (!trigger.old_table.empty()) row.set("tgoldtable", trigger.old_table);
-            if (!trigger.new_table.empty()) row.set("tgnewtable", trigger.new_table);
-            TRY(row.emit());
+            TRY(emit_trigger(row, oid, trigger));
+        }
+        for (const ConstraintDescriptor& key : relation->constraints) {
+            for (const auto& [table, trigger] : foreign_key_triggers(relation, key, catalog)) {
+                row.set("tgisinternal", true)
+                    .set("tgconstrindid",
+                         referenced_index(*catalog.relation(key.referenced_table), key));
+                TRY(emit_trigger(row, table->oid, trigger));
+            }
         }
     }
     return {};

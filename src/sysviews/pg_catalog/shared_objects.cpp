@@ -39,6 +39,12 @@ Status produce_pg_db_role_setting(SystemViewContext& context, const VirtualTable
                 .set("setconfig", array_text(database->settings))
                 .emit());
     }
+    for (const auto& [oid, role] : context.session.catalog().roles()) {
+        for (const auto& [database, settings] : role->settings) {
+            row.set("setdatabase", database).set("setrole", oid);
+            TRY(row.set("setconfig", array_text(settings)).emit());
+        }
+    }
     return {};
 }
 

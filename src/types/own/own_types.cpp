@@ -172,7 +172,7 @@ Type base_type(Type type) {
 
 Type storage_type(Type type) {
     type = base_type(type);
-    if (type.oid < kFirstUserOid) return type;
+    if (type.oid < kFirstCatalogType) return type;
     return {type_info(type.oid).physical == Physical::kInt64 ? type_oid::kInt8 : type_oid::kBytea};
 }
 

@@ -7,14 +7,14 @@
 namespace aerolith {
 
 bool is_made_of(Oid type, Oid part) {
-    if (type < kFirstUserOid) return type == part;
+    if (type < kFirstCatalogType) return type == part;
     // Each once: two transactions may each have made half of a circle.
     std::set<Oid> seen;
     for (std::vector<Oid> open{type}; !open.empty();) {
         const Oid oid = open.back();
         open.pop_back();
         if (oid == part) return true;
-        const TypeInfo* info = oid < kFirstUserOid ? nullptr : find_type(oid);
+        const TypeInfo* info = oid < kFirstCatalogType ? nullptr : find_type(oid);
         if (!info || !seen.insert(oid).second) continue;
         if (info->kind == 'd') open.push_back(base_type({oid}).oid);
         if (info->category == 'A') open.push_back(info->element);

@@ -94,7 +94,8 @@ class RowReader {
 
     Result<std::vector<std::optional<std::string>>> read(std::size_t count) {
         while (at_ < text_.size() && is_space(text_[at_])) ++at_;
-        if (at_ == text_.size() || text_[at_++] != '(') return malformed("Missing left parenthesis.");
+        if (at_ == text_.size() || text_[at_++] != '(')
+            return malformed("Missing left parenthesis.");
         std::vector<std::optional<std::string>> fields;
         for (std::size_t i = 0; i < count; ++i) {
             if (i > 0 && (at_ == text_.size() || text_[at_++] != ','))
@@ -110,7 +111,8 @@ class RowReader {
 
   private:
     Error malformed(std::string detail) const {
-        return error(SqlState::kInvalidTextRepresentation, "malformed record literal: \"{}\"", text_)
+        return error(SqlState::kInvalidTextRepresentation, "malformed record literal: \"{}\"",
+                     text_)
             .detail(std::move(detail));
     }
     Result<std::optional<std::string>> field() {
@@ -153,8 +155,8 @@ Result<Datum> parse_row(const TypeInfo& type, std::string_view text, std::int32_
         } else {
             std::string parsed;
             const Datum datum = TRY(info.parse(*texts[i], fields[i].type.typmod, settings, parsed));
-            value.set(0, info.physical == Physical::kBytes ? Datum::of(std::string_view(parsed))
-                                                           : datum);
+            value.set(
+                0, info.physical == Physical::kBytes ? Datum::of(std::string_view(parsed)) : datum);
         }
         builder.add(fields[i].name, value, 0);
     }
@@ -193,8 +195,8 @@ Result<Datum> receive_row(const TypeInfo& type, std::string_view wire, std::int3
             std::string parsed;
             const Datum datum = TRY(info.receive(wire.substr(0, static_cast<std::size_t>(size)),
                                                  fields[i].type.typmod, parsed));
-            value.set(0, info.physical == Physical::kBytes ? Datum::of(std::string_view(parsed))
-                                                           : datum);
+            value.set(
+                0, info.physical == Physical::kBytes ? Datum::of(std::string_view(parsed)) : datum);
             wire.remove_prefix(static_cast<std::size_t>(size));
         }
         builder.add(fields[i].name, value, 0);
@@ -270,7 +272,28 @@ void RecordBuilder::add(std::string_view name, const Vector& from, std::size_t r
     });
 }
 
-Result<int> compare_records(std::string_view left, std::string_view right) {
+namespace {
+
+/// Numbers as unsigned ones, as PostgreSQL has it.
+int compare_images(Physical physical, Datum left, Datum right) {
+    return dispatch_physical(physical, [&]<class T>() {
+        const T a = left.as<T>(), b = right.as<T>();
+        if constexpr (std::is_same_v<T, std::string_view>) {
+            return a.compare(b);
+        } else if constexpr (sizeof(T) > sizeof(std::uint64_t)) {
+            return std::memcmp(&a, &b, sizeof(T));
+        } else {
+            std::uint64_t x = 0, y = 0;
+            std::memcpy(&x, &a, sizeof(T));
+            std::memcpy(&y, &b, sizeof(T));
+            return (x > y) - (x < y);
+        }
+    });
+}
+
+}  // namespace
+
+Result<int> compare_records(std::string_view left, std::string_view right, RecordComparison by) {
     std::vector<RecordField> a = read_record(left), b = read_record(right);
     for (std::size_t i = 0; i < std::min(a.size(), b.size()); ++i) {
         if (a[i].type != b[i].type) {
@@ -283,6 +306,10 @@ Result<int> compare_records(std::string_view left, std::string_view right) {
             return a[i].is_null ? 1 : -1;
         }
         const TypeInfo& info = type_info(a[i].type);
+        if (by == RecordComparison::kImages) {
+            if (int order = compare_images(info.physical, a[i].value, b[i].value)) return order;
+            continue;
+        }
         if (!info.compare) {
             return error(SqlState::kUndefinedFunction,
                          "could not identify a comparison function for type {}",

@@ -31,7 +31,11 @@ class RecordBuilder {
     std::string bytes_;
 };
 
+/// kImages: values are equal only if they are written alike, as 1.0 and 1.00 are not; any type has
+/// such an order.
+enum class RecordComparison : std::uint8_t { kValues, kImages };
 /// Column by column, NULLs last and equal to each other. Fails when types or counts differ.
-Result<int> compare_records(std::string_view left, std::string_view right);
+Result<int> compare_records(std::string_view left, std::string_view right,
+                            RecordComparison by = RecordComparison::kValues);
 
 }  // namespace aerolith

@@ -47,6 +47,9 @@ inline void prefetch_document(const VectorView& documents, std::size_t row, std:
     const auto bytes = documents.get<std::string_view>(row + kRowsAhead);
     for (std::size_t at = 0; at < std::min(bytes.size(), kMostBytes); at += kLine)
         prefetch_memory(bytes.data() + at);
+    // And its end, where the values of its longest keys lie.
+    for (std::size_t back = 1; back <= 2 * kLine + 1 && bytes.size() > kMostBytes; back += kLine)
+        prefetch_memory(bytes.data() + bytes.size() - back);
 }
 
 bool is_part_of(std::string_view bytes, JsonbView document);

@@ -15,7 +15,8 @@ std::string_view obstacle_in_clauses(const ast::SelectStatement& query) {
         return "containing UNION, INTERSECT, or EXCEPT";
     if (query.with) return "containing WITH";
     if (query.limit || query.offset) return "containing LIMIT or OFFSET";
-    return query.from.size() == 1 && query.from[0]->is<ast::RelationRef>() ? "" : kNotOneRelation;
+    if (query.from.size() != 1 || !query.from[0]->is<ast::RelationRef>()) return kNotOneRelation;
+    return query.from[0]->as<ast::RelationRef>().sample ? "containing TABLESAMPLE" : "";
 }
 
 Result<std::string_view> obstacle_in_values(const SimpleView& view, Binder& binder) {

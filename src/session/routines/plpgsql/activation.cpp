@@ -134,8 +134,7 @@ Status Place::assign(Activation& function, Value value) const {
         type = found->type;
     }
     const TypeInfo& whole = type_info(type.oid);
-    const bool is_plain_array =
-        part && whole.category == 'A' && whole.kind == 'b' && type_info(whole.element).kind != 'd';
+    const bool is_plain_array = part && whole.is_array() && type_info(whole.element).kind != 'd';
     if (part && (subscripts.empty() || !is_plain_array))
         return assign_part(function, std::move(value));
     if (subscripts.empty()) {

@@ -62,6 +62,7 @@ class BlockStep final : public Step {
     }
 
     Result<Flow> run_guarded(Activation& function) {
+        TRY(function.sql.may_act());
         const std::size_t subtransaction = function.sql.begin_subtransaction();
         Result<Flow> flow = function.run(body);
         if (flow.ok()) {

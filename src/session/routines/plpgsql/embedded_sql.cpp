@@ -95,6 +95,7 @@ Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
     if (prepared_ && fits(function) && function.sql.is_current(*prepared_)) return prepared_;
     lone_.reset();
     code_.reset();
+    plain_in_ = 0;
     appends_to_.reset();
     records_.clear();
     tables_ = function.table_names;
@@ -117,6 +118,7 @@ Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
     prepared_->variables = nullptr;
     if (std::shared_ptr<const Expr> expr = FunctionSql::lone_expression(*prepared_)) {
         code_ = ScalarCode::compile(*expr);
+        if (code_ && !code_->calls_routines()) plain_in_ = prepared_->catalog_number;
         constexpr Oid kTextConcatenation = 1258;
         if (expr->kind == ExprKind::kFunction &&
             expr->call().function->spec->oid == kTextConcatenation &&
@@ -140,6 +142,7 @@ Result<Value> EmbeddedSql::evaluate(Activation& function) {
     // All are kept: what it calls may plan it anew.
     const PreparedPtr prepared = TRY(prepare(function));
     if (const std::shared_ptr<const ScalarCode> code = code_) {
+        if (code->calls_routines()) TRY(function.sql.may_act());
         const FunctionSql::OwnSnapshot snapshot(
             function.sql, code->calls_routines() && !function.reads_as_caller);
         TRY(code->evaluate(function.values, function.sql, value));

@@ -66,8 +66,8 @@ struct Program {
     Variables::Conflict conflict = Variables::Conflict::kRefuse;
     std::vector<std::uint32_t> outputs;  // OUT parameters
     std::optional<std::uint32_t> found, new_row, old_row;
-    std::map<std::string, std::uint32_t> trigger_facts;  // tg_op ...
-    bool reads_trigger_facts = false;                    // some of them are named in the body
+    bool is_trigger = false;                             // of a table or of an event
+    std::map<std::string, std::uint32_t> trigger_facts;  // tg_op ..., if the body may name one
 
     const Shape& shape_of(std::uint32_t record, const std::vector<RowTypeField>& fields);
 };
@@ -130,8 +130,9 @@ class Activation {
     std::optional<Value> result;
     std::vector<RowTypeField> result_columns;  // of rows
     std::optional<std::vector<Value>> result_row;
-    bool returns_fields = false;  // of a record, into `result_row`
-    RowSpool* rows = nullptr;     // RETURN NEXT and QUERY
+    bool returns_fields = false;  // of a record: then the next, and no `result`
+    const Shape* result_fields = nullptr;
+    RowSpool* rows = nullptr;  // RETURN NEXT and QUERY
     FunctionSql::RowsByNumber tables;
     std::vector<std::pair<std::string, std::vector<RowTypeField>>> table_names;
 };
@@ -147,13 +148,14 @@ class EmbeddedSql {
     /// The only column of the only row; NULL: there is none.
     Result<Value> evaluate(Activation& function);
     Result<bool> is_true(Activation& function);
-    /// Into a variable of its type, where that is the short way; else false.
-    Result<bool> evaluate_into(Activation& function, const Variable& variable) {
-        if (!has_plain_code(function) || code_->type().oid != variable.type.oid ||
-            variable.not_null)
-            return appends_to_ == variable.slot && !variable.not_null && TRY(append(function));
-        TRY(code_->evaluate(function.values, function.sql, function.values[variable.slot]));
-        return true;
+    /// What computes it straight into the variable; null: there is no such short way.
+    const ScalarCode* code_into(Activation& function, const Variable& variable) const {
+        const bool fits = has_plain_code(function) && code_->type().oid == variable.type.oid;
+        return fits && !variable.not_null ? code_.get() : nullptr;
+    }
+    /// Whether it was `variable || more`, and is done.
+    Result<bool> append_to(Activation& function, const Variable& variable) {
+        return appends_to_ == variable.slot && !variable.not_null && TRY(append(function));
     }
     /// Ready to run, with names settled.
     Result<PreparedPtr> prepare(Activation& function);
@@ -171,9 +173,7 @@ class EmbeddedSql {
     bool fits(const Activation& function) const;
     /// That calls nothing. A function that it was made of may have been replaced meanwhile.
     bool has_plain_code(Activation& function) const {
-        return code_ && !code_->calls_routines() &&
-               prepared_->catalog_number == function.sql.catalog().number() &&
-               (records_.empty() || fits(function));
+        return plain_in_ == function.sql.catalog().number() && (records_.empty() || fits(function));
     }
     Result<bool> append(Activation& function);
     Error with_statement(Error failure) const;
@@ -188,6 +188,7 @@ class EmbeddedSql {
     std::vector<std::pair<std::string, std::vector<RowTypeField>>> tables_;
     std::shared_ptr<ReadyExpression> lone_;
     std::shared_ptr<const ScalarCode> code_;  // instead, where it will do
+    std::uint64_t plain_in_ = 0;              // the catalog that it is of, if it calls nothing
     /// Of `text || more`: the place of the variable, and what is more.
     std::optional<std::uint32_t> appends_to_;
     std::shared_ptr<ReadyExpression> appended_;

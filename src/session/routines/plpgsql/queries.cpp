@@ -12,13 +12,19 @@ class AssignStep final : public Step {
     using Step::Step;
     std::string_view name() const override { return "assignment"; }
     Result<Flow> run(Activation& function) override {
-        const bool is_done =
-            whole && TRY(value->evaluate_into(function, function.program.variables[*whole]));
-        if (!is_done) TRY(place.assign(function, TRY(value->evaluate(function))));
+        const ScalarCode* code = whole ? value->code_into(function, *whole) : nullptr;
+        if (code)
+            TRY(code->evaluate(function.values, function.sql, function.values[whole->slot]));
+        else
+            TRY(assign(function));
         return Flow::kNext;
     }
+    [[gnu::noinline]] Status assign(Activation& function) {
+        if (whole && TRY(value->append_to(function, *whole))) return {};
+        return place.assign(function, TRY(value->evaluate(function)));
+    }
     Place place;
-    std::optional<std::uint32_t> whole;  // the variable, when all of a scalar is assigned
+    const Variable* whole = nullptr;  // when all of a scalar is assigned
     SqlPtr value;
 };
 
@@ -215,8 +221,7 @@ StepPtr make_assign(const Statement& statement, const Assign& assign, Compiler& 
     const bool is_whole = step->place.field.empty() && !step->place.part;
     step->value =
         compiler.expression(assign.value, is_whole && !variable.is_record ? variable.type : Type{});
-    if (is_whole && !variable.is_record && !variable.is_constant)
-        step->whole = step->place.variable;
+    if (is_whole && !variable.is_record && !variable.is_constant) step->whole = &variable;
     return step;
 }
 

@@ -71,6 +71,7 @@ class RaiseStep final : public Step {
                 diagnostic.state = SqlState::kSuccessfulCompletion;
             diagnostic.context =
                 fmt::format("PL/pgSQL function {} line {} at RAISE", function.program.name, line);
+            TRY(function.sql.may_act());
             function.sql.eval().notice(std::move(diagnostic));
             return Flow::kNext;
         }

@@ -12,7 +12,7 @@ class ReturnStep final : public Step {
     Result<Flow> run(Activation& function) override {
         const Shape* shape = record && function.returns_fields ? function.shapes[*record] : nullptr;
         if (shape && !function.values[shape->existence()].is_null())
-            function.result_row = function.row_of(*record);
+            function.result_fields = shape;
         else if (record)
             function.result = function.value_of(*record);
         else if (value)

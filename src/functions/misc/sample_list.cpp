@@ -1,0 +1,48 @@
+// What TABLESAMPLE keeps of a table's rows.
+#include <bit>
+
+#include "functions/families.h"
+#include "functions/spec.h"
+#include "types/type_parts.h"
+
+namespace aerolith {
+namespace {
+
+/// percent, and either a random number or a seed and the row's place.
+Status is_sampled(EvalContext&, std::span<const Vector> arguments, std::size_t count, Vector& out) {
+    const bool is_repeatable = arguments.size() > 2;
+    for (std::size_t row = 0; row < count; ++row) {
+        if (arguments[0].is_null(row))
+            return Error(SqlState::kInvalidTablesampleArgument,
+                         "TABLESAMPLE parameter cannot be null");
+        if (arguments[1].is_null(row))
+            return Error(SqlState::kInvalidTablesampleRepeat,
+                         "TABLESAMPLE REPEATABLE parameter cannot be null");
+        const float percent = arguments[0].at(row).as<float>();
+        if (!(percent >= 0 && percent <= 100))
+            return Error(SqlState::kInvalidTablesampleArgument,
+                         "sample percentage must be between 0 and 100");
+        double drawn = arguments[1].at(row).as<double>();
+        if (is_repeatable) {
+            const std::uint64_t place = type_info(type_oid::kTid).hash(arguments[2].at(row));
+            const std::uint64_t seed = hash_integer(std::bit_cast<std::uint64_t>(drawn));
+            drawn = static_cast<double>(hash_integer(place ^ seed) >> 11) * 0x1p-53;
+        }
+        out.set(row, Datum::of(drawn * 100 < static_cast<double>(percent)));
+    }
+    return {};
+}
+
+constexpr FunctionSpec kSampleFunctions[] = {
+    on_null(internal(15940, "aerolith_is_sampled(real, double precision) -> boolean", is_sampled)),
+    on_null(
+        internal(15941, "aerolith_is_sampled(real, double precision, tid) -> boolean", is_sampled)),
+};
+
+}  // namespace
+
+std::span<const FunctionSpec> sample_functions() {
+    return kSampleFunctions;
+}
+
+}  // namespace aerolith

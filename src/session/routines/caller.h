@@ -1,0 +1,41 @@
+#pragma once
+
+#include "session/routines/routine_calls.h"
+#include "session/session_impl.h"
+
+namespace aerolith {
+
+/// SECURITY DEFINER and SET, for as long as the function runs.
+class RoutineCalls::Caller {
+  public:
+    Caller(SessionImpl& session, const FunctionDescriptor& function)
+        : session_(session),
+          role_(session.current_role()),
+          depth_(session.settings().savepoint_depth()) {
+        if (function.security_definer) session_.become(function.owner);
+        for (const std::string& setting : function.settings) {
+            const std::size_t equals = setting.find('=');
+            const SettingSpec* spec =
+                session_.settings().find_or_declare(setting.substr(0, equals));
+            if (!spec) continue;
+            settings_.emplace_back(spec, session_.settings().value(spec->name));
+            (void)session_.settings().set(*spec, setting.substr(equals + 1), true);
+        }
+    }
+    ~Caller() {
+        for (auto at = settings_.rbegin(); at != settings_.rend(); ++at)
+            if (!session_.settings().was_set_since(depth_, *at->first))
+                (void)session_.settings().set(*at->first, at->second, true);
+        if (session_.current_role() != role_) session_.become(role_);
+    }
+    Caller(const Caller&) = delete;
+    Caller& operator=(const Caller&) = delete;
+
+  private:
+    SessionImpl& session_;
+    const Oid role_;
+    const std::size_t depth_;
+    std::vector<std::pair<const SettingSpec*, std::string>> settings_;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,189 @@
+#include "common/scoped_value.h"
+#include "executor/triggers/row_triggers.h"
+#include "session/routines/caller.h"
+#include "session/routines/plpgsql/compiler.h"
+#include "types/array/array.h"
+
+/// Calls of the functions of a table's triggers.
+namespace aerolith {
+
+using plpgsql::Activation;
+using plpgsql::Program;
+
+namespace {
+
+void set_row(Activation& function, const plpgsql::Shape& shape, const Chunk& rows,
+             std::size_t row) {
+    for (std::size_t i = 0; i < shape.fields.size(); ++i) {
+        Value& field = function.values[shape.first + i];
+        field = rows.columns[i].value(row);
+        field.set_type(shape.fields[i].type);
+    }
+    function.values[shape.existence()].set({type_oid::kBool}, true);
+}
+
+}  // namespace
+
+Result<bool> RoutineCalls::holds(const TriggerCall& call, const Chunk* before, const Chunk& after,
+                                 std::size_t row) {
+    if (call.trigger->when_sql.empty()) return true;
+    TriggerCall one = call;
+    const std::vector<Value> old_row = before ? row_of(*before, row) : std::vector<Value>();
+    const std::vector<Value> new_row = row_of(after, row);
+    one.old_row = before ? &old_row : nullptr;
+    one.new_row = &new_row;
+    return holds(one);
+}
+
+Result<bool> RoutineCalls::holds(const TriggerCall& call) {
+    const std::string& sql = call.trigger->when_sql;
+    if (sql.empty()) return true;
+    Condition& condition = conditions_[call.trigger->oid];
+    if (!condition.expression || condition.sql != sql) {
+        condition.sql = sql;
+        condition.program = std::make_unique<Program>();
+        plpgsql::Compiler compiler(*condition.program, sql_, false, {type_oid::kBool});
+        compiler.open_scope("");
+        condition.program->new_row = compiler.declare("new", {type_oid::kRecord});
+        condition.program->old_row = compiler.declare("old", {type_oid::kRecord});
+        condition.expression = compiler.query("SELECT " + sql, {type_oid::kBool});
+    }
+    Activation rows(*condition.program, sql_);
+    TRY(rows.assign_row(*condition.program->new_row, call.fields,
+                        call.new_row ? *call.new_row : std::vector<Value>()));
+    TRY(rows.assign_row(*condition.program->old_row, call.fields,
+                        call.old_row ? *call.old_row : std::vector<Value>()));
+    return condition.expression->is_true(rows);
+}
+
+/// TG_NAME and its kin.
+void RoutineCalls::set_trigger_facts(const TriggerCall& call, Activation& function) {
+    const SchemaDescriptor* schema = session_.catalog().schema(call.table->schema);
+    const TriggerDescriptor& trigger = *call.trigger;
+    auto set = [&](const std::string& fact, Value value) {
+        const plpgsql::Variable& variable =
+            function.program.variables[function.program.trigger_facts.at(fact)];
+        value.set_type(variable.type);
+        function.values[variable.slot] = std::move(value);
+    };
+    set("tg_name", Value::text(trigger.name));
+    set("tg_when", Value::text(trigger.timing == 'b'   ? "BEFORE"
+                               : trigger.timing == 'a' ? "AFTER"
+                                                       : "INSTEAD OF"));
+    set("tg_level", Value::text(trigger.each_row ? "ROW" : "STATEMENT"));
+    set("tg_op", Value::text(call.operation));
+    set("tg_relname", Value::text(call.table->name));
+    set("tg_table_name", Value::text(call.table->name));
+    set("tg_table_schema", Value::text(schema ? schema->name : ""));
+    set("tg_relid", Value::int4(static_cast<std::int32_t>(call.table->oid)));
+    set("tg_nargs", Value::int4(static_cast<std::int32_t>(trigger.arguments.size())));
+    ArrayBuilder arguments(type_oid::kText);
+    for (const std::string& argument : trigger.arguments)
+        arguments.add(Datum::of(std::string_view(argument)));
+    std::string bytes;
+    // TG_ARGV counts from 0.
+    if (trigger.arguments.empty())
+        arguments.finish(bytes);
+    else
+        arguments.finish({{static_cast<std::int32_t>(trigger.arguments.size()), 0}}, bytes);
+    set("tg_argv", Value::of<std::string_view>({type_oid::kTextArray}, bytes));
+}
+
+Status RoutineCalls::begin_trigger(const TriggerCall& call, Activation& function) {
+    const Program& program = function.program;
+    function.result_type = {type_oid::kRecord};
+    function.returns_fields = true;
+    function.tables = call.tables;
+    for (const std::string& name : call.table_names)
+        function.table_names.emplace_back(name, call.fields);
+    TRY(give_arguments(function, {}));
+    if (!program.trigger_facts.empty()) set_trigger_facts(call, function);
+    for (const auto& [variable, row] :
+         {std::pair(program.new_row, call.new_row), std::pair(program.old_row, call.old_row)}) {
+        // One that there is not is NULL in all its fields.
+        TRY(function.assign_row(*variable, call.fields, row ? *row : std::vector<Value>()));
+    }
+    return {};
+}
+
+Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
+    TriggerOutcome outcome;
+    if (!TRY(holds(call))) {
+        outcome.row.emplace();
+        return outcome;
+    }
+    outcome.was_called = true;
+    const RoutinePtr found = session_.catalog().routines().find(call.trigger->function);
+    if (!found)
+        return error(SqlState::kUndefinedFunction, "function with OID {} does not exist",
+                     call.trigger->function);
+    const Routine& routine = *found;
+    const ProgramPtr program = TRY(program_of(routine, {}));
+    Activation function(*program, sql_);
+    TRY(begin_trigger(call, function));
+    {
+        const TablesInUse::Hold table(session_.tables_in_use(), call.table->oid);
+        const ScopedValue depth(trigger_depth_, trigger_depth_ + 1);
+        TRY(run(*program, routine, function));
+    }
+    if (const plpgsql::Shape* shape = function.result_fields) {
+        const auto first = std::make_move_iterator(function.values.begin() + shape->first);
+        function.result_row.emplace(first, first + std::ssize(shape->fields));
+    }
+    if (function.result && !function.result->is_null())
+        function.result_row = plpgsql::row_of_record(*function.result).values;
+    if (!function.result_row) return outcome;
+    std::vector<Value>& row = *function.result_row;
+    for (std::size_t at = 0; at < std::min(row.size(), call.fields.size()); ++at) {
+        row[at] = TRY(sql_.convert(std::move(row[at]), call.fields[at].type));
+        row[at].set_type(call.fields[at].type);
+    }
+    if (row.size() != call.fields.size())
+        return Error(SqlState::kDatatypeMismatch,
+                     "returned row structure does not match the structure of the triggering table")
+            .detail(fmt::format("Number of returned columns ({}) does not match expected column "
+                                "count ({}).",
+                                row.size(), call.fields.size()));
+    outcome.row = std::move(row);
+    return outcome;
+}
+
+/// Whatever fails here fails again when the row has its turn, and is reported then.
+Chunk RoutineCalls::fire_quietly(const TriggerCall& call, const Chunk* before, const Chunk& after) {
+    Chunk rows;
+    const RoutinePtr routine = session_.catalog().routines().find(call.trigger->function);
+    if (!routine || !routine->descriptor.settings.empty()) return rows;
+    const Result<ProgramPtr> program = program_of(*routine, {});
+    if (!program.ok()) return rows;
+    Activation function(**program, sql_);
+    if (!begin_trigger(call, function).ok()) return rows;
+    for (const RowTypeField& field : call.fields) rows.columns.emplace_back(field.type, after.size);
+    const std::vector<Value> initial = function.values;
+    const std::vector<const plpgsql::Shape*> shapes = function.shapes;
+    const ScopedValue quiet(sql_.is_quiet, true);
+    auto fire_for = [&](std::size_t row) -> Result<bool> {
+        std::ranges::copy(initial, function.values.begin());
+        std::ranges::copy(shapes, function.shapes.begin());
+        function.result_fields = nullptr;
+        const plpgsql::Shape* result = shapes[*function.program.new_row];
+        set_row(function, *result, after, row);
+        if (before) set_row(function, *shapes[*function.program.old_row], *before, row);
+        if (TRY(holds(call, before, after, row))) {
+            const Caller caller(session_, routine->descriptor);
+            const ScopedValue depth(trigger_depth_, trigger_depth_ + 1);
+            TRY(function.program.body->run(function));
+            // Any other result has to be looked at more closely.
+            if (function.result_fields != result) return false;
+        }
+        for (std::size_t i = 0; i < rows.columns.size(); ++i)
+            rows.columns[i].set_value(row, function.values[result->first + i]);
+        return true;
+    };
+    for (; rows.size < after.size; ++rows.size) {
+        const Result<bool> fired = fire_for(rows.size);
+        if (!fired.ok() || !*fired) break;
+    }
+    return rows;
+}
+
+}  // namespace aerolith
