@@ -94,7 +94,8 @@ InstanceOptions instance_options(const ServerOptions& options) {
     instance.listen_address = options.listen;
     instance.socket_directory = choose_socket_directory(options);
     instance.max_connections = options.max_connections;
-    instance.storage.block_cache_bytes = options.cache_bytes;
+    instance.storage.block_cache_bytes =
+        options.cache_bytes > 0 ? options.cache_bytes : memory_limit(options) / 4;
     instance.storage.segment_bytes = options.segment_bytes.value_or(memory_limit(options) / 4);
     instance.storage.tiny_segments = options.tiny_segments;
     instance.storage.shard_bytes = options.shard_bytes;

@@ -60,7 +60,7 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
     command
         .add_option(
             "--cache-size", options.cache_bytes,
-            "Memory for cached data, for example 512MB (default: a quarter of the machine's)")
+            "Memory for cached data, for example 512MB (default: a quarter of the memory limit)")
         ->transform(CLI::AsSizeValue(false));
     command
         .add_option("--memory-limit", options.memory_bytes,

@@ -113,6 +113,9 @@ void SessionImpl::refresh_hot_settings(const SettingSpec& spec, const std::strin
     if (spec.name == "default_transaction_deferrable")
         hot_.default_options.deferrable = value == "on";
     if (spec.name == "statement_timeout") hot_.statement_timeout_ms = std::stoll(value);
+    if (spec.name == "idle_session_timeout") hot_.idle_timeout_ms = std::stoll(value);
+    if (spec.name == "idle_in_transaction_session_timeout")
+        hot_.idle_in_transaction_timeout_ms = std::stoll(value);
     if (spec.name == "work_mem")
         hot_.work_mem_bytes = static_cast<std::size_t>(std::stoll(value)) * 1024;
     if (spec.name == "hash_mem_multiplier") hot_.hash_mem_multiplier = std::stod(value);
@@ -231,8 +234,8 @@ void SessionImpl::resolve_search_path() {
 
 std::chrono::milliseconds SessionImpl::idle_timeout() const {
     bool in_transaction = state_ == State::kBlock || state_ == State::kFailed;
-    return std::chrono::milliseconds(settings_.integer(
-        in_transaction ? "idle_in_transaction_session_timeout" : "idle_session_timeout"));
+    return std::chrono::milliseconds(in_transaction ? hot_.idle_in_transaction_timeout_ms
+                                                    : hot_.idle_timeout_ms);
 }
 
 TransactionStatus SessionImpl::transaction_status() const {

@@ -3,16 +3,19 @@
 #include <algorithm>
 
 #include "storage/history_reader.h"
+#include "storage/row_cache.h"
 #include "storage/segments/segment_store.h"
 #include "storage/segments/watched_store.h"
 
 namespace aerolith {
 
-MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()> before_flush)
+MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()> before_flush,
+                     std::size_t row_cache_bytes)
     : before_flush_(std::move(before_flush)),
       engine_(std::move(engine)),
+      rows_(std::make_unique<RowCache>(*engine_, row_cache_bytes)),
       segments_(std::make_unique<SegmentStore>(*engine_)),
-      watched_(watch_store(*engine_, *segments_)) {
+      watched_(watch_store(*engine_, [this](const KeySpan& span) { forget(span); })) {
     auto is_garbage = [this](Family family, std::string_view value) {
         Result<VersionHead> head = read_version_head(value);
         if (!head.ok() || head->timestamp > horizon()) return false;
@@ -23,8 +26,17 @@ MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()>
 
 MvccStore::~MvccStore() = default;
 
+void MvccStore::forget(const KeySpan& span) {
+    rows_->forget();
+    segments_->forget(span);
+}
+
+std::size_t MvccStore::row_cache_bytes() const {
+    return rows_->bytes();
+}
+
 Result<bool> MvccStore::get(std::string_view key, Timestamp at, RowBuffer& out) {
-    if (!TRY(engine_->get(Family::kRows, key, out.bytes()))) return false;
+    if (!TRY(rows_->get(key, out.bytes()))) return false;
     VersionHead head = TRY(read_version_head(out.bytes()));
     if (head.timestamp <= at) [[likely]] {
         out.set_from_bytes(VersionHead::kBytes);
@@ -38,7 +50,7 @@ Result<bool> MvccStore::get(std::string_view key, Timestamp at, RowBuffer& out) 
 }
 
 Result<MvccStore::Version> MvccStore::latest(std::string_view key, RowBuffer& out) {
-    if (!TRY(engine_->get(Family::kRows, key, out.bytes()))) return Version{};
+    if (!TRY(rows_->get(key, out.bytes()))) return Version{};
     VersionHead head = TRY(read_version_head(out.bytes()));
     out.set_from_bytes(VersionHead::kBytes);
     return Version{true, head.deleted, head.timestamp};
@@ -46,7 +58,7 @@ Result<MvccStore::Version> MvccStore::latest(std::string_view key, RowBuffer& ou
 
 Result<bool> MvccStore::keys_kept_since(std::string_view key, Timestamp at) {
     std::string newest;
-    if (!TRY(engine_->get(Family::kRows, key, newest))) return false;
+    if (!TRY(rows_->get(key, newest))) return false;
     VersionHead head = TRY(read_version_head(newest));
     if (head.timestamp <= at) return true;
     if (!head.keeps_keys) return false;
@@ -106,7 +118,7 @@ Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_v
     VersionHead head{commit, effect == WriteEffect::kDelete || effect == WriteEffect::kMove,
                      effect == WriteEffect::kReplaceKeepingKeys};
     moved_ += head.deleted;
-    changes_.push_back({key, row, commit, head.deleted});
+    changes_.push_back({key, row, commit, head.deleted, head.keeps_keys});
     if (several_)
         pending_[key] = {head, row};
     else
@@ -122,7 +134,7 @@ Status ApplyBatch::supersede(std::string_view key, Timestamp commit) {
             return {};
         }
     }
-    if (!TRY(store_.engine_->get(Family::kRows, key, old_value_))) return {};
+    if (!TRY(store_.rows_->get(key, old_value_, Caching::kSpare))) return {};
     VersionHead head = TRY(read_version_head(old_value_));
     // The same transaction, of which a crash has left a part behind.
     if (head.timestamp == commit) return {};
@@ -161,7 +173,9 @@ Status ApplyBatch::load_new_rows() {
     }
     if (store_.before_flush_) store_.before_flush_();
     TRY(store_.engine_->flush());
-    TRY(load->finish());
+    Status loaded = load->finish();
+    store_.rows_->forget();
+    TRY(std::move(loaded));
     for (const RowChange& change : new_rows_) store_.segments_->note({&change, 1});
     new_rows_.clear();
     return {};
@@ -204,8 +218,13 @@ Status ApplyBatch::commit() {
     if (new_bytes_ > 0 && new_bytes_ >= least_loaded_) (void)load_new_rows();
     put_gathered();
     TRY(store_.engine_->write(*batch_));
+    for (const RowChange& change : changes_) {
+        char head[VersionHead::kBytes];
+        VersionHead{change.commit, change.deleted, change.keeps_keys}.store(head);
+        store_.rows_->written(change.key, {head, sizeof head}, change.row);
+    }
     store_.segments_->note(changes_);
-    for (const KeySpan& span : dropped_) store_.segments_->forget(span);
+    for (const KeySpan& span : dropped_) store_.forget(span);
     changes_.clear();
     dropped_.clear();
     batch_ = store_.engine_->new_batch();

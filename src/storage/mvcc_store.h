@@ -42,6 +42,7 @@ enum class WriteEffect : std::uint8_t {
 };
 
 class MvccStore;
+class RowCache;
 class SegmentStore;
 
 /// Effects of log entries, gathered into one atomic write. Keys and rows given to it must stay
@@ -91,7 +92,7 @@ class ApplyBatch {
     // keys, which RocksDB's memtables take in half the time.
     boost::unordered_flat_map<std::string_view, Version> pending_;
     std::vector<std::pair<std::string_view, Version>> superseded_;
-    std::vector<RowChange> changes_;  // these and the next: for the segments
+    std::vector<RowChange> changes_;  // these and the next: for cache and segments
     std::vector<KeySpan> dropped_;
     std::size_t least_loaded_ = 0;
     std::deque<RowChange> new_rows_;  // that may be loaded, ascending
@@ -109,7 +110,7 @@ class MvccStore {
   public:
     /// `before_flush`: see StoreHooks.
     explicit MvccStore(std::unique_ptr<OrderedStore> engine,
-                       std::function<void()> before_flush = {});
+                       std::function<void()> before_flush = {}, std::size_t row_cache_bytes = 0);
     ~MvccStore();
 
     struct Version {
@@ -158,15 +159,20 @@ class MvccStore {
 
     OrderedStore& engine() { return *watched_; }
     SegmentStore& segments() { return *segments_; }
+    std::size_t row_cache_bytes() const;
 
   private:
     friend class ApplyBatch;
+
+    /// Of rows that have changed otherwise than one by one.
+    void forget(const KeySpan& span);
 
     std::atomic<std::uint64_t> horizon_{0};
     std::atomic<std::uint64_t> garbage_{0};
     std::atomic<std::uint64_t> replacements_{0};
     const std::function<void()> before_flush_;
     std::unique_ptr<OrderedStore> engine_;  // behind the horizon, at which its threads look
+    std::unique_ptr<RowCache> rows_;
     std::unique_ptr<SegmentStore> segments_;
     std::unique_ptr<OrderedStore> watched_;
 };

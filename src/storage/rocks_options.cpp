@@ -11,10 +11,12 @@
 
 namespace aerolith {
 
+std::size_t block_cache_bytes(std::size_t asked) {
+    return asked > 0 ? asked : machine_memory_bytes() / 4;
+}
+
 std::shared_ptr<rocksdb::Cache> new_block_cache(const RocksStoreOptions& options) {
-    std::size_t bytes = options.block_cache_bytes;
-    if (bytes == 0) bytes = machine_memory_bytes() / 4;
-    return rocksdb::NewLRUCache(bytes);
+    return rocksdb::NewLRUCache(block_cache_bytes(options.block_cache_bytes));
 }
 
 rocksdb::DBOptions rocks_database_options(const RocksStoreOptions& options,

@@ -15,6 +15,9 @@ struct RocksStoreOptions {
     std::size_t block_cache_bytes = 0;
 };
 
+/// What that option comes to.
+std::size_t block_cache_bytes(std::size_t asked);
+
 Result<std::unique_ptr<OrderedStore>> open_rocks_store(const std::string& directory,
                                                        RocksStoreOptions options);
 

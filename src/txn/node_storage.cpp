@@ -16,6 +16,11 @@
 namespace aerolith {
 
 namespace {
+
+std::size_t row_cache_bytes(const NodeStorageOptions& options) {
+    constexpr std::size_t kMost = 256u << 20;
+    return std::min(kMost, block_cache_bytes(options.block_cache_bytes) / 8);
+}
 /// What groups keep for members that are behind, and what they move up the log only now and then.
 constexpr std::size_t kKeptLogBytes = 192u << 20;
 }  // namespace
@@ -70,7 +75,8 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
                                 const std::string& data_directory,
                                 const NodeStorageOptions& options) {
     log = TRY(open_segment_log(directory->log_path(), {options.log_segment_bytes, {}}, runtime));
-    store = std::make_unique<MvccStore>(std::move(engine), [this] { (void)log->sync(); });
+    store = std::make_unique<MvccStore>(
+        std::move(engine), [this] { (void)log->sync(); }, row_cache_bytes(options));
     if (options.segment_bytes > 0) start_segments(options);
     TRY(load_shard_map());
     if (TRY(NodeIdentity(data_directory).exists(runtime.disk)))

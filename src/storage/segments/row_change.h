@@ -11,6 +11,7 @@ struct RowChange {
     std::string_view key, row;
     Timestamp commit;
     bool deleted = false;
+    bool keeps_keys = false;  // see VersionHead
 };
 
 }  // namespace aerolith

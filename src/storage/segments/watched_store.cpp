@@ -1,6 +1,6 @@
 #include "storage/segments/watched_store.h"
 
-#include "storage/segments/segment_store.h"
+#include <optional>
 
 namespace aerolith {
 namespace {
@@ -17,8 +17,8 @@ class WrittenSpan {
     void add(Family family, std::string_view key) {
         if (family == Family::kRows) add(family, key, KeySpan::of_key(key).end);
     }
-    void tell(SegmentStore& segments) const {
-        if (span_) segments.forget(*span_);
+    void tell(const ForgetRows& forget) const {
+        if (span_) forget(*span_);
     }
 
   private:
@@ -51,28 +51,27 @@ struct WatchedBatch final : StoreBatch {
 
 class WatchedLoad final : public StoreLoad {
   public:
-    WatchedLoad(std::unique_ptr<StoreLoad> load, SegmentStore& segments)
-        : load_(std::move(load)), segments_(segments) {}
+    WatchedLoad(std::unique_ptr<StoreLoad> load, const ForgetRows& forget)
+        : load_(std::move(load)), forget_(forget) {}
     Status put(Family family, std::string_view key, std::string_view value) override {
         written_.add(family, key);
         return load_->put(family, key, value);
     }
     Status finish() override {
         Status status = load_->finish();
-        written_.tell(segments_);
+        written_.tell(forget_);
         return status;
     }
 
   private:
     std::unique_ptr<StoreLoad> load_;
-    SegmentStore& segments_;
+    const ForgetRows& forget_;
     WrittenSpan written_;
 };
 
 class WatchedStore final : public OrderedStore {
   public:
-    WatchedStore(OrderedStore& store, SegmentStore& segments)
-        : store_(store), segments_(segments) {}
+    WatchedStore(OrderedStore& store, const ForgetRows& forget) : store_(store), forget_(forget) {}
 
     std::unique_ptr<StoreBatch> new_batch() override {
         return std::make_unique<WatchedBatch>(store_.new_batch());
@@ -80,11 +79,11 @@ class WatchedStore final : public OrderedStore {
     Status write(StoreBatch& batch) override {
         auto& watched = static_cast<WatchedBatch&>(batch);
         Status status = store_.write(*watched.batch);
-        watched.written.tell(segments_);
+        watched.written.tell(forget_);
         return status;
     }
     std::unique_ptr<StoreLoad> new_load() override {
-        return std::make_unique<WatchedLoad>(store_.new_load(), segments_);
+        return std::make_unique<WatchedLoad>(store_.new_load(), forget_);
     }
 
     void set_hooks(StoreHooks hooks) override { store_.set_hooks(std::move(hooks)); }
@@ -119,13 +118,13 @@ class WatchedStore final : public OrderedStore {
 
   private:
     OrderedStore& store_;
-    SegmentStore& segments_;
+    const ForgetRows forget_;
 };
 
 }  // namespace
 
-std::unique_ptr<OrderedStore> watch_store(OrderedStore& store, SegmentStore& segments) {
-    return std::make_unique<WatchedStore>(store, segments);
+std::unique_ptr<OrderedStore> watch_store(OrderedStore& store, ForgetRows forget) {
+    return std::make_unique<WatchedStore>(store, forget);
 }
 
 }  // namespace aerolith

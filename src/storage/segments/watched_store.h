@@ -4,10 +4,10 @@
 
 namespace aerolith {
 
-class SegmentStore;
+using ForgetRows = std::function<void(const KeySpan&)>;
 
 /// The store for who writes rows otherwise than by applying commits, as when they come from another
-/// node: segments of what he has written to are forgotten. Both outlive it.
-std::unique_ptr<OrderedStore> watch_store(OrderedStore& store, SegmentStore& segments);
+/// node: what is kept in memory of the rows that he has written to is forgotten. `store` outlives it.
+std::unique_ptr<OrderedStore> watch_store(OrderedStore& store, ForgetRows forget);
 
 }  // namespace aerolith

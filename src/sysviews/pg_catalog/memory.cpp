@@ -11,6 +11,7 @@ std::vector<std::pair<std::string_view, std::uint64_t>> shared_areas(NodeStorage
     const NodeStorage::Statistics statistics = storage.statistics();
     return {{"memtables", statistics.memtable_bytes},
             {"column segments", storage.store().segments().bytes()},
+            {"row cache", storage.store().row_cache_bytes()},
             {"block cache", statistics.block_cache_bytes}};
 }
 

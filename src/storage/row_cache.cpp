@@ -1,0 +1,100 @@
+#include "storage/row_cache.h"
+
+#include "common/statement_meter.h"
+#include "storage/crc32c.h"
+
+namespace aerolith {
+namespace {
+
+/// In its table and for the allocator.
+constexpr std::size_t kBytesBesideEntry = 64;
+
+/// The cache's memory is no statement's.
+struct Unmetered {
+    StatementMeter* const meter = StatementMeter::exchange(nullptr);
+    ~Unmetered() { StatementMeter::exchange(meter); }
+};
+
+}  // namespace
+
+RowCache::Shard& RowCache::shard_of(std::string_view key) {
+    return shards_[crc32c(0, key) % kShards];
+}
+
+void RowCache::catch_up(Shard& shard) const {
+    const std::uint64_t epoch = epoch_.load(std::memory_order_acquire);
+    if (std::exchange(shard.epoch, epoch) == epoch) return;
+    const Unmetered unmetered;
+    shard.young = Generation();
+    shard.old = Generation();
+    shard.young_bytes = shard.old_bytes = 0;
+    ++shard.changes;
+}
+
+/// REQUIRES: the young generation does not have it.
+void RowCache::keep(Shard& shard, std::string_view key, std::string_view value,
+                    std::string_view more) const {
+    const std::size_t value_bytes = value.size() + more.size();
+    const std::size_t bytes = key.size() + value_bytes + kBytesBesideEntry;
+    if (bytes > std::min(kLongestRow, generation_bytes_)) return;
+    Entry entry{std::make_unique_for_overwrite<char[]>(key.size() + value_bytes), value_bytes};
+    char* end = entry.bytes.get();
+    for (std::string_view part : {key, value, more}) end += part.copy(end, part.size());
+    if (shard.young_bytes + bytes > generation_bytes_) {
+        shard.old = std::exchange(shard.young, {});
+        shard.old_bytes = std::exchange(shard.young_bytes, 0);
+    }
+    const std::string_view own_key(entry.bytes.get(), key.size());
+    shard.young.emplace(own_key, std::move(entry));
+    shard.young_bytes += bytes;
+}
+
+Result<bool> RowCache::get(std::string_view key, std::string& value, Caching caching) {
+    if (generation_bytes_ == 0) return engine_.get(Family::kRows, key, value);
+    Shard& shard = shard_of(key);
+    std::unique_lock lock(shard.mutex);
+    catch_up(shard);
+    auto read = [&](const Generation& generation) {
+        const auto found = generation.find(key);
+        if (found == generation.end()) return false;
+        value.assign(found->second.bytes.get() + key.size(), found->second.value_bytes);
+        return true;
+    };
+    if (read(shard.young)) return true;
+    if (!read(shard.old)) {
+        const std::uint64_t changes = shard.changes;
+        lock.unlock();
+        if (!TRY(engine_.get(Family::kRows, key, value))) return false;
+        if (caching == Caching::kSpare) return true;
+        lock.lock();
+        catch_up(shard);
+        if (shard.changes != changes || shard.young.contains(key)) return true;
+    }
+    const Unmetered unmetered;
+    keep(shard, key, value, {});
+    return true;
+}
+
+void RowCache::written(std::string_view key, std::string_view value, std::string_view more) {
+    if (generation_bytes_ == 0) return;
+    Shard& shard = shard_of(key);
+    const std::lock_guard lock(shard.mutex);
+    ++shard.changes;
+    shard.old.erase(key);
+    const auto found = shard.young.find(key);
+    if (found == shard.young.end()) return;
+    shard.young_bytes -= key.size() + found->second.value_bytes + kBytesBesideEntry;
+    shard.young.erase(found);
+    keep(shard, key, value, more);
+}
+
+std::size_t RowCache::bytes() const {
+    std::size_t bytes = 0;
+    for (const Shard& shard : shards_) {
+        const std::lock_guard lock(shard.mutex);
+        bytes += shard.young_bytes + shard.old_bytes;
+    }
+    return bytes;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,74 @@
+#include "storage/row_cache.h"
+
+#include <doctest/doctest.h>
+
+#include <thread>
+
+#include "runtime/random.h"
+#include "storage/memory_store.h"
+
+namespace aerolith {
+namespace {
+
+void write(OrderedStore& store, const std::string& key, std::uint64_t number) {
+    const auto batch = store.new_batch();
+    batch->put(Family::kRows, key, std::to_string(number));
+    store.write(*batch).value();
+}
+
+TEST_CASE("the row cache answers without the engine until it is told of a change") {
+    MemoryStore store(std::make_shared<MemoryStoreImage>());
+    RowCache cache(store, 1 << 20);
+    std::string value;
+    auto read = [&] { return cache.get("k", value).value() ? value : "none"; };
+    CHECK(read() == "none");
+    write(store, "k", 1);
+    CHECK(read() == "1");
+    write(store, "k", 2);
+    CHECK(read() == "1");
+    cache.written("k", "", "2");
+    CHECK(read() == "2");
+    write(store, "k", 3);
+    cache.forget();
+    CHECK(read() == "3");
+}
+
+TEST_CASE("the row cache never gives what is older than a change that it was told of") {
+    constexpr std::size_t kKeys = 400, kMostBytes = 20000;  // not for all of them
+    MemoryStore store(std::make_shared<MemoryStoreImage>());
+    RowCache cache(store, kMostBytes);
+    std::array<std::atomic<std::uint64_t>, kKeys> told{};
+    for (std::size_t key = 0; key < kKeys; ++key) write(store, std::to_string(key), 0);
+    std::atomic<bool> is_done = false;
+    std::atomic<int> outdated = 0;
+    // Half of all that happens is about a few.
+    auto choose = [](Random& random) { return random.below(random.below(2) ? 3 : kKeys); };
+    auto read = [&](std::uint64_t seed) {
+        SeededRandom random(seed);
+        for (std::string value; !is_done;) {
+            const std::size_t key = choose(random);
+            const std::uint64_t least = told[key];
+            cache.get(std::to_string(key), value).value();
+            outdated += std::stoull(value) < least;
+        }
+    };
+    {
+        const std::jthread one(read, 1), two(read, 2);
+        SeededRandom random(3);
+        for (std::uint64_t number = 1; number <= 50000; ++number) {
+            const std::size_t key = choose(random);
+            write(store, std::to_string(key), number);
+            if (number % 100 == 0)
+                cache.forget();
+            else
+                cache.written(std::to_string(key), std::to_string(number), {});
+            told[key] = number;
+        }
+        is_done = true;
+    }
+    CHECK(outdated == 0);
+    CHECK(cache.bytes() <= kMostBytes);
+}
+
+}  // namespace
+}  // namespace aerolith
