@@ -117,16 +117,12 @@ Result<std::uint64_t> SessionImpl::run_internal_at(std::optional<Timestamp> time
 
 bool SessionImpl::is_deferred(const ConstraintDescriptor& constraint) {
     if (!constraint.deferrable) return false;
-    auto said = constraint_modes_.find(constraint.oid);
-    if (said != constraint_modes_.end()) return said->second;
-    return all_constraints_deferred_.value_or(constraint.deferred);
+    return deferred_.is_deferred(constraint.oid, constraint.deferred);
 }
 
 bool SessionImpl::is_deferred(const TriggerDescriptor& trigger) {
     if (!trigger.deferrable) return false;
-    auto said = constraint_modes_.find(trigger.constraint);
-    if (said != constraint_modes_.end()) return said->second;
-    return all_constraints_deferred_.value_or(trigger.deferred);
+    return deferred_.is_deferred(trigger.constraint, trigger.deferred);
 }
 
 Result<TriggerOutcome> SessionImpl::fire(const TriggerCall& call) {
@@ -138,24 +134,22 @@ Chunk SessionImpl::fire_quietly(const TriggerCall& call, const Chunk* before, co
 }
 
 void SessionImpl::defer(ForeignKeyEvent event) {
-    deferred_events_.push_back(std::move(event));
+    deferred_.add(std::move(event));
 }
 
 /// Constraints that are not deferred any more, or all of them at the end of the transaction.
 Status SessionImpl::settle_deferred(bool all) {
-    std::vector<ForeignKeyEvent> waiting_events = std::exchange(deferred_events_, {});
-    for (std::size_t i = 0; i < waiting_events.size(); ++i) {
-        ForeignKeyEvent event = std::move(waiting_events[i]);
+    auto is_due = [&](const ForeignKeyEvent& event) {
         const bool is_trigger = event.kind == ForeignKeyEvent::Kind::kTrigger;
-        const bool waits = !all && (is_trigger ? is_deferred(trigger_of(*event.trigger))
-                                               : is_deferred(event.use.constraint()));
-        if (waits) {
-            deferred_events_.push_back(std::move(event));
-            continue;
-        }
+        return all || !(is_trigger ? is_deferred(trigger_of(*event.trigger))
+                                   : is_deferred(event.use.constraint()));
+    };
+    TRY(deferred_.settle_due(is_due, [&](const ForeignKeyEvent& event) -> Status {
         TRY(settle_foreign_key(event, *this, format_, true));
-        for (ForeignKeyEvent& more : take_events()) waiting_events.push_back(std::move(more));
-    }
+        for (ForeignKeyEvent& more : take_events()) deferred_.add(std::move(more));
+        return {};
+    }));
+    if (savepoints_.empty()) deferred_.forget_settled();
     return {};
 }
 
@@ -182,27 +176,45 @@ Result<std::string> execute_set_constraints(const ast::Statement& syntax, std::s
     return std::string("SET CONSTRAINTS");
 }
 
+/// All of that name in the first schema that has any, and whether each is deferrable.
+static Result<std::map<Oid, bool>> constraints_called(const ast::RelationName& name,
+                                                      const Catalog& catalog,
+                                                      std::vector<Oid> schemas) {
+    if (!name.schema.empty()) {
+        const SchemaDescriptor* schema = catalog.find_schema(name.schema);
+        if (!schema)
+            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name.schema);
+        schemas = {schema->oid};
+    }
+    std::map<Oid, std::map<Oid, bool>> by_schema;
+    for (const auto& [oid, relation] : catalog.relations()) {
+        if (const ConstraintDescriptor* constraint = relation->find_constraint(name.name))
+            by_schema[relation->schema][constraint->oid] = constraint->deferrable;
+        for (const TriggerDescriptor& trigger : relation->triggers) {
+            if (trigger.constraint != kInvalidOid && trigger.name == name.name)
+                by_schema[relation->schema][trigger.constraint] = trigger.deferrable;
+        }
+    }
+    for (const Oid schema : schemas) {
+        if (by_schema.contains(schema)) return by_schema[schema];
+    }
+    return error(SqlState::kUndefinedObject, "constraint \"{}\" does not exist", name.name);
+}
+
 Status SessionImpl::set_constraints(const ast::SetConstraintsStatement& statement) {
     if (statement.constraints.empty()) {
-        constraint_modes_.clear();
-        all_constraints_deferred_ = statement.deferred;
+        deferred_.modes() = {{}, statement.deferred};
         return statement.deferred ? Status() : settle_deferred(false);
     }
     for (const ast::RelationName& name : statement.constraints) {
-        bool found = false;
-        for (const auto& [oid, relation] : catalog_->relations()) {
-            const ConstraintDescriptor* constraint = relation->find_constraint(name.name);
-            if (!constraint) continue;
-            found = true;
-            if (constraint->deferrable)
-                constraint_modes_[constraint->oid] = statement.deferred;
-            else if (constraint->kind == 'f' || !statement.deferred) {
+        const std::map<Oid, bool> found = TRY(constraints_called(name, *catalog_, search_path_));
+        for (const auto& [oid, deferrable] : found) {
+            if (deferrable)
+                deferred_.modes().deferred[oid] = statement.deferred;
+            else if (statement.deferred)
                 return error(SqlState::kWrongObjectType, "constraint \"{}\" is not deferrable",
                              name.name);
-            }
         }
-        if (!found)
-            return error(SqlState::kUndefinedObject, "constraint \"{}\" does not exist", name.name);
     }
     return statement.deferred ? Status() : settle_deferred(false);
 }

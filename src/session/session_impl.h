@@ -11,6 +11,7 @@
 #include "parser/ast/transaction.h"
 #include "parser/parser.h"
 #include "planner/planner.h"
+#include "session/deferred_checks.h"
 #include "session/instance_parts.h"
 #include "session/open_large_objects.h"
 #include "session/portal.h"
@@ -265,6 +266,7 @@ class SessionImpl final : public Session, public StatementContext, public Intern
         std::size_t notifications;
         std::size_t forgotten_sequences;
         std::uint64_t last_portal;  // that was there before
+        DeferredChecks::Mark deferred;
     };
 
     /// Runs a portal that is no query. Rows that it answers may be asked for in parts; true: there
@@ -402,9 +404,8 @@ class SessionImpl final : public Session, public StatementContext, public Intern
     std::uint64_t last_portal_ = 0;
     std::map<std::string, PreparedPtr, std::less<>> internal_statements_;
     bool has_temporary_schema_ = false;
-    std::vector<ForeignKeyEvent> internal_events_, deferred_events_;
-    std::map<Oid, bool> constraint_modes_;  // SET CONSTRAINTS name
-    std::optional<bool> all_constraints_deferred_;
+    std::vector<ForeignKeyEvent> internal_events_;
+    DeferredChecks deferred_;
     Client* client_ = nullptr;
 };
 

@@ -208,9 +208,7 @@ void SessionImpl::finish_transaction(bool committed) noexcept {
     savepoints_.clear();
     large_objects_.clear();
     internal_events_.clear();
-    deferred_events_.clear();
-    constraint_modes_.clear();
-    all_constraints_deferred_.reset();
+    deferred_.clear();
     forgotten_sequences_.clear();
     pending_notifications_.finish(committed, parts_.notifications, database_, *mailbox_);
     past_catalog_.reset();
@@ -400,6 +398,7 @@ Status SessionImpl::undo_savepoint(std::size_t position) {
     settings_.rollback_to(savepoint.settings_depth);
     show_transaction_options(transaction_->options(), shown_uncommitted_);
     pending_notifications_.drop_after(savepoint.notifications);
+    deferred_.roll_back_to(savepoint.deferred);
     forgotten_sequences_.resize(savepoint.forgotten_sequences);
     savepoints_.resize(position + 1);
     return own_catalog_changes_ ? load_catalog() : Status();
@@ -415,7 +414,7 @@ void SessionImpl::forget_savepoint(std::size_t position) {
 std::size_t SessionImpl::begin_subtransaction() {
     savepoints_.push_back({"", transaction_->savepoint(), settings_.savepoint_depth(),
                            pending_notifications_.position(), forgotten_sequences_.size(),
-                           last_portal_});
+                           last_portal_, deferred_.mark()});
     return savepoints_.size() - 1;
 }
 
@@ -504,7 +503,7 @@ Result<std::string> SessionImpl::execute_transaction(const ast::Statement& synta
             TRY(only_in_block("SAVEPOINT"));
             savepoints_.push_back({std::string(statement.name), transaction_->savepoint(),
                                    settings_.savepoint_depth(), pending_notifications_.position(),
-                                   forgotten_sequences_.size(), last_portal_});
+                                   forgotten_sequences_.size(), last_portal_, deferred_.mark()});
             return std::string("SAVEPOINT");
         case Kind::kRelease:
             TRY(only_in_block("RELEASE SAVEPOINT"));
