@@ -34,7 +34,7 @@ constexpr std::uint8_t kInvertedFormat = 13;
 constexpr std::uint8_t kOperatorsFormat = 14;
 /// Before it no table had parents, and there were no foreign tables.
 constexpr std::uint8_t kInheritanceFormat = 15;
-/// Before it roles had no settings.
+/// Before it roles had no settings, and there was no hstore.
 constexpr std::uint8_t kRoleSettingsFormat = 16;
 
 /// One list of fields serves both directions: `fields(archive, descriptor)` visits them in stored
@@ -407,8 +407,13 @@ bool has_details(const RelationDescriptor& relation) {
 }
 std::uint8_t format_of(const RelationDescriptor& relation) {
     if (!relation.parents.empty() || relation.server != kInvalidOid) return kInheritanceFormat;
-    if (std::ranges::count(relation.indexes, IndexKind::kInverted, kind_of) > 0)
-        return kInvertedFormat;
+    auto has_classes = [](const IndexDescriptor& index) {
+        return kind_of(index) == IndexKind::kInverted ||
+               std::ranges::any_of(index.columns, [](const IndexColumn& column) {
+                   return !column.operator_class.empty();
+               });
+    };
+    if (std::ranges::any_of(relation.indexes, has_classes)) return kInvertedFormat;
     if (!relation.policies.empty() || relation.row_security || relation.forces_row_security)
         return kPoliciesFormat;
     if (!relation.triggers.empty()) return kProgramsFormat;
@@ -425,6 +430,7 @@ std::uint8_t format_of(const FunctionDescriptor& function) {
     return function.aggregate ? kOperatorsFormat : kProgramsFormat;
 }
 std::uint8_t format_of(const TypeDescriptor& type) {
+    if (type.implementation == "hstore") return kRoleSettingsFormat;
     return type.implementation.empty() ? kProgramsFormat : kOperatorsFormat;
 }
 std::uint8_t format_of(const ForeignWrapperDescriptor&) {

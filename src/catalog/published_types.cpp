@@ -5,6 +5,7 @@
 #include <unordered_map>
 
 #include "catalog/citext/citext.h"
+#include "catalog/hstore/hstore.h"
 #include "types/own/own_types.h"
 
 namespace aerolith {
@@ -32,6 +33,11 @@ std::vector<RowTypeField> fields_of(const std::vector<ColumnDescriptor>& columns
     for (const ColumnDescriptor& column : columns)
         if (!column.dropped) fields.push_back({column.name, column.type});
     return fields;
+}
+
+std::unique_ptr<TypeInfo> make_base_type(const TypeDescriptor& type) {
+    return (type.implementation == "hstore" ? make_hstore_type : make_citext_type)(
+        type.oid, type.name, type.array);
 }
 
 class Publisher {
@@ -71,7 +77,7 @@ class Publisher {
             return;
         }
         publish_type(type.kind == 'e' ? make_enum_type(type.oid, type.name, type.array, now.labels)
-                     : type.kind == 'b' ? make_citext_type(type.oid, type.name, type.array)
+                     : type.kind == 'b' ? make_base_type(type)
                      : type.kind == 'c'
                          ? make_row_type(type.oid, type.name, type.array, now.fields)
                          : make_domain_type(type.oid, type.name, type.array, type.base));

@@ -36,7 +36,7 @@ struct TypeDescriptor : ObjectHead {
     std::string default_sql;
     std::vector<DomainCheck> checks;
     std::vector<ObjectUse> depends_on;
-    /// Of a base type: which code it has, whatever it is called. "citext" is the only one.
+    /// Of a base type: which code it has, whatever it is called. "citext" or "hstore".
     std::string implementation;
 
     std::vector<Oid> needs() const { return {}; }

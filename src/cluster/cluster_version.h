@@ -21,7 +21,7 @@ namespace aerolith {
 //   8  materialized views
 //   9  inverted indexes; functions, types, triggers, policies and their kin
 //  10  tables that inherit; foreign tables, their servers and wrappers
-//  11  settings of roles
+//  11  settings of roles, hstore
 
 inline constexpr std::uint32_t kOldestClusterVersion = 1;
 inline constexpr std::uint32_t kNewestClusterVersion = 11;

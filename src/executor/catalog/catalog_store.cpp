@@ -278,7 +278,8 @@ Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view b
     constexpr char kFirstOfObjects = 11, kOfInheritance = 15, kOfRoleSettings = 16;
     const char format = cluster_ && object_class != ObjectClass::kStatistics ? bytes[0] : char{0};
     if (format >= kOfRoleSettings)
-        TRY(cluster_->membership().check_version(kRoleSettingsVersion, "settings of roles"));
+        TRY(cluster_->membership().check_version(kRoleSettingsVersion,
+                                                 "settings of roles and hstore"));
     else if (format >= kOfInheritance)
         TRY(cluster_->membership().check_version(kInheritanceVersion,
                                                  "inheritance and foreign tables"));

@@ -1,6 +1,9 @@
 #include "executor/statements/extension_members.h"
 
+#include <boost/algorithm/string/replace.hpp>
+
 #include "executor/statements/objects.h"
+#include "functions/text/text_functions.h"
 
 namespace aerolith {
 namespace {
@@ -14,6 +17,9 @@ class MemberMaker {
         for (const auto& function : source.functions) TRY(add_function(function));
         for (const auto& op : source.operators) TRY(add_operator(op));
         for (const CastSpec& cast : source.casts) TRY(add_cast(cast));
+        for (const auto& [from, to, function] : source.conversions)
+            TRY(add_cast({from, to, CastContext::kExplicit, CastMethod::kFunction,
+                          functions_.at({function, {from}})}));
         for (const auto& aggregate : source.aggregates) TRY(add_aggregate(aggregate));
         return std::move(members_);
     }
@@ -65,9 +71,13 @@ class MemberMaker {
         function.volatility = static_cast<char>(source.volatility);
         function.parallel = 's';
         function.cost = 1;
+        for (std::string_view column : source.columns)
+            function.parameters.push_back({std::string(column), type_oid::kText, 'o', {}});
         function.body = fmt::format("SELECT {}", source.expression);
+        boost::replace_all(function.body, "@extschema@",
+                           quoted_name(context_.catalog().schema(schema_)->name));
         TRY(add(function));
-        functions_[source.name] = function.oid;
+        functions_[{source.name, source.arguments}] = function.oid;
         return {};
     }
 
@@ -75,8 +85,11 @@ class MemberMaker {
         auto op = named<OperatorDescriptor>(source.name);
         op.left = actual(source.left);
         op.right = actual(source.right);
-        op.result = type_oid::kBool;
-        op.function = source.function;
+        op.result = actual(source.result);
+        std::vector<Oid> operands{source.left, source.right};
+        std::erase(operands, kInvalidOid);
+        op.function = source.own_function.empty() ? source.function
+                                                  : functions_.at({source.own_function, operands});
         return add(op);
     }
 
@@ -94,14 +107,15 @@ class MemberMaker {
         function.parameters.emplace_back().type = function.result = type_;
         AggregateMethod& method = function.make_aggregate().plain;
         method.state = type_;
-        method.transition = functions_.at(source.transition);
+        method.transition =
+            functions_.at({source.transition, std::vector(2, AvailableExtension::kOwnType)});
         return add(function);
     }
 
     const Oid schema_;
     StatementContext& context_;
     Oid type_ = kInvalidOid;
-    std::map<std::string_view, Oid> functions_;
+    std::map<std::pair<std::string_view, std::vector<Oid>>, Oid> functions_;
     std::vector<Oid> members_;
 };
 

@@ -17,16 +17,23 @@ struct AvailableExtension {
         std::string_view name;
         std::vector<Oid> arguments;
         Oid result = kInvalidOid;
-        std::string_view expression;  // over $1, $2, ...
+        std::string_view expression;  // over $1, $2, ...; @extschema@ is the extension's schema
         Volatility volatility = Volatility::kImmutable;
         bool returns_set = false;
         bool strict = false;
+        std::vector<std::string_view> columns = {};  // of a result that is a row of texts
     };
-    /// Gives a truth.
     struct Operator {
         std::string_view name;
         Oid left, right;
         Oid function;  // built in; takes the operands as they are
+        Oid result = type_oid::kBool;
+        std::string_view own_function = {};  // one of `functions` instead
+    };
+    /// Explicit, by one of `functions`.
+    struct Conversion {
+        Oid source, target;
+        std::string_view function;
     };
     /// Of one argument, whose type its state and value have.
     struct Aggregate {
@@ -40,6 +47,7 @@ struct AvailableExtension {
     std::vector<Operator> operators = {};
     std::vector<CastSpec> casts = {};
     std::vector<Aggregate> aggregates = {};
+    std::vector<Conversion> conversions = {};
 };
 
 AvailableExtension pg_trgm_extension();
