@@ -1,5 +1,11 @@
 // A path, and behind a line's end the document that it is asked of. Bytes from 128 on stand for words
 // of the language.
+#include <sys/time.h>
+
+#include <csignal>
+
+#include "common/statement_boundary.h"
+#include "common/statement_meter.h"
 #include "functions/json/path/evaluator.h"
 #include "functions/registry.h"
 #include "functions/test_context.h"
@@ -50,6 +56,25 @@ constexpr std::string_view kWords[] = {"strict ",
 constexpr std::string_view kDocument =
     R"({"a": [1, -2.50, "x", null, [true], {"b": "12:00:00"}], "b": "2024-02-29"})";
 
+/// A short path may find more items than there is memory for: it has to end when it is told to.
+class Timeout final : public StopRequest {
+  public:
+    Timeout() {
+        running_ = this;
+        std::signal(SIGVTALRM, [](int) { running_->reason_.store(CancelReason{1}); });
+        ring_in(200'000);
+    }
+    ~Timeout() { ring_in(0); }
+    Error error() const override { return Error(SqlState::kQueryCanceled, "timeout"); }
+
+  private:
+    static void ring_in(long microseconds) {
+        const itimerval timer{{}, {0, microseconds}};
+        setitimer(ITIMER_VIRTUAL, &timer, nullptr);
+    }
+    static inline Timeout* running_ = nullptr;
+};
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
@@ -72,9 +97,19 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     const FormatSettings settings;
     TestContext context(settings);
     PathEvaluator evaluator(context, **compiled, {.with_zones = true, .variables = kUsual});
-    (void)evaluator.exists(JsonbView(document));
+    const Timeout timeout;
+    StatementUse use{timeout};
+    StatementMeter meter(use);
     PathSequence found;
-    if (!evaluator.query(JsonbView(document), found).ok()) return 0;
+    bool threw = false;
+    const Status status = guarded(threw, [&]() -> Status {
+        const StatementMeter::Scope statement(meter);
+        (void)evaluator.exists(JsonbView(document));
+        TRY(evaluator.query(JsonbView(document), found));
+        return {};
+    });
+    require(!threw || status.error().state() != SqlState::kInternalError);
+    if (!status.ok()) return 0;
     std::string items, text;
     append_items(found, items);
     print_jsonb(JsonbView(items), text);

@@ -1,8 +1,8 @@
 #pragma once
 
 #include <array>
+#include <boost/range/irange.hpp>
 #include <optional>
-#include <ranges>
 
 #include "common/arena.h"
 #include "functions/eval_context.h"
@@ -110,10 +110,11 @@ class PathEvaluator {
         const std::string_view wanted = path_.steps[key].text;
         std::uint32_t& last = last_places_[key % last_places_.size()];
         if (last >= value.size() || !is_same_key(value.key(last), wanted)) {
-            const auto places = std::views::iota(0u, static_cast<std::uint32_t>(value.size()));
-            const auto place = std::ranges::partition_point(places, [&](std::uint32_t at) {
-                return compare_jsonb_keys(value.key(at), wanted) < 0;
-            });
+            // Not std::views::iota, which the clang of the fuzz targets cannot compile.
+            const auto places = boost::irange(static_cast<std::uint32_t>(value.size()));
+            const auto place = std::partition_point(
+                places.begin(), places.end(),
+                [&](std::uint32_t at) { return compare_jsonb_keys(value.key(at), wanted) < 0; });
             if (place == places.end() || !is_same_key(value.key(*place), wanted)) return {};
             last = *place;
         }
