@@ -132,6 +132,14 @@ Oid default_operator_class(Oid method, Oid type) {
     return found == classes->end() ? kInvalidOid : found->second;
 }
 
+Oid operator_class_named(Oid method, std::string_view name) {
+    Oid found = kInvalidOid;
+    visit_rows("pg_opclass", [&](const std::vector<std::string_view>& row) {
+        if (row[2] == name && oid_in(row[1]) == method) found = oid_in(row[0]);
+    });
+    return found;
+}
+
 RowProducer fixed_rows_of(std::string_view schema, std::string_view table) {
     static constexpr auto kProducers = producers(std::make_index_sequence<kTables>());
     for (std::size_t i = 0; i < kTables; ++i) {

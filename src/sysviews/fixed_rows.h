@@ -13,5 +13,6 @@ RowProducer fixed_rows_of(std::string_view schema, std::string_view table);
 Oid access_method(std::string_view name);
 /// The operator class that an index of a method has for a type; invalid: none.
 Oid default_operator_class(Oid method, Oid type);
+Oid operator_class_named(Oid method, std::string_view name);
 
 }  // namespace aerolith

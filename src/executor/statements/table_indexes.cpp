@@ -4,6 +4,7 @@
 #include "executor/statements/required_version.h"
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/table_builder.h"
+#include "types/own/own_types.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -198,6 +199,16 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
                      "operator class \"{}\" does not exist for access method \"btree\"", name);
     }
     TRY(check_has_order(part.type));
+    // Texts are in the order of their bytes anyway: these change nothing but the definition.
+    if (name == "text_pattern_ops" || name == "varchar_pattern_ops" ||
+        name == "bpchar_pattern_ops") {
+        const Oid type = base_type(part.type).oid;
+        if (type_info(type).category != 'S')
+            return error(SqlState::kDatatypeMismatch,
+                         "operator class \"{}\" does not accept data type {}", name,
+                         format_type({type}));
+        part.operator_class = name;
+    }
     return part;
 }
 

@@ -51,6 +51,27 @@ std::uint32_t operator_type(std::string_view op) {
     }
 }
 
+/// Before a parenthesis; without one it may be a name.
+bool begins_construct(std::uint32_t type) {
+    switch (type) {
+        case sql::K_COALESCE:
+        case sql::K_EXTRACT:
+        case sql::K_GREATEST:
+        case sql::K_LEAST:
+        case sql::K_NORMALIZE:
+        case sql::K_NULLIF:
+        case sql::K_OVERLAY:
+        case sql::K_POSITION:
+        case sql::K_SUBSTRING:
+        case sql::K_TREAT:
+        case sql::K_TRIM:
+        case sql::K_VALUES:
+            return true;
+        default:
+            return false;
+    }
+}
+
 }  // namespace
 
 void Tokenizer::run(std::string_view text, bool escapes) {
@@ -78,6 +99,7 @@ void Tokenizer::run(std::string_view text, bool escapes) {
 
 std::size_t Tokenizer::one_token(std::size_t at) {
     auto [type, end] = tables_.match(text_, at);
+    needs_look_ahead_ |= begins_construct(type);
     switch (type) {
         case sql::LINE_COMMENT:
             return end;
@@ -294,6 +316,7 @@ void Tokenizer::look_ahead() {
     for (std::size_t i = 0; i + 1 < tokens_.size(); ++i) {
         SqlToken& token = tokens_[i];
         std::uint32_t next = tokens_[i + 1].type;
+        if (begins_construct(token.type) && names_table(i)) token.type = sql::IDENT;
         switch (token.type) {
             case sql::K_AS:
                 if (next == sql::K_OF && tokens_[i + 2].type == sql::K_SYSTEM)
@@ -341,6 +364,15 @@ void Tokenizer::look_ahead() {
                 break;
         }
     }
+}
+
+bool Tokenizer::names_table(std::size_t index) const {
+    const std::uint32_t next = tokens_[index + 1].type;
+    if (next == sql::DOT) return true;
+    if (next == sql::LP || index == 0) return false;
+    const std::uint32_t before = tokens_[index - 1].type;
+    return before == sql::K_FROM || before == sql::K_JOIN || before == sql::K_USING ||
+           before == sql::COMMA || before == sql::LP;
 }
 
 bool Tokenizer::follows_is(std::size_t index) const {

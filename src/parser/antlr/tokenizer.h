@@ -45,6 +45,7 @@ class Tokenizer {
     void push(std::uint32_t type, std::size_t begin, std::size_t end);
     void look_ahead();
     void join_uescape(std::size_t index);
+    bool names_table(std::size_t index) const;
     bool follows_is(std::size_t index) const;
     void mark_json_test(std::size_t index);
     [[noreturn]] void fail(std::string_view what, std::size_t begin, std::size_t end) const;

@@ -129,6 +129,7 @@ struct SelectStatement : StatementOf<StatementKind::kSelect> {
     const Expr* offset = nullptr;
     bool with_ties = false;
     List<LockingClause> locking;
+    std::size_t text_hash = 0;  ///< Of a subquery, with its parentheses; 0: unknown.
 };
 
 }  // namespace aerolith::ast

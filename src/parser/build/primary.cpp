@@ -104,7 +104,9 @@ const ast::Expr* TreeBuilder::keyword_expr(Cursor& c) {
             c.skip();
             if (c.is_rule(sql::RuleArrayLiteral)) return array_literal(c.enter(), location);
             c.accept(sql::LP);
+            const std::uint32_t first = c.token();
             const ast::SelectStatement* subquery = query(c.enter());
+            hash_text(*subquery, first, c.token());
             c.accept(sql::RP);
             return make_sublink(ast::SubLinkKind::kArray, subquery, location);
         }
@@ -117,7 +119,9 @@ const ast::Expr* TreeBuilder::keyword_expr(Cursor& c) {
     if (!after.accept(sql::LP)) return named(c);
     c = after;
     if (word == sql::K_EXISTS) {
+        const std::uint32_t first = c.token();
         const ast::SelectStatement* subquery = query(c.enter());
+        hash_text(*subquery, first, c.token());
         c.accept(sql::RP);
         return make_sublink(ast::SubLinkKind::kExists, subquery, location);
     }
@@ -340,6 +344,22 @@ Cursor TreeBuilder::only_parenthesis(Cursor primary, std::uint32_t token) {
 // (SELECT ...), ((SELECT ...)), ((SELECT ...) UNION ...): the query, or null when it is an
 // expression.
 const ast::SelectStatement* TreeBuilder::query_in_parenthesis(Cursor c) {
+    const ast::SelectStatement* query = enclosed_query(c);
+    if (!query) return nullptr;
+    const std::uint32_t first = c.token();
+    while (!c.done()) c.skip();
+    hash_text(*query, first, c.token());
+    return query;
+}
+
+void TreeBuilder::hash_text(const ast::SelectStatement& query, std::uint32_t begin,
+                            std::uint32_t end) const {
+    const std::size_t from = tokens_[begin].begin;
+    const std::string_view text = text_.substr(from, tokens_[end - 1].begin - from);
+    const_cast<ast::SelectStatement&>(query).text_hash = std::hash<std::string_view>()(text);
+}
+
+const ast::SelectStatement* TreeBuilder::enclosed_query(Cursor c) {
     if (guard_.exceeded()) guard_.fail();
     c.accept(sql::LP);
     if (c.is_rule(sql::RuleNestedQuery)) return nested_query(c.enter());

@@ -163,6 +163,8 @@ class TreeBuilder {
     std::vector<ast::IndirectionStep> steps(Cursor& c);
     /// The query when a primary is just a parenthesised query.
     const ast::SelectStatement* bare_query(Cursor primary);
+    const ast::SelectStatement* enclosed_query(Cursor c);
+    void hash_text(const ast::SelectStatement& query, std::uint32_t begin, std::uint32_t end) const;
     const ast::SelectStatement* query_in_parenthesis(Cursor parenthesis);
     Cursor only_parenthesis(Cursor primary, std::uint32_t token);
 

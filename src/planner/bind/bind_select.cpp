@@ -117,6 +117,19 @@ LogicalPtr stack(std::unique_ptr<LogicalOp> op, LogicalPtr child) {
     return op;
 }
 
+/// However GROUP BY has named them: by their text, their label or their number.
+void note_grouped_subqueries(const std::vector<ProjectItem>& groups, const Scope& scope) {
+    for (const ProjectItem& group : groups) {
+        walk(*group.expr, [&](const Expr& node) {
+            const auto* call = std::get_if<SubqueryCall>(&node.payload);
+            if (!call || call->columns.empty()) return;
+            for (Scope::Subquery& known : scope.subqueries)
+                known.is_grouped |=
+                    !known.columns.empty() && known.columns[0].id == call->columns[0];
+        });
+    }
+}
+
 }  // namespace
 
 /// Over VALUES and set operations: only result columns may be named.
@@ -278,6 +291,8 @@ Result<Binder::SelectOutput> Binder::bind_plain_select(const ast::SelectStatemen
             coercer_.resolve_unknown(TRY(bind_expr(*select.as_of, Scope(), ExprPlace::kOther))));
     }
     level.scope.windows = select.windows;
+    level.scope.keeps_subqueries =
+        !select.group_by.empty() || select.distinct || !select.distinct_on.empty();
     TRY(bind_targets(select.targets, level, resolve_unknown));
     if (select.where) {
         ExprPtr condition = TRY(coercer_.coerce_to_boolean(
@@ -288,6 +303,7 @@ Result<Binder::SelectOutput> Binder::bind_plain_select(const ast::SelectStatemen
         level.plan = stack(std::move(filter), std::move(level.plan));
     }
     TRY(bind_groups(select, level));
+    note_grouped_subqueries(level.groups, level.scope);
     if (select.having) {
         level.having = TRY(coercer_.coerce_to_boolean(
             TRY(bind_expr(*select.having, level.scope, ExprPlace::kHaving)), "HAVING"));

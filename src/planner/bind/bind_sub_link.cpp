@@ -9,11 +9,24 @@ namespace aerolith {
 /// A query in an expression of the query that `scope` is of.
 Result<Binder::SelectOutput> Binder::bind_inner_select(const ast::SelectStatement& query,
                                                        const Scope& scope, ExprPlace place) {
+    // With the same columns it is the same expression.
+    const bool groups = place == ExprPlace::kGroupBy;
+    for (Scope::Subquery& known : scope.subqueries) {
+        const bool may_repeat = groups || place == ExprPlace::kOrderBy ||
+                                (place == ExprPlace::kHaving && known.is_grouped);
+        if (known.text_hash != query.text_hash || !may_repeat) continue;
+        known.is_grouped |= groups;
+        return SelectOutput{known.plan->clone(), known.columns, nullptr, known.record};
+    }
     RecursionContext context = std::exchange(recursion_, RecursionContext::kSubquery);
     sub_links_.emplace_back(&scope, place);
     Result<SelectOutput> bound = bind_select(query, &scope, true);
     sub_links_.pop_back();
     recursion_ = context;
+    if (bound.ok() && scope.keeps_subqueries && query.text_hash != 0 &&
+        (groups || place == ExprPlace::kSelect))
+        scope.subqueries.push_back(
+            {query.text_hash, groups, bound->plan->clone(), bound->columns, bound->record});
     return bound;
 }
 

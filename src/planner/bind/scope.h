@@ -80,6 +80,17 @@ class Scope {
     /// Aggregates over columns of this query only, written in queries inside it.
     mutable std::vector<AggregateItem> inner_aggregates;
 
+    /// Subqueries of its select list and of GROUP BY, which a later clause may name again.
+    struct Subquery {
+        std::size_t text_hash;
+        bool is_grouped;
+        LogicalPtr plan;
+        std::vector<OutputColumn> columns;
+        std::shared_ptr<const QueryRecord> record;
+    };
+    mutable std::vector<Subquery> subqueries;
+    bool keeps_subqueries = false;
+
     /// Whether the column is of one of its tables.
     bool owns(ColumnId id) const;
 

@@ -53,9 +53,10 @@ std::string operator_class_text(SessionImpl& session, const IndexColumn& column)
 }
 
 std::string index_column_options(SessionImpl& session, const IndexColumn& column) {
-    if (!column.operator_class.empty()) return " " + operator_class_text(session, column);
-    if (column.descending) return column.nulls_first ? " DESC" : " DESC NULLS LAST";
-    return column.nulls_first ? " NULLS FIRST" : "";
+    const std::string text =
+        column.operator_class.empty() ? "" : " " + operator_class_text(session, column);
+    if (column.descending) return text + (column.nulls_first ? " DESC" : " DESC NULLS LAST");
+    return text + (column.nulls_first ? " NULLS FIRST" : "");
 }
 
 Result<Value> get_index_definition(SessionImpl& session, const std::vector<Value>& arguments) {

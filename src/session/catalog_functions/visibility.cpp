@@ -9,26 +9,29 @@
 namespace aerolith {
 namespace {
 
+bool is_bare(std::string_view name) {
+    bool quoted = false;
+    for (char c : name) {
+        if (c == '"') quoted = !quoted;
+        if (c == '.' && !quoted) return false;
+    }
+    return true;
+}
+
 /// Whether the search path finds this very relation under its bare name.
 Result<Value> table_is_visible(SessionImpl& session, const std::vector<Value>& arguments) {
     Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     std::string name = session.eval().relation_name(oid);
     if (name.empty()) return Value::null({type_oid::kBool});
     Result<Oid> found = session.eval().relation_oid(name);
-    bool quoted = false;
-    for (char c : name) {
-        if (c == '"') quoted = !quoted;
-        if (c == '.' && !quoted) return Value::boolean(false);
-    }
-    return Value::boolean(found.ok() && *found == oid);
+    return Value::boolean(is_bare(name) && found.ok() && *found == oid);
 }
 
 /// Functions live in pg_catalog, which is always searched, but for our own.
 Result<Value> function_is_visible(SessionImpl& session, const std::vector<Value>& arguments) {
     const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     if (const RoutinePtr routine = session.catalog().routines().find(oid))
-        return Value::boolean(shown_routine(session, routine->descriptor).find('.') ==
-                              std::string::npos);
+        return Value::boolean(is_bare(shown_routine(session, routine->descriptor)));
     const Signature* function = function_signature_of(oid);
     if (!function || function->schema.empty()) return Value::boolean(true);
     return Value::boolean(std::ranges::count(session.search_path(), kAerolithSchema) > 0);
@@ -36,8 +39,7 @@ Result<Value> function_is_visible(SessionImpl& session, const std::vector<Value>
 
 Result<Value> type_is_visible(SessionImpl& session, const std::vector<Value>& arguments) {
     const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
-    return Value::boolean(oid < kFirstUserOid ||
-                          shown_type(session, {oid}).find('.') == std::string::npos);
+    return Value::boolean(oid < kFirstCatalogType || is_bare(shown_type(session, {oid})));
 }
 
 Result<Value> operator_is_visible(SessionImpl& session, const std::vector<Value>& arguments) {

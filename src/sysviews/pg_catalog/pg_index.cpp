@@ -17,9 +17,10 @@ Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
     for (const IndexColumn& column : index.columns) {
         numbers.push_back(static_cast<Oid>(column.number));
         collations.push_back(type_info(column.type.oid).collation);
-        classes.push_back(kind_of(index) == IndexKind::kInverted
-                              ? TRY(operator_class_of(column))->oid
-                              : default_operator_class(method, column.type.oid));
+        classes.push_back(
+            kind_of(index) == IndexKind::kInverted ? TRY(operator_class_of(column))->oid
+            : column.operator_class.empty()        ? default_operator_class(method, column.type.oid)
+                                            : operator_class_named(method, column.operator_class));
         options.push_back((column.descending ? 1U : 0U) | (column.nulls_first ? 2U : 0U));
         if (column.number == 0)
             expressions += (expressions.empty() ? "" : ", ") + column.expression_sql;
