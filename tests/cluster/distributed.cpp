@@ -157,6 +157,10 @@ void work_is_shared(Cluster& cluster) {
                    100 * shares.milliseconds / (shares.milliseconds + shares.own_milliseconds),
                    shares.bytes, query);
     }
+    for (const std::string zone : {"CET", "EST", "Europe/Berlin", "-3", "UTC"}) {
+        answer_of(*connection, "SET TimeZone = '" + zone + "'");
+        expect(explain(*connection, kQueries[0]).retries == 0, "other nodes refuse " + zone);
+    }
     answer_of(*connection, kLittleMemory);
     for (const std::string& query : kLargeJoins) {
         const Shares shares = explain(*connection, query);

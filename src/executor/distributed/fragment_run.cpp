@@ -29,7 +29,8 @@ FormatSettings format_of(const OpenFragment& request) {
     format.time_zone_name = request.time_zone;
     format.fixed_offset_seconds = request.seconds_east;
     if (request.named_zone) {
-        const std::optional<Zone> zone = find_zone(request.time_zone);
+        // As the setting is read: UTC and CET are zones there, not abbreviations.
+        const std::optional<Zone> zone = find_setting_zone(format.time_zone_name);
         if (zone) format.time_zone = zone->named;
     }
     return format;
