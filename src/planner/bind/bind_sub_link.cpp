@@ -15,7 +15,6 @@ Result<Binder::SelectOutput> Binder::bind_inner_select(const ast::SelectStatemen
         const bool may_repeat = groups || place == ExprPlace::kOrderBy ||
                                 (place == ExprPlace::kHaving && known.is_grouped);
         if (known.text_hash != query.text_hash || !may_repeat) continue;
-        known.is_grouped |= groups;
         return SelectOutput{known.plan->clone(), known.columns, nullptr, known.record};
     }
     RecursionContext context = std::exchange(recursion_, RecursionContext::kSubquery);
@@ -26,7 +25,7 @@ Result<Binder::SelectOutput> Binder::bind_inner_select(const ast::SelectStatemen
     if (bound.ok() && scope.keeps_subqueries && query.text_hash != 0 &&
         (groups || place == ExprPlace::kSelect))
         scope.subqueries.push_back(
-            {query.text_hash, groups, bound->plan->clone(), bound->columns, bound->record});
+            {query.text_hash, false, bound->plan->clone(), bound->columns, bound->record});
     return bound;
 }
 
