@@ -36,6 +36,8 @@ constexpr std::uint8_t kOperatorsFormat = 14;
 constexpr std::uint8_t kInheritanceFormat = 15;
 /// Before it roles had no settings, and there was no hstore.
 constexpr std::uint8_t kRoleSettingsFormat = 16;
+/// Before it there were no partitions.
+constexpr std::uint8_t kPartitionsFormat = 17;
 
 /// One list of fields serves both directions: `fields(archive, descriptor)` visits them in stored
 /// order.
@@ -214,6 +216,7 @@ void fields(A& a, D& d) {
     a(d.constraint), a(d.columns), a(d.included), a(d.predicate_sql), a(d.options), a(d.comment);
     a.since(kValidIndexFormat, d.valid);
     a.since(kDetailsFormat, d.method);
+    a.since(kPartitionsFormat, d.parent);
 }
 
 template <class A, class D>
@@ -223,6 +226,7 @@ void fields(A& a, D& d) {
     a(d.validated), a(d.referenced_table), a(d.referenced_columns), a(d.match_type), a(d.on_update);
     a(d.on_delete), a(d.set_columns), a(d.deferrable), a(d.deferred), a(d.comment);
     a.since(kInheritanceFormat, d.is_local);
+    a.since(kPartitionsFormat, d.parent);
 }
 
 template <class A, class D>
@@ -250,6 +254,7 @@ void fields(A& a, D& d) {
     a(d.oid), a(d.name), a(d.function), a(d.timing), a(d.each_row), a(d.events), a(d.columns);
     a(d.when_sql), a(d.arguments), a(d.old_table), a(d.new_table), a(d.enabled), a(d.constraint);
     a(d.referenced_table), a(d.deferrable), a(d.deferred), a(d.comment);
+    a.since(kPartitionsFormat, d.parent);
 }
 
 template <class A, class D>
@@ -257,6 +262,24 @@ requires std::is_same_v<std::remove_const_t<D>, PolicyDescriptor>
 void fields(A& a, D& d) {
     a(d.oid), a(d.name), a(d.command), a(d.permissive), a(d.roles), a(d.visible_sql);
     a(d.writable_sql), a(d.depends_on), a(d.comment);
+}
+
+template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, PartitionKey>
+void fields(A& a, D& d) {
+    a(d.strategy), a(d.columns);
+}
+
+template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, BoundValue>
+void fields(A& a, D& d) {
+    a(d.kind), a(d.text);
+}
+
+template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, PartitionBound>
+void fields(A& a, D& d) {
+    a(d.is_default), a(d.values), a(d.upper), a(d.modulus), a(d.remainder);
 }
 
 void head_fields(auto& a, auto& d) {
@@ -366,6 +389,7 @@ void fields(A& a, D& d) {
     a.since(kPoliciesFormat, d.policies), a.since(kPoliciesFormat, d.row_security);
     a.since(kPoliciesFormat, d.forces_row_security);
     a.since(kInheritanceFormat, d.parents), a.since(kInheritanceFormat, d.server);
+    a.since(kPartitionsFormat, d.partition_key), a.since(kPartitionsFormat, d.partition_bound);
 }
 
 template <class T>
@@ -406,6 +430,7 @@ bool has_details(const RelationDescriptor& relation) {
            });
 }
 std::uint8_t format_of(const RelationDescriptor& relation) {
+    if (relation.partition_key || relation.partition_bound) return kPartitionsFormat;
     if (!relation.parents.empty() || relation.server != kInvalidOid) return kInheritanceFormat;
     auto has_classes = [](const IndexDescriptor& index) {
         return kind_of(index) == IndexKind::kInverted ||

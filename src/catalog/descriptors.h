@@ -149,6 +149,7 @@ struct IndexDescriptor {
     /// pg_index.indisvalid: false while CREATE INDEX CONCURRENTLY fills it and after it has failed.
     /// Whoever writes rows keeps their entries, and nobody reads them.
     bool valid = true;
+    Oid parent = kInvalidOid;  // the index of a partitioned table that it is a partition of
     /// Not stored: an old snapshot is in use that does not show its entries.
     bool too_new = false;
 };
@@ -173,7 +174,8 @@ struct ConstraintDescriptor {
     bool deferrable = false;
     bool deferred = false;
     std::string comment;
-    bool is_local = true;  // as a column's
+    bool is_local = true;      // as a column's
+    Oid parent = kInvalidOid;  // of a partition's key or foreign key: the partitioned table's
 
     /// Whether the children of its table have it, too.
     bool is_inheritable() const { return kind == 'c' && !no_inherit; }
@@ -198,6 +200,9 @@ struct TriggerDescriptor {
     bool deferrable = false;
     bool deferred = false;
     std::string comment;
+    Oid parent = kInvalidOid;  // the trigger of a partitioned table that it is a copy of
+
+    bool has_transition_table() const { return !old_table.empty() || !new_table.empty(); }
 };
 
 /// Of row-level security: which rows some roles see, and which they may write.
@@ -253,6 +258,28 @@ struct RowCopy {
     std::vector<IndexId> storages;
 };
 
+/// PARTITION BY
+struct PartitionKey {
+    char strategy = 'r';  // pg_partitioned_table.partstrat: l list, r range, h hash
+    std::vector<IndexColumn> columns;
+};
+
+/// One value of FOR VALUES.
+struct BoundValue {
+    /// In their order; NULL is only in lists.
+    enum class Kind : std::uint8_t { kMinimum, kValue, kMaximum, kNull };
+    Kind kind = Kind::kValue;
+    std::string text;  // in the standard formats
+};
+
+/// Which rows of its parent a partition has.
+struct PartitionBound {
+    bool is_default = false;
+    std::vector<BoundValue> values;  // IN, FROM
+    std::vector<BoundValue> upper;   // TO
+    std::int32_t modulus = 0, remainder = 0;
+};
+
 enum class RelationKind : char {
     kTable = 'r',
     kView = 'v',
@@ -303,6 +330,9 @@ struct RelationDescriptor : ObjectHead {
     /// INHERITS: it has their columns and checks by name, and its rows are theirs, too.
     std::vector<Oid> parents;
     Oid server = kInvalidOid;  // of a foreign table, whose `options` are for the server
+    /// Of a partitioned table, whose own storage stays empty: its children are its partitions.
+    std::optional<PartitionKey> partition_key;
+    std::optional<PartitionBound> partition_bound;  // of a partition, which has one parent
 
     bool has_rows() const {
         return kind == RelationKind::kTable || kind == RelationKind::kMaterializedView;

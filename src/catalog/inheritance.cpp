@@ -38,6 +38,7 @@ std::int32_t inherited_count(const RelationDescriptor& table, const ColumnDescri
 
 std::int32_t inherited_count(const RelationDescriptor& table,
                              const ConstraintDescriptor& constraint, const Catalog& catalog) {
+    if (constraint.parent != kInvalidOid) return 1;
     return static_cast<std::int32_t>(std::ranges::count_if(table.parents, [&](Oid parent) {
         const ConstraintDescriptor* same =
             catalog.relation(parent)->find_constraint(constraint.name);

@@ -22,9 +22,10 @@ namespace aerolith {
 //   9  inverted indexes; functions, types, triggers, policies and their kin
 //  10  tables that inherit; foreign tables, their servers and wrappers
 //  11  settings of roles, hstore
+//  12  partitions
 
 inline constexpr std::uint32_t kOldestClusterVersion = 1;
-inline constexpr std::uint32_t kNewestClusterVersion = 11;
+inline constexpr std::uint32_t kNewestClusterVersion = 12;
 /// From here on commits say where the keys of their parts lie.
 inline constexpr std::uint32_t kPartKeysVersion = 3;
 /// Leaders whose programs speak it lock several tables in one go.
@@ -43,6 +44,8 @@ inline constexpr std::uint32_t kInvertedIndexesVersion = 9, kObjectsVersion = 9;
 inline constexpr std::uint32_t kInheritanceVersion = 10;
 /// From here on all can read such roles.
 inline constexpr std::uint32_t kRoleSettingsVersion = 11;
+/// From here on all can read such tables.
+inline constexpr std::uint32_t kPartitionsVersion = 12;
 
 class MvccStore;
 /// As the store's node has applied it. 55000: this program does not speak it.

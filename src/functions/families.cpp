@@ -27,6 +27,7 @@ Families all_families() {
         json_build_functions(),
         record_functions(),
         small_functions(),
+        hash_partition_functions(),
         size_functions(),
         send_functions(),
         array_search_functions(),

@@ -1,5 +1,6 @@
 #include "executor/foreign_keys/foreign_key_events.h"
 
+#include "catalog/partitions.h"
 #include "executor/rows/key_columns.h"
 #include "types/type_info.h"
 
@@ -79,31 +80,40 @@ Status ForeignKeyWatch::updated(const Chunk& before, const Chunk& after) {
                 TRY(add_referencing(use, std::move(key)));
         }
     }
-    if (is_asleep()) return {};
-    for (const ForeignKeyUse& use : node_.referenced_by) {
-        for (std::size_t row = 0; row < after.size; ++row) {
-            std::vector<Value> old_key =
-                values_of(use.constraint().referenced_columns, node_.row, before, row);
-            std::vector<Value> new_key =
-                values_of(use.constraint().referenced_columns, node_.row, after, row);
-            if (count_nulls(old_key) > 0 || same_images(old_key, new_key)) continue;
-            context_.foreign_key_events.push_back({ForeignKeyEvent::Kind::kReferencedUpdate, use,
-                                                   std::move(old_key), std::move(new_key)});
-        }
-    }
+    for (const ForeignKeyUse& use : node_.referenced_by) add_referenced(use, before, &after);
     return {};
 }
 
 void ForeignKeyWatch::deleted(const Chunk& rows) {
-    if (is_asleep()) return;
+    for (const ForeignKeyUse& use : node_.referenced_by) add_referenced(use, rows, nullptr);
+}
+
+void ForeignKeyWatch::moved(const Chunk& before, const Chunk* after) {
     for (const ForeignKeyUse& use : node_.referenced_by) {
-        for (std::size_t row = 0; row < rows.size; ++row) {
-            std::vector<Value> key =
-                values_of(use.constraint().referenced_columns, node_.row, rows, row);
-            if (count_nulls(key) == 0)
-                context_.foreign_key_events.push_back(
-                    {ForeignKeyEvent::Kind::kReferencedDelete, use, std::move(key), {}});
-        }
+        const bool stays = is_part_of(*node_.route->table, use.referenced->oid, *context_.catalog);
+        add_referenced(use, before, stays ? after : nullptr);
+    }
+}
+
+std::vector<std::int16_t> ForeignKeyWatch::referenced_columns(const ForeignKeyUse& use) const {
+    std::vector<std::int16_t> numbers = use.constraint().referenced_columns;
+    if (use.referenced->oid == node_.table->oid) return numbers;
+    for (std::int16_t& number : numbers)
+        number = node_.table->find_column(use.referenced->column(number).name)->number;
+    return numbers;
+}
+
+void ForeignKeyWatch::add_referenced(const ForeignKeyUse& use, const Chunk& before,
+                                     const Chunk* after) {
+    if (is_asleep()) return;
+    const std::vector<std::int16_t> columns = referenced_columns(use);
+    for (std::size_t row = 0; row < before.size; ++row) {
+        std::vector<Value> old_key = values_of(columns, node_.row, before, row), new_key;
+        if (after) new_key = values_of(columns, node_.row, *after, row);
+        if (count_nulls(old_key) > 0 || same_images(old_key, new_key)) continue;
+        context_.foreign_key_events.push_back({after ? ForeignKeyEvent::Kind::kReferencedUpdate
+                                                     : ForeignKeyEvent::Kind::kReferencedDelete,
+                                               use, std::move(old_key), std::move(new_key)});
     }
 }
 

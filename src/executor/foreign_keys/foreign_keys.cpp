@@ -10,9 +10,10 @@
 namespace aerolith {
 namespace {
 
-/// Keys are not inherited.
+/// Keys are not inherited, but hold for all partitions.
 std::string table_name(const std::string& schema, const RelationDescriptor& table) {
-    return "ONLY " + quoted_name(schema) + "." + quoted_name(table.name);
+    return (table.partition_key ? "" : "ONLY ") + quoted_name(schema) + "." +
+           quoted_name(table.name);
 }
 
 /// "a" = $1 AND "b" = $2

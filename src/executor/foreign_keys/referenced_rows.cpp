@@ -14,7 +14,7 @@ std::optional<std::string> referenced_row_key(const ForeignKeyEvent& event) {
     if (event.kind != ForeignKeyEvent::Kind::kReferencing) return std::nullopt;
     const RelationDescriptor& table = *event.use.referenced;
     const std::vector<std::int16_t>& referenced = event.use.constraint().referenced_columns;
-    if (table.key_columns.empty() ||
+    if (table.key_columns.empty() || table.partition_key ||
         referenced.size() != table.key_columns.size())
         return std::nullopt;
     std::string key;

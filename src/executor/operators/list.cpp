@@ -20,7 +20,8 @@ OperatorPtr make_plain(const PhysicalNode& node, ExecContext& context) {
         case PlanKind::kEmpty:
             return make_empty(as<PhysicalEmpty>(node), context);
         case PlanKind::kScan:
-            return make_scan(as<PhysicalScan>(node), context);
+            return as<PhysicalScan>(node).gate ? make_gated_scan(as<PhysicalScan>(node), context)
+                                               : make_scan(as<PhysicalScan>(node), context);
         case PlanKind::kVirtualScan:
             return make_virtual_scan(as<PhysicalVirtualScan>(node), context);
         case PlanKind::kValues:

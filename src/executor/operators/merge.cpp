@@ -2,6 +2,7 @@
 #include "executor/operators/key_table.h"
 #include "executor/operators/modify.h"
 #include "executor/operators/operators.h"
+#include "executor/operators/router.h"
 #include "executor/rows/row_locker.h"
 
 namespace aerolith {
@@ -55,10 +56,17 @@ class MergeOperator final : public Operator, ModifyBase {
     MergeOperator(const PhysicalMerge& node, ExecContext& context)
         : ModifyBase(node, context),
           node_(node),
-          child_(make_operator_tree(node.child(), context)),
+          child_(node.children.empty() ? nullptr : make_operator_tree(node.child(), context)),
           locker_(node.mark, node.recheck, RowLocker::For::kMerge, context) {
         for (const PhysicalMergeAction& action : node.actions)
             clauses_.push_back(std::make_unique<WhenClause>(node, action, context));
+        for (const auto& member : node.members)
+            members_.push_back(std::make_unique<MergeOperator>(*member, context));
+        std::vector<std::int16_t> updated;
+        for (const PhysicalMergeAction& action : node.actions)
+            for (const auto& [position, value] : action.values)
+                if (action.kind == Kind::kUpdate) updated.push_back(node.row[position]);
+        triggers_.set_updated(std::move(updated));
     }
 
     static Triggers::Operation operation_of(Kind kind) {
@@ -81,6 +89,8 @@ class MergeOperator final : public Operator, ModifyBase {
             explicit Sink(MergeOperator& op) : op(op) {}
             Result<bool> push(Chunk& chunk) override {
                 return op.pace_.each_part(chunk, *this, [this](Chunk& part) -> Result<bool> {
+                    op.joined_ += part.size;
+                    TRY(op.pass_to_members(part));
                     TRY(op.merge(part));
                     return true;
                 });
@@ -95,9 +105,35 @@ class MergeOperator final : public Operator, ModifyBase {
     }
 
   private:
-    Status merge(Chunk& chunk) {
+    /// Leaves the rows that no descendant of the table has, or has any more.
+    Status pass_to_members(Chunk& chunk) {
+        if (members_.empty()) return {};
+        std::vector<bool> is_done(chunk.size);
+        for (const auto& member : members_) {
+            auto rows = std::make_shared<Selection>();
+            for (std::uint32_t row = 0; row < chunk.size; ++row)
+                if (!chunk.columns[member->node_.mark.row_key_slot].is_null(row))
+                    rows->push_back(row);
+            if (rows->empty()) continue;
+            Chunk own = chunk;
+            own.select(rows);
+            for (std::uint32_t row : *rows) is_done[row] = true;
+            for (std::uint32_t at : TRY(member->merge(own))) is_done[(*rows)[at]] = false;
+        }
+        auto left = std::make_shared<Selection>();
+        for (std::uint32_t row = 0; row < chunk.size; ++row)
+            if (!is_done[row]) left->push_back(row);
+        chunk.select(left);
+        return {};
+    }
+
+    bool goes_row_by_row(Kind kind) const {
+        return router_ || triggers_.fires_before(operation_of(kind));
+    }
+
+    /// Gives the rows that have no match.
+    Result<Selection> merge(Chunk& chunk) {
         TRY(context_.eval.check_interrupts());
-        joined_ += chunk.size;
         chosen_.assign(chunk.size, nullptr);
         const Vector seen = chunk.columns[node_.mark.row_key_slot];
         Selection matched, unmatched;
@@ -105,10 +141,11 @@ class MergeOperator final : public Operator, ModifyBase {
             (seen.is_null(row) ? unmatched : matched).push_back(row);
         TRY(choose(chunk, true, std::move(matched)));
         TRY(lock(chunk, unmatched));
-        TRY(choose(chunk, false, std::move(unmatched)));
+        TRY(choose(chunk, false, unmatched));
         for (const auto& clause : clauses_) TRY(evaluate(chunk, *clause));
         TRY(write(chunk.size, seen));
-        return note_changes();
+        TRY(note_changes());
+        return unmatched;
     }
 
     /// For each of the rows the first clause whose condition it meets.
@@ -165,7 +202,7 @@ class MergeOperator final : public Operator, ModifyBase {
             clause.after = clause.before = old_rows_of(chosen, node_.mark, node_.row);
         }
         const Triggers::Operation operation = operation_of(clause.kind);
-        const bool by_row = triggers_.fires_before(operation);
+        const bool by_row = goes_row_by_row(clause.kind);
         if (clause.changes_rows() && !by_row)
             TRY(checks_.check(RowCheck::Kind::kPolicyOfOldRow, operation, clause.before));
         if (clause.kind == Kind::kDelete) return {};
@@ -189,8 +226,7 @@ class MergeOperator final : public Operator, ModifyBase {
 
     Status write(WhenClause& clause, std::size_t count, const Vector& seen) {
         const std::size_t from = std::exchange(clause.written, clause.written + count);
-        if (triggers_.fires_before(operation_of(clause.kind)))
-            return write_one_by_one(clause, from, seen);
+        if (goes_row_by_row(clause.kind)) return write_one_by_one(clause, from, seen);
         if (clause.kind == Kind::kInsert)
             return writer_.insert(count == clause.rows.size()
                                       ? clause.after
@@ -213,7 +249,6 @@ class MergeOperator final : public Operator, ModifyBase {
 
     /// Rows that triggers look at before they are written.
     Status write_one_by_one(WhenClause& clause, std::size_t from, const Vector& seen) {
-        const Triggers::Operation operation = operation_of(clause.kind);
         for (std::size_t at = from; at < clause.written; ++at) {
             const bool has_before = clause.kind != Kind::kInsert;
             if (has_before &&
@@ -222,29 +257,45 @@ class MergeOperator final : public Operator, ModifyBase {
             Chunk before, after;
             if (has_before) before = row_at(clause.before, at);
             if (clause.kind != Kind::kDelete) after = row_at(clause.after, at);
-            Chunk* const old_row = has_before ? &before : nullptr;
-            Chunk* const new_row = clause.kind != Kind::kDelete ? &after : nullptr;
-            if (clause.kind == Kind::kInsert) {
-                if (!TRY(admit(operation, nullptr, new_row))) continue;
-                TRY(writer_.insert(after));
-            } else {
-                const auto key = clause.row_keys.at(at).as<std::string_view>();
-                if (!TRY(admit_change(operation, key, command_, before, new_row))) continue;
-                TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
-                TRY(clause.kind == Kind::kUpdate ? writer_.update(key, before, after, 0)
-                                                 : writer_.erase(key, before, 0));
-            }
-            ++clause.total;
-            ++context_.rows_affected;
-            TRY(note(operation, old_row, new_row));
+            const std::uint64_t affected = context_.rows_affected;
+            TRY(clause.kind == Kind::kInsert
+                    ? insert_one(after)
+                    : change_one(clause.kind, clause.row_keys.at(at).as<std::string_view>(), before,
+                                 after));
+            clause.total += context_.rows_affected - affected;
         }
         return {};
     }
 
+    Status insert_one(Chunk& row) {
+        if (router_) return router_->insert(row, unreturned_);
+        if (!TRY(admit(Change::kInsert, nullptr, &row))) return {};
+        TRY(writer_.insert(row));
+        ++context_.rows_affected;
+        return note(Change::kInsert, nullptr, &row);
+    }
+
+    Status change_one(Kind kind, std::string_view key, const Chunk& before, Chunk& after) {
+        const bool updates = kind == Kind::kUpdate;
+        if (!TRY(updates ? admit_update(key, before, after, nullptr, unreturned_)
+                         : admit_change(Change::kDelete, key, command_, before, nullptr)))
+            return {};
+        TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
+        TRY(updates ? writer_.update(key, before, after, 0) : writer_.erase(key, before, 0));
+        ++context_.rows_affected;
+        return note(operation_of(kind), &before, updates ? &after : nullptr);
+    }
+
+    std::uint64_t total_of(Kind kind) const {
+        std::uint64_t total = 0;
+        for (const auto& clause : clauses_) total += clause->kind == kind ? clause->total : 0;
+        for (const auto& member : members_) total += member->total_of(kind);
+        return total;
+    }
+
     Status note_changes() {
         for (const auto& clause : clauses_) {
-            if (clause->rows.empty() || triggers_.fires_before(operation_of(clause->kind)))
-                continue;
+            if (clause->rows.empty() || goes_row_by_row(clause->kind)) continue;
             clause->total += clause->rows.size();
             context_.rows_affected += clause->rows.size();
             TRY(note(operation_of(clause->kind),
@@ -262,8 +313,7 @@ class MergeOperator final : public Operator, ModifyBase {
         for (const auto& [kind, name] :
              {std::pair(Kind::kInsert, "inserted"), std::pair(Kind::kUpdate, "updated"),
               std::pair(Kind::kDelete, "deleted")}) {
-            std::uint64_t count = 0;
-            for (const auto& clause : clauses_) count += clause->kind == kind ? clause->total : 0;
+            const std::uint64_t count = total_of(kind);
             skipped -= count;
             if (count > 0) text += fmt::format(" {}={}", name, count);
         }
@@ -275,6 +325,8 @@ class MergeOperator final : public Operator, ModifyBase {
     OperatorPtr child_;
     RowLocker locker_;
     std::vector<std::unique_ptr<WhenClause>> clauses_;
+    std::vector<std::unique_ptr<MergeOperator>> members_;
+    CollectTarget unreturned_;         // MERGE has no RETURNING
     std::vector<WhenClause*> chosen_;  // by row of the chunk; null: none
     KeyTable changed_;  // rows of the target, by their keys as the statement sees them
     std::uint64_t joined_ = 0;

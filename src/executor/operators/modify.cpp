@@ -1,24 +1,79 @@
 #include "executor/operators/modify.h"
 
 #include "catalog/system_columns.h"
+#include "executor/operators/router.h"
+#include "executor/rows/row_locker.h"
 
 namespace aerolith {
 
-ModifyBase::ModifyBase(const PhysicalModify& node, ExecContext& context)
+ModifyBase::ModifyBase(const PhysicalModify& node, ExecContext& context, RowOrigin* origin)
     : modify_(node),
       context_(context),
       writer_(node.table, context),
       foreign_keys_(node, context),
-      triggers_(node.table, node.row, context),
+      triggers_(node.table, node.row, context, node.root),
       checks_(node, context),
+      origin_(origin),
       returning_(make_evaluators(node.returning, context)) {
+    if (origin) as_origin_.emplace(*node.table, *origin->change.modify_.table);
+    if (node.route) router_ = std::make_unique<Router>(*node.route, *this, *node.table, context);
     if (!node.system.empty()) writer_.record(written_);
     for (const auto& [position, value] : node.generated)
         generated_.push_back(make_evaluator(*value, context));
 }
 
+ModifyBase::~ModifyBase() = default;
+
+Status ModifyBase::check_as_named(RowCheck::Kind kind, Triggers::Operation operation,
+                                  const Chunk& rows) const {
+    if (!origin_) return checks_.check(kind, operation, rows);
+    return origin_->change.checks_.check(kind, origin_->is_moved ? Change::kUpdate : operation,
+                                         (*as_origin_)(rows));
+}
+
+Status ModifyBase::check_partition(Triggers::Operation operation, const Chunk& rows) const {
+    const bool resolves = modify_.kind == PlanKind::kInsert && operation == Change::kUpdate;
+    if (!origin_ && !resolves) return checks_.check(RowCheck::Kind::kPartition, operation, rows);
+    if (TRY(checks_.belong(rows))) return {};
+    if (resolves)
+        return Error(SqlState::kFeatureNotSupported, "invalid ON UPDATE specification")
+            .detail(
+                "The result tuple would appear in a different partition than the original tuple.");
+    return Error(
+        SqlState::kFeatureNotSupported,
+        "moving row to another partition during a BEFORE FOR EACH ROW trigger is not supported");
+}
+
+Result<bool> ModifyBase::admit_update(std::string_view key, const Chunk& before, Chunk& after,
+                                      const Chunk* extra, PushTarget& target) {
+    if (!router_) return admit_change(Change::kUpdate, key, command_, before, &after);
+    TRY(check_untouched(key, command_, "updated"));
+    TRY(checks_.check(RowCheck::Kind::kPolicyOfOldRow, Change::kUpdate, before));
+    if (triggers_.fires_before(Change::kUpdate) &&
+        !TRY(triggers_.before_row(Change::kUpdate, &before, &after)))
+        return false;
+    TRY(check_untouched(key, command_, "updated"));
+    const bool stays = TRY(checks_.belong(after));
+    TRY(stays ? check_rows(Change::kUpdate, after) : move_row(key, before, after, extra, target));
+    return stays;
+}
+
+Status ModifyBase::move_row(std::string_view key, const Chunk& before, const Chunk& after,
+                            const Chunk* extra, PushTarget& target) {
+    if (triggers_.fires_before(Change::kDelete) &&
+        !TRY(triggers_.before_row(Change::kDelete, &before, nullptr)))
+        return {};
+    TRY(check_untouched(key, command_, "deleted"));
+    TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
+    TRY(writer_.erase(key, before, 0, kToOtherPartition));
+    TRY(triggers_.after_rows(Change::kDelete, &before, nullptr, Change::kUpdate));
+    const std::optional<Chunk> arrived = TRY(router_->move(after, extra, target));
+    foreign_keys_.moved(before, arrived ? &*arrived : nullptr);
+    return {};
+}
+
 Result<bool> ModifyBase::admit(Triggers::Operation operation, const Chunk* before, Chunk* after) {
-    if (before) TRY(checks_.check(RowCheck::Kind::kPolicyOfOldRow, operation, *before));
+    if (before) TRY(check_as_named(RowCheck::Kind::kPolicyOfOldRow, operation, *before));
     if (triggers_.fires_before(operation) && !TRY(triggers_.before_row(operation, before, after)))
         return false;
     if (after) TRY(check_rows(operation, *after));
@@ -49,11 +104,13 @@ Status ModifyBase::check_untouched(std::string_view key, CommandId seen_at,
 }
 
 Status ModifyBase::note(Triggers::Operation operation, const Chunk* before, const Chunk* after) {
-    if (after) TRY(checks_.check(RowCheck::Kind::kViewOption, operation, *after));
+    if (after) TRY(check_as_named(RowCheck::Kind::kViewOption, operation, *after));
     if (operation == Change::kInsert) TRY(foreign_keys_.inserted(*after));
     if (operation == Change::kUpdate) TRY(foreign_keys_.updated(*before, *after));
     if (operation == Change::kDelete) foreign_keys_.deleted(*before);
-    return triggers_.after_rows(operation, before, after);
+    const bool is_moved = origin_ && origin_->is_moved;
+    if (is_moved) origin_->arrived = (*as_origin_)(*after);
+    return triggers_.after_rows(operation, before, after, is_moved ? Change::kUpdate : operation);
 }
 
 Status ModifyBase::run_between(Triggers::Operation operation, Operator& child, PushTarget& target) {
@@ -65,9 +122,10 @@ Status ModifyBase::run_between(Triggers::Operation operation, Operator& child, P
 Status ModifyBase::check_rows(Triggers::Operation operation, Chunk& rows) {
     for (std::size_t i = 0; i < generated_.size(); ++i)
         rows.columns[modify_.generated[i].first] = TRY(generated_[i]->evaluate(rows));
-    TRY(checks_.check(RowCheck::Kind::kPolicy, operation, rows));
+    TRY(check_as_named(RowCheck::Kind::kPolicy, operation, rows));
     TRY(checks_.check_nulls(rows));
-    return checks_.check(RowCheck::Kind::kConstraint, operation, rows);
+    TRY(checks_.check(RowCheck::Kind::kConstraint, operation, rows));
+    return modify_.table->partition_bound ? check_partition(operation, rows) : Status();
 }
 
 void ModifyBase::lock_entries_ahead(const Chunk& new_rows, const Vector& keys) {
@@ -101,17 +159,24 @@ std::vector<Vector> ModifyBase::system_columns() {
 
 Result<bool> ModifyBase::push_returning(const Chunk& rows, const Chunk* extra, PushTarget& target) {
     context_.rows_affected += rows.size;
-    if (!modify_.has_returning || rows.size == 0) return true;
-    Chunk input = rows;
-    for (Vector& column : system_columns()) input.columns.push_back(std::move(column));
+    ModifyBase& named = origin_ ? origin_->change : *this;
+    if (!named.modify_.has_returning || rows.size == 0) return true;
+    TRY(named.push_returned(origin_ ? (*as_origin_)(rows) : rows, system_columns(),
+                            origin_ ? origin_->extra : extra, target));
+    return true;
+}
+
+Status ModifyBase::push_returned(Chunk input, std::vector<Vector> system, const Chunk* extra,
+                                 PushTarget& target) {
+    std::ranges::move(system, std::back_inserter(input.columns));
     if (extra)
         input.columns.insert(input.columns.end(), extra->columns.begin(), extra->columns.end());
     Chunk out;
-    out.size = rows.size;
+    out.size = input.size;
     for (const EvaluatorPtr& item : returning_) out.columns.push_back(TRY(item->evaluate(input)));
     // A client that stops reading does not stop the change.
     TRY(target.push(out));
-    return true;
+    return {};
 }
 
 Chunk row_at(const Chunk& rows, std::size_t row) {

@@ -4,16 +4,32 @@
 #include "executor/foreign_keys/foreign_key_events.h"
 #include "executor/operators/operator.h"
 #include "executor/operators/row_checks.h"
+#include "executor/rows/column_order.h"
 #include "executor/rows/key_columns.h"
 #include "executor/rows/table_writer.h"
 #include "executor/triggers/row_triggers.h"
 
 namespace aerolith {
 
+class ModifyBase;
+class Router;
+
+/// The change whose rows are routed to partitions. Policies, check options and RETURNING are its.
+struct RowOrigin {
+    ModifyBase& change;
+    /// The row is the new version of one in another partition; with what RETURNING sees beside it.
+    bool is_moved = false;
+    const Chunk* extra = nullptr;
+    std::optional<Chunk> arrived = {};  // such a row as it was written
+};
+
 /// What INSERT, UPDATE, DELETE and MERGE share at run time: NOT NULL and CHECK, counting, RETURNING.
 class ModifyBase {
   public:
-    ModifyBase(const PhysicalModify& node, ExecContext& context);
+    ModifyBase(const PhysicalModify& node, ExecContext& context, RowOrigin* origin = nullptr);
+    ~ModifyBase();
+
+    const PhysicalModify& node() const { return modify_; }
 
   protected:
     using Change = TriggerDescriptor;  // kInsert, kUpdate, kDelete
@@ -24,6 +40,10 @@ class ModifyBase {
     /// 27000: a trigger or function has changed it since, and what that did would be lost.
     Result<bool> admit_change(Triggers::Operation operation, std::string_view key,
                               CommandId seen_at, const Chunk& before, Chunk* after);
+    /// The same for a row that may belong in another partition now. It is moved then: deleted here and
+    /// inserted there, with RETURNING, and the answer is false.
+    Result<bool> admit_update(std::string_view key, const Chunk& before, Chunk& after,
+                              const Chunk* extra, PushTarget& target);
     /// 27000 likewise. `change`: "updated", "deleted"
     Status check_untouched(std::string_view key, CommandId seen_at, std::string_view change);
     /// Behind it: notes what foreign keys and AFTER triggers are to be told at the statement's end.
@@ -51,11 +71,22 @@ class ModifyBase {
     const CommandId command_ = context_.snapshot.visible_before;
     std::int32_t deleter_ = 0;  // what xmax of a written row is
     const RowPace pace_{true, context_};
+    std::unique_ptr<Router> router_;  // if the node has a route
 
   private:
+    Status move_row(std::string_view key, const Chunk& before, const Chunk& after,
+                    const Chunk* extra, PushTarget& target);
+    /// Checks that are the statement's, not the table's.
+    Status check_as_named(RowCheck::Kind kind, Triggers::Operation operation,
+                          const Chunk& rows) const;
+    Status check_partition(Triggers::Operation operation, const Chunk& rows) const;
+    Status push_returned(Chunk input, std::vector<Vector> system, const Chunk* extra,
+                         PushTarget& target);
     /// Of the rows written since the last time.
     std::vector<Vector> system_columns();
 
+    RowOrigin* const origin_;
+    std::optional<ColumnOrder> as_origin_;
     std::vector<WrittenRow> written_;  // as long as RETURNING wants system columns
     RowBuffer latest_;
     std::vector<EvaluatorPtr> generated_;

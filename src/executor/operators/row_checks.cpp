@@ -5,6 +5,20 @@
 
 namespace aerolith {
 
+Error outside_partition(const RelationDescriptor& partition, const Chunk& rows, std::size_t row,
+                        EvalContext& eval) {
+    Error outside =
+        error(SqlState::kCheckViolation,
+              "new row for relation \"{}\" violates partition constraint", partition.name)
+            .table(schema_of(partition, eval), partition.name);
+    std::vector<std::int16_t> all;
+    for (const ColumnDescriptor& column : partition.columns)
+        if (!column.dropped) all.push_back(column.number);
+    if (!eval.may_show(partition.oid, all)) return outside;
+    return std::move(outside).detail(
+        fmt::format("Failing row contains {}.", failing_row(rows, row, eval.format())));
+}
+
 RowChecks::RowChecks(const PhysicalModify& node, ExecContext& context)
     : modify_(node), context_(context) {
     for (const RowCheck& check : node.checks)
@@ -20,11 +34,23 @@ Status RowChecks::check(RowCheck::Kind kind, std::uint8_t operation, const Chunk
         const Vector truth = TRY(conditions_[i]->evaluate(rows));
         for (std::size_t row = 0; row < rows.size; ++row) {
             if (truth.is_null(row) ? passes_nulls : truth.at(row).as<bool>()) continue;
+            if (kind == RowCheck::Kind::kPartition)
+                return outside_partition(*modify_.table, rows, row, context_.eval);
             const bool shows_row = passes_nulls || kind == RowCheck::Kind::kViewOption;
             return shows_row ? with_row(failure(check), rows, row) : failure(check);
         }
     }
     return {};
+}
+
+Result<bool> RowChecks::belong(const Chunk& rows) const {
+    for (std::size_t i = 0; i < conditions_.size(); ++i) {
+        if (modify_.checks[i].kind != RowCheck::Kind::kPartition) continue;
+        const Vector truth = TRY(conditions_[i]->evaluate(rows));
+        for (std::size_t row = 0; row < rows.size; ++row)
+            if (truth.is_null(row) || !truth.at(row).as<bool>()) return false;
+    }
+    return true;
 }
 
 Status RowChecks::check_nulls(const Chunk& rows) const {
@@ -64,6 +90,7 @@ Error RowChecks::failure(const RowCheck& check) const {
                          "new row violates row-level security policy{} for table \"{}\"", named,
                          table.name);
         case RowCheck::Kind::kPolicyOfOldRow:
+        case RowCheck::Kind::kPartition:
             break;
     }
     return error(SqlState::kInsufficientPrivilege,

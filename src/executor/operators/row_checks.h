@@ -5,6 +5,10 @@
 
 namespace aerolith {
 
+/// 23514. `rows`: the live columns of the partition.
+Error outside_partition(const RelationDescriptor& partition, const Chunk& rows, std::size_t row,
+                        EvalContext& eval);
+
 /// What rows have to meet that a statement writes or changes: NOT NULL, CHECK, policies of row-level
 /// security, check options of views.
 class RowChecks {
@@ -13,6 +17,8 @@ class RowChecks {
 
     /// Those of one kind, for one of TriggerDescriptor's operations. `rows`: the table's columns.
     Status check(RowCheck::Kind kind, std::uint8_t operation, const Chunk& rows) const;
+    /// Whether all belong in the table, if that is a partition.
+    Result<bool> belong(const Chunk& rows) const;
     Status check_nulls(const Chunk& rows) const;
 
   private:

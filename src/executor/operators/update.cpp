@@ -63,20 +63,32 @@ class UpdateOperator final : public Operator, ModifyBase {
     Result<bool> update(const Chunk& chunk, PushTarget& target) {
         if (chunk.size == 0) return true;
         const Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
-        return check_and_write(chunk, old_rows, TRY(assigned(chunk, old_rows)), target);
+        const Chunk new_rows = TRY(assigned(chunk, old_rows));
+        if (!router_ || TRY(checks_.belong(new_rows)))
+            return check_and_write(chunk, old_rows, new_rows, target);
+        for (std::size_t row = 0; row < chunk.size; ++row) {
+            TRY(context_.eval.check_interrupts());
+            TRY(admit_and_write(row_at(chunk, row), row_at(old_rows, row), row_at(new_rows, row),
+                                target));
+        }
+        return true;
     }
 
     Result<bool> update_one(const Chunk& one, PushTarget& target) {
         const Chunk old_row = old_rows_of(one, node_.mark, node_.row);
-        Chunk new_row = TRY(assigned(one, old_row));
+        return admit_and_write(one, old_row, TRY(assigned(one, old_row)), target);
+    }
+
+    Result<bool> admit_and_write(const Chunk& one, const Chunk& old_row, Chunk new_row,
+                                 PushTarget& target) {
         const auto key = one.columns[node_.mark.row_key_slot].at(0).as<std::string_view>();
-        if (!TRY(admit_change(Change::kUpdate, key, command_, old_row, &new_row))) return true;
+        if (!TRY(admit_update(key, old_row, new_row, &one, target))) return true;
         return write(one, old_row, new_row, target);
     }
 
     /// The first rows, as far as their triggers are quiet; gives how many these are.
     Result<std::size_t> update_quietly(const Chunk& chunk, PushTarget& target) {
-        if (!triggers_.may_be_quiet(chunk.size)) return std::size_t{0};
+        if (router_ || !triggers_.may_be_quiet(chunk.size)) return std::size_t{0};
         const Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
         Result<Chunk> proposed = assigned(chunk, old_rows);
         if (!proposed.ok()) return std::size_t{0};  // it fails again in its turn

@@ -75,6 +75,10 @@ Result<RowLocker::Fate> RowLocker::lock_key(std::string_view key, RowLockStrengt
     if (latest.source == LatestVersion::Source::kOwn &&
         latest.command >= context_.snapshot.visible_before)
         return Fate::kGone;
+    if (moved && buffer_.view() == kToOtherPartition)
+        return Error(
+            SqlState::kSerializationFailure,
+            "tuple to be locked was already moved to another partition due to concurrent update");
     if (moved) return Fate::kMoved;
     return latest.exists() ? Fate::kChanged : Fate::kGone;
 }

@@ -9,6 +9,9 @@ namespace aerolith {
 /// 21000: several source rows of a MERGE change one row.
 Error merged_twice();
 
+/// In place of the key that a row has moved to; no key is so short. Stored: never change.
+inline constexpr std::string_view kToOtherPartition = "p";
+
 /// Locks the rows a chunk stands for and brings them up to date. In READ COMMITTED a row that
 /// another transaction changed meanwhile is read again and must meet the statement's conditions
 /// again (PostgreSQL's EvalPlanQual); in the stricter levels it fails with 40001.

@@ -261,8 +261,9 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
     return change_entries(&before, &after);
 }
 
-Status TableWriter::erase(std::string_view key, const Chunk& rows, std::size_t row) {
-    TRY(context_.transaction.erase(key));
+Status TableWriter::erase(std::string_view key, const Chunk& rows, std::size_t row,
+                          std::string_view moved_to) {
+    TRY(context_.transaction.erase(key, moved_to));
     TRY(note_change(key));
     const IndexedRow before{rows, row, key};
     return change_entries(&before, nullptr);

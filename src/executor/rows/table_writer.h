@@ -49,7 +49,9 @@ class TableWriter {
     /// REQUIRES: the old row is locked. `old_key` is its storage key.
     Status update(std::string_view old_key, const Chunk& old_rows, const Chunk& new_rows,
                   std::size_t row);
-    Status erase(std::string_view key, const Chunk& rows, std::size_t row);
+    /// `moved_to`: see Transaction::erase().
+    Status erase(std::string_view key, const Chunk& rows, std::size_t row,
+                 std::string_view moved_to = {});
     /// See IndexWriter.
     void begin_load();
     Status end_load();

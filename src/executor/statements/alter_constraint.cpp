@@ -165,6 +165,11 @@ Status TableAlteration::adopt_index(const ast::Constraint& syntax) {
     return add_constraint({.constraint = &key});
 }
 
+void TableAlteration::place_under_key(RelationDescriptor& changed) {
+    TableBuilder(changed, context_).place_rows();
+    writes_rows_ = true;
+}
+
 Status TableAlteration::add_constraint(const ast::AlterTableCommand& command) {
     if (!command.constraint->index_name.empty()) return adopt_index(*command.constraint);
     if (const ConstraintDescriptor* known = table_->find_constraint(command.constraint->name);
@@ -174,11 +179,8 @@ Status TableAlteration::add_constraint(const ast::AlterTableCommand& command) {
     TableBuilder builder(changed, context_);
     TRY(builder.add_constraint(*command.constraint));
     if (command.constraint->kind == ast::ConstraintKind::kPrimaryKey &&
-        !command.constraint->deferrable && changed.key_columns.empty()) {
-        // The rows move from hidden ids to lie under it, so that a look-up by it is one read.
-        builder.place_rows();
-        writes_rows_ = true;
-    }
+        !command.constraint->deferrable && changed.key_columns.empty())
+        place_under_key(changed);
     return save(changed);
 }
 

@@ -22,44 +22,6 @@ Error not_with_inheritance(std::string message) {
     return Error(SqlState::kInvalidTableDefinition, std::move(message));
 }
 
-Error has_other_type(const RelationDescriptor& child, const ColumnDescriptor& column) {
-    return error(SqlState::kDatatypeMismatch,
-                 "child table \"{}\" has different type for column \"{}\"", child.name,
-                 column.name);
-}
-
-/// A table that is there already has to have all that it would inherit.
-Status check_fits(const RelationDescriptor& child, const RelationDescriptor& parent) {
-    constexpr SqlState kMismatch = SqlState::kDatatypeMismatch;
-    for (const ColumnDescriptor& column : parent.columns) {
-        if (column.dropped) continue;
-        const ColumnDescriptor* own = child.find_column(column.name);
-        if (!own) return error(kMismatch, "child table is missing column \"{}\"", column.name);
-        if (own->type != column.type) return has_other_type(child, column);
-        if (column.not_null && !own->not_null)
-            return error(kMismatch, "column \"{}\" in child table must be marked NOT NULL",
-                         own->name);
-        if (column.generated && !own->generated)
-            return error(kMismatch, "column \"{}\" in child table must be a generated column",
-                         own->name);
-        if (column.generated && column.default_sql != own->default_sql)
-            return error(kMismatch,
-                         "column \"{}\" in child table has a conflicting generation expression",
-                         own->name);
-    }
-    for (const ConstraintDescriptor& check : parent.constraints) {
-        if (!check.is_inheritable()) continue;
-        const ConstraintDescriptor* own = child.find_constraint(check.name);
-        if (!own) return error(kMismatch, "child table is missing constraint \"{}\"", check.name);
-        if (own->check_sql != check.check_sql)
-            return error(kMismatch,
-                         "child table \"{}\" has different definition for check constraint \"{}\"",
-                         child.name, check.name);
-        TRY(check_merges(*own, check, child));
-    }
-    return {};
-}
-
 }  // namespace
 
 bool concerns_children(const ast::AlterTableCommand& command) {
@@ -228,9 +190,7 @@ Status TableAlteration::add_parent(const ast::AlterTableCommand& command) {
         TRY(lock_descendants(table_->oid, RelationLockMode::kAccessShare, context_));
     if (parent->oid == table_->oid ||
         std::ranges::count(below, parent->oid, [](const RelationPtr& table) { return table->oid; }))
-        return Error(SqlState::kDuplicateTable, "circular inheritance not allowed")
-            .detail(
-                fmt::format("\"{}\" is already a child of \"{}\".", parent->name, table_->name));
+        return circular_inheritance(*parent, *table_);
     TRY(check_fits(*table_, *parent));
     RelationDescriptor changed = *table_;
     changed.parents.push_back(parent->oid);

@@ -5,6 +5,7 @@
 #include "executor/statements/objects.h"
 #include "executor/statements/online_alteration.h"
 #include "executor/statements/parents.h"
+#include "executor/statements/partition_parts.h"
 #include "executor/statements/stored_type.h"
 #include "executor/statements/table_alteration.h"
 #include "executor/statements/table_builder.h"
@@ -69,6 +70,7 @@ RelationLockMode lock_of(const ast::AlterTableCommand& command) {
         case ast::AlterTableKind::kSplitInto:
         case ast::AlterTableKind::kMergeInto:
             return RelationLockMode::kAccessShare;
+        case ast::AlterTableKind::kAttachPartition:
         case ast::AlterTableKind::kValidateConstraint:
         case ast::AlterTableKind::kSetStatistics:
         case ast::AlterTableKind::kSetOptions:
@@ -94,6 +96,17 @@ RelationLockMode lock_of(const ast::AlterTableStatement& statement) {
     return mode;
 }
 
+bool switches_triggers(const ast::AlterTableCommand& command) {
+    return command.kind == ast::AlterTableKind::kEnableTrigger ||
+           command.kind == ast::AlterTableKind::kDisableTrigger;
+}
+
+bool concerns_partitions(const ast::AlterTableCommand& command) {
+    return concerns_children(command) || switches_triggers(command) ||
+           command.kind == ast::AlterTableKind::kAddConstraint ||
+           command.kind == ast::AlterTableKind::kAlterConstraint;
+}
+
 }  // namespace
 
 bool places_rows(const ast::AlterTableCommand& command) {
@@ -104,7 +117,9 @@ bool places_rows(const ast::AlterTableCommand& command) {
 
 Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
     std::vector<TableAlteration> descendants;
-    if (std::ranges::any_of(statement.commands, concerns_children)) {
+    const bool is_partitioned = table_->partition_key.has_value();
+    if (std::ranges::any_of(statement.commands,
+                            is_partitioned ? concerns_partitions : concerns_children)) {
         for (RelationPtr& table :
              TRY(lock_descendants(table_->oid, lock_of(statement), context_))) {
             TRY(require_owner(*table, context_));
@@ -115,10 +130,18 @@ Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
     for (const ast::AlterTableCommand* command : in_order(statement)) {
         if (places_rows(*command)) TRY(settle_rows());
         TRY(check_inherited(*command, statement.only));
+        TRY(check_partitioning(*command, statement.only));
         TRY(apply(*command));
-        if (descendants.empty() || !concerns_children(*command)) continue;
-        for (TableAlteration& descendant : descendants)
-            TRY(descendant.follow(*command, *table_, statement.only));
+        if (is_partitioned && statement.only) TRY(leave_indexes_invalid());
+        for (TableAlteration& descendant : descendants) {
+            if (concerns_children(*command))
+                TRY(descendant.follow(*command, *table_, statement.only));
+            if (!is_partitioned) continue;
+            TRY(descendant.follow_partitioned());
+            if (switches_triggers(*command) && !statement.only)
+                TRY(descendant.follow_triggers(*command));
+        }
+        if (descendants.empty()) continue;
         table_ = context_.catalog().relation(table_->oid);
     }
     TRY(settle_rows());
@@ -188,6 +211,10 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
             return add_parent(command);
         case ast::AlterTableKind::kNoInherit:
             return drop_parent(command);
+        case ast::AlterTableKind::kAttachPartition:
+            return attach_partition(command);
+        case ast::AlterTableKind::kDetachPartition:
+            return detach_partition(command);
         case ast::AlterTableKind::kSplitAt:
             return split_at(command);
         case ast::AlterTableKind::kSplitInto:
@@ -223,6 +250,7 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
 }
 
 Status TableAlteration::save(const RelationDescriptor& changed) {
+    TRY(check_partitioned(changed));
     TRY(context_.store().put(changed));
     TRY(context_.catalog_changed());
     table_ = context_.catalog().relation(changed.oid);
@@ -284,6 +312,11 @@ bool suits_views(const ast::AlterTableCommand& command) {
 
 Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::AlterTableStatement>();
+    if (statement.object_type == ast::ObjectType::kIndex && statement.commands.size() == 1 &&
+        statement.commands[0].kind == ast::AlterTableKind::kAttachPartition) {
+        TRY(attach_index_partition(statement, context));
+        return alter_tag(statement.object_type);
+    }
     bool only_owner = statement.commands.size() == 1 &&
                       statement.commands[0].kind == ast::AlterTableKind::kChangeOwner;
     const bool for_views = std::ranges::all_of(statement.commands, suits_views),

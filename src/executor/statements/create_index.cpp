@@ -1,7 +1,9 @@
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/index_build.h"
+#include "executor/statements/partition_parts.h"
 #include "executor/statements/row_places.h"
+#include "executor/statements/table_alteration.h"
 #include "executor/statements/table_builder.h"
 
 namespace aerolith {
@@ -27,17 +29,26 @@ Result<std::string> execute_create_index(const ast::Statement& syntax, Statement
             return std::string("CREATE INDEX");
         }
     }
+    if (statement.concurrently && table->partition_key)
+        return error(SqlState::kFeatureNotSupported,
+                     "cannot create index on partitioned table \"{}\" concurrently", table->name);
     RelationDescriptor changed = *table;
     TableBuilder builder(changed, context);
     IndexDescriptor index = TRY(builder.make_index(statement));
     // Nobody else sees the rows of a temporary table.
     index.valid = !statement.concurrently || table->temporary;
+    if (statement.only && table->partition_key)
+        index.valid = context.catalog().children(table->oid).empty();
     TRY(claim_relation_name(changed.schema, index.name, index.oid, context));
     changed.indexes.push_back(index);
+    TRY(check_partitioned(changed));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     const RelationPtr indexed = context.catalog().relation(table->oid);
-    if (index.valid) {
+    if (table->partition_key) {
+        if (!statement.only)
+            TRY(TableAlteration::pass_on(*indexed, RelationLockMode::kShare, context));
+    } else if (index.valid) {
         TRY(build_index(indexed, index, context));
     } else {
         TRY(place_rows_of(*indexed, context));

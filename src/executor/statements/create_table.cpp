@@ -5,6 +5,7 @@
 #include "executor/statements/inner_query.h"
 #include "executor/statements/materialized_view.h"
 #include "executor/statements/parents.h"
+#include "executor/statements/partition_parts.h"
 #include "executor/statements/row_places.h"
 #include "executor/statements/sharding.h"
 #include "executor/statements/storage_clauses.h"
@@ -16,8 +17,11 @@ namespace {
 
 Status refuse_unsupported(const ast::CreateTableStatement& statement) {
     if (statement.of_type) return not_supported("a typed table");
-    if (!statement.partition_of.name.empty() || statement.partition_by)
-        return not_supported("a partitioned table");
+    if (!statement.server.empty() && (statement.bound || statement.partition_by))
+        return not_supported("a foreign table among partitions");
+    if (statement.partition_by && !statement.inherits.empty())
+        return Error(SqlState::kInvalidObjectDefinition,
+                     "cannot create partitioned table as inheritance child");
     return {};
 }
 
@@ -84,6 +88,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     TableBuilder builder(table, context);
     NewChild child(table, context);
     for (const ast::RelationName& parent : statement.inherits) TRY(child.add_parent(parent));
+    if (statement.bound) TRY(child.become_partition(statement.partition_of, *statement.bound));
     std::vector<TableLike> models;
     for (const ast::TableElement& element : statement.elements) {
         if (element.column) TRY(builder.add_column(*element.column));
@@ -106,6 +111,9 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     TRY(inherit_checks(table, context));
     TRY(builder.finish_references());
     TRY(add_constraints(true));
+    if (statement.partition_by) TRY(set_partition_key(table, *statement.partition_by, context));
+    if (statement.bound) TRY(take_parts(table, context));
+    TRY(check_partitioned(table));
     builder.place_rows();
     TRY(adopt_colocation(table, context));
     if (is_foreign) TRY(become_foreign_table(table, statement, context));

@@ -3,6 +3,7 @@
 #include "executor/statements/authorize.h"
 #include "executor/statements/index_build.h"
 #include "executor/statements/names.h"
+#include "executor/statements/table_alteration.h"
 
 namespace aerolith {
 namespace {
@@ -37,7 +38,12 @@ Result<Catalog::IndexPlace> lock_table_of(const Catalog::IndexPlace& found, Rela
     return context.catalog().index(index);
 }
 
-Status check_free(const Catalog::IndexPlace& place) {
+Status check_free(const Catalog::IndexPlace& place, const Catalog& catalog) {
+    if (const IndexDescriptor* parent = catalog.index(place.index->parent).index)
+        return error(SqlState::kDependentObjectsStillExist,
+                     "cannot drop index {} because index {} requires it", place.index->name,
+                     parent->name)
+            .hint(fmt::format("You can drop index {} instead.", parent->name));
     if (place.index->constraint == kInvalidOid) return {};
     return error(SqlState::kDependentObjectsStillExist,
                  "cannot drop index {} because constraint {} on table {} requires it",
@@ -55,7 +61,7 @@ Result<Catalog::IndexPlace> lock_dropped(const ast::RelationName& name, bool if_
     place = TRY(lock_table_of(place, mode, context));
     if (!place.index)
         return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", display_name(name));
-    TRY(check_free(place));
+    TRY(check_free(place, context.catalog()));
     return place;
 }
 
@@ -74,7 +80,8 @@ Status drop(const ast::RelationName& name, bool if_exists, StatementContext& con
         TRY(lock_dropped(name, if_exists, RelationLockMode::kAccessExclusive, context));
     if (!place.index) return {};
     TRY(require_unused(*place.table, "DROP INDEX", context));
-    return remove(place, context);
+    TRY(remove(place, context));
+    return TableAlteration::pass_on(*place.table, RelationLockMode::kAccessExclusive, context);
 }
 
 /// First nobody reads it any more, then nobody writes it.
@@ -82,6 +89,9 @@ Status drop_concurrently(const ast::RelationName& name, bool if_exists, Statemen
     constexpr auto kMode = RelationLockMode::kShareUpdateExclusive;
     Catalog::IndexPlace place = TRY(lock_dropped(name, if_exists, kMode, context));
     if (!place.index) return {};
+    if (place.table->partition_key)
+        return error(SqlState::kFeatureNotSupported,
+                     "cannot drop partitioned index \"{}\" concurrently", place.index->name);
     TRY(set_valid(place, false, context));
     const Oid table = place.table->oid;
     const IndexId storage = place.index->storage;

@@ -151,10 +151,10 @@ void DropPlan::visit(Item item) {
                 mark_named(foreign_key_part(i));
         }
         std::vector<Item> dependents;
-        for (const ForeignKeyUse& use :
-             referencing_constraints(*item.relation, context_.catalog())) {
+        for (const ForeignKeyUse& use : references_to_rows(*item.relation, context_.catalog())) {
             dependents.push_back(
-                {use.table, foreign_key_part(use.position), use.constraint().oid, false,
+                {use.table, foreign_key_part(use.position), use.constraint().oid,
+                 use.constraint().parent != kInvalidOid,
                  fmt::format("constraint {} on {}", quoted_name(use.constraint().name),
                              describe(*use.table)),
                  item.text});
@@ -162,7 +162,8 @@ void DropPlan::visit(Item item) {
         find_owned_sequences(*item.relation, 0, dependents);
         for (Oid oid : context_.catalog().children(item.relation->oid)) {
             const RelationPtr child = context_.catalog().relation(oid);
-            dependents.push_back({child, 0, oid, false, describe(*child), item.text});
+            dependents.push_back(
+                {child, 0, oid, child->partition_bound.has_value(), describe(*child), item.text});
         }
         if (item.relation->row_type) {
             const CatalogNames names{context_.catalog(), context_.search_path()};
@@ -191,7 +192,7 @@ void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& objec
         return answer.ok() && *answer;
     };
     for (const TriggerDescriptor& trigger : relation->triggers) {
-        if (trigger.function != oid) continue;
+        if (trigger.function != oid || trigger.parent) continue;
         const std::string name = quoted_name(trigger.name);
         add(trigger.oid, fmt::format("trigger {} on {}", name, describe(*relation)),
             fmt::format("DROP TRIGGER {} ON {}", name, table));
@@ -201,11 +202,16 @@ void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& objec
             found.push_back(column_item(relation, column, object.text()));
     }
     for (const ConstraintDescriptor& constraint : relation->constraints) {
-        if (!uses(constraint.check_sql)) continue;
+        if ((relation->partition_bound && !constraint.is_local) || !uses(constraint.check_sql))
+            continue;
         const std::string name = quoted_name(constraint.name);
         add(constraint.oid, fmt::format("constraint {} on {}", name, describe(*relation)),
-            fmt::format("ALTER TABLE ONLY {} DROP CONSTRAINT {} CASCADE", table, name));
+            fmt::format("ALTER TABLE {}{} DROP CONSTRAINT {} CASCADE",
+                        relation->partition_key ? "" : "ONLY ", table, name));
     }
+    if (relation->partition_key &&
+        std::ranges::any_of(relation->partition_key->columns, uses, &IndexColumn::expression_sql))
+        found.push_back({relation, 0, relation->oid, false, describe(*relation), object.text()});
     // An extension's operator class stands and falls with its functions.
     auto has_class_of_it = [&](const IndexColumn& column) {
         const ExtensionDescriptor* extension =
@@ -218,7 +224,7 @@ void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& objec
                                return uses(column.expression_sql);
                            });
         const auto by_class = std::ranges::find_if(index.columns, has_class_of_it);
-        if (!needs && by_class == index.columns.end()) continue;
+        if (index.parent || (!needs && by_class == index.columns.end())) continue;
         const std::string name = quoted_name(index.name);
         const SchemaDescriptor* schema = context_.catalog().schema(relation->schema);
         add(index.oid, "index " + name,

@@ -54,7 +54,7 @@ bool may_alter_online(const ast::AlterTableStatement& statement, const RelationD
                       StatementContext& context) {
     ClusterNode* cluster = context.storage().cluster();
     return context.is_whole_transaction() && table.kind == RelationKind::kTable &&
-           !table.temporary && table.parents.empty() &&
+           !table.temporary && table.parents.empty() && !table.partition_key &&
            context.catalog().children(table.oid).empty() &&
            std::ranges::count(statement.commands, ast::AlterTableKind::kInherit,
                               &ast::AlterTableCommand::kind) == 0 &&

@@ -3,6 +3,8 @@
 #include "catalog/inheritance.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/names.h"
+#include "executor/statements/partition_bound.h"
+#include "executor/statements/partition_parts.h"
 #include "executor/statements/table_builder.h"
 #include "types/type_info.h"
 
@@ -19,6 +21,9 @@ Result<RelationPtr> lock_parent(const ast::RelationName& name, const RelationDes
     TRY(require_owner(*named, context));
     RelationPtr parent =
         TRY(lock_other_table(name, RelationLockMode::kShareUpdateExclusive, context));
+    if (parent->partition_key || parent->partition_bound)
+        return error(SqlState::kWrongObjectType, "cannot inherit from {} \"{}\"",
+                     parent->partition_key ? "partitioned table" : "partition", parent->name);
     if (parent->temporary && !child.temporary)
         return error(SqlState::kWrongObjectType, "cannot inherit from temporary relation \"{}\"",
                      parent->name);
@@ -80,6 +85,53 @@ Status check_merges(const ConstraintDescriptor& own, const ConstraintDescriptor&
                  own.no_inherit ? "inherited" : "NOT VALID", table.name);
 }
 
+Error has_other_type(const RelationDescriptor& child, const ColumnDescriptor& column) {
+    return error(SqlState::kDatatypeMismatch,
+                 "child table \"{}\" has different type for column \"{}\"", child.name,
+                 column.name);
+}
+
+Status check_fits(const RelationDescriptor& child, const RelationDescriptor& parent) {
+    constexpr SqlState kMismatch = SqlState::kDatatypeMismatch;
+    for (const ColumnDescriptor& column : parent.columns) {
+        if (column.dropped) continue;
+        const ColumnDescriptor* own = child.find_column(column.name);
+        if (!own) return error(kMismatch, "child table is missing column \"{}\"", column.name);
+        if (own->type != column.type) return has_other_type(child, column);
+        if (column.not_null && !own->not_null)
+            return error(kMismatch, "column \"{}\" in child table must be marked NOT NULL",
+                         own->name);
+        if (column.generated && !own->generated)
+            return error(kMismatch, "column \"{}\" in child table must be a generated column",
+                         own->name);
+        if (column.generated && column.default_sql != own->default_sql)
+            return error(kMismatch,
+                         "column \"{}\" in child table has a conflicting generation expression",
+                         own->name);
+    }
+    for (const TriggerDescriptor& trigger : child.triggers)
+        if (trigger.each_row && trigger.has_transition_table())
+            return error(SqlState::kFeatureNotSupported,
+                         "trigger \"{}\" prevents table \"{}\" from becoming {}", trigger.name,
+                         child.name, parent.partition_key ? "a partition" : "an inheritance child");
+    for (const ConstraintDescriptor& check : parent.constraints) {
+        if (!check.is_inheritable()) continue;
+        const ConstraintDescriptor* own = child.find_constraint(check.name);
+        if (!own) return error(kMismatch, "child table is missing constraint \"{}\"", check.name);
+        if (own->check_sql != check.check_sql)
+            return error(kMismatch,
+                         "child table \"{}\" has different definition for check constraint \"{}\"",
+                         child.name, check.name);
+        TRY(check_merges(*own, check, child));
+    }
+    return {};
+}
+
+Error circular_inheritance(const RelationDescriptor& parent, const RelationDescriptor& child) {
+    return Error(SqlState::kDuplicateTable, "circular inheritance not allowed")
+        .detail(fmt::format("\"{}\" is already a child of \"{}\".", parent.name, child.name));
+}
+
 Status inherit_checks(RelationDescriptor& table, StatementContext& context) {
     for (Oid oid : table.parents) {
         const RelationPtr parent = context.catalog().relation(oid);
@@ -102,9 +154,23 @@ Status inherit_checks(RelationDescriptor& table, StatementContext& context) {
 }
 
 Status NewChild::add_parent(const ast::RelationName& name) {
-    const RelationPtr parent = TRY(lock_parent(name, table_, context_));
-    table_.parents.push_back(parent->oid);
-    for (const ColumnDescriptor& column : parent->columns) {
+    return add_columns(*TRY(lock_parent(name, table_, context_)));
+}
+
+Status NewChild::become_partition(const ast::RelationName& name, const ast::PartitionBound& bound) {
+    TRY(require_owner(*TRY(find_relation(name, context_)), context_));
+    const RelationPtr parent = TRY(lock_table(name, RelationLockMode::kAccessExclusive, context_));
+    if (!parent->partition_key)
+        return error(SqlState::kInvalidObjectDefinition, "\"{}\" is not partitioned", parent->name);
+    TRY(check_same_persistence(table_, *parent, "create"));
+    TRY(require_unused(*parent, "CREATE TABLE .. PARTITION OF", context_));
+    table_.partition_bound = TRY(admit_bound(bound, table_.name, *parent, context_));
+    return add_columns(*parent);
+}
+
+Status NewChild::add_columns(const RelationDescriptor& parent) {
+    table_.parents.push_back(parent.oid);
+    for (const ColumnDescriptor& column : parent.columns) {
         if (column.dropped) continue;
         if (const ColumnDescriptor* known = table_.find_column(column.name)) {
             context_.notice(Severity::kNotice,

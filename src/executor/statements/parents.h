@@ -1,6 +1,7 @@
 #pragma once
 
 #include "executor/statements/statement_context.h"
+#include "parser/ast/create_table.h"
 
 /// What a table takes from those that it inherits from.
 namespace aerolith {
@@ -22,7 +23,12 @@ Status check_merges(const ConstraintDescriptor& own, const ConstraintDescriptor&
 /// of one. REQUIRES: it has their columns.
 Status inherit_checks(RelationDescriptor& table, StatementContext& context);
 
-/// INHERITS of CREATE TABLE, in two steps around the table's own columns.
+/// A table that is there already has to have all that it would inherit.
+Status check_fits(const RelationDescriptor& child, const RelationDescriptor& parent);
+Error has_other_type(const RelationDescriptor& child, const ColumnDescriptor& column);
+Error circular_inheritance(const RelationDescriptor& parent, const RelationDescriptor& child);
+
+/// INHERITS or PARTITION OF of CREATE TABLE, in two steps around the table's own columns.
 class NewChild {
   public:
     NewChild(RelationDescriptor& table, StatementContext& context)
@@ -30,10 +36,12 @@ class NewChild {
 
     /// Names and types, which columns of its own may take the places of.
     Status add_parent(const ast::RelationName& name);
+    Status become_partition(const ast::RelationName& parent, const ast::PartitionBound& bound);
     /// NOT NULL, defaults, generation and storage.
     Status complete_columns();
 
   private:
+    Status add_columns(const RelationDescriptor& parent);
     Status complete(ColumnDescriptor& column);
 
     RelationDescriptor& table_;

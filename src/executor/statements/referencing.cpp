@@ -1,4 +1,5 @@
 #include "executor/statements/referencing.h"
+#include "catalog/partitions.h"
 
 namespace aerolith {
 
@@ -24,6 +25,16 @@ std::vector<ForeignKeyUse> referencing_constraints(const RelationDescriptor& rel
         }
     }
     std::ranges::sort(uses, {}, [](const ForeignKeyUse& use) { return use.constraint().oid; });
+    return uses;
+}
+
+std::vector<ForeignKeyUse> references_to_rows(const RelationDescriptor& table,
+                                              const Catalog& catalog, bool with_own) {
+    std::vector<ForeignKeyUse> uses = referencing_constraints(table, catalog, with_own);
+    if (!table.partition_bound) return uses;
+    for (const RelationPtr& above :
+         partition_ancestors(catalog.relation(table.parents[0]), catalog))
+        std::ranges::move(referencing_constraints(*above, catalog, true), std::back_inserter(uses));
     return uses;
 }
 

@@ -15,5 +15,8 @@ std::vector<ForeignKeyUse> referencing_constraints(const RelationDescriptor& rel
 Status drop_foreign_key(const ForeignKeyUse& use, StatementContext& context);
 /// "constraint c_p_fkey on table c"
 std::string describe_foreign_key(const ForeignKeyUse& use);
+/// As referencing_constraints(), with those to the tables that it is a partition of.
+std::vector<ForeignKeyUse> references_to_rows(const RelationDescriptor& table,
+                                              const Catalog& catalog, bool with_own = false);
 
 }  // namespace aerolith

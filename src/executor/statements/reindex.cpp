@@ -1,4 +1,5 @@
 #include "catalog/index_methods.h"
+#include "catalog/inheritance.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/index_build.h"
@@ -59,6 +60,9 @@ class Reindexing {
             return error(SqlState::kWrongObjectType, "\"{}\" is not a table or materialized view",
                          table->name);
         TRY(require_owner(*table, context_));
+        if (table->partition_key)
+            for (const RelationPtr& partition : descendants_of(table->oid, context_.catalog()))
+                TRY(reindex(*partition));
         return reindex(*table);
     }
 
@@ -116,6 +120,7 @@ class Reindexing {
     }
 
     Status build_again(const RelationDescriptor& table, const IndexDescriptor& index) {
+        if (table.partition_key) return {};  // its indexes have no entries
         if (index.valid && kind_of(index) == IndexKind::kInverted)
             return compact_inverted(table.oid, index.oid, WaitPolicy::kBlock, context_);
         if (index.valid) return {};

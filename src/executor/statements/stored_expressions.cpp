@@ -66,6 +66,9 @@ class Reprinter {
                 TRY(put(column.expression_sql, ExprPlace::kIndex));
             TRY(put(index.predicate_sql, ExprPlace::kIndexPredicate));
         }
+        if (relation.partition_key)
+            for (IndexColumn& column : relation.partition_key->columns)
+                TRY(put(column.expression_sql, ExprPlace::kIndex));
         for (ColumnDescriptor& column : relation.columns) {
             if (column.generated && !column.dropped)
                 TRY(put(column.default_sql, ExprPlace::kGenerated, column.type));

@@ -9,6 +9,8 @@ namespace aerolith {
 bool places_rows(const ast::AlterTableCommand& command);
 /// One that the table's descendants may have to follow.
 bool concerns_children(const ast::AlterTableCommand& command);
+/// ALTER INDEX ... ATTACH PARTITION
+Status attach_index_partition(const ast::AlterTableStatement& statement, StatementContext& context);
 
 /// The commands of an ALTER TABLE, one after the other over the definition as the last one left it.
 /// What they mean for the rows is done at the end, in one pass (PostgreSQL manual, ALTER TABLE,
@@ -20,6 +22,9 @@ class TableAlteration {
 
     /// Also to the table's descendants, where a command is for them too.
     Status apply(const ast::AlterTableStatement& statement);
+    /// The partitions of a table, if it has any, follow its indexes, foreign keys and triggers.
+    static Status pass_on(const RelationDescriptor& table, RelationLockMode mode,
+                          StatementContext& context);
 
     // --- For who copies the rows while others write to the table
     /// The definition only. REQUIRES: no command places rows.
@@ -71,6 +76,8 @@ class TableAlteration {
     Status drop_not_null(const ast::AlterTableCommand& command);
     Status alter_identity(const ast::AlterTableCommand& command);
     Status add_constraint(const ast::AlterTableCommand& command);
+    /// The rows move from hidden ids to lie under the primary key: a look-up by it is one read.
+    void place_under_key(RelationDescriptor& changed);
     /// ADD CONSTRAINT ... USING INDEX
     Status adopt_index(const ast::Constraint& syntax);
     Status alter_constraint(const ast::AlterTableCommand& command);
@@ -111,6 +118,15 @@ class TableAlteration {
     Status adopt_check(const ast::Constraint& syntax);
     Status add_parent(const ast::AlterTableCommand& command);
     Status drop_parent(const ast::AlterTableCommand& command);
+    // alter_partitions.cpp
+    Status check_partitioning(const ast::AlterTableCommand& command, bool only) const;
+    /// New ones of ONLY a partitioned table, until each partition has been given one.
+    Status leave_indexes_invalid();
+    /// Of a partition: gets the parts that its parent has, and loses those that it has no more.
+    Status follow_partitioned();
+    Status follow_triggers(const ast::AlterTableCommand& command);
+    Status attach_partition(const ast::AlterTableCommand& command);
+    Status detach_partition(const ast::AlterTableCommand& command);
     // policy.cpp
     Status set_row_security(const ast::AlterTableCommand& command);
     /// The sequences of its columns go along.

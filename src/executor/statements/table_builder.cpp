@@ -99,6 +99,11 @@ Result<ColumnDescriptor*> TableBuilder::place_column(ColumnDescriptor column) {
 }
 
 Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
+    if (!syntax.type) {  // of a partition, which has it already
+        if (!table_.find_column(syntax.name))
+            return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", syntax.name);
+        return add_column_constraints(*TRY(column_named(syntax.name, -1)), syntax.constraints);
+    }
     ColumnDescriptor column;
     column.name = syntax.name;
     Oid serial = serial_type(*syntax.type);
@@ -122,7 +127,12 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
         TRY(add_owned_sequence(current, options));
         current.not_null = true;
     }
-    for (const ast::Constraint& constraint : syntax.constraints) {
+    return add_column_constraints(current, syntax.constraints);
+}
+
+Status TableBuilder::add_column_constraints(ColumnDescriptor& current,
+                                            ast::List<ast::Constraint> constraints) {
+    for (const ast::Constraint& constraint : constraints) {
         switch (constraint.kind) {
             case ast::ConstraintKind::kNull:
                 if (current.not_null) {
@@ -134,7 +144,7 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
                 }
                 break;
             case ast::ConstraintKind::kNotNull:
-                for (const ast::Constraint& other : syntax.constraints) {
+                for (const ast::Constraint& other : constraints) {
                     if (other.kind != ast::ConstraintKind::kNull) continue;
                     return error(SqlState::kSyntaxError,
                                  "conflicting NULL/NOT NULL declarations for column \"{}\" of "

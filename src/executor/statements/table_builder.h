@@ -38,6 +38,7 @@ class TableBuilder {
                            const RelationDescriptor& referenced);
     Status set_generation(ColumnDescriptor& column, const ast::Constraint& syntax);
     Result<IndexDescriptor> make_index(const ast::CreateIndexStatement& syntax);
+    Result<IndexColumn> index_expression(const ast::IndexElement& element);
     /// After a column has got another type; fails when an index cannot do with it.
     Status retype_indexes();
     /// OID of a sequence made for serial or identity, owned by the column.
@@ -51,10 +52,10 @@ class TableBuilder {
     std::vector<std::string> own_names() const;
 
   private:
+    Status add_column_constraints(ColumnDescriptor& column, ast::List<ast::Constraint> constraints);
     Result<ColumnDescriptor*> column_named(std::string_view name, int location);
     Result<IndexColumn> index_column(const ast::IndexElement& element,
                                      const IndexDescriptor& index);
-    Result<IndexColumn> index_expression(const ast::IndexElement& element);
     Status add_predicate(IndexDescriptor& index, const ast::Expr& where);
     Result<std::vector<std::int16_t>> key_columns(const RelationDescriptor& table,
                                                   ast::List<ast::Identifier> names);

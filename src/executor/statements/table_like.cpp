@@ -79,9 +79,22 @@ Result<ConstraintDescriptor> TableLike::copy_of(const ConstraintDescriptor& cons
     ConstraintDescriptor copy = constraint;
     copy.oid = TRY(context_.new_oid());
     copy.validated = copy.is_local = true;
+    copy.parent = kInvalidOid;
     for (std::int16_t& number : copy.columns) number = numbers_.at(number);
     if (!includes(ast::kLikeComments)) copy.comment.clear();
     return copy;
+}
+
+Result<IndexDescriptor*> TableLike::copy_index(const RelationPtr& model,
+                                               const IndexDescriptor& index,
+                                               RelationDescriptor& table,
+                                               StatementContext& context) {
+    TableLike like(model, ast::kLikeIndexes, table, context);
+    for (const ColumnDescriptor& column : model->columns)
+        if (!column.dropped) like.numbers_[column.number] = table.find_column(column.name)->number;
+    TableBuilder builder(table, context);
+    TRY(like.add_index(index, builder));
+    return index.primary ? &table.indexes.front() : &table.indexes.back();
 }
 
 Status TableLike::add_index(IndexDescriptor index, TableBuilder& builder) {
@@ -91,6 +104,7 @@ Status TableLike::add_index(IndexDescriptor index, TableBuilder& builder) {
     index.oid = TRY(context_.new_oid());
     index.storage = TRY(context_.new_oid());
     index.valid = true;
+    index.parent = kInvalidOid;
     if (!includes(ast::kLikeComments)) index.comment.clear();
     std::vector<std::string> parts;
     for (IndexColumn& column : index.columns) {

@@ -17,6 +17,11 @@ class TableLike {
     Status add_columns(TableBuilder& builder);
     /// Checks, keys and other indexes, once the table has those that are written out.
     Status add_constraints(TableBuilder& builder);
+    /// One index, with its constraint, for a table that has the model's columns.
+    static Result<IndexDescriptor*> copy_index(const RelationPtr& model,
+                                               const IndexDescriptor& index,
+                                               RelationDescriptor& table,
+                                               StatementContext& context);
 
   private:
     TableLike(RelationPtr model, std::uint16_t options, RelationDescriptor& table,

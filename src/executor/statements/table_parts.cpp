@@ -4,6 +4,7 @@
 #include "executor/statements/drop_absent.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
+#include "executor/statements/table_alteration.h"
 
 namespace aerolith {
 namespace {
@@ -23,6 +24,15 @@ auto with_kind(ast::ObjectType type, const auto& change) {
 
 auto find_part(auto& parts, std::string_view name) {
     return std::ranges::find_if(parts, [&](const auto& part) { return part.name == name; });
+}
+
+/// The table that a partition has a trigger from; null: the part is its own.
+RelationPtr giver_of(ast::ObjectType type, const RelationDescriptor& table, std::string_view name,
+                     const Catalog& catalog) {
+    const auto trigger = find_part(table.triggers, name);
+    const bool is_copy =
+        type == ast::ObjectType::kTrigger && trigger != table.triggers.end() && trigger->parent;
+    return is_copy ? catalog.relation(table.parents[0]) : nullptr;
 }
 
 /// Changes a part of a table of the user's own.
@@ -63,27 +73,42 @@ Result<std::string> drop_table_part(const ast::DropStatement& statement,
     TRY(context.transaction().lock_relation(table->oid, RelationLockMode::kAccessExclusive));
     TRY(context.refresh_catalog());
     RelationDescriptor changed = *TRY(find_relation(reference.on, context));
+    if (const RelationPtr giver = giver_of(statement.object_type, changed, name, context.catalog()))
+        return error(SqlState::kDependentObjectsStillExist,
+                     "cannot drop trigger {0} on table {1} because trigger {0} on table {2} "
+                     "requires it",
+                     name, changed.name, giver->name)
+            .hint(fmt::format("You can drop trigger {} on table {} instead.", name, giver->name));
     with_kind(statement.object_type, [&](auto kind) {
         return std::erase_if(changed.*kind.kList,
                              [&](const auto& part) { return part.name == name; });
     });
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
+    TRY(TableAlteration::pass_on(changed, RelationLockMode::kAccessExclusive, context));
     return std::string(statement.object_type == ast::ObjectType::kTrigger ? "DROP TRIGGER"
                                                                           : "DROP POLICY");
 }
 
 Status rename_table_part(const ast::RenameStatement& statement, StatementContext& context) {
-    return change_part(
-        statement.object_type, statement.object, context,
-        [&](auto kind, auto& parts, auto& part) -> Status {
-            if (find_part(parts, statement.new_name) != parts.end())
-                return error(SqlState::kDuplicateObject, "{} \"{}\" for {} \"{}\" already exists",
-                             kind.kWord, statement.new_name, kind.kOwner, statement.object.on.name);
-            part.name = statement.new_name;
-            std::ranges::sort(parts, {}, [](const auto& each) { return each.name; });
-            return {};
-        });
+    const RelationPtr table = TRY(find_relation(statement.object.on, context));
+    const std::string_view name = statement.object.name.base();
+    if (const RelationPtr giver = giver_of(statement.object_type, *table, name, context.catalog()))
+        return error(SqlState::kFeatureNotSupported, "cannot rename trigger \"{}\" on table \"{}\"",
+                     name, table->name)
+            .hint(fmt::format("Rename the trigger on the partitioned table \"{}\" instead.",
+                              giver->name));
+    TRY(change_part(statement.object_type, statement.object, context,
+                    [&](auto kind, auto& parts, auto& part) -> Status {
+                        if (find_part(parts, statement.new_name) != parts.end())
+                            return error(SqlState::kDuplicateObject,
+                                         "{} \"{}\" for {} \"{}\" already exists", kind.kWord,
+                                         statement.new_name, kind.kOwner, statement.object.on.name);
+                        part.name = statement.new_name;
+                        std::ranges::sort(parts, {}, [](const auto& each) { return each.name; });
+                        return {};
+                    }));
+    return TableAlteration::pass_on(*table, RelationLockMode::kAccessExclusive, context);
 }
 
 Status comment_on_table_part(const ast::CommentStatement& statement, std::string text,

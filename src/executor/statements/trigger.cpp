@@ -4,6 +4,7 @@
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
+#include "executor/statements/table_alteration.h"
 #include "planner/deparse/stored_sql.h"
 
 namespace aerolith {
@@ -53,6 +54,15 @@ Status check_form(const ast::CreateTriggerStatement& statement, const RelationDe
         return Error(SqlState::kFeatureNotSupported,
                      "TRUNCATE FOR EACH ROW triggers are not supported");
     if (!statement.old_table.empty() || !statement.new_table.empty()) {
+        if (statement.each_row && table.partition_key)
+            return error(SqlState::kFeatureNotSupported, "\"{}\" is a partitioned table",
+                         table.name)
+                .detail(
+                    "ROW triggers with transition tables are not supported on partitioned tables.");
+        if (statement.each_row && !table.parents.empty())
+            return error(SqlState::kFeatureNotSupported,
+                         "ROW triggers with transition tables are not supported on {}",
+                         table.partition_bound ? "partitions" : "inheritance children");
         if (statement.timing != ast::TriggerTiming::kAfter)
             return Error(SqlState::kInvalidObjectDefinition,
                          "transition table name can only be specified for an AFTER trigger");
@@ -140,6 +150,10 @@ Result<std::string> execute_create_trigger(const ast::Statement& syntax,
             return error(SqlState::kDuplicateObject,
                          "trigger \"{}\" for relation \"{}\" already exists", trigger.name,
                          table->name);
+        if (known->parent)
+            return error(SqlState::kDuplicateObject,
+                         "trigger \"{}\" for relation \"{}\" is an internal or a child trigger",
+                         trigger.name, table->name);
         trigger.oid = known->oid;
         trigger.constraint = known->constraint;
         *known = std::move(trigger);
@@ -151,6 +165,7 @@ Result<std::string> execute_create_trigger(const ast::Statement& syntax,
     std::ranges::sort(changed.triggers, {}, &TriggerDescriptor::name);
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
+    TRY(TableAlteration::pass_on(changed, RelationLockMode::kShareRowExclusive, context));
     return std::string("CREATE TRIGGER");
 }
 

@@ -28,6 +28,11 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
                                    [&](const RelationPtr& table) { return table->oid == oid; });
     };
     for (std::size_t i = 0; i < statement.relations.size(); ++i) {
+        if (statement.relations[i]->only && tables[i]->partition_key)
+            return Error(SqlState::kWrongObjectType, "cannot truncate only a partitioned table")
+                .hint(
+                    "Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions "
+                    "directly.");
         if (statement.relations[i]->only) continue;
         for (RelationPtr& descendant :
              TRY(lock_descendants(tables[i]->oid, RelationLockMode::kAccessExclusive, context))) {
@@ -38,7 +43,7 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
         }
     }
     for (std::size_t i = 0; i < tables.size(); ++i) {
-        for (const ForeignKeyUse& use : referencing_constraints(*tables[i], context.catalog())) {
+        for (const ForeignKeyUse& use : references_to_rows(*tables[i], context.catalog())) {
             if (listed(use.table->oid)) continue;
             if (statement.behavior != ast::DropBehavior::kCascade) {
                 return Error(SqlState::kFeatureNotSupported,

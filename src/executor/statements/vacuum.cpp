@@ -1,5 +1,6 @@
 #include "catalog/authority.h"
 #include "catalog/index_methods.h"
+#include "catalog/inheritance.h"
 #include "executor/rows/table_format.h"
 #include "executor/statements/analyze.h"
 #include "executor/statements/authorize.h"
@@ -192,7 +193,10 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
                              table->name);
             }
         }
-        tables.push_back(std::move(table));
+        tables.push_back(table);
+        if (table->partition_key)
+            std::ranges::move(descendants_of(table->oid, context.catalog()),
+                              std::back_inserter(tables));
     }
     if (statement.relations.empty()) {
         for (const auto& [oid, relation] : context.catalog().relations()) {
@@ -221,7 +225,7 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
             if (options.verbose)
                 context.notice(Severity::kInfo,
                                fmt::format("analyzing \"{}\"", qualified_name(*table, context)));
-            TRY(analyze_table(table, context));
+            if (!table->partition_key) TRY(analyze_table(table, context));
         }
         if (!tables.empty()) TRY(context.catalog_changed());
     }

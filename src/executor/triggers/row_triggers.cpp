@@ -1,5 +1,6 @@
 #include "executor/triggers/row_triggers.h"
 
+#include "executor/rows/column_order.h"
 #include "executor/spill/row_spool.h"
 
 namespace aerolith {
@@ -51,12 +52,13 @@ std::vector<RowTypeField> trigger_fields(const RelationDescriptor& table,
     return fields;
 }
 
-Triggers::Triggers(const RelationPtr& table, std::vector<std::int16_t> row, ExecContext& context)
-    : table_(table), row_(std::move(row)), context_(context) {
+Triggers::Triggers(const RelationPtr& table, std::vector<std::int16_t> row, ExecContext& context,
+                   RelationPtr root)
+    : table_(table), root_(std::move(root)), row_(std::move(row)), context_(context) {
     for (const TriggerDescriptor& trigger : table->triggers) {
         const bool awake =
             trigger.enabled == 'A' || trigger.enabled == (context.keeps_foreign_keys ? 'O' : 'R');
-        if (awake) triggers_.push_back(&trigger);
+        if (awake && !(trigger.each_row && table->partition_key)) triggers_.push_back(&trigger);
     }
 }
 
@@ -117,26 +119,32 @@ Result<bool> Triggers::before_row(Operation operation, const Chunk* before, Chun
 }
 
 std::shared_ptr<TransitionRows> Triggers::transition_rows(Operation operation) {
-    const bool wanted = std::ranges::any_of(triggers_, [&](const TriggerDescriptor* trigger) {
-        return trigger->timing == 'a' && (trigger->events & operation) &&
-               !(trigger->old_table.empty() && trigger->new_table.empty());
+    const RelationDescriptor& named = root_ ? *root_ : *table_;
+    const bool wanted = std::ranges::any_of(named.triggers, [&](const TriggerDescriptor& trigger) {
+        return (trigger.events & operation) && trigger.has_transition_table();
     });
     if (!wanted) return nullptr;
-    std::shared_ptr<TransitionRows>& rows = rows_[operation];
+    std::shared_ptr<TransitionRows>& rows =
+        root_ ? context_.transition_rows[{root_.get(), operation}] : rows_[operation];
     if (!rows) {
         std::vector<Type> types;
-        for (std::int16_t number : row_) types.push_back(table_->column(number).type);
+        for (const ColumnDescriptor& column : named.columns)
+            if (!column.dropped) types.push_back(column.type);
         rows = std::make_shared<TransitionRows>(types, context_);
     }
     return rows;
 }
 
-Status Triggers::after_rows(Operation operation, const Chunk* before, const Chunk* after) {
-    if (triggers_.empty()) return {};
+Status Triggers::after_rows(Operation operation, const Chunk* before, const Chunk* after,
+                            Operation of_statement) {
+    if (triggers_.empty() && !root_) return {};
     const std::size_t count = before ? before->size : after->size;
-    const std::shared_ptr<TransitionRows> rows = transition_rows(operation);
-    if (rows && before) TRY(rows->before.spool.add(*before));
-    if (rows && after) TRY(rows->after.spool.add(*after));
+    const std::shared_ptr<TransitionRows> rows = transition_rows(of_statement);
+    if (rows) {
+        const ColumnOrder as_named(*table_, root_ ? *root_ : *table_);
+        if (before) TRY(rows->before.spool.add(as_named(*before)));
+        if (after) TRY(rows->after.spool.add(as_named(*after)));
+    }
     std::shared_ptr<const Chunk> old_rows, new_rows;
     std::vector<const TriggerDescriptor*> firing;
     for (const TriggerDescriptor* trigger : triggers_)

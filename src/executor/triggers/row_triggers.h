@@ -27,8 +27,9 @@ class Triggers {
   public:
     using Operation = std::uint8_t;  // TriggerDescriptor::kInsert ...
 
-    /// `updated`: attnum of the columns that an UPDATE names.
-    Triggers(const RelationPtr& table, std::vector<std::int16_t> row, ExecContext& context);
+    /// `root`: see LogicalModify.
+    Triggers(const RelationPtr& table, std::vector<std::int16_t> row, ExecContext& context,
+             RelationPtr root = nullptr);
 
     bool empty() const { return triggers_.empty(); }
     void set_updated(std::vector<std::int16_t> columns) { updated_ = std::move(columns); }
@@ -42,8 +43,9 @@ class Triggers {
     /// those are *quiet*, which is to compute a row and do nothing else. Nobody can tell then that
     /// the rows before were not written yet. The others have to be given to before_row().
     Chunk before_quietly(Operation operation, const Chunk* before, const Chunk& after);
-    /// AFTER EACH ROW, once the statement has ended.
-    Status after_rows(Operation operation, const Chunk* before, const Chunk* after);
+    /// AFTER EACH ROW, once the statement has ended. `of_statement`: whose transition tables get the rows.
+    Status after_rows(Operation operation, const Chunk* before, const Chunk* after,
+                      Operation of_statement);
     /// FOR EACH STATEMENT
     Status before_statement(Operation operation);
     Status after_statement(Operation operation);
@@ -54,7 +56,7 @@ class Triggers {
     TriggerCall call_for(Operation operation) const;
     std::shared_ptr<TransitionRows> transition_rows(Operation operation);
 
-    RelationPtr table_;
+    RelationPtr table_, root_;
     std::vector<std::int16_t> row_;
     ExecContext& context_;
     std::vector<const TriggerDescriptor*> triggers_;  // that are awake

@@ -214,6 +214,8 @@ constexpr FunctionSpec kCatalogFunctions[] = {
                     ask_catalog_strictly<"pg_get_indexdef">)),
     stable(internal(3408, "pg_get_partition_constraintdef(oid) -> text",
                     ask_catalog_strictly<"pg_get_partition_constraintdef">)),
+    stable(internal(3424, "pg_partition_root(regclass) -> regclass",
+                    ask_catalog_strictly<"pg_partition_root">)),
     stable(internal(3352, "pg_get_partkeydef(oid) -> text",
                     ask_catalog_strictly<"pg_get_partkeydef">)),
     stable(internal(6120, "pg_get_replica_identity_index(regclass) -> regclass",

@@ -1,6 +1,6 @@
 // Rows that the views of information_schema, and clients that ask as they do, take apart.
 #include "functions/families.h"
-#include "functions/misc/ask_catalog.h"
+#include "functions/set/session_rows.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
 
@@ -128,35 +128,6 @@ class ArrayRows final : public SetSource {
     std::int32_t given_ = 0;
 };
 
-/// What the session says of the event that it fires: see session/event_triggers.
-template <FunctionName name>
-class RowsOfEvent final : public SetSource {
-  public:
-    static Result<std::unique_ptr<SetSource>> open(EvalContext&, std::span<const Value>) {
-        return std::unique_ptr<SetSource>(std::make_unique<RowsOfEvent>());
-    }
-
-    Status next(EvalContext& context, Chunk& out) override {
-        const Value count = TRY(context.catalog_function(name.value, {}));
-        for (out.size = 0; given_ < count.as<std::int64_t>() && out.size < kVectorSize;
-             ++given_, ++out.size) {
-            std::int64_t number = 0;
-            for (Vector& column : out.columns) {
-                const std::vector<Value> place{Value::int8(given_), Value::int8(number++)};
-                const Value value = TRY(context.catalog_function(name.value, place));
-                if (value.is_null())
-                    column.set_null(out.size);
-                else
-                    column.set_value(out.size, value);
-            }
-        }
-        return {};
-    }
-
-  private:
-    std::int64_t given_ = 0;
-};
-
 constexpr std::pair<std::string_view, Oid> kDroppedColumns[] = {
     {"classid", type_oid::kOid},
     {"objid", type_oid::kOid},
@@ -194,13 +165,13 @@ constexpr SetFunctionSpec kCatalogRowSets[] = {
      .summary = "In an event trigger on sql_drop: what the statement has dropped.",
      .columns = kDroppedColumns,
      .volatility = Volatility::kStable,
-     .open = RowsOfEvent<"pg_event_trigger_dropped_objects">::open},
+     .open = SessionRows<"pg_event_trigger_dropped_objects">::open},
     {.oid = 4568,
      .signature = "pg_event_trigger_ddl_commands() -> setof record",
      .summary = "In an event trigger on ddl_command_end: what the statement has made or changed.",
      .columns = kCommandColumns,
      .volatility = Volatility::kStable,
-     .open = RowsOfEvent<"pg_event_trigger_ddl_commands">::open},
+     .open = SessionRows<"pg_event_trigger_ddl_commands">::open},
     {.oid = 15901,
      .signature = "information_schema._pg_expandarray(anyarray) -> setof record",
      .summary = "Elements of an array with their places.",

@@ -1,26 +1,27 @@
-#include "functions/families.h"
+#include "functions/set/session_rows.h"
 
 namespace aerolith {
 namespace {
 
-/// A table that is no partition has none above it.
-class NoRows final : public SetSource {
-  public:
-    static Result<std::unique_ptr<SetSource>> open(EvalContext&, std::span<const Value>) {
-        return std::unique_ptr<SetSource>(new NoRows);
-    }
-    Status next(EvalContext&, Chunk& out) override {
-        out = {};
-        return {};
-    }
-};
+constexpr std::pair<std::string_view, Oid> kAncestorColumns[] = {{"relid", type_oid::kRegclass}};
+constexpr std::pair<std::string_view, Oid> kTreeColumns[] = {{"relid", type_oid::kRegclass},
+                                                             {"parentrelid", type_oid::kRegclass},
+                                                             {"isleaf", type_oid::kBool},
+                                                             {"level", type_oid::kInt4}};
 
 constexpr SetFunctionSpec kPartitionSets[] = {
     {.oid = 3425,
      .signature = "pg_partition_ancestors(regclass) -> setof regclass",
      .summary = "Tables a partition is part of.",
+     .columns = kAncestorColumns,
      .volatility = Volatility::kVolatile,
-     .open = NoRows::open},
+     .open = SessionRows<"pg_partition_ancestors">::open},
+    {.oid = 3423,
+     .signature = "pg_partition_tree(regclass) -> setof record",
+     .summary = "A partitioned table or index and its partitions, level by level.",
+     .columns = kTreeColumns,
+     .volatility = Volatility::kVolatile,
+     .open = SessionRows<"pg_partition_tree">::open},
 };
 
 }  // namespace

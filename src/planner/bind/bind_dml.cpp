@@ -1,3 +1,4 @@
+#include "catalog/partitions.h"
 #include "common/scoped_value.h"
 #include "functions/json/query_options.h"
 #include "functions/misc/next_identity.h"
@@ -134,10 +135,19 @@ void Binder::bind_foreign_keys(LogicalModify& modify) {
     for (const auto& [oid, table] : catalog.relations()) {
         for (std::size_t i = 0; i < table->constraints.size(); ++i) {
             const ConstraintDescriptor& constraint = table->constraints[i];
-            if (constraint.kind == 'f' && constraint.referenced_table == modify.table->oid)
-                add(table, i, modify.table, modify.referenced_by);
+            if (constraint.kind == 'f' && !constraint.parent &&
+                is_part_of(*modify.table, constraint.referenced_table, catalog))
+                add(table, i, catalog.relation(constraint.referenced_table), modify.referenced_by);
         }
     }
+}
+
+Result<ExprPtr> Binder::bind_stored(const std::string& sql, const RelationDescriptor& table,
+                                    const std::vector<ScanColumn>& row) {
+    if (sql.empty()) return ExprPtr();
+    const ScopedValue unnoted(notes_columns_, false);
+    return bind_table_expression(*TRY(Parser().parse_expression(sql)), &table, row,
+                                 ExprPlace::kIndex);
 }
 
 Status Binder::bind_checks(LogicalModify& modify) {
@@ -156,6 +166,10 @@ Status Binder::bind_checks(LogicalModify& modify) {
     }
     // PostgreSQL checks constraints in the order of their names.
     std::ranges::sort(modify.checks.begin() + of_views, modify.checks.end(), {}, &RowCheck::name);
+    if (modify.table->partition_key) return {};  // its route checks that
+    if (ExprPtr within = TRY(bind_stored(partition_condition(*modify.table, environment_.catalog),
+                                         *modify.table, modify.row)))
+        modify.checks.push_back({RowCheck::Kind::kPartition, {}, std::move(within)});
     return {};
 }
 

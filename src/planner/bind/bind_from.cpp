@@ -204,7 +204,7 @@ Result<LogicalPtr> Binder::bind_relation_ref(const ast::RelationRef& ref, Scope&
     if (!is_target) access(relation->oid, check_as_).needed |= privilege::kSelect;
     const bool has_children = !ref.only && !catalog.children(relation->oid).empty();
     LogicalPtr scan = has_children && !is_target && !recording_
-                          ? FamilyBinder(*this).scan(relation, alias, scope)
+                          ? TRY(FamilyBinder(*this).scan(relation, alias, scope))
                           : scan_table(relation, alias, scope);
     if (TRY(is_secured(*relation))) TRY(secure_scan(scan, scope.tables.back(), is_target));
     return finish(std::move(scan), schema_name(*relation));

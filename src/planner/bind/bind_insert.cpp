@@ -1,3 +1,4 @@
+#include "planner/bind/family_binder.h"
 #include "planner/bind/select_level.h"
 #include "planner/bind/target_columns.h"
 #include "planner/bind/views/view_change.h"
@@ -246,6 +247,7 @@ Result<BoundStatement> Binder::bind_insert(const ast::InsertStatement& statement
     if (statement.on_conflict) TRY(bind_on_conflict(*statement.on_conflict, *insert));
     TRY(bind_returning(statement.returning, *insert, scope, bound));
     TRY(ViewChange(*this, *insert, nullptr, statement.on_conflict).rewrite());
+    TRY(FamilyBinder(*this).route_rows(*insert));
     bound.plan = std::move(insert);
     return bound;
 }
@@ -414,6 +416,7 @@ Result<LogicalPtr> Binder::bind_copy_insert(RelationPtr table,
     }
     insert->row = row_columns(*table);
     TRY(bind_checks(*insert));
+    TRY(FamilyBinder(*this).route_rows(*insert));
     insert->children.push_back(std::move(source));
     if (where) TRY(keep_copied(*where, *insert));
     if (TRY(is_secured(*table)))

@@ -1,5 +1,6 @@
 #include "catalog/foreign_tables.h"
 #include "planner/bind/binder.h"
+#include "planner/bind/family_binder.h"
 
 namespace aerolith {
 namespace {
@@ -59,14 +60,17 @@ Result<BoundStatement> Binder::bind_merge(const ast::MergeStatement& statement) 
     auto merge = std::make_unique<LogicalMerge>();
     merge->table = TRY(find_target(statement.relation->name));
     const RelationDescriptor& table = *merge->table;
-    if (!statement.relation->only && !environment_.catalog.children(table.oid).empty())
-        return not_supported("MERGE into a table with children", statement.relation->location)
-            .hint("MERGE INTO ONLY changes the rows of the table itself.");
-    changed_target_ = table.oid;
+    const bool has_members =
+        !statement.relation->only && !environment_.catalog.children(table.oid).empty();
+    FamilyBinder family(*this);
     Scope& target = *scopes_.emplace_back(std::make_unique<Scope>());
-    LogicalPtr target_rows = TRY(bind_relation_ref(*statement.relation, target));
+    if (!has_members) changed_target_ = table.oid;
+    LogicalPtr target_rows =
+        TRY(has_members ? family.scan_target(merge->table, *statement.relation, target)
+                        : bind_relation_ref(*statement.relation, target));
     merge->alias = target.tables.front().alias;
-    merge->mark = mark_target(target.tables[0], RowLockStrength::kUpdate);
+    merge->mark = has_members ? target.tables[0].family->marks[0]
+                              : mark_target(target.tables[0], RowLockStrength::kUpdate);
 
     Scope& source = *scopes_.emplace_back(std::make_unique<Scope>());
     source.beside = &target;
@@ -83,7 +87,11 @@ Result<BoundStatement> Binder::bind_merge(const ast::MergeStatement& statement) 
         merge->actions.push_back(TRY(bind_merge_when(when, table, when.matched ? both : source)));
     merge->row = row_columns(table);
     TRY(bind_checks(*merge));
-    complete_mark(merge->mark, target.tables.front());
+    TRY(family.route_rows(*merge));
+    if (has_members)
+        TRY(family.add_members(*merge, target.tables.front()));
+    else
+        complete_mark(merge->mark, target.tables.front());
 
     LogicalPtr joined = join_pair(inserts(*merge) ? JoinKind::kLeft : JoinKind::kInner,
                                   std::move(source_rows), std::move(target_rows));

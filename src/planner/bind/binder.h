@@ -508,6 +508,9 @@ class Binder {
     Status bind_generated(LogicalModify& modify);
     void bind_foreign_keys(LogicalModify& modify);
     Status bind_checks(LogicalModify& modify);
+    /// Stored SQL over the table's columns, for which nobody needs a privilege; null: it is empty.
+    Result<ExprPtr> bind_stored(const std::string& sql, const RelationDescriptor& table,
+                                const std::vector<ScanColumn>& row);
     Status bind_returning(ast::List<ast::Target> targets, LogicalModify& modify, Scope& scope,
                           BoundStatement& bound);
     /// What a column of type jsonb becomes when a part of it is assigned.

@@ -1,6 +1,7 @@
 #include "planner/bind/family_binder.h"
 
 #include "catalog/inheritance.h"
+#include "catalog/partitions.h"
 
 namespace aerolith {
 namespace {
@@ -17,9 +18,22 @@ LogicalScan& scan_of(LogicalOp& change) {
     return static_cast<LogicalScan&>(*op);
 }
 
-std::uint8_t event_of(const LogicalModify& change) {
-    return change.kind == LogicalKind::kUpdate ? TriggerDescriptor::kUpdate
-                                               : TriggerDescriptor::kDelete;
+/// Whether an UPDATE of a partitioned table may give a row another partition.
+bool may_move_rows(const LogicalModify& change, const Catalog& catalog) {
+    const auto is_given = [&](const IndexColumn& key, const RelationDescriptor& of) {
+        return key.number == 0 ||
+               std::ranges::count(
+                   change.given, change.table->find_column(of.column(key.number).name)->number) > 0;
+    };
+    const auto decides = [&](const RelationPtr& table) {
+        return std::ranges::count(table->triggers, 'b', &TriggerDescriptor::timing) > 0 ||
+               (table->partition_key &&
+                std::ranges::any_of(table->partition_key->columns,
+                                    [&](const IndexColumn& key) { return is_given(key, *table); }));
+    };
+    return change.kind == LogicalKind::kUpdate && change.table->partition_key &&
+           (decides(change.table) ||
+            std::ranges::any_of(descendants_of(change.table->oid, catalog), decides));
 }
 
 bool follows_statements(const TriggerDescriptor& trigger) {
@@ -58,11 +72,6 @@ Status check_supported(const ast::Statement& statement, const LogicalModify& cha
     if (reads_volatile(change))
         return not_supported("a volatile or locking subquery in a change of a table with children")
             .hint("Put it into a WITH query, which is run once.");
-    for (const TriggerDescriptor& trigger : change.table->triggers) {
-        if ((trigger.events & event_of(change)) &&
-            !(trigger.old_table.empty() && trigger.new_table.empty()))
-            return not_supported("a transition table of a table with children").hint(kHint);
-    }
     return {};
 }
 
@@ -71,8 +80,9 @@ Status check_supported(const ast::Statement& statement, const LogicalModify& cha
 std::vector<RelationPtr> FamilyBinder::descendants(const RelationDescriptor& parent) const {
     std::vector<RelationPtr> all = descendants_of(parent.oid, binder_.environment_.catalog);
     std::erase_if(all, [&](const RelationPtr& table) {
-        return table->temporary &&
-               binder_.schema_name(*table) != binder_.environment_.temporary_schema;
+        return table->partition_key ||
+               (table->temporary &&
+                binder_.schema_name(*table) != binder_.environment_.temporary_schema);
     });
     return all;
 }
@@ -88,7 +98,13 @@ void FamilyBinder::move_columns(std::vector<ScanColumn>& columns, const Relation
     columns = std::move(moved);
 }
 
-void FamilyBinder::move_scan(LogicalScan& scan, const RelationPtr& child) {
+Status FamilyBinder::note_bound(LogicalScan& scan) {
+    scan.partition_condition = TRY(binder_.bind_stored(
+        partition_condition(*scan.table, binder_.environment_.catalog), *scan.table, scan.columns));
+    return {};
+}
+
+Status FamilyBinder::move_scan(LogicalScan& scan, const RelationPtr& child) {
     Scope unused;
     const LogicalPtr own = binder_.scan_table(child, scan.alias, unused);
     scan.table = child;
@@ -97,10 +113,11 @@ void FamilyBinder::move_scan(LogicalScan& scan, const RelationPtr& child) {
     move_columns(scan.columns, *child);
     scan.index_expressions.clear();
     binder_.bind_scan_indexes(scan);
+    return note_bound(scan);
 }
 
-void FamilyBinder::add_arm(const RelationPtr& member, const ScopeTable& parent,
-                           LogicalSetOperation& all) {
+Status FamilyBinder::add_arm(const RelationPtr& member, const ScopeTable& parent,
+                             LogicalSetOperation& all) {
     binder_.use_table(member, TableAccess::kRead);
     Scope own;
     auto arm = std::make_unique<LogicalProject>();
@@ -129,12 +146,15 @@ void FamilyBinder::add_arm(const RelationPtr& member, const ScopeTable& parent,
                                  : make_constant(Value::null(key)));
     }
     all.children.push_back(std::move(arm));
+    return note_bound(scan);
 }
 
-LogicalPtr FamilyBinder::scan(const RelationPtr& parent, std::string_view alias, Scope& scope) {
+Result<LogicalPtr> FamilyBinder::scan(const RelationPtr& parent, std::string_view alias,
+                                      Scope& scope, bool is_target) {
     std::vector<RelationPtr> members = descendants(*parent);
-    members.insert(members.begin(), parent);
-    const bool locks = !Binder::locks_on(alias, scope).empty();
+    if (!parent->partition_key || members.empty() || is_target)
+        members.insert(members.begin(), parent);
+    const bool locks = is_target || !Binder::locks_on(alias, scope).empty();
     ScopeTable& entry = scope.tables.emplace_back();
     entry.alias = alias;
     entry.relation = parent;
@@ -156,15 +176,15 @@ LogicalPtr FamilyBinder::scan(const RelationPtr& parent, std::string_view alias,
         all->columns.push_back(binder_.new_output("ctid", {type_oid::kBytea}));
         entry.family->marks.push_back({members[i], entry.alias, all->columns.back().id});
     }
-    for (const RelationPtr& member : members) add_arm(member, entry, *all);
-    return all;
+    for (const RelationPtr& member : members) TRY(add_arm(member, entry, *all));
+    return LogicalPtr(std::move(all));
 }
 
 Status FamilyBinder::move_change(LogicalModify& change, const RelationPtr& child) {
     const RelationPtr parent = std::exchange(change.table, child);
     binder_.use_table(child, TableAccess::kWrite);
     LogicalScan& scan = scan_of(change);
-    move_scan(scan, child);
+    TRY(move_scan(scan, child));
     RowMark& mark = mark_of(change);
     mark.table = child;
     Binder::complete_mark(mark, {.scan = &scan});
@@ -187,8 +207,10 @@ Status FamilyBinder::move_change(LogicalModify& change, const RelationPtr& child
     mark.strength = changes_key ? RowLockStrength::kUpdate : RowLockStrength::kNoKeyUpdate;
     move_columns(change.row, *child);
     change.generated.clear();
-    std::erase_if(change.checks,
-                  [](const RowCheck& check) { return check.kind == RowCheck::Kind::kConstraint; });
+    std::erase_if(change.checks, [](const RowCheck& check) {
+        return check.kind == RowCheck::Kind::kConstraint ||
+               check.kind == RowCheck::Kind::kPartition;
+    });
     return binder_.bind_checks(change);
 }
 
@@ -206,9 +228,14 @@ Result<BoundStatement> FamilyBinder::bind_change(const ast::Statement& statement
         first.only ? std::vector<RelationPtr>() : descendants(*parent);
     if (children.empty()) return bound;
     TRY(check_supported(statement, first));
+    const RelationPtr root = root_of(first);
+    std::shared_ptr<const Route> route;
+    if (may_move_rows(first, binder_.environment_.catalog))
+        route = TRY(route_from(parent, binder_.row_columns(*parent), {}));
     auto all = std::make_unique<LogicalSetOperation>();
     all->all = true;
     const auto add = [&](BoundStatement& part) -> LogicalModify& {
+        static_cast<LogicalModify&>(*part.plan).root = root;
         std::vector<ColumnId>& columns = all->inputs.emplace_back();
         for (const ResultField& field : part.fields) columns.push_back(field.id);
         return static_cast<LogicalModify&>(*all->children.emplace_back(std::move(part.plan)));
@@ -219,6 +246,7 @@ Result<BoundStatement> FamilyBinder::bind_change(const ast::Statement& statement
         BoundStatement part = TRY(bind_for_target(statement));
         LogicalModify& change = add(part);
         TRY(move_change(change, child));
+        change.route = route;
         keep_triggers(change, [](const TriggerDescriptor& trigger) { return trigger.each_row; });
     }
     if (std::ranges::any_of(parent->triggers, follows_statements)) {

@@ -12,19 +12,37 @@ class FamilyBinder {
     explicit FamilyBinder(Binder& binder) : binder_(binder) {}
 
     /// Adds the table to the scope, as Binder::scan_table() does.
-    LogicalPtr scan(const RelationPtr& parent, std::string_view alias, Scope& scope);
+    Result<LogicalPtr> scan(const RelationPtr& parent, std::string_view alias, Scope& scope,
+                            bool is_target = false);
+    /// The same for MERGE, whose rows say which member they are of.
+    Result<LogicalPtr> scan_target(const RelationPtr& parent, const ast::RelationRef& ref,
+                                   Scope& scope);
+    Status add_members(LogicalMerge& merge, const ScopeTable& target);
+    /// Of INSERT or MERGE: if the table is partitioned, gives it the route of new rows.
+    Status route_rows(LogicalModify& change);
     /// UPDATE or DELETE, of a table with children or without.
     Result<BoundStatement> bind_change(const ast::Statement& statement);
 
   private:
-    /// Without the temporary tables of other sessions.
+    /// Those that have rows, without the temporary tables of other sessions.
     std::vector<RelationPtr> descendants(const RelationDescriptor& parent) const;
     /// Adds the member's rows as the next arm of `all`.
-    void add_arm(const RelationPtr& member, const ScopeTable& parent, LogicalSetOperation& all);
+    Status add_arm(const RelationPtr& member, const ScopeTable& parent, LogicalSetOperation& all);
     Result<BoundStatement> bind_for_target(const ast::Statement& statement);
     /// Columns of the parent become those of the child, whose others are added.
     void move_columns(std::vector<ScanColumn>& columns, const RelationDescriptor& child);
-    void move_scan(LogicalScan& scan, const RelationPtr& child);
+    Status move_scan(LogicalScan& scan, const RelationPtr& child);
+    Status note_bound(LogicalScan& scan);
+    /// Gives a change the row, checks and foreign keys of a table in the family of `of`.
+    Status describe_member(LogicalModify& member, const RelationPtr& table,
+                           const std::vector<ScanColumn>& of);
+    Result<std::shared_ptr<const Route>> route_from(const RelationPtr& table,
+                                                    std::vector<ScanColumn> row,
+                                                    const ConflictClause& conflict);
+    /// `conflict`: with the arbiters of the route's table.
+    Status extend(Route& route, const std::vector<ScanColumn>& row, const ConflictClause& conflict);
+    /// What the parts of the statement have as their `root`.
+    static RelationPtr root_of(const LogicalModify& change);
     /// A change that was bound for the parent becomes one of the child.
     Status move_change(LogicalModify& change, const RelationPtr& child);
 

@@ -36,7 +36,9 @@ LogicalScan::LogicalScan(const LogicalScan& other)
       alias(other.alias),
       columns(other.columns),
       statistics(other.statistics),
-      stored_bytes(other.stored_bytes) {
+      stored_bytes(other.stored_bytes),
+      partition_condition(other.partition_condition),
+      gate(other.gate) {
     for (const IndexExpressions& index : other.index_expressions)
         index_expressions.push_back(index.clone());
 }
@@ -62,7 +64,9 @@ LogicalModify::LogicalModify(const LogicalModify& other)
       generated(clone_all(other.generated)),
       references(other.references),
       referenced_by(other.referenced_by),
-      only(other.only) {
+      only(other.only),
+      route(other.route),
+      root(other.root) {
     for (const RowCheck& check : other.checks) checks.push_back(check.clone());
     returning.present = other.returning.present;
     for (const ProjectItem& item : other.returning.items)
@@ -88,7 +92,10 @@ LogicalDelete::LogicalDelete(const LogicalDelete& other)
     : LogicalModify(other), mark(other.mark), recheck(clone_all(other.recheck)) {}
 
 LogicalMerge::LogicalMerge(const LogicalMerge& other)
-    : LogicalModify(other), mark(other.mark), recheck(clone_all(other.recheck)) {
+    : LogicalModify(other),
+      mark(other.mark),
+      recheck(clone_all(other.recheck)),
+      members(other.members) {
     for (const MergeAction& action : other.actions) {
         actions.push_back({action.kind, action.matched, clone_or_null(action.condition),
                            clone_all(action.values)});

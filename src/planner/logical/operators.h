@@ -107,6 +107,10 @@ struct LogicalScan : LogicalOp {
     std::vector<ScanColumn> columns;
     TableStatisticsPtr statistics;
     double stored_bytes = 0;  // without statistics
+    /// Of a partition that is read with its table: what holds of all its rows.
+    std::shared_ptr<const Expr> partition_condition;
+    /// Without columns; unless it holds, no row meets the conditions on the scan. May be null.
+    std::shared_ptr<const Expr> gate;
 };
 
 struct LogicalVirtualScan : LogicalOp {
@@ -320,6 +324,7 @@ struct RowCheck {
         kPolicy,
         kPolicyOfOldRow,  // the row as it is
         kViewOption,      // WITH CHECK OPTION
+        kPartition,       // the row belongs into this partition
     };
     Kind kind = Kind::kConstraint;
     std::string name;  // of the constraint, policy or view; empty: of several policies
@@ -350,6 +355,20 @@ struct ReturningClause {
     bool present = false;
 };
 
+struct LogicalInsert;
+
+/// The way of a new row through a partitioned table, or one of its partitions.
+struct Route {
+    RelationPtr table;
+    std::vector<ScanColumn> row;  // of the first: the columns that all expressions read
+    /// Which rows of those that come here belong here; null: all.
+    ExprPtr condition;
+    std::vector<ExprPtr> key;       // of a partitioned one, for messages
+    std::vector<Route> partitions;  // of the same; the default one last
+    std::shared_ptr<const LogicalInsert>
+        insert;  // of any other: what the table itself adds to an INSERT
+};
+
 /// What INSERT, UPDATE, DELETE and MERGE share: the target, its columns as expressions see them,
 /// RETURNING.
 struct LogicalModify : LogicalOp {
@@ -367,6 +386,11 @@ struct LogicalModify : LogicalOp {
     std::vector<ForeignKeyUse> referenced_by;  // those of other tables to it, and its own to itself
     ReturningClause returning;
     bool only = false;  // ONLY was written before the table: its children's rows stay
+    /// Of a partitioned table: where its new rows go. Of a partition: where those go that leave it.
+    std::shared_ptr<const Route> route;
+    /// The table that the statement names, if that has children and wants the rows of all of them as
+    /// transition tables. The parts of one statement have the same pointer.
+    RelationPtr root;
 };
 
 struct ConflictClause {
@@ -422,6 +446,8 @@ struct LogicalMerge : LogicalModify {
     RowMark mark;
     std::vector<MergeAction> actions;
     std::vector<ExprPtr> recheck;  // ON
+    /// The table's descendants: their marks, and what they add to a change.
+    std::vector<std::shared_ptr<const LogicalMerge>> members;
 };
 
 /// Whether the operator inserts, updates or deletes rows.

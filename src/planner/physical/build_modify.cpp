@@ -23,6 +23,11 @@ std::size_t position_of(const std::vector<ScanColumn>& row, std::int16_t number)
     UNREACHABLE();
 }
 
+/// In the row of `table`, of a column that the statement's own table numbers so.
+std::size_t position_in(const LogicalModify& table, const LogicalModify& op, std::int16_t number) {
+    return position_of(table.row, table.table->find_column(op.table->column(number).name)->number);
+}
+
 std::uint32_t find_slot(const std::vector<ColumnId>& slots, ColumnId id) {
     auto found = std::ranges::find(slots, id);
     ASSERT(found != slots.end());
@@ -58,6 +63,12 @@ void PhysicalBuilder::fill_modify(const LogicalModify& op, PhysicalModify& node,
         node.generated.push_back({position_of(op.row, target.number), resolve(*target.expr, row)});
     node.references = op.references;
     node.referenced_by = op.referenced_by;
+    node.root = op.root;
+    if (op.route) {
+        std::shared_ptr<const PhysicalRoute>& built = routes_[op.route.get()];
+        if (!built) built = std::make_shared<const PhysicalRoute>(build_route(*op.route, op));
+        node.route = built;
+    }
     node.has_returning = op.returning.present;
     for (const ProjectItem& item : op.returning.items) {
         node.returning.push_back(resolve(*item.expr, returning_slots));
@@ -66,22 +77,44 @@ void PhysicalBuilder::fill_modify(const LogicalModify& op, PhysicalModify& node,
     }
 }
 
+PhysicalRoute PhysicalBuilder::build_route(const Route& route, const LogicalModify& op) {
+    const Slots row = ids_of(op.route->row);
+    PhysicalRoute built{route.table, {}, resolve_all(route.key, row)};
+    if (route.condition) built.condition.push_back(resolve(*route.condition, row));
+    for (const Route& partition : route.partitions)
+        built.partitions.push_back(build_route(partition, op));
+    if (!route.insert) return built;
+    auto insert = std::make_shared<PhysicalInsert>();
+    fill_modify(*route.insert, *insert, {});
+    insert->root = op.root;
+    for (const ScanColumn& column : op.system) insert->system.push_back(column.number);
+    if (op.kind == LogicalKind::kInsert)
+        fill_conflict(static_cast<const LogicalInsert&>(op), *route.insert, *insert);
+    built.insert = std::move(insert);
+    return built;
+}
+
+void PhysicalBuilder::fill_conflict(const LogicalInsert& op, const LogicalInsert& table,
+                                    PhysicalInsert& node) {
+    node.conflict = op.conflict.action;
+    node.arbiters = table.conflict.arbiters;
+    if (op.conflict.action != ConflictClause::Action::kUpdate) return;
+    Slots both = ids_of(table.row);
+    for (const ScanColumn& column : table.row)
+        both.push_back(std::ranges::find(op.conflict.excluded, column.name, &ScanColumn::name)->id);
+    for (const AssignmentTarget& assignment : op.conflict.assignments)
+        node.conflict_assignments.push_back(
+            {position_in(table, op, assignment.number), resolve(*assignment.expr, both)});
+    if (op.conflict.where) node.conflict_where = resolve(*op.conflict.where, both);
+}
+
 PhysicalPtr PhysicalBuilder::build_insert(const LogicalInsert& op) {
     Built child = build(op.child(), {});
     auto insert = std::make_unique<PhysicalInsert>();
     for (const AssignmentTarget& value : op.values)
         insert->values.push_back(resolve(*value.expr, child.node->columns));
-    Slots row = ids_of(op.row);
     fill_modify(op, *insert, written_columns(op));
-    insert->conflict = op.conflict.action;
-    insert->arbiters = op.conflict.arbiters;
-    Slots both = row;
-    for (const ScanColumn& column : op.conflict.excluded) both.push_back(column.id);
-    for (const AssignmentTarget& assignment : op.conflict.assignments) {
-        insert->conflict_assignments.push_back(
-            {position_of(op.row, assignment.number), resolve(*assignment.expr, both)});
-    }
-    if (op.conflict.where) insert->conflict_where = resolve(*op.conflict.where, both);
+    fill_conflict(op, op, *insert);
     insert->rows = child.node->rows;
     insert->cost = child.node->cost + child.node->rows * 2;
     insert->children.push_back(std::move(child.node));
@@ -122,22 +155,38 @@ PhysicalPtr PhysicalBuilder::build_delete(const LogicalDelete& op) {
     return erase;
 }
 
-PhysicalPtr PhysicalBuilder::build_merge(const LogicalMerge& op) {
-    Built child = build(op.child(), {});
+std::unique_ptr<PhysicalMerge> PhysicalBuilder::merge_into(const LogicalMerge& op,
+                                                           const LogicalMerge& table,
+                                                           const Slots& slots) {
+    const bool is_member = &table != &op;
     auto merge = std::make_unique<PhysicalMerge>();
-    const Slots& slots = child.node->columns;
-    fill_modify(op, *merge, {});
-    merge->mark = resolve_mark(op.mark, slots);
+    fill_modify(table, *merge, {});
+    for (const RowCheck& check : op.checks)
+        if (is_member && check.kind != RowCheck::Kind::kConstraint &&
+            check.kind != RowCheck::Kind::kPartition)
+            merge->checks.push_back({check.kind, check.name,
+                                     resolve(*check.condition, ids_of(table.row)),
+                                     check.operations});
+    merge->mark = resolve_mark(table.mark, slots);
     for (const MergeAction& action : op.actions) {
+        if (is_member && !action.matched) continue;
         PhysicalMergeAction& resolved = merge->actions.emplace_back();
         resolved.kind = action.kind;
         resolved.matched = action.matched;
         if (action.condition) resolved.condition.push_back(resolve(*action.condition, slots));
         for (const AssignmentTarget& value : action.values)
             resolved.values.push_back(
-                {position_of(op.row, value.number), resolve(*value.expr, slots)});
+                {position_in(table, op, value.number), resolve(*value.expr, slots)});
     }
     merge->recheck = resolve_all(op.recheck, slots);
+    return merge;
+}
+
+PhysicalPtr PhysicalBuilder::build_merge(const LogicalMerge& op) {
+    Built child = build(op.child(), {});
+    std::unique_ptr<PhysicalMerge> merge = merge_into(op, op, child.node->columns);
+    for (const auto& member : op.members)
+        merge->members.push_back(merge_into(op, *member, child.node->columns));
     merge->rows = child.node->rows;
     merge->cost = child.node->cost + child.node->rows * 5;
     merge->children.push_back(std::move(child.node));

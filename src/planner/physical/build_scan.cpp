@@ -122,6 +122,7 @@ PhysicalBuilder::Built PhysicalBuilder::build_scan(const LogicalScan& op,
         scan->types.push_back(column.type);
     }
     const Slots none;
+    if (op.gate) scan->gate = op.gate->clone();
     scan->range.equal = resolve_all(path.range.equal, none);
     scan->range.last_is_array = path.range.last_is_array;
     if (path.range.low) scan->range.low = resolve(*path.range.low, none);

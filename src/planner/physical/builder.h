@@ -90,6 +90,11 @@ class PhysicalBuilder {
     PhysicalPtr build_update(const LogicalUpdate& op);
     PhysicalPtr build_delete(const LogicalDelete& op);
     PhysicalPtr build_merge(const LogicalMerge& op);
+    /// `table`: the statement's own, or a partition or descendant of it.
+    void fill_conflict(const LogicalInsert& op, const LogicalInsert& table, PhysicalInsert& node);
+    std::unique_ptr<PhysicalMerge> merge_into(const LogicalMerge& op, const LogicalMerge& table,
+                                              const Slots& slots);
+    PhysicalRoute build_route(const Route& route, const LogicalModify& op);
     void fill_modify(const LogicalModify& op, PhysicalModify& node, const Slots& returning_slots);
 
     ExprPtr resolve(const Expr& expr, const Slots& slots);
@@ -104,6 +109,7 @@ class PhysicalBuilder {
     PlanMethods methods_;
     std::map<ColumnId, std::uint32_t> outer_parameters_;
     std::set<std::uint32_t> varying_ctes_;  // WITH queries whose rows differ from run to run
+    std::map<const Route*, std::shared_ptr<const PhysicalRoute>> routes_;
     std::uint32_t next_correlation_ = 0;
     bool read_only_ = true;
 };

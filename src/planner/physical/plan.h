@@ -128,6 +128,7 @@ struct PhysicalScan : PhysicalNode {
     std::vector<ExprPtr> index_conditions;  // for EXPLAIN: what the range stands for
     double scanned_rows = 0;                // those the filter sees
     double scanned_bytes = 0;
+    ExprPtr gate;  // see LogicalScan
 };
 
 struct PhysicalVirtualScan : PhysicalNode {
@@ -301,6 +302,17 @@ struct PhysicalLockRows : PhysicalNode {
 /// Shared by the four: new rows are chunks whose slot i is the i-th live column of the table;
 /// checks and RETURNING read such a chunk. For UPDATE and DELETE, RETURNING sees it followed by the
 /// child's slots.
+struct PhysicalInsert;
+
+/// See Route. Slots are the live columns of the first table.
+struct PhysicalRoute {
+    RelationPtr table;
+    std::vector<ExprPtr> condition;  // one or none
+    std::vector<ExprPtr> key;
+    std::vector<PhysicalRoute> partitions;
+    std::shared_ptr<const PhysicalInsert> insert;  // has no child and no values
+};
+
 struct PhysicalModify : PhysicalNode {
     explicit PhysicalModify(PlanKind kind) : PhysicalNode(kind) {}
     RelationPtr table;
@@ -314,6 +326,8 @@ struct PhysicalModify : PhysicalNode {
     std::vector<ForeignKeyUse> references, referenced_by;
     std::vector<ExprPtr> returning;
     bool has_returning = false;
+    std::shared_ptr<const PhysicalRoute> route;  // see LogicalModify
+    RelationPtr root;
 };
 
 struct PhysicalInsert : PhysicalModify {
@@ -352,6 +366,7 @@ struct PhysicalMerge : PhysicalModify {
     PhysicalMerge() : PhysicalModify(PlanKind::kMerge) {}
     PhysicalRowMark mark;
     std::vector<PhysicalMergeAction> actions;
+    std::vector<std::unique_ptr<PhysicalMerge>> members;  // without children: they get its rows
     std::vector<ExprPtr> recheck;
 };
 

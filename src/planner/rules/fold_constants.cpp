@@ -122,12 +122,7 @@ std::vector<const Expr*> fixed_nodes(const Expr& expr) {
 }
 
 void fold_tree(LogicalOp& op, EvalContext& eval) {
-    for_each_expr(op, [&](ExprPtr& expr) {
-        std::vector<const Expr*> fixed = fixed_nodes(*expr);
-        rewrite(expr, [&](ExprPtr& node) {
-            if (std::ranges::find(fixed, node.get()) == fixed.end()) fold(node, eval);
-        });
-    });
+    for_each_expr(op, [&](ExprPtr& expr) { fold_expression(expr, eval); });
     if (op.kind == LogicalKind::kFilter)
         fold_conditions(static_cast<LogicalFilter&>(op).conditions);
     if (op.kind == LogicalKind::kJoin) fold_conditions(static_cast<LogicalJoin&>(op).conditions);
@@ -135,6 +130,13 @@ void fold_tree(LogicalOp& op, EvalContext& eval) {
 }
 
 }  // namespace
+
+void fold_expression(ExprPtr& expr, EvalContext& eval) {
+    const std::vector<const Expr*> fixed = fixed_nodes(*expr);
+    rewrite(expr, [&](ExprPtr& node) {
+        if (std::ranges::find(fixed, node.get()) == fixed.end()) fold(node, eval);
+    });
+}
 
 void fold_constants(LogicalPtr& root, RuleContext& context) {
     fold_tree(*root, context.eval);

@@ -12,6 +12,7 @@ constexpr Rule kRules[] = {
     {"unnest_subqueries", unnest_subqueries},
     {"simplify_outer_joins", simplify_outer_joins},
     {"push_filters", push_filters, true},
+    {"prune_partitions", prune_partitions},
     {"order_joins", order_joins},
     {"prune_columns", prune_columns, true},
 };

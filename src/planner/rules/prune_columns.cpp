@@ -90,6 +90,8 @@ void prune(LogicalOp& op, Needed needed) {
             break;
         case LogicalKind::kMerge:
             need_mark(static_cast<LogicalMerge&>(op).mark, needed);
+            for (const auto& member : static_cast<LogicalMerge&>(op).members)
+                need_mark(member->mark, needed);
             break;
         default:
             break;

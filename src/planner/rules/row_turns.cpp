@@ -12,11 +12,21 @@ struct Effects {
 
 /// Whether the operator itself has the rows that it is given wait for each other's triggers.
 bool takes_turns_itself(const LogicalModify& change) {
-    if (!change.table->has_rows()) return false;
+    if (!change.table->has_rows() || change.route) return false;
     return change.kind == LogicalKind::kUpdate ||
            (change.kind == LogicalKind::kInsert &&
             static_cast<const LogicalInsert&>(change).conflict.action ==
                 ConflictClause::Action::kNone);
+}
+
+bool fires_before_rows(const RelationDescriptor& table) {
+    return std::ranges::any_of(table.triggers, [](const TriggerDescriptor& trigger) {
+        return trigger.each_row && trigger.timing != 'a';
+    });
+}
+
+bool fires_on_route(const Route& route) {
+    return fires_before_rows(*route.table) || std::ranges::any_of(route.partitions, fires_on_route);
 }
 
 void collect(const LogicalOp& op, Effects& effects) {
@@ -36,10 +46,9 @@ void collect(const LogicalOp& op, Effects& effects) {
     });
     if (is_modify(op.kind)) {
         effects.changes_data = true;
-        const auto& triggers = static_cast<const LogicalModify&>(op).table->triggers;
-        const bool fires = std::ranges::any_of(triggers, [](const TriggerDescriptor& trigger) {
-            return trigger.each_row && trigger.timing != 'a';
-        });
+        const auto& change = static_cast<const LogicalModify&>(op);
+        const bool fires =
+            fires_before_rows(*change.table) || (change.route && fires_on_route(*change.route));
         effects.calls += fires;
         effects.triggers += fires;
         effects.runs_statements |= fires;

@@ -37,8 +37,12 @@ void factor_disjunctions(LogicalPtr& root, RuleContext& context);
 void unnest_subqueries(LogicalPtr& root, RuleContext& context);
 void simplify_outer_joins(LogicalPtr& root, RuleContext& context);
 void push_filters(LogicalPtr& root, RuleContext& context);
+void prune_partitions(LogicalPtr& root, RuleContext& context);
 void order_joins(LogicalPtr& root, RuleContext& context);
 void prune_columns(LogicalPtr& root, RuleContext& context);
+
+/// What fold_constants() does to each expression.
+void fold_expression(ExprPtr& expr, EvalContext& eval);
 
 /// Runs the rules over a plan and, first, over the plans of its subqueries.
 void apply_rules(LogicalPtr& root, RuleContext& context);

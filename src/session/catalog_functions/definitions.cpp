@@ -1,6 +1,7 @@
 #include "session/catalog_functions/definitions.h"
 
 #include "catalog/operator_classes/operator_class.h"
+#include "catalog/partitions.h"
 #include "executor/statements/objects.h"
 #include "planner/bind/settings_update.h"
 #include "planner/deparse/catalog_names.h"
@@ -97,6 +98,7 @@ Result<Value> get_expression(SessionImpl& session, const std::vector<Value>& arg
     RelationPtr table = session.catalog().relation(oid_at(arguments, 1));
     bool pretty = arguments.size() > 2 && arguments[2].as<bool>();
     std::string_view text = arguments[0].as<std::string_view>();
+    if (text.starts_with("FOR VALUES ") || text == "DEFAULT") return Value::text(text);
     Type target;
     for (std::size_t i = 0; table && i < table->columns.size(); ++i) {
         if (table->columns[i].default_sql == text) target = table->columns[i].type;
@@ -151,6 +153,27 @@ Result<Value> get_rule_definition(SessionImpl&, const std::vector<Value>& argume
                                    rule->name, rule->action));
 }
 
+Result<Value> get_partition_key(SessionImpl& session, const std::vector<Value>& arguments) {
+    const RelationPtr table = session.catalog().relation(oid_at(arguments, 0));
+    if (!table || !table->partition_key) return no_text();
+    std::string columns;
+    for (const IndexColumn& column : table->partition_key->columns)
+        columns +=
+            (columns.empty() ? "" : ", ") + index_column_text(session, *table, column, false);
+    const char strategy = table->partition_key->strategy;
+    return Value::text(fmt::format("{} ({})",
+                                   strategy == 'l'   ? "LIST"
+                                   : strategy == 'r' ? "RANGE"
+                                                     : "HASH",
+                                   columns));
+}
+
+Result<Value> get_partition_condition(SessionImpl& session, const std::vector<Value>& arguments) {
+    const RelationPtr table = session.catalog().relation(oid_at(arguments, 0));
+    const std::string sql = table ? partition_condition(*table, session.catalog()) : "";
+    return sql.empty() ? no_text() : Value::text(shown_expression(session, sql, table.get()));
+}
+
 Result<Value> get_nothing(SessionImpl&, const std::vector<Value>&) {
     return no_text();
 }
@@ -171,8 +194,8 @@ constexpr CatalogFunction kDefinitionFunctions[] = {
     {"pg_get_viewdef", get_view_definition},
     {"pg_get_serial_sequence", get_serial_sequence},
     {"pg_get_ruledef", get_rule_definition},
-    {"pg_get_partkeydef", get_nothing},
-    {"pg_get_partition_constraintdef", get_nothing},
+    {"pg_get_partkeydef", get_partition_key},
+    {"pg_get_partition_constraintdef", get_partition_condition},
     {"pg_get_statisticsobjdef_columns", get_nothing},
     {"pg_describe_object", describe_object},
 };
@@ -201,8 +224,8 @@ std::string index_definition(SessionImpl& session, const RelationDescriptor& tab
     const ConstraintDescriptor* constraint = table.constraint_of(index);
     const bool unique = constraint ? constraint->kind != 'x' : index.unique;
     std::string text = unique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ";
-    text += quoted(session, index.name) + " ON " + names.relation(table.oid) + " USING " +
-            index.method + " (";
+    text += quoted(session, index.name) + (table.partition_key ? " ON ONLY " : " ON ") +
+            names.relation(table.oid) + " USING " + index.method + " (";
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         text += (i ? ", " : "") + index_column_text(session, table, index.columns[i], pretty) +
                 index_column_options(session, index.columns[i]);

@@ -19,7 +19,7 @@ const CallByName& calls() {
               visibility_functions(), privilege_functions(), comment_functions(),
               sequence_functions(), node_functions(), signal_functions(), advisory_lock_calls(),
               lookup_functions(), index_property_functions(), cluster_calls(), digest_calls(),
-              failure_calls(), statistics_calls(), large_object_calls()}) {
+              failure_calls(), statistics_calls(), large_object_calls(), partition_calls()}) {
             for (const CatalogFunction& function : family)
                 all.emplace(function.name, function.call);
         }

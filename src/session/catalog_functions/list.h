@@ -43,5 +43,6 @@ std::span<const CatalogFunction> digest_calls();
 std::span<const CatalogFunction> failure_calls();
 std::span<const CatalogFunction> statistics_calls();
 std::span<const CatalogFunction> large_object_calls();
+std::span<const CatalogFunction> partition_calls();
 
 }  // namespace aerolith

@@ -146,9 +146,10 @@ Result<BoundStatement> bind_visible_rows(const RelationDescriptor& table,
 Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
                                          const CopyOptions& options, SessionImpl& session) {
     RelationPtr table = TRY(find_relation(statement.relation, session));
-    if (table->has_query()) {
+    if (table->has_query() || table->partition_key) {
         return error(SqlState::kWrongObjectType, "cannot copy from {} \"{}\"",
-                     relation_kind_name(table->kind), table->name)
+                     table->partition_key ? "partitioned table" : relation_kind_name(table->kind),
+                     table->name)
             .hint("Try the COPY (SELECT ...) TO variant.");
     }
     if (table->kind != RelationKind::kTable)

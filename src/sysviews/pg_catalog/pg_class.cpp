@@ -1,5 +1,6 @@
 #include <set>
 
+#include "catalog/partitions.h"
 #include "functions/text/text_functions.h"
 #include "session/session_impl.h"
 #include "sysviews/acl_text.h"
@@ -42,7 +43,7 @@ std::vector<std::string> table_options(const RelationDescriptor& table, const Ca
 Status emit_relation(RowBuilder& row, SessionImpl& session, const RelationDescriptor& relation,
                      const std::set<Oid>& referenced) {
     const Catalog& catalog = session.catalog();
-    char kind = static_cast<char>(relation.kind);
+    char kind = relation.partition_key ? 'p' : static_cast<char>(relation.kind);
     common_part(row, relation.oid, relation.name, relation.schema, relation.owner, kind);
     bool is_table = relation.has_rows();
     std::int64_t checks =
@@ -71,13 +72,18 @@ Status emit_relation(RowBuilder& row, SessionImpl& session, const RelationDescri
     const std::vector<std::string> options = table_options(relation, catalog);
     if (!options.empty() && !relation.server) row.set("reloptions", array_text(options));
     row.set("relhassubclass", !catalog.children(relation.oid).empty());
+    if (relation.partition_key) row.set("relfilenode", kInvalidOid).set("relam", kInvalidOid);
+    if (relation.partition_bound)
+        row.set("relispartition", true).set("relpartbound", bound_text(relation, catalog));
     if (relation.acl) row.set("relacl", acl_array(session, *relation.acl));
     return row.emit();
 }
 
 Status emit_index(RowBuilder& row, const RelationDescriptor& table, const IndexDescriptor& index) {
-    common_part(row, index.oid, index.name, table.schema, table.owner, 'i');
-    row.set("relfilenode", file_node(index, table));
+    common_part(row, index.oid, index.name, table.schema, table.owner,
+                table.partition_key ? 'I' : 'i');
+    row.set("relfilenode", table.partition_key ? kInvalidOid : file_node(index, table))
+        .set("relispartition", index.parent != kInvalidOid);
     row.set("relam", access_method(index.method))
         .set("relnatts", index.columns.size() + index.included.size())
         .set("relpages", 1)
@@ -97,6 +103,12 @@ Status produce_pg_inherits(SystemViewContext& context, const VirtualTable::Emit&
                     .set("inhparent", parent)
                     .set("inhseqno", ++position)
                     .emit());
+        for (const IndexDescriptor& index : table->indexes)
+            if (index.parent != kInvalidOid)
+                TRY(row.set("inhrelid", index.oid)
+                        .set("inhparent", index.parent)
+                        .set("inhseqno", 1)
+                        .emit());
     }
     return {};
 }

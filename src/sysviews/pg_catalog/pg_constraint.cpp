@@ -47,7 +47,11 @@ Status produce_pg_constraint(SystemViewContext& context, const VirtualTable::Emi
             row.set("conindid", constraint.index).set("conislocal", constraint.is_local);
             row.set("coninhcount",
                     inherited_count(*relation, constraint, context.session.catalog()));
-            row.set("connoinherit", constraint.kind != 'c' || constraint.no_inherit);
+            row.set("conparentid", constraint.parent);
+            row.set("connoinherit", constraint.kind == 'c' ? constraint.no_inherit
+                                    : constraint.kind == 'f'
+                                        ? !relation->partition_key && !constraint.parent
+                                        : !constraint.parent);
             bool foreign = constraint.kind == 'f';
             row.set("confupdtype", foreign ? constraint.on_update : ' ')
                 .set("confdeltype", foreign ? constraint.on_delete : ' ');

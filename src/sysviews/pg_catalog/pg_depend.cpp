@@ -248,7 +248,8 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
         }
         if (relation->has_query()) TRY(emit_rule_uses(row, catalog, *relation));
         for (Oid parent : relation->parents)
-            TRY(emit_dependency(row, {kClassOfClasses, oid, parent, 0, 'n'}));
+            TRY(emit_dependency(
+                row, {kClassOfClasses, oid, parent, 0, relation->partition_bound ? 'a' : 'n'}));
         if (relation->server)
             TRY(emit_dependency(row, use_of(catalog, kClassOfClasses, oid, {relation->server, 0})));
         // So that a dump makes the other table first.

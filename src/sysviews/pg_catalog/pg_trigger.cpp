@@ -34,6 +34,7 @@ std::string argument_bytes(const std::vector<std::string>& arguments) {
 Status emit_trigger(RowBuilder& row, Oid table, const TriggerDescriptor& trigger) {
     row.set("oid", trigger.oid)
         .set("tgrelid", table)
+        .set("tgparentid", trigger.parent)
         .set("tgname", trigger.name)
         .set("tgfoid", trigger.function);
     row.set("tgtype", type_bits(trigger))

@@ -1,0 +1,31 @@
+#pragma once
+
+#include "catalog/catalog.h"
+
+/// Partitioned tables (PostgreSQL manual, 5.11; docs/partitions.md).
+namespace aerolith {
+
+/// The table, the one that it is a partition of, and so on.
+std::vector<RelationPtr> partition_ancestors(RelationPtr table, const Catalog& catalog);
+/// Whether it is the table or a partition of it, at whatever level.
+bool is_part_of(const RelationDescriptor& part, Oid table, const Catalog& catalog);
+/// Null: the table has none.
+RelationPtr default_partition(const RelationDescriptor& table, const Catalog& catalog);
+/// The index of a partition that stands for one of its parent; null: none.
+const IndexDescriptor* partition_of_index(const RelationDescriptor& partition, Oid index);
+
+/// "(1, MAXVALUE)"
+std::string values_text(const std::vector<BoundValue>& values, const PartitionKey& key);
+/// FOR VALUES ... or DEFAULT, as it would make the partition again.
+std::string bound_text(const RelationDescriptor& partition, const Catalog& catalog);
+
+/// A column of the table's key, or its expression, as SQL.
+std::string key_sql(const IndexColumn& column, const RelationDescriptor& table);
+/// SQL over the columns of `parent` that is true of the rows within the bound and false of its
+/// others, never NULL. Empty: all are within. The bound need not be a partition's yet.
+std::string bound_condition(const PartitionBound& bound, const RelationDescriptor& parent,
+                            const Catalog& catalog);
+/// The same for a partition, with the conditions of the partitions above it.
+std::string partition_condition(const RelationDescriptor& partition, const Catalog& catalog);
+
+}  // namespace aerolith

@@ -1,0 +1,150 @@
+#include "executor/operators/row_inserter.h"
+
+#include "executor/operators/router.h"
+
+namespace aerolith {
+
+RowInserter::RowInserter(const PhysicalInsert& node, ExecContext& context, RowOrigin* origin)
+    : ModifyBase(node, context, origin), node_(node), keys_(*node.table, node.row) {
+    for (const auto& [position, value] : node.conflict_assignments) {
+        if (keys_.add(position)) conflict_lock_ = RowLockMode::kUpdate;
+        assignments_.push_back(make_evaluator(*value, context));
+    }
+    for (const auto& [position, value] : node.generated) keys_.add(position);
+    std::vector<std::int16_t> updated;
+    for (const auto& [position, value] : node.conflict_assignments)
+        updated.push_back(node.row[position]);
+    triggers_.set_updated(std::move(updated));
+    if (triggers_.fires_before(Change::kUpdate))
+        for (std::size_t position = 0; position < node.row.size(); ++position) keys_.add(position);
+    if (node.conflict_where) conflict_where_ = make_evaluator(*node.conflict_where, context);
+}
+
+Status RowInserter::insert(Chunk rows, PushTarget& target) {
+    if (router_) return router_->insert(rows, target);
+    if (node_.conflict != ConflictClause::Action::kNone) {
+        TRY(insert_or_resolve(rows, target));
+    } else if (!triggers_.fires_before(Change::kInsert)) {
+        TRY(admit_and_write(rows, target));
+    } else {
+        for (std::size_t row = TRY(insert_quietly(rows, target)); row < rows.size; ++row) {
+            TRY(context_.eval.check_interrupts());
+            Chunk one = row_at(rows, row);
+            TRY(admit_and_write(one, target));
+        }
+    }
+    return {};
+}
+
+Result<bool> RowInserter::admit_and_write(Chunk& rows, PushTarget& target) {
+    if (!TRY(admit(Change::kInsert, nullptr, &rows))) return true;
+    return write(rows, target);
+}
+
+Result<std::size_t> RowInserter::insert_quietly(const Chunk& proposed, PushTarget& target) {
+    if (!triggers_.may_be_quiet(proposed.size)) return std::size_t{0};
+    Chunk rows = triggers_.before_quietly(Change::kInsert, nullptr, proposed);
+    if (rows.size == 0) return rows.size;
+    TRY(check_rows(Change::kInsert, rows));
+    TRY(write(rows, target));
+    return rows.size;
+}
+
+Result<bool> RowInserter::write(const Chunk& rows, PushTarget& target) {
+    TRY(writer_.insert(rows));
+    TRY(note(Change::kInsert, nullptr, &rows));
+    return push_returning(rows, nullptr, target);
+}
+
+Result<bool> RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
+    const bool by_row = triggers_.fires_before(Change::kInsert);
+    if (!by_row) TRY(check_rows(Change::kInsert, rows));
+    const bool locks_others = node_.conflict == ConflictClause::Action::kUpdate;
+    writer_.lock_conflicts_ahead(rows, node_.arbiters,
+                                 locks_others ? std::optional(conflict_lock_) : std::nullopt);
+    for (std::size_t row = 0; row < rows.size; ++row) {
+        TRY(context_.eval.check_interrupts());
+        Chunk one = row_at(rows, row);
+        if (by_row && !TRY(admit(Change::kInsert, nullptr, &one))) continue;
+        auto conflict = TRY(find_and_lock(one));
+        if (conflict) {
+            TRY(check_visible(*conflict));
+            if (node_.conflict == ConflictClause::Action::kUpdate)
+                TRY(update_existing(*conflict, one, target));
+            continue;
+        }
+        TRY(writer_.insert(one));
+        TRY(note(Change::kInsert, nullptr, &one));
+        remember(one);
+        TRY(push_returning(one, nullptr, target));
+    }
+    return true;
+}
+
+Result<std::optional<TableWriter::Conflict>> RowInserter::find_and_lock(const Chunk& one) {
+    for (;;) {
+        auto conflict = TRY(writer_.find_conflict(one, 0, node_.arbiters));
+        if (!conflict || node_.conflict == ConflictClause::Action::kNothing) return conflict;
+        TRY(context_.transaction.lock_row(conflict->row_key, conflict_lock_));
+        if (TRY(writer_.persists(*conflict))) return conflict;
+        TRY(context_.eval.check_interrupts());
+    }
+}
+
+void RowInserter::remember(const Chunk& one) {
+    if (writer_.format().has_hidden_key()) return;
+    std::string key;
+    writer_.format().encode_key(one, 0, 0, key);
+    touched_.insert(key);
+}
+
+Status RowInserter::check_visible(const TableWriter::Conflict& conflict) {
+    if (context_.transaction.isolation() == IsolationLevel::kReadCommitted) return {};
+    if (!TRY(context_.transaction.changed_since(context_.snapshot, conflict.row_key))) return {};
+    return Error(SqlState::kSerializationFailure,
+                 "could not serialize access due to concurrent update");
+}
+
+Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const Chunk& proposed,
+                                    PushTarget& target) {
+    LatestVersion latest = TRY(context_.transaction.latest(conflict.row_key, buffer_));
+    if (!latest.exists())
+        return Error(SqlState::kIndexCorrupted, "a unique index points to a missing row");
+    const CommandId seen_at = context_.transaction.command();
+    bool ours = latest.source == LatestVersion::Source::kOwn &&
+                latest.command == context_.transaction.command();
+    if (ours || !touched_.insert(conflict.row_key).inserted) {
+        return error(SqlState::kCardinalityViolation,
+                     "ON CONFLICT DO UPDATE command cannot affect row a second time")
+            .hint(
+                "Ensure that no rows proposed for insertion within the same command have "
+                "duplicate constrained values.");
+    }
+    std::vector<Type> types;
+    for (std::int16_t number : node_.row) types.push_back(node_.table->column(number).type);
+    std::string_view keys[] = {conflict.row_key}, rows[] = {buffer_.view()};
+    Chunk existing;
+    TRY(writer_.format().decode(keys, rows, 1, node_.row, types, existing));
+    Chunk both = existing;
+    both.columns.insert(both.columns.end(), proposed.columns.begin(), proposed.columns.end());
+    if (conflict_where_) {
+        Vector truth = TRY(conflict_where_->evaluate(both));
+        if (truth.is_null(0) || !truth.at(0).as<bool>()) return {};
+    }
+    Chunk changed = existing;
+    for (std::size_t i = 0; i < assignments_.size(); ++i) {
+        changed.columns[node_.conflict_assignments[i].first] = TRY(assignments_[i]->evaluate(both));
+    }
+    if (!TRY(admit_change(Change::kUpdate, conflict.row_key, seen_at, existing, &changed)))
+        return {};
+    TRY(update_row(conflict.row_key, existing, changed, 0, keys_));
+    TRY(note(Change::kUpdate, &existing, &changed));
+    // Who locked the row first is still in it, as clients expect that tell the two apart.
+    if (!node_.system.empty())
+        deleter_ = static_cast<std::int32_t>(context_.transaction.transaction_id());
+    TRY(push_returning(changed, nullptr, target));
+    deleter_ = 0;
+    return {};
+}
+
+}  // namespace aerolith

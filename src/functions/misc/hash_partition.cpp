@@ -1,0 +1,130 @@
+// Where a row of a table that is partitioned by hash belongs. Dumps load rows straight into
+// partitions, so for integers, texts, uuids, dates and times the hash is the one that PostgreSQL has:
+// Bob Jenkins's lookup3 (2006), seeded, with both of its results. Stored rows lie by it: never change.
+#include "functions/misc/hash_partition.h"
+
+#include <bit>
+
+#include "common/bytes.h"
+#include "functions/families.h"
+#include "functions/spec.h"
+#include "types/own/own_types.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+class Lookup3 {
+  public:
+    static std::uint64_t of(std::string_view bytes) {
+        constexpr std::uint64_t kSeed = 0x7A5B22367996DCFD;
+        Lookup3 hash(static_cast<std::uint32_t>(bytes.size()));
+        hash.state_[0] += static_cast<std::uint32_t>(kSeed >> 32);
+        hash.state_[1] += static_cast<std::uint32_t>(kSeed);
+        hash.mix();
+        for (; bytes.size() >= kBlock; bytes.remove_prefix(kBlock)) {
+            hash.add(bytes.data());
+            hash.mix();
+        }
+        // The lowest byte of the last word is left out.
+        char rest[kBlock] = {};
+        for (std::size_t i = 0; i < bytes.size(); ++i) rest[i < 8 ? i : i + 1] = bytes[i];
+        hash.add(rest);
+        return hash.finish();
+    }
+
+  private:
+    static constexpr std::size_t kBlock = 12;
+
+    explicit Lookup3(std::uint32_t size) { state_.fill(0x9e3779b9 + size + 3923095); }
+    std::uint32_t& word(std::size_t at) { return state_[at % 3]; }
+    void add(const char* block) {
+        for (std::size_t i = 0; i < 3; ++i) word(i) += load_little<std::uint32_t>(block + 4 * i);
+    }
+    void mix() {
+        for (std::size_t i = 0; const int bits : {4, 6, 8, 16, 19, 4}) {
+            word(i) = (word(i) - word(i + 2)) ^ std::rotl(word(i + 2), bits);
+            word(i + 2) += word(i + 1);
+            ++i;
+        }
+    }
+    std::uint64_t finish() {
+        for (std::size_t i = 2; const int bits : {14, 11, 25, 16, 4, 14, 24}) {
+            word(i) = (word(i) ^ word(i + 2)) - std::rotl(word(i + 2), bits);
+            ++i;
+        }
+        return std::uint64_t{state_[1]} << 32 | state_[2];
+    }
+
+    std::array<std::uint32_t, 3> state_;
+};
+
+/// The same whatever the width of its type.
+std::uint64_t hash_integer(std::int64_t value) {
+    const auto high = static_cast<std::uint32_t>(value >> 32);
+    const std::uint32_t folded = static_cast<std::uint32_t>(value) ^ (value < 0 ? ~high : high);
+    std::string bytes;
+    append_little(bytes, folded);
+    return Lookup3::of(bytes);
+}
+
+Result<std::uint64_t> hash_value(Oid type, Datum value) {
+    using namespace type_oid;
+    if (type == kInt2) return hash_integer(value.as<std::int16_t>());
+    if (type == kInt4 || type == kDate) return hash_integer(value.as<std::int32_t>());
+    if (type == kInt8 || type == kTimestamp || type == kTimestamptz || type == kTime)
+        return hash_integer(value.as<std::int64_t>());
+    if (type == kText || type == kVarchar || type == kName || type == kBytea)
+        return Lookup3::of(value.as<std::string_view>());
+    if (type == kBpchar) {
+        const auto text = value.as<std::string_view>();
+        return Lookup3::of(text.substr(0, text.find_last_not_of(' ') + 1));
+    }
+    const TypeInfo& info = type_info(type);
+    if (!info.encode_key)
+        return error(SqlState::kUndefinedFunction,
+                     "could not identify an extended hash function for type {}",
+                     format_type({type}));
+    std::string key;  // of a uuid, its bytes
+    info.encode_key(value, key);
+    return Lookup3::of(key);
+}
+
+Status satisfies_hash_partition(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                                Vector& out) {
+    const Vector &moduli = arguments[1], &remainders = arguments[2];
+    for (std::size_t row = 0; row < count; ++row) {
+        if (moduli.is_null(row) || remainders.is_null(row)) {
+            out.set(row, Datum::of<bool>(false));
+            continue;
+        }
+        const auto modulus = moduli.at(row).as<std::int32_t>();
+        if (modulus <= 0)
+            return Error(SqlState::kInvalidParameterValue,
+                         "modulus for hash partition must be an integer value greater than zero");
+        std::uint64_t hash = 0;
+        for (const Vector& key : arguments.subspan(3)) {
+            if (key.is_null(row)) continue;
+            const std::uint64_t next = TRY(hash_value(base_type(key.type()).oid, key.at(row)));
+            hash ^= next + 0x49a0f4dd15e5a8e3 + (hash << 54) + (hash >> 7);
+        }
+        out.set(row, Datum::of<bool>(std::cmp_equal(hash % static_cast<std::uint64_t>(modulus),
+                                                    remainders.at(row).as<std::int32_t>())));
+    }
+    return {};
+}
+
+constexpr FunctionSpec kHashPartitionFunctions[] = {
+    on_null(function(kSatisfiesHashPartition,
+                     "satisfies_hash_partition(oid, integer, integer, variadic \"any\") -> boolean",
+                     satisfies_hash_partition,
+                     "Whether keys belong to the partition of a modulus and a remainder.", {})),
+};
+
+}  // namespace
+
+std::span<const FunctionSpec> hash_partition_functions() {
+    return kHashPartitionFunctions;
+}
+
+}  // namespace aerolith

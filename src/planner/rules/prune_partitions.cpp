@@ -1,0 +1,278 @@
+#include "functions/misc/hash_partition.h"
+#include "functions/registry.h"
+#include "planner/rules/rule.h"
+#include "types/array/array.h"
+#include "types/type_info.h"
+
+/// A partition is left out when the conditions on its scan contradict its bound. What they compare its
+/// key with is put in the key's place:
+///   bound: k >= 10 AND k < 20     condition: k = $1     gate: $1 >= 10 AND $1 < 20
+/// A gate that is false now takes the partition out of the plan; another is asked before each scan.
+/// What cannot be judged is true, which is why NOT is only turned over what was judged exactly.
+namespace aerolith {
+namespace {
+
+using Order = OperatorSpec::Kind;
+
+ExprPtr truth(bool value) {
+    return make_constant(Value::boolean(value));
+}
+
+const Expr& bare(const Expr& expr) {
+    return expr.kind == ExprKind::kRelabel ? bare(*expr.children[0]) : expr;
+}
+
+bool is_fixed(const Expr& expr) {
+    return !contains_kind(expr, ExprKind::kColumn) && !contains_kind(expr, ExprKind::kSubquery) &&
+           volatility_of(expr) != Volatility::kVolatile;
+}
+
+bool is_below(Order order) {
+    return order == Order::kLess || order == Order::kLessEqual;
+}
+bool is_above(Order order) {
+    return order == Order::kGreater || order == Order::kGreaterEqual;
+}
+
+/// key op value, of a value that is the same for all rows.
+struct Comparison {
+    const Expr* key = nullptr;
+    const OperatorSpec* op = nullptr;
+    const Expr* value = nullptr;
+
+    static std::optional<Comparison> of(const Expr& expr) {
+        const OperatorSpec* op = expr.kind == ExprKind::kFunction ? expr.call().op : nullptr;
+        if (!op || expr.children.size() != 2 ||
+            !(op->kind == Order::kEqual || is_below(op->kind) || is_above(op->kind)))
+            return std::nullopt;
+        const Expr &left = *expr.children[0], &right = *expr.children[1];
+        if (is_fixed(right)) return Comparison{&left, op, &right};
+        op = Registry::instance().find_operator(op->commutator);
+        return op && is_fixed(left) ? std::optional(Comparison{&right, op, &left}) : std::nullopt;
+    }
+    /// Whether it says something of this expression, compared as this type.
+    bool is_about(const Expr& expr) const {
+        return same_expr(*key, expr) ||
+               (key->type.oid == expr.type.oid && same_expr(bare(*key), bare(expr)));
+    }
+};
+
+ExprPtr call_operator(const OperatorSpec& op, ExprPtr left, ExprPtr right) {
+    std::vector<ExprPtr> operands;
+    operands.push_back(std::move(left));
+    operands.push_back(std::move(right));
+    ExprPtr call = make_expr(ExprKind::kFunction, {type_oid::kBool}, std::move(operands));
+    call->payload = FunctionCall{Registry::instance().scalar(op.function), &op};
+    return call;
+}
+
+/// key = ANY (listed values) as an OR.
+void expand_any(ExprPtr& expr) {
+    if (expr->kind != ExprKind::kAnyAll) return;
+    const AnyAllCall any = expr->get<AnyAllCall>();
+    const Expr& array = *expr->children[1];
+    if (any.all || !any.op || any.op->kind != Order::kEqual ||
+        !Registry::instance().scalar(any.op->function))
+        return;
+    const Type element{type_info(array.type.oid).element};
+    std::vector<ExprPtr> values;
+    if (array.kind == ExprKind::kArray && !array.children.empty() &&
+        array.children[0]->type.oid == element.oid) {
+        for (const ExprPtr& value : array.children) values.push_back(value->clone());
+    } else if (array.is_constant() && !array.is_null_constant()) {
+        const ArrayView view(array.value().as<std::string_view>());
+        for (ArrayView::Cursor at = view.elements(); at.next();)
+            if (!at.is_null())
+                values.push_back(make_constant(
+                    Value::from(element, type_info(element.oid).physical, at.datum())));
+    }
+    constexpr std::size_t kMost = 256;
+    if (values.empty() || values.size() > kMost) return;
+    for (ExprPtr& value : values)
+        value = call_operator(*any.op, expr->children[0]->clone(), std::move(value));
+    expr = make_expr(ExprKind::kOr, {type_oid::kBool}, std::move(values));
+}
+
+/// Judges a bound by conditions that all hold.
+class Judge {
+  public:
+    explicit Judge(std::span<const ExprPtr> conditions) {
+        for (const ExprPtr& condition : conditions) {
+            if (const auto known = Comparison::of(*condition)) known_.push_back(*known);
+            if (condition->kind == ExprKind::kIsNull) null_.push_back(condition->children[0].get());
+        }
+    }
+
+    /// True, unless the bound is false of all rows that meet the conditions.
+    ExprPtr gate(const Expr& bound) {
+        switch (bound.kind) {
+            case ExprKind::kAnd:
+            case ExprKind::kOr: {
+                std::vector<ExprPtr> parts;
+                for (const ExprPtr& part : bound.children) parts.push_back(gate(*part));
+                return make_expr(bound.kind, bound.type, std::move(parts));
+            }
+            case ExprKind::kNot: {
+                is_exact_ = true;
+                std::vector<ExprPtr> inner;
+                inner.push_back(gate(*bound.children[0]));
+                return is_exact_ ? make_expr(bound.kind, bound.type, std::move(inner)) : unknown();
+            }
+            case ExprKind::kIsNull:
+            case ExprKind::kIsNotNull:
+                return null_test(bare(*bound.children[0]), bound.kind == ExprKind::kIsNull);
+            default:
+                if (const auto comparison = Comparison::of(bound)) return compare(*comparison);
+                return bound.kind == ExprKind::kFunction &&
+                               bound.call().function->spec->oid == kSatisfiesHashPartition
+                           ? hash_test(bound)
+                           : unknown();
+        }
+    }
+
+  private:
+    ExprPtr unknown() {
+        is_exact_ = false;
+        return truth(true);
+    }
+
+    bool is_null(const Expr& key) const {
+        return std::ranges::any_of(null_, [&](const Expr* each) { return same_expr(*each, key); });
+    }
+
+    ExprPtr null_test(const Expr& key, bool wants_null) {
+        if (type_info(key.type.oid).category == 'C')
+            return unknown();  // of rows it asks the fields
+        if (is_null(key)) return truth(wants_null);
+        const bool is_compared = std::ranges::any_of(
+            known_, [&](const Comparison& known) { return same_expr(bare(*known.key), key); });
+        return is_compared ? truth(!wants_null) : unknown();
+    }
+
+    /// The known value compared with the bound's; null: no operator takes these types.
+    static ExprPtr between_values(const Comparison& known, std::string_view name,
+                                  const Comparison& bound) {
+        const OperatorSpec* op =
+            Registry::instance().find_operator(name, known.op->right, bound.op->right);
+        return op ? call_operator(*op, known.value->clone(), bound.value->clone()) : nullptr;
+    }
+
+    ExprPtr compare(const Comparison& bound) {
+        if (is_null(bare(*bound.key))) return truth(false);
+        const Order order = bound.op->kind;
+        std::vector<ExprPtr> gates;
+        for (const Comparison& known : known_) {
+            if (!known.is_about(*bound.key)) continue;
+            const Order given = known.op->kind;
+            const bool may_touch = given != Order::kLess && given != Order::kGreater &&
+                                   order != Order::kLess && order != Order::kGreater;
+            ExprPtr gate;
+            if (given == Order::kEqual && (gate = between_values(known, bound.op->name, bound)))
+                return gate;
+            if (is_below(given) && !is_below(order))
+                gate = between_values(known, may_touch ? ">=" : ">", bound);
+            if (is_above(given) && !is_above(order))
+                gate = between_values(known, may_touch ? "<=" : "<", bound);
+            if (gate) gates.push_back(std::move(gate));
+        }
+        is_exact_ = false;
+        return conjunction(std::move(gates));
+    }
+
+    ExprPtr hash_test(const Expr& bound) {
+        const auto is_integer = [](Oid type) {
+            return type == type_oid::kInt2 || type == type_oid::kInt4 || type == type_oid::kInt8;
+        };
+        ExprPtr gate = bound.clone();
+        for (ExprPtr& key : std::span(gate->children).subspan(3)) {
+            const Oid type = key->type.oid;
+            const auto equal = std::ranges::find_if(known_, [&](const Comparison& known) {
+                const Oid other = known.value->type.oid;
+                return known.op->kind == Order::kEqual && same_expr(bare(*known.key), *key) &&
+                       (other == type || (is_integer(type) && is_integer(other)) ||
+                        (type == type_oid::kVarchar && other == type_oid::kText));
+            });
+            if (equal == known_.end()) return unknown();
+            key = equal->value->clone();
+        }
+        return gate;
+    }
+
+    std::vector<Comparison> known_;
+    std::vector<const Expr*> null_;
+    bool is_exact_ = true;  // what gate() has given since this was set is true only if the bound is
+};
+
+ExprPtr gate_of(const Expr& bound, std::span<const ExprPtr> conditions) {
+    std::vector<ExprPtr> gates;
+    gates.push_back(Judge(conditions).gate(bound));
+    for (const ExprPtr& condition : conditions) {
+        if (condition->kind != ExprKind::kOr) continue;
+        std::vector<ExprPtr> arms;
+        for (const ExprPtr& arm : condition->children)
+            arms.push_back(gate_of(bound, arm->kind == ExprKind::kAnd
+                                              ? std::span<const ExprPtr>(arm->children)
+                                              : std::span(&arm, 1)));
+        gates.push_back(make_expr(ExprKind::kOr, {type_oid::kBool}, std::move(arms)));
+    }
+    return conjunction(std::move(gates));
+}
+
+/// True: no row of the scan meets the filter.
+bool set_gate(const LogicalFilter& filter, LogicalScan& scan, EvalContext& eval) {
+    const auto prepared = [&](const Expr& expr) {
+        ExprPtr copy = expr.clone();
+        fold_expression(copy, eval);
+        rewrite(copy, expand_any);
+        return copy;
+    };
+    std::vector<ExprPtr> conditions;
+    for (const ExprPtr& condition : filter.conditions) conditions.push_back(prepared(*condition));
+    ExprPtr gate = gate_of(*prepared(*scan.partition_condition), conditions);
+    fold_expression(gate, eval);
+    const bool is_decided = gate->is_constant();
+    if (is_decided && !gate->value().is_null() && gate->value().as<bool>()) return false;
+    scan.gate = std::move(gate);
+    return is_decided;
+}
+
+/// True: the operator has no rows, and nothing else to do.
+bool prune(LogicalOp& op, EvalContext& eval) {
+    if (op.kind == LogicalKind::kFilter && op.child().kind == LogicalKind::kScan) {
+        auto& scan = static_cast<LogicalScan&>(op.child());
+        return scan.partition_condition &&
+               set_gate(static_cast<const LogicalFilter&>(op), scan, eval);
+    }
+    std::vector<bool> is_void;
+    for (LogicalPtr& child : op.children) is_void.push_back(prune(*child, eval));
+    switch (op.kind) {
+        case LogicalKind::kFilter:
+        case LogicalKind::kProject:
+        case LogicalKind::kUpdate:  // of a partition, which has no triggers of the statement
+        case LogicalKind::kDelete:
+            return is_void[0];
+        case LogicalKind::kJoin: {
+            const JoinKind join = static_cast<const LogicalJoin&>(op).join;
+            return is_void[0] && join != JoinKind::kRight && join != JoinKind::kFull;
+        }
+        case LogicalKind::kSetOperation: {
+            auto& append = static_cast<LogicalSetOperation&>(op);
+            for (auto arm = std::ssize(is_void); append.is_append() && arm-- > 0;) {
+                if (!is_void.begin()[arm] || append.children.size() == 1) continue;
+                append.children.erase(append.children.begin() + arm);
+                append.inputs.erase(append.inputs.begin() + arm);
+            }
+            return false;
+        }
+        default:
+            return false;
+    }
+}
+
+}  // namespace
+
+void prune_partitions(LogicalPtr& root, RuleContext& context) {
+    prune(*root, context.eval);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,36 @@
+#include "catalog/partitions.h"
+#include "session/session_impl.h"
+#include "sysviews/fixed_rows.h"
+#include "sysviews/row_builder.h"
+#include "sysviews/sources.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+
+Status produce_pg_partitioned_table(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    const Catalog& catalog = context.session.catalog();
+    RowBuilder row("pg_catalog", "pg_partitioned_table", emit);
+    for (const auto& [oid, table] : catalog.relations()) {
+        if (!table->partition_key) continue;
+        const PartitionKey& key = *table->partition_key;
+        const Oid method = access_method(key.strategy == 'h' ? "hash" : "btree");
+        std::vector<Oid> numbers, classes, collations;
+        std::string expressions;
+        for (const IndexColumn& column : key.columns) {
+            numbers.push_back(static_cast<Oid>(column.number));
+            classes.push_back(default_operator_class(method, column.type.oid));
+            collations.push_back(type_info(column.type.oid).collation);
+            if (column.number == 0)
+                expressions += (expressions.empty() ? "" : ", ") + column.expression_sql;
+        }
+        const RelationPtr rest = default_partition(*table, catalog);
+        row.set("partrelid", oid).set("partstrat", key.strategy).set("partnatts", numbers.size());
+        row.set("partdefid", rest ? rest->oid : kInvalidOid).set("partattrs", vector_text(numbers));
+        if (!expressions.empty()) row.set("partexprs", expressions);
+        row.set("partclass", vector_text(classes)).set("partcollation", vector_text(collations));
+        TRY(row.emit());
+    }
+    return {};
+}
+
+}  // namespace aerolith
