@@ -5,7 +5,7 @@ parser grammar SqlParser;
 options { tokenVocab = SqlLexer; superClass = ParserBase; }
 
 import Keywords, Names, Types, Expressions, SqlJson, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
-       Sequence, Routine, Definition, Trigger, Policy, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
+       Sequence, Routine, Definition, Trigger, Policy, Rule, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
        Prepare, Cursor, Notify, Call, Foreign, Unsupported;
 
 @parser::postinclude {
@@ -59,13 +59,13 @@ statement
 
 createStatement
     : K_CREATE ( createDatabase | createSchema | createTable | createIndex | createView | createMaterializedView
-               | createSequence | createRoutine | createTrigger | createPolicy | createType | createDomain | createRole
+               | createSequence | createRoutine | createTrigger | createPolicy | createRule | createType | createDomain | createRole
                | createExtension | createAggregate | createOperator | createCast | createEventTrigger
                | createForeignWrapper | createForeignServer | createForeignTable | unsupportedCreate )
     ;
 
 alterStatement
-    : K_ALTER ( alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterType
+    : K_ALTER ( alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterRule | alterType
               | alterDomain | alterAggregate | alterOperator | alterEventTrigger | alterRole | alterGroup
               | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | alterForeignObject
               | alterSystem | unsupportedAlter )

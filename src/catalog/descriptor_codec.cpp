@@ -36,7 +36,7 @@ constexpr std::uint8_t kOperatorsFormat = 14;
 constexpr std::uint8_t kInheritanceFormat = 15;
 /// Before it roles had no settings, and there was no hstore.
 constexpr std::uint8_t kRoleSettingsFormat = 16;
-/// Before it there were no partitions.
+/// Before it there were no partitions or rules.
 constexpr std::uint8_t kPartitionsFormat = 17;
 
 /// One list of fields serves both directions: `fields(archive, descriptor)` visits them in stored
@@ -282,6 +282,13 @@ void fields(A& a, D& d) {
     a(d.is_default), a(d.values), a(d.upper), a(d.modulus), a(d.remainder);
 }
 
+template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, RuleDescriptor>
+void fields(A& a, D& d) {
+    a(d.oid), a(d.name), a(d.event), a(d.instead), a(d.enabled), a(d.condition_sql);
+    a(d.actions_sql), a(d.depends_on), a(d.comment);
+}
+
 void head_fields(auto& a, auto& d) {
     a(d.oid), a(d.schema), a(d.name), a(d.owner), a(d.acl), a(d.comment);
 }
@@ -390,6 +397,7 @@ void fields(A& a, D& d) {
     a.since(kPoliciesFormat, d.forces_row_security);
     a.since(kInheritanceFormat, d.parents), a.since(kInheritanceFormat, d.server);
     a.since(kPartitionsFormat, d.partition_key), a.since(kPartitionsFormat, d.partition_bound);
+    a.since(kPartitionsFormat, d.rules);
 }
 
 template <class T>
@@ -430,7 +438,8 @@ bool has_details(const RelationDescriptor& relation) {
            });
 }
 std::uint8_t format_of(const RelationDescriptor& relation) {
-    if (relation.partition_key || relation.partition_bound) return kPartitionsFormat;
+    if (relation.partition_key || relation.partition_bound || !relation.rules.empty())
+        return kPartitionsFormat;
     if (!relation.parents.empty() || relation.server != kInvalidOid) return kInheritanceFormat;
     auto has_classes = [](const IndexDescriptor& index) {
         return kind_of(index) == IndexKind::kInverted ||

@@ -11,6 +11,13 @@ std::string_view RelationDescriptor::option(std::string_view option_name) const 
     return {};
 }
 
+std::uint8_t RelationDescriptor::replaced_by_rules() const {
+    std::uint8_t events = 0;
+    for (const RuleDescriptor& rule : rules)
+        if (rule.replaces()) events |= rule.event;
+    return events;
+}
+
 std::uint8_t RelationDescriptor::instead_of() const {
     std::uint8_t events = 0;
     for (const TriggerDescriptor& trigger : triggers)

@@ -218,6 +218,22 @@ struct PolicyDescriptor {
     std::string comment;
 };
 
+/// CREATE RULE. Its SQL is as it was written, with the schemas that its names were found in.
+struct RuleDescriptor {
+    Oid oid = kInvalidOid;
+    std::string name;
+    std::uint8_t event = 0;  // one of TriggerDescriptor's
+    bool instead = false;
+    char enabled = 'O';         // as a trigger's
+    std::string condition_sql;  // empty: none
+    std::vector<std::string> actions_sql;
+    std::vector<ObjectUse> depends_on;
+    std::string comment;
+
+    /// Whether it takes the place of all that the statement would do.
+    bool replaces() const { return instead && condition_sql.empty(); }
+};
+
 struct SequenceDescriptor {
     Type type;
     std::int64_t start = 1;
@@ -299,6 +315,7 @@ struct RelationDescriptor : ObjectHead {
     std::vector<ConstraintDescriptor> constraints;
     std::vector<TriggerDescriptor> triggers;  // by name: the order in which they fire
     std::vector<PolicyDescriptor> policies;   // by name
+    std::vector<RuleDescriptor> rules;        // by name: the order in which they fire
     bool row_security = false;                // they count
     bool forces_row_security = false;         // for the owner, too
     std::vector<std::string> options;         // WITH (...), "name=value"
@@ -344,6 +361,8 @@ struct RelationDescriptor : ObjectHead {
     std::string_view option(std::string_view option_name) const;
     /// Of TriggerDescriptor's events, those that a view has INSTEAD OF triggers for.
     std::uint8_t instead_of() const;
+    /// The same for rules that replace a change.
+    std::uint8_t replaced_by_rules() const;
     const ColumnDescriptor* find_column(std::string_view name) const;
     const ColumnDescriptor& column(std::int16_t number) const;
     const IndexDescriptor* find_index(Oid oid) const;

@@ -221,7 +221,6 @@ TEST_CASE("what is not built yet is known by name") {
     constexpr std::pair<std::string_view, std::string_view> kCases[] = {
         {"create operator family f using btree", "CREATE OPERATOR FAMILY"},
         {"create publication p for table t", "CREATE PUBLICATION"},
-        {"create rule r as on insert to t do (select 1; select 2)", "CREATE RULE"},
         {"drop tablespace a", "DROP TABLESPACE"},
     };
     for (auto [sql, name] : kCases) {

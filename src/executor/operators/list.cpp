@@ -65,6 +65,8 @@ OperatorPtr make_plain(const PhysicalNode& node, ExecContext& context) {
             return make_delete(as<PhysicalDelete>(node), context);
         case PlanKind::kMerge:
             return make_merge(as<PhysicalMerge>(node), context);
+        case PlanKind::kCommands:
+            return make_commands(as<PhysicalCommands>(node), context);
         case PlanKind::kGather:
             return make_gather(as<PhysicalGather>(node), context);
         case PlanKind::kExchange:  // where nothing is divided

@@ -7,6 +7,7 @@ namespace aerolith {
 /// One maker per plan node; the list in list.cpp names them all.
 OperatorPtr make_empty(const PhysicalEmpty& node, ExecContext& context);
 OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context);
+OperatorPtr make_commands(const PhysicalCommands& node, ExecContext& context);
 OperatorPtr make_gated_scan(const PhysicalScan& node, ExecContext& context);
 OperatorPtr make_virtual_scan(const PhysicalVirtualScan& node, ExecContext& context);
 OperatorPtr make_values(const PhysicalValues& node, ExecContext& context);

@@ -81,6 +81,13 @@ Status TableAlteration::set_compression(const ast::AlterTableCommand& command) {
 }
 
 /// The triggers there are belong to foreign keys: ALL means them, USER none.
+char firing_mode(const ast::AlterTableCommand& command) {
+    if (command.kind == ast::AlterTableKind::kDisableTrigger ||
+        command.kind == ast::AlterTableKind::kDisableRule)
+        return 'D';
+    return command.name2 == "always" ? 'A' : command.name2 == "replica" ? 'R' : 'O';
+}
+
 Status TableAlteration::enable_triggers(const ast::AlterTableCommand& command) {
     const bool enables = command.kind == ast::AlterTableKind::kEnableTrigger;
     const bool all = command.name == "all" || command.name == "user";
@@ -89,10 +96,7 @@ Status TableAlteration::enable_triggers(const ast::AlterTableCommand& command) {
     for (TriggerDescriptor& trigger : renewed.triggers) {
         if (!all && trigger.name != command.name) continue;
         found = true;
-        trigger.enabled = !enables                     ? 'D'
-                          : command.name2 == "always"  ? 'A'
-                          : command.name2 == "replica" ? 'R'
-                                                       : 'O';
+        trigger.enabled = firing_mode(command);
     }
     if (!found)
         return error(SqlState::kUndefinedObject, "trigger \"{}\" for table \"{}\" does not exist",

@@ -238,6 +238,9 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
         case ast::AlterTableKind::kEnableTrigger:
         case ast::AlterTableKind::kDisableTrigger:
             return enable_triggers(command);
+        case ast::AlterTableKind::kEnableRule:
+        case ast::AlterTableKind::kDisableRule:
+            return enable_rule(command);
         case ast::AlterTableKind::kEnableRowSecurity:
         case ast::AlterTableKind::kDisableRowSecurity:
         case ast::AlterTableKind::kForceRowSecurity:

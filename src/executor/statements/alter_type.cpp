@@ -7,6 +7,7 @@
 #include "executor/statements/column_readers.h"
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/referencing.h"
+#include "executor/statements/rule.h"
 #include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_alteration.h"
 #include "executor/statements/table_builder.h"
@@ -66,6 +67,7 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
 }
 
 Status TableAlteration::check_nothing_reads(const ColumnDescriptor& column) {
+    TRY(check_no_rule_names({table_->oid, column.number}, "alter type of", context_));
     for (const auto& [oid, view] : context_.catalog().relations()) {
         if (!view->reads(table_->oid, column.number)) continue;
         return error(SqlState::kFeatureNotSupported,

@@ -122,6 +122,7 @@ std::string event_tag(const ast::Statement& statement) {
         return create->is_procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
     if (const auto* create = statement.try_as<ast::CreateTableAsStatement>())
         return create->materialized_view ? "CREATE MATERIALIZED VIEW" : "CREATE TABLE AS";
+    if (statement.kind == ast::StatementKind::kCreateRule) return "CREATE RULE";
     if (const auto* policy = statement.try_as<ast::PolicyStatement>())
         return policy->is_new ? "CREATE POLICY" : "ALTER POLICY";
     if (const auto* owned = statement.try_as<ast::OwnedStatement>())

@@ -77,7 +77,8 @@ void DropPlan::find_readers(Oid relation, std::int16_t column, const std::string
     for (const auto& [oid, candidate] : context_.catalog().relations()) {
         if (candidate->reads(relation, column))
             found.push_back({candidate, 0, oid, false, describe(*candidate), on});
-        if (oid != relation || column != 0) find_policies(candidate, {relation, column}, on, found);
+        if (oid != relation || column != 0)
+            find_policies_and_rules(candidate, {relation, column}, on, found);
         for (const ColumnDescriptor& part : candidate->columns) {
             bool uses = column == 0 && !part.dropped &&
                         std::ranges::find(part.default_uses, relation) != part.default_uses.end();
@@ -90,16 +91,21 @@ void DropPlan::find_readers(Oid relation, std::int16_t column, const std::string
 }
 
 /// Of a table, that name another object or a column.
-void DropPlan::find_policies(const RelationPtr& table, const ObjectUse& used, const std::string& on,
-                             std::vector<Item>& found) const {
-    for (const PolicyDescriptor& policy : table->policies) {
-        if (std::ranges::find(policy.depends_on, used) == policy.depends_on.end()) continue;
-        const std::string name = quoted_name(policy.name);
-        found.push_back({table, 0, policy.oid, false,
-                         fmt::format("policy {} on {}", name, describe(*table)), on, std::nullopt,
-                         fmt::format("DROP POLICY {} ON {}", name,
-                                     CatalogNames{context_.catalog(), {}}.relation(table->oid))});
-    }
+void DropPlan::find_policies_and_rules(const RelationPtr& table, const ObjectUse& used,
+                                       const std::string& on, std::vector<Item>& found) const {
+    const auto find = [&](const auto& parts, std::string_view word) {
+        for (const auto& part : parts) {
+            if (std::ranges::count(part.depends_on, used) == 0) continue;
+            const std::string name = quoted_name(part.name);
+            found.push_back(
+                {table, 0, part.oid, false,
+                 fmt::format("{} {} on {}", word, name, describe(*table)), on, std::nullopt,
+                 fmt::format("DROP {} {} ON {}", word, name,
+                             CatalogNames{context_.catalog(), {}}.relation(table->oid))});
+        }
+    };
+    find(table->policies, "policy");
+    find(table->rules, "rule");
 }
 
 void DropPlan::find_owned_sequences(const RelationDescriptor& table, std::int16_t column,

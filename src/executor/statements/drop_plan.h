@@ -56,8 +56,8 @@ class DropPlan {
     Status execute_parts();
     void find_readers(Oid relation, std::int16_t column, const std::string& on,
                       std::vector<Item>& found) const;
-    void find_policies(const RelationPtr& table, const ObjectUse& used, const std::string& on,
-                       std::vector<Item>& found) const;
+    void find_policies_and_rules(const RelationPtr& table, const ObjectUse& used,
+                                 const std::string& on, std::vector<Item>& found) const;
     void find_owned_sequences(const RelationDescriptor& table, std::int16_t column,
                               std::vector<Item>& found) const;
     /// Depth first, newer objects first: reported back to front.

@@ -41,6 +41,7 @@ Result<std::string> execute_create_foreign_server(const ast::Statement& statemen
 Result<std::string> execute_alter_event_trigger(const ast::Statement& statement,
                                                 StatementContext& context);
 Result<std::string> execute_owned(const ast::Statement& statement, StatementContext& context);
+Result<std::string> execute_create_rule(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_policy(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_create_type(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_create_domain(const ast::Statement& statement,

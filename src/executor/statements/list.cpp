@@ -27,6 +27,7 @@ constexpr UtilityEntry kUtilities[] = {
     {ast::StatementKind::kAlterEventTrigger, execute_alter_event_trigger},
     {ast::StatementKind::kCreateForeignWrapper, execute_create_foreign_wrapper},
     {ast::StatementKind::kCreateForeignServer, execute_create_foreign_server},
+    {ast::StatementKind::kCreateRule, execute_create_rule},
     {ast::StatementKind::kPolicy, execute_policy},
     {ast::StatementKind::kCreateType, execute_create_type},
     {ast::StatementKind::kCreateDomain, execute_create_domain},

@@ -9,6 +9,8 @@ namespace aerolith {
 bool places_rows(const ast::AlterTableCommand& command);
 /// One that the table's descendants may have to follow.
 bool concerns_children(const ast::AlterTableCommand& command);
+/// Of ENABLE or DISABLE: see TriggerDescriptor::enabled.
+char firing_mode(const ast::AlterTableCommand& command);
 /// ALTER INDEX ... ATTACH PARTITION
 Status attach_index_partition(const ast::AlterTableStatement& statement, StatementContext& context);
 
@@ -127,6 +129,8 @@ class TableAlteration {
     Status follow_triggers(const ast::AlterTableCommand& command);
     Status attach_partition(const ast::AlterTableCommand& command);
     Status detach_partition(const ast::AlterTableCommand& command);
+    // rule.cpp
+    Status enable_rule(const ast::AlterTableCommand& command);
     // policy.cpp
     Status set_row_security(const ast::AlterTableCommand& command);
     /// The sequences of its columns go along.

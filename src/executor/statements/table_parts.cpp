@@ -17,8 +17,13 @@ struct PolicyParts {
     static constexpr auto kList = &RelationDescriptor::policies;
     static constexpr std::string_view kWord = "policy", kOwner = "table";
 };
+struct RuleParts {
+    static constexpr auto kList = &RelationDescriptor::rules;
+    static constexpr std::string_view kWord = "rule", kOwner = "relation";
+};
 
 auto with_kind(ast::ObjectType type, const auto& change) {
+    if (type == ast::ObjectType::kRule) return change(RuleParts());
     return type == ast::ObjectType::kTrigger ? change(TriggerParts()) : change(PolicyParts());
 }
 
@@ -56,7 +61,8 @@ Status change_part(ast::ObjectType type, const ast::ObjectReference& reference,
 }  // namespace
 
 bool is_table_part(ast::ObjectType type) {
-    return type == ast::ObjectType::kTrigger || type == ast::ObjectType::kPolicy;
+    return type == ast::ObjectType::kTrigger || type == ast::ObjectType::kPolicy ||
+           type == ast::ObjectType::kRule;
 }
 
 Result<std::string> drop_table_part(const ast::DropStatement& statement,
@@ -86,6 +92,7 @@ Result<std::string> drop_table_part(const ast::DropStatement& statement,
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     TRY(TableAlteration::pass_on(changed, RelationLockMode::kAccessExclusive, context));
+    if (statement.object_type == ast::ObjectType::kRule) return std::string("DROP RULE");
     return std::string(statement.object_type == ast::ObjectType::kTrigger ? "DROP TRIGGER"
                                                                           : "DROP POLICY");
 }

@@ -5,7 +5,7 @@
 #include "parser/ast/comment.h"
 #include "parser/ast/drop.h"
 
-/// Triggers and policies are named within their table, and dropped, renamed and described alike.
+/// Triggers, policies and rules are named within their table, and dropped, renamed and described alike.
 namespace aerolith {
 
 bool is_table_part(ast::ObjectType type);

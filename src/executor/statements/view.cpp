@@ -128,6 +128,7 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
         TRY(check_replaceable(*existing, view));
         std::ranges::copy(existing->columns, view.columns.begin());
         view.triggers = existing->triggers;
+        view.rules = existing->rules;
         view.owner = existing->owner;
         view.acl = existing->acl;
         view.comment = existing->comment;

@@ -28,6 +28,7 @@
 #include "parser/ast/prepare.h"
 #include "parser/ast/role.h"
 #include "parser/ast/routine.h"
+#include "parser/ast/rule.h"
 #include "parser/ast/select.h"
 #include "parser/ast/sequence.h"
 #include "parser/ast/setting.h"

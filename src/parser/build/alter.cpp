@@ -27,6 +27,8 @@ const ast::Statement* TreeBuilder::alter(Cursor c) {
             return alter_event_trigger(body);
         case sql::RuleAlterForeignObject:
             return alter_foreign_object(body);
+        case sql::RuleAlterRule:
+            return alter_rule(body);
         case sql::RuleAlterPolicy:
             return alter_policy(body);
         case sql::RuleAlterType:

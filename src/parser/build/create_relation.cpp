@@ -21,6 +21,8 @@ const ast::Statement* TreeBuilder::create(Cursor c, int location) {
             return create_materialized_view(body);
         case sql::RuleCreateSequence:
             return create_sequence(body);
+        case sql::RuleCreateRule:
+            return create_rule(body);
         case sql::RuleCreateRoutine:
             return create_routine(body);
         case sql::RuleCreateEventTrigger:

@@ -390,6 +390,8 @@ class TreeBuilder {
 
     // policies.cpp
     const ast::Statement* create_policy(Cursor c);
+    const ast::Statement* create_rule(Cursor c);
+    const ast::Statement* alter_rule(Cursor c);
     const ast::Statement* alter_policy(Cursor c);
     void policy_clauses(Cursor& c, ast::PolicyStatement& policy);
 

@@ -5,6 +5,7 @@
 #include "functions/registry.h"
 #include "planner/bind/column_names.h"
 #include "planner/bind/family_binder.h"
+#include "planner/bind/rule_binder.h"
 #include "planner/bind/select_level.h"
 #include "types/type_info.h"
 
@@ -202,6 +203,12 @@ Status Binder::bind_returning(ast::List<ast::Target> targets, LogicalModify& mod
     return {};
 }
 
+Result<BoundStatement> Binder::bind_unruled_change(const ast::Statement& statement) {
+    if (const auto* insert = statement.try_as<ast::InsertStatement>()) return bind_insert(*insert);
+    if (const auto* merge = statement.try_as<ast::MergeStatement>()) return bind_merge(*merge);
+    return FamilyBinder(*this).bind_change(statement);
+}
+
 Result<BoundStatement> Binder::bind_change(const ast::Statement& statement) {
     const ast::WithClause* with = nullptr;
     switch (statement.kind) {
@@ -224,19 +231,9 @@ Result<BoundStatement> Binder::bind_change(const ast::Statement& statement) {
     std::size_t visible_ctes = ctes_.size();
     if (!top_with_ && with_frames_.empty()) top_with_ = with;
     if (with) TRY(bind_with(*with, nullptr, definitions));
-    BoundStatement bound;
-    switch (statement.kind) {
-        case ast::StatementKind::kInsert:
-            bound = TRY(bind_insert(statement.as<ast::InsertStatement>()));
-            break;
-        case ast::StatementKind::kUpdate:
-        case ast::StatementKind::kDelete:
-            bound = TRY(FamilyBinder(*this).bind_change(statement));
-            break;
-        default:
-            bound = TRY(bind_merge(statement.as<ast::MergeStatement>()));
-            break;
-    }
+    RuleBinder rules(*this, statement);
+    const ScopedValue of_this(rules_, &rules);
+    BoundStatement bound = TRY(rules.finish(TRY(bind_unruled_change(statement)), with != nullptr));
     ctes_.resize(visible_ctes);
     bound.plan = wrap_ctes(std::move(definitions), std::move(bound.plan));
     return bound;

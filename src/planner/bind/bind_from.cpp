@@ -193,6 +193,7 @@ Result<LogicalPtr> Binder::bind_relation_ref(const ast::RelationRef& ref, Scope&
         }
     }
     if (!relation) relation = TRY(find_relation(ref.name));
+    note_name(*relation, !ref.name.schema.empty(), ref.name.location);
     if (relation->kind == RelationKind::kView && relation->oid != changed_target_) {
         TRY(check_views_allowed(*relation));
         return bind_view(relation, ref, scope);

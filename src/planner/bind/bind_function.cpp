@@ -98,7 +98,9 @@ Result<ResolvedCall> Binder::resolve_call(const ast::ObjectName& name,
                                              : nullptr;
     if (resolved.aggregate)
         routine = environment_.catalog.routines().find(resolved.aggregate->spec->oid).get();
-    if (routine) TRY(use_routine(*routine));
+    if (!routine) return resolved;
+    TRY(use_routine(*routine));
+    note_name(routine->descriptor, name.qualified(), name.location);
     return resolved;
 }
 

@@ -1,4 +1,5 @@
 #include "planner/bind/family_binder.h"
+#include "planner/bind/rule_binder.h"
 #include "planner/bind/select_level.h"
 #include "planner/bind/target_columns.h"
 #include "planner/bind/views/view_change.h"
@@ -142,7 +143,7 @@ Result<LogicalPtr> Binder::insert_source(const ast::InsertStatement& statement,
     const ast::SelectStatement& source = *statement.source;
     std::vector<ColumnDescriptor> targets = TRY(insert_targets(table, columns, statement.columns));
     if (!is_plain_values(source)) {
-        SelectOutput output = TRY(bind_select(source, nullptr, false));
+        SelectOutput output = TRY(bind_select(source, rules_->outer_scope(), false));
         int location =
             output.columns.size() > columns.size() && source.targets.size() > columns.size()
                 ? source.targets[columns.size()].location
@@ -175,7 +176,7 @@ Result<LogicalPtr> Binder::insert_source(const ast::InsertStatement& statement,
     }
     auto rows = std::make_unique<LogicalValues>();
 
-    Scope empty;
+    const Scope empty(rules_->outer_scope());
     // A single row is a select list, whose functions may return sets.
     const ExprPlace place =
         source.values.size() == 1 ? ExprPlace::kInsertValues : ExprPlace::kValues;
@@ -235,7 +236,7 @@ Result<BoundStatement> Binder::bind_insert(const ast::InsertStatement& statement
         insert->values.push_back({column.number, std::move(value)});
     }
     insert->row = row_columns(table);
-    insert->children.push_back(std::move(source));
+    insert->children.push_back(rules_->for_outer_rows(std::move(source)));
     BoundStatement bound;
     Scope scope;
     add_row_to_scope(insert->row, insert->alias, true, scope);
@@ -247,7 +248,7 @@ Result<BoundStatement> Binder::bind_insert(const ast::InsertStatement& statement
     if (statement.on_conflict) TRY(bind_on_conflict(*statement.on_conflict, *insert));
     TRY(bind_returning(statement.returning, *insert, scope, bound));
     TRY(ViewChange(*this, *insert, nullptr, statement.on_conflict).rewrite());
-    TRY(FamilyBinder(*this).route_rows(*insert));
+    if (!rules_->is_replaced()) TRY(FamilyBinder(*this).route_rows(*insert));
     bound.plan = std::move(insert);
     return bound;
 }

@@ -60,6 +60,10 @@ Result<BoundStatement> Binder::bind_merge(const ast::MergeStatement& statement) 
     auto merge = std::make_unique<LogicalMerge>();
     merge->table = TRY(find_target(statement.relation->name));
     const RelationDescriptor& table = *merge->table;
+    if (!table.rules.empty())
+        return error(SqlState::kFeatureNotSupported, "cannot execute MERGE on relation \"{}\"",
+                     table.name)
+            .detail("MERGE is not supported for relations with rules.");
     const bool has_members =
         !statement.relation->only && !environment_.catalog.children(table.oid).empty();
     FamilyBinder family(*this);

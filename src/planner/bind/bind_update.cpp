@@ -2,6 +2,7 @@
 #include <set>
 
 #include "common/assert.h"
+#include "planner/bind/rule_binder.h"
 #include "planner/bind/select_level.h"
 #include "planner/bind/target_columns.h"
 #include "planner/bind/views/view_change.h"
@@ -143,9 +144,9 @@ Result<BoundStatement> Binder::bind_update(const ast::UpdateStatement& statement
     update->alias = statement.relation->alias.name.empty()
                         ? table.name
                         : std::string(statement.relation->alias.name);
-    scopes_.push_back(std::make_unique<Scope>());
+    scopes_.push_back(std::make_unique<Scope>(rules_->outer_scope()));
     Scope& scope = *scopes_.back();
-    LogicalPtr plan = TRY(bind_relation_ref(*statement.relation, scope));
+    LogicalPtr plan = rules_->beside_outer_rows(TRY(bind_relation_ref(*statement.relation, scope)));
 
     if (!statement.from.empty())
         plan = join_pair(JoinKind::kInner, std::move(plan),
@@ -189,9 +190,9 @@ Result<BoundStatement> Binder::bind_delete(const ast::DeleteStatement& statement
     erase->alias = statement.relation->alias.name.empty()
                        ? erase->table->name
                        : std::string(statement.relation->alias.name);
-    scopes_.push_back(std::make_unique<Scope>());
+    scopes_.push_back(std::make_unique<Scope>(rules_->outer_scope()));
     Scope& scope = *scopes_.back();
-    LogicalPtr plan = TRY(bind_relation_ref(*statement.relation, scope));
+    LogicalPtr plan = rules_->beside_outer_rows(TRY(bind_relation_ref(*statement.relation, scope)));
 
     if (!statement.using_tables.empty()) {
         plan = join_pair(JoinKind::kInner, std::move(plan),

@@ -106,7 +106,10 @@ Result<RelationPtr> Binder::find_relation(const ast::RelationName& name, bool mi
             .at(name.location);
     }
     for (Oid schema : environment_.search_path) {
-        if (RelationPtr found = catalog.find_relation(schema, name.name)) return found;
+        RelationPtr found = catalog.find_relation(schema, name.name);
+        if (!found) continue;
+        note_name(*found, false, name.location);
+        return found;
     }
     if (missing_ok) return RelationPtr{};
     return error(SqlState::kUndefinedTable, "relation \"{}\" does not exist", name.name)
@@ -143,9 +146,12 @@ Result<std::vector<std::int32_t>> modifier_numbers(const ast::TypeName& name) {
 const TypeInfo* Binder::find_own_type(const ast::ObjectName& name) const {
     const Catalog& catalog = environment_.catalog;
     auto in_schema = [&](Oid schema) -> const TypeInfo* {
-        if (const TypePtr type = catalog.types().find(schema, name.base()))
+        if (const TypePtr type = catalog.types().find(schema, name.base())) {
+            note_name(*type, name.qualified(), name.location);
             return find_type(type->oid);
+        }
         const RelationPtr relation = catalog.find_relation(schema, name.base());
+        if (relation) note_name(*relation, name.qualified(), name.location);
         return relation ? find_type(relation->row_type) : nullptr;
     };
     if (name.qualified()) {

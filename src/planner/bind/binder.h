@@ -21,6 +21,7 @@
 
 namespace aerolith {
 
+class RuleBinder;
 struct TypeInfo;
 
 /// What binding needs of its surroundings. References have to outlive the binding only.
@@ -122,11 +123,17 @@ class Binder {
     const std::vector<RoutinePtr>& routines() const { return routines_; }
     ColumnId next_column() const { return next_column_; }
     void reserve_columns(ColumnId first) { next_column_ = std::max(next_column_, first); }
+    /// A relation, function or type of the catalog that was named, without a schema if `location` is one.
+    struct Named {
+        Oid object, schema;
+        int location;
+    };
     const Coercer& coercer() const { return coercer_; }
 
   private:
     friend class FamilyBinder;
     friend class JsonBinder;
+    friend class RuleBinder;
     friend class SearchCycle;
     friend class ViewChange;
 
@@ -446,6 +453,7 @@ class Binder {
     // bind_dml.cpp, bind_insert.cpp, bind_update.cpp
     /// A data change with its WITH clause around it.
     Result<BoundStatement> bind_change(const ast::Statement& statement);
+    Result<BoundStatement> bind_unruled_change(const ast::Statement& statement);
     Result<BoundStatement> bind_insert(const ast::InsertStatement& statement);
     /// The rows of a plan for which WHERE holds.
     Result<LogicalPtr> keep_where(const ast::Expr& where, LogicalPtr plan, const Scope& scope);
@@ -584,6 +592,11 @@ class Binder {
     std::vector<Oid> secured_;  // tables whose policies are being bound, the innermost last
     bool ignores_policies_ = environment_.ignores_policies;
     int aggregate_depth_ = 0;
+    RuleBinder* rules_ = nullptr;          // of the change that is being bound
+    std::vector<Named>* named_ = nullptr;  // where somebody wants to know
+    void note_name(const ObjectHead& object, bool is_qualified, int location) const {
+        if (named_) named_->push_back({object.oid, object.schema, is_qualified ? -1 : location});
+    }
     bool recording_ = false;
     QueryRecord* record_ = nullptr;  // of the query being bound
     std::shared_ptr<const QueryRecord> recorded_;

@@ -2,6 +2,7 @@
 
 #include "catalog/inheritance.h"
 #include "catalog/partitions.h"
+#include "planner/bind/rule_binder.h"
 
 namespace aerolith {
 namespace {
@@ -224,10 +225,12 @@ Result<BoundStatement> FamilyBinder::bind_change(const ast::Statement& statement
     BoundStatement bound = TRY(bind_for_target(statement));
     auto& first = static_cast<LogicalModify&>(*bound.plan);
     const RelationPtr parent = first.table;
-    const std::vector<RelationPtr> children =
-        first.only ? std::vector<RelationPtr>() : descendants(*parent);
+    const std::vector<RelationPtr> children = first.only || binder_.rules_->is_replaced()
+                                                  ? std::vector<RelationPtr>()
+                                                  : descendants(*parent);
     if (children.empty()) return bound;
     TRY(check_supported(statement, first));
+    binder_.rules_->keep_actions();
     const RelationPtr root = root_of(first);
     std::shared_ptr<const Route> route;
     if (may_move_rows(first, binder_.environment_.catalog))

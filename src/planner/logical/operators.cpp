@@ -170,6 +170,10 @@ std::vector<ColumnId> output_columns(const LogicalOp& op) {
             break;
         case LogicalKind::kCte:
             return output_columns(op.child(1));
+        case LogicalKind::kCommands:
+            if (const auto returning = static_cast<const LogicalCommands&>(op).returning)
+                return output_columns(op.child(*returning));
+            break;
         case LogicalKind::kCteScan:
             append_ids(static_cast<const LogicalCteScan&>(op).columns, out);
             break;
@@ -334,6 +338,19 @@ void collect_made_and_read(const LogicalOp& op, std::set<ColumnId>& made,
 }
 
 }  // namespace
+
+void for_each_column(LogicalOp& plan, const std::function<void(ExprPtr&)>& visit) {
+    for_each_expr(plan, [&](ExprPtr& expr) {
+        rewrite(expr, [&](ExprPtr& node) {
+            if (node->kind == ExprKind::kColumn) return visit(node);
+            if (node->kind != ExprKind::kSubquery) return;
+            std::shared_ptr<LogicalOp>& inner = node->get<SubqueryCall>().plan;
+            inner = inner->clone();
+            for_each_column(*inner, visit);
+        });
+    });
+    for (LogicalPtr& child : plan.children) for_each_column(*child, visit);
+}
 
 std::set<ColumnId> free_columns(const LogicalOp& op) {
     std::set<ColumnId> made, read, free;

@@ -44,6 +44,7 @@ enum class LogicalKind : std::uint8_t {
     kUpdate,
     kDelete,
     kMerge,
+    kCommands,
 };
 
 enum class JoinKind : std::uint8_t { kInner, kLeft, kRight, kFull, kSemi, kAnti };
@@ -450,6 +451,14 @@ struct LogicalMerge : LogicalModify {
     std::vector<std::shared_ptr<const LogicalMerge>> members;
 };
 
+/// What rules have made of a statement: each child runs to its end, and the next sees what it has done.
+struct LogicalCommands : LogicalOp {
+    LogicalCommands() : LogicalOp(LogicalKind::kCommands) {}
+    LogicalPtr clone() const override { return std::make_unique<LogicalCommands>(*this); }
+    std::optional<std::size_t> counted;    // the child whose rows the command tag tells of
+    std::optional<std::size_t> returning;  // the one whose rows are the result
+};
+
 /// Whether the operator inserts, updates or deletes rows.
 inline bool is_modify(LogicalKind kind) {
     return kind == LogicalKind::kInsert || kind == LogicalKind::kUpdate ||
@@ -461,6 +470,8 @@ std::vector<ColumnId> output_columns(const LogicalOp& op);
 /// Calls `visit(ExprPtr&)` for each expression directly in this operator.
 void for_each_expr(LogicalOp& op, const std::function<void(ExprPtr&)>& visit);
 void for_each_expr(const LogicalOp& op, const std::function<void(const Expr&)>& visit);
+/// Calls `visit` for each reference to a column in the tree, in subqueries too; it may replace it.
+void for_each_column(LogicalOp& plan, const std::function<void(ExprPtr&)>& visit);
 /// Columns a tree reads but does not make: its correlation.
 std::set<ColumnId> free_columns(const LogicalOp& op);
 

@@ -193,6 +193,21 @@ PhysicalPtr PhysicalBuilder::build_merge(const LogicalMerge& op) {
     return merge;
 }
 
+PhysicalPtr PhysicalBuilder::build_commands(const LogicalCommands& op) {
+    read_only_ = false;
+    auto commands = std::make_unique<PhysicalCommands>();
+    commands->counted = op.counted;
+    commands->returning = op.returning;
+    for (const LogicalPtr& child : op.children) {
+        commands->children.push_back(build(*child, {}).node);
+        commands->cost += commands->children.back()->cost;
+    }
+    if (!op.returning) return commands;
+    commands->columns = commands->child(*op.returning).columns;
+    commands->types = commands->child(*op.returning).types;
+    return commands;
+}
+
 PhysicalBuilder::Built PhysicalBuilder::build_lock_rows(const LogicalLockRows& op,
                                                         const WantedOrder& wanted) {
     Built child = build(op.child(), wanted);

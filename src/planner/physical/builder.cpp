@@ -68,6 +68,8 @@ PhysicalBuilder::Built PhysicalBuilder::build(const LogicalOp& op, const WantedO
             return {build_delete(static_cast<const LogicalDelete&>(op)), {}};
         case LogicalKind::kMerge:
             return {build_merge(static_cast<const LogicalMerge&>(op)), {}};
+        case LogicalKind::kCommands:
+            return {build_commands(static_cast<const LogicalCommands&>(op)), {}};
         case LogicalKind::kWindow:
             return build_window(static_cast<const LogicalWindow&>(op));
         case LogicalKind::kRecursive:

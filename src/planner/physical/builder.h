@@ -89,6 +89,7 @@ class PhysicalBuilder {
     PhysicalPtr build_insert(const LogicalInsert& op);
     PhysicalPtr build_update(const LogicalUpdate& op);
     PhysicalPtr build_delete(const LogicalDelete& op);
+    PhysicalPtr build_commands(const LogicalCommands& op);
     PhysicalPtr build_merge(const LogicalMerge& op);
     /// `table`: the statement's own, or a partition or descendant of it.
     void fill_conflict(const LogicalInsert& op, const LogicalInsert& table, PhysicalInsert& node);

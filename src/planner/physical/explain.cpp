@@ -346,6 +346,9 @@ class Explainer {
             case PlanKind::kLimit:
                 name_node(out, "Limit");
                 break;
+            case PlanKind::kCommands:
+                name_node(out, "Rules");
+                break;
             case PlanKind::kLockRows:
                 name_node(out, "LockRows");
                 break;

@@ -45,6 +45,7 @@ enum class PlanKind : std::uint8_t {
     kExchange,
     kShippedRows,
     kMerge,
+    kCommands,
 };
 
 /// Who runs the parts of a plan that is cut into parts.
@@ -368,6 +369,12 @@ struct PhysicalMerge : PhysicalModify {
     std::vector<PhysicalMergeAction> actions;
     std::vector<std::unique_ptr<PhysicalMerge>> members;  // without children: they get its rows
     std::vector<ExprPtr> recheck;
+};
+
+/// See LogicalCommands.
+struct PhysicalCommands : PhysicalNode {
+    PhysicalCommands() : PhysicalNode(PlanKind::kCommands) {}
+    std::optional<std::size_t> counted, returning;
 };
 
 /// A planned statement, kept by the plan cache.

@@ -30,6 +30,8 @@ std::vector<CommentRow> comments_in(const Catalog& catalog, bool shared) {
             add(constraint.oid, kConstraintClass, 0, constraint.comment);
         for (const TriggerDescriptor& trigger : relation->triggers)
             add(trigger.oid, kTriggerClass, 0, trigger.comment);
+        for (const RuleDescriptor& rule : relation->rules)
+            add(rule.oid, kRuleClass, 0, rule.comment);
         for (const PolicyDescriptor& policy : relation->policies)
             add(policy.oid, kPolicyClass, 0, policy.comment);
     }

@@ -17,7 +17,7 @@ struct CommentRow {
 
 inline constexpr Oid kRelationClass = 1259, kSchemaClass = 2615, kConstraintClass = 2606,
                      kDatabaseClass = 1262, kRoleClass = 1260, kTriggerClass = 2620,
-                     kPolicyClass = 3256;
+                     kPolicyClass = 3256, kRuleClass = 2618;
 
 /// Comments of the database's own objects, or with `shared` of databases and roles.
 std::vector<CommentRow> comments_in(const Catalog& catalog, bool shared);

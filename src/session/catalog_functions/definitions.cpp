@@ -1,8 +1,10 @@
 #include "session/catalog_functions/definitions.h"
 
+#include <fmt/ranges.h>
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/partitions.h"
 #include "executor/statements/objects.h"
+#include "executor/triggers/row_triggers.h"
 #include "planner/bind/settings_update.h"
 #include "planner/deparse/catalog_names.h"
 #include "planner/deparse/stored_sql.h"
@@ -146,7 +148,22 @@ Result<Value> get_serial_sequence(SessionImpl& session, const std::vector<Value>
     return no_text();
 }
 
-Result<Value> get_rule_definition(SessionImpl&, const std::vector<Value>& arguments) {
+std::string rule_definition(SessionImpl& session, const RelationDescriptor& table,
+                            const RuleDescriptor& rule) {
+    std::string actions = fmt::to_string(fmt::join(rule.actions_sql, ";\n "));
+    if (rule.actions_sql.size() != 1) actions = actions.empty() ? "NOTHING" : "(" + actions + ")";
+    return fmt::format("CREATE RULE {} AS\n    ON {} TO {}{} DO {}{};", quoted(session, rule.name),
+                       operation_name(rule.event),
+                       CatalogNames{session.catalog(), {}}.relation(table.oid),
+                       rule.condition_sql.empty() ? "" : "\n   WHERE " + rule.condition_sql,
+                       rule.instead ? "INSTEAD " : "", actions);
+}
+
+Result<Value> get_rule_definition(SessionImpl& session, const std::vector<Value>& arguments) {
+    for (const auto& [oid, table] : session.catalog().relations())
+        for (const RuleDescriptor& rule : table->rules)
+            if (rule.oid == oid_at(arguments, 0))
+                return Value::text(rule_definition(session, *table, rule));
     const auto* rule = std::ranges::find(kSettingsRules, oid_at(arguments, 0), &SettingsRule::oid);
     if (rule == std::end(kSettingsRules)) return no_text();
     return Value::text(fmt::format("CREATE RULE {} AS\n    ON UPDATE TO pg_catalog.pg_settings{};",

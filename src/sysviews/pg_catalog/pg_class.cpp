@@ -57,7 +57,8 @@ Status emit_relation(RowBuilder& row, SessionImpl& session, const RelationDescri
         relation.constraints, [](const auto& constraint) { return constraint.kind == 'f'; });
     row.set("relhastriggers",
             foreign_keys || !relation.triggers.empty() || referenced.contains(relation.oid));
-    row.set("relhasindex", !relation.indexes.empty()).set("relhasrules", relation.has_query());
+    row.set("relhasindex", !relation.indexes.empty())
+        .set("relhasrules", relation.has_query() || !relation.rules.empty());
     row.set("relrowsecurity", relation.row_security)
         .set("relforcerowsecurity", relation.forces_row_security);
     row.set("relpersistence", relation.temporary ? 't' : 'p')

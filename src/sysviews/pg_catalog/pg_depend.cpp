@@ -233,6 +233,11 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
             TRY(emit_index_owner(row, oid, index));
         for (const TriggerDescriptor& trigger : relation->triggers)
             TRY(emit_trigger(row, oid, trigger));
+        for (const RuleDescriptor& rule : relation->rules) {
+            TRY(emit_dependency(row, {kClassOfRules, rule.oid, oid, 0, 'a'}));
+            for (const ObjectUse& use : rule.depends_on)
+                TRY(emit_dependency(row, use_of(catalog, kClassOfRules, rule.oid, use)));
+        }
         for (const PolicyDescriptor& policy : relation->policies) {
             TRY(emit_dependency(row, {kClassOfPolicies, policy.oid, oid, 0, 'a'}));
             for (const ObjectUse& use : policy.depends_on)

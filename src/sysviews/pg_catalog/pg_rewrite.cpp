@@ -1,3 +1,4 @@
+#include <fmt/ranges.h>
 #include "planner/bind/settings_update.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/session_impl.h"
@@ -26,6 +27,15 @@ Status produce_pg_rewrite(SystemViewContext& context, const VirtualTable::Emit& 
     RowBuilder row("pg_catalog", "pg_rewrite", emit);
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
         if (relation->has_query()) TRY(emit_rule(row, oid, relation->view_sql));
+        for (const RuleDescriptor& rule : relation->rules) {
+            row.set("oid", rule.oid).set("rulename", rule.name).set("ev_class", oid);
+            row.set("ev_type", rule.event == TriggerDescriptor::kUpdate   ? '2'
+                               : rule.event == TriggerDescriptor::kInsert ? '3'
+                                                                          : '4');
+            row.set("ev_enabled", rule.enabled).set("is_instead", rule.instead);
+            row.set("ev_qual", rule.condition_sql.empty() ? "<>" : rule.condition_sql);
+            TRY(row.set("ev_action", fmt::to_string(fmt::join(rule.actions_sql, "; "))).emit());
+        }
     }
     for (const TableFact& fact : table_facts()) {
         if (fact.kind == 'v') TRY(emit_rule(row, fact.oid, ""));

@@ -110,7 +110,8 @@ Result<std::uint8_t> possible_changes(const RelationDescriptor& relation, std::i
     using Event = TriggerDescriptor;
     if (relation.kind == RelationKind::kTable)
         return std::uint8_t{Event::kInsert | Event::kUpdate | Event::kDelete};
-    std::uint8_t events = by_triggers ? relation.instead_of() : 0;
+    std::uint8_t events = relation.replaced_by_rules();
+    if (by_triggers) events |= relation.instead_of();
     if (relation.kind != RelationKind::kView) return events;
     const SimpleView view = TRY(SimpleView::of(relation, environment));
     if (!view.obstacle.empty()) return events;

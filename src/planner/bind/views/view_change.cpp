@@ -1,6 +1,7 @@
 #include "planner/bind/views/view_change.h"
 
 #include "common/scoped_value.h"
+#include "planner/bind/rule_binder.h"
 
 namespace aerolith {
 namespace {
@@ -28,25 +29,17 @@ Error not_updatable(const RelationDescriptor& view, std::uint8_t event, std::str
                           words.doing, words.command));
 }
 
-/// In subqueries too.
-void for_each_column(LogicalOp& plan, const std::function<void(ExprPtr&)>& visit) {
-    for_each_expr(plan, [&](ExprPtr& expr) {
-        rewrite(expr, [&](ExprPtr& node) {
-            if (node->kind == ExprKind::kColumn) return visit(node);
-            if (node->kind != ExprKind::kSubquery) return;
-            std::shared_ptr<LogicalOp>& inner = node->get<SubqueryCall>().plan;
-            inner = inner->clone();
-            for_each_column(*inner, visit);
-        });
-    });
-    for (LogicalPtr& child : plan.children) for_each_column(*child, visit);
-}
-
 }  // namespace
 
 Result<RelationPtr> ViewChange::as_target(const RelationPtr& relation, std::uint8_t event,
                                           const BindEnvironment& environment) {
-    if (relation->kind != RelationKind::kView || (relation->instead_of() & event)) return relation;
+    if (relation->kind != RelationKind::kView ||
+        ((relation->instead_of() | relation->replaced_by_rules()) & event))
+        return relation;
+    if (std::ranges::any_of(relation->rules, [&](const RuleDescriptor& rule) {
+            return rule.event == event && rule.instead;
+        }))
+        return not_updatable(*relation, event, "with conditional DO INSTEAD rules");
     const SimpleView simple = TRY(SimpleView::of(*relation, environment));
     if (!simple.obstacle.empty()) return not_updatable(*relation, event, simple.obstacle);
     if (event != TriggerDescriptor::kDelete &&
@@ -88,8 +81,13 @@ Status ViewChange::rewrite() {
     const ScopedValue ctes(binder_.ctes_, {});
     const ScopedValue frames(binder_.with_frames_, {});
     const ScopedValue depth(binder_.view_depth_, binder_.view_depth_ + 1);
-    while (change_.table->kind == RelationKind::kView && !(change_.table->instead_of() & event_))
+    for (;;) {
+        TRY(binder_.rules_->fire(change_, event_, target_ ? &*target_ : nullptr));
+        if (binder_.rules_->is_replaced()) return {};
+        if (change_.table->kind != RelationKind::kView || (change_.table->instead_of() & event_))
+            break;
         TRY(descend());
+    }
     TRY(binder_.complete_change(change_, target_ ? &*target_ : nullptr,
                                 conflict_ ? &*conflict_ : nullptr));
     return target_ && change_.table->kind == RelationKind::kView ? read_for_triggers() : Status();
@@ -243,19 +241,7 @@ Status ViewChange::replace_row(const std::vector<ScanColumn>& from,
 
 /// Triggers get the rows that the view's query has.
 Status ViewChange::read_for_triggers() {
-    const Privileges needed = binder_.access(change_.table->oid, binder_.check_as_).needed;
-    Scope scope;
-    auto rows = std::make_unique<LogicalProject>();
-    rows->children.push_back(TRY(binder_.bind_view(change_.table, {}, scope)));
-    binder_.access(change_.table->oid, binder_.check_as_).needed = needed;
-    for (const ScanColumn& column : target_->scan->columns) {
-        rows->items.push_back(
-            {{column.id, column.name, column.type},
-             column.number == kRowKeyColumn
-                 ? make_constant(Value::null(column.type))
-                 : scope.visible[static_cast<std::size_t>(column.number) - 1].expr->clone()});
-    }
-    place_of_scan() = std::move(rows);
+    place_of_scan() = TRY(binder_.rules_->read_whole(*target_->scan));
     return {};
 }
 

@@ -1,0 +1,43 @@
+#include "executor/operators/operators.h"
+
+namespace aerolith {
+namespace {
+
+class CommandsOperator final : public Operator {
+  public:
+    CommandsOperator(const PhysicalCommands& node, ExecContext& context)
+        : node_(node), context_(context) {}
+
+    Status run(PushTarget& target) override {
+        struct Discard final : RowSink {
+            Result<bool> push(Chunk&) override { return true; }
+        } discard;
+        std::uint64_t affected = context_.rows_affected;
+        for (std::size_t i = 0; i < node_.children.size(); ++i) {
+            if (i > 0) {
+                TRY(settle_foreign_keys(context_));
+                context_.snapshot.visible_before =
+                    context_.transaction.advance_command().visible_before;
+            }
+            context_.rows_affected = 0;
+            // Operators take their snapshot when they are made.
+            TRY(make_operator_tree(node_.child(i), context_)
+                    ->run(i == node_.returning ? target : discard));
+            if (i == node_.counted) affected += context_.rows_affected;
+        }
+        context_.rows_affected = affected;
+        return {};
+    }
+
+  private:
+    const PhysicalCommands& node_;
+    ExecContext& context_;
+};
+
+}  // namespace
+
+OperatorPtr make_commands(const PhysicalCommands& node, ExecContext& context) {
+    return std::make_unique<CommandsOperator>(node, context);
+}
+
+}  // namespace aerolith

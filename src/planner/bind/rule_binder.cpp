@@ -1,0 +1,361 @@
+#include "planner/bind/rule_binder.h"
+
+#include "common/scoped_value.h"
+#include "functions/text/text_functions.h"
+#include "parser/ast/notify.h"
+#include "planner/bind/family_binder.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+using Event = TriggerDescriptor;
+
+std::string_view command_of(ast::StatementKind kind) {
+    return kind == ast::StatementKind::kInsert   ? "INSERT"
+           : kind == ast::StatementKind::kUpdate ? "UPDATE"
+                                                 : "DELETE";
+}
+
+LogicalPtr filtered(LogicalPtr rows, ExprPtr condition) {
+    auto filter = std::make_unique<LogicalFilter>();
+    split_conjunction(std::move(condition), filter->conditions);
+    filter->children.push_back(std::move(rows));
+    return filter;
+}
+
+/// Puts the values of `items` in the places of their columns.
+void substitute(LogicalOp& plan, const std::vector<ProjectItem>& items) {
+    for_each_column(plan, [&](ExprPtr& read) {
+        for (const ProjectItem& item : items) {
+            if (item.column.id != read->column()) continue;
+            read = item.expr->clone();
+            return;
+        }
+    });
+}
+
+/// Why a statement that the rule is for cannot stand in WITH; empty: it can.
+std::string_view obstacle_of(const RuleDescriptor& rule) {
+    if (!rule.instead) return "DO ALSO";
+    if (!rule.replaces()) return "conditional DO INSTEAD";
+    if (rule.actions_sql.empty()) return "DO INSTEAD NOTHING";
+    return rule.actions_sql.size() > 1 ? "multi-statement DO INSTEAD" : "";
+}
+
+Status check_returning(const std::vector<ResultField>& fields, const std::vector<ScanColumn>& row) {
+    if (fields.size() != row.size())
+        return error(SqlState::kInvalidObjectDefinition, "RETURNING list has too {} entries",
+                     fields.size() > row.size() ? "many" : "few");
+    for (std::size_t i = 0; i < row.size(); ++i)
+        if (fields[i].type.oid != row[i].type.oid)
+            return error(SqlState::kInvalidObjectDefinition,
+                         "RETURNING list's entry {} has different type from column \"{}\"", i + 1,
+                         row[i].name)
+                .detail(fmt::format("RETURNING list entry has type {}, but column has type {}.",
+                                    format_type({fields[i].type.oid}),
+                                    format_type({row[i].type.oid})));
+    return {};
+}
+
+}  // namespace
+
+RuleBinder::RuleBinder(Binder& binder, const ast::Statement& statement)
+    : binder_(binder), statement_(statement), is_in_with_(!binder.with_frames_.empty()) {
+    const Rows* firing = binder.rules_ ? binder.rules_->firing_ : nullptr;
+    if (firing && firing->action == &statement) outer_ = firing;
+}
+
+LogicalPtr RuleBinder::for_outer_rows(LogicalPtr plan) const {
+    return outer_ ? binder_.join_pair(JoinKind::kInner, outer_->plan->clone(), std::move(plan))
+                  : std::move(plan);
+}
+
+LogicalPtr RuleBinder::beside_outer_rows(LogicalPtr target) const {
+    return outer_ ? binder_.join_pair(JoinKind::kInner, std::move(target), outer_->plan->clone())
+                  : std::move(target);
+}
+
+Result<LogicalPtr> RuleBinder::read_whole(const LogicalScan& scan) {
+    const RelationPtr table = binder_.environment_.catalog.relation(scan.table->oid);
+    const Privileges needed = binder_.access(table->oid, binder_.check_as_).needed;
+    Scope scope;
+    auto rows = std::make_unique<LogicalProject>();
+    rows->children.push_back(TRY(table->has_rows()
+                                     ? FamilyBinder(binder_).scan(table, scan.alias, scope)
+                                     : binder_.bind_view(table, {}, scope)));
+    binder_.access(table->oid, binder_.check_as_).needed = needed;
+    const ScopeTable& read = scope.tables.front();
+    for (const ScanColumn& column : scan.columns) {
+        ExprPtr value = make_constant(Value::null(column.type));
+        if (column.number > 0)
+            value = make_column(
+                std::ranges::find(read.columns, column.name, &ScopeColumn::name)->id, column.type);
+        else if (column.number < 0 && read.family)
+            value = make_column(
+                std::ranges::find(read.family->columns, column.name, &ScanColumn::name)->id,
+                column.type);
+        rows->items.push_back({{column.id, column.name, column.type}, std::move(value)});
+    }
+    return LogicalPtr(std::move(rows));
+}
+
+Result<LogicalPtr> RuleBinder::source_of(const LogicalModify& change, const ScopeTable* target) {
+    if (target) TRY(binder_.hide_rows(*target, 'r'));
+    LogicalPtr source = change.child().clone();
+    const bool has_children =
+        !change.only && !binder_.environment_.catalog.children(change.table->oid).empty();
+    if (!target || (change.table->has_rows() && !has_children)) return source;
+    LogicalPtr* place = &source;
+    while ((*place)->kind != LogicalKind::kScan) place = &(*place)->children.front();
+    *place = TRY(read_whole(*target->scan));
+    return source;
+}
+
+Scope& RuleBinder::describe_rows(const LogicalModify& change, std::uint8_t event,
+                                 const ScopeTable* target, std::vector<ProjectItem>& values) {
+    Scope& scope = *binder_.scopes_.emplace_back(std::make_unique<Scope>());
+    const auto add = [&](std::string alias, const std::vector<AssignmentTarget>& given) {
+        ScopeTable& table = scope.tables.emplace_back();
+        table.alias = std::move(alias);
+        table.row_type = change.table->row_type;
+        for (const ColumnDescriptor& column : change.table->columns) {
+            if (column.dropped) continue;
+            const auto assigned =
+                std::ranges::find(given, column.number, &AssignmentTarget::number);
+            values.push_back(
+                {binder_.new_output(column.name, column.type),
+                 assigned != given.end() ? assigned->expr->clone()
+                 : target ? make_column(std::ranges::find(target->scan->columns, column.number,
+                                                          &ScanColumn::number)
+                                            ->id,
+                                        column.type)
+                          : make_constant(Value::null(column.type))});
+            table.columns.push_back(
+                {column.name, values.back().column.id, column.type, scope.tables.size() - 1});
+            if (binder_.named_)
+                binder_.remember_source(values.back().column.id, change.table->oid, column.number);
+        }
+    };
+    if (event != Event::kInsert) add("old", {});
+    if (event != Event::kDelete)
+        add("new", change.kind == LogicalKind::kUpdate
+                       ? static_cast<const LogicalUpdate&>(change).assignments
+                       : static_cast<const LogicalInsert&>(change).values);
+    return scope;
+}
+
+Result<ExprPtr> RuleBinder::bind_condition(const RuleDescriptor& rule, const Scope& rows) {
+    Scope& scope = *binder_.scopes_.emplace_back(std::make_unique<Scope>());
+    scope.tables = rows.tables;
+    for (const ScopeTable& table : rows.tables)
+        for (const ScopeColumn& column : table.columns)
+            scope.visible.push_back({column.name, make_column(column.id, column.type)});
+    const auto syntax = TRY(Parser().parse_expression(rule.condition_sql));
+    return binder_.coercer_.coerce_to_boolean(
+        TRY(binder_.bind_expr(*syntax, scope, ExprPlace::kWhere)), "WHERE");
+}
+
+Result<BoundStatement> RuleBinder::bind_action(const ast::Statement& action, Rows& rows) {
+    rows.action = &action;
+    const ScopedValue<const Rows*> firing(firing_, &rows);
+    const ScopedValue<const ast::WithClause*> top(binder_.top_with_, nullptr);
+    BoundStatement bound;
+    if (const auto* select = action.try_as<ast::SelectStatement>()) {
+        bound.plan = binder_.join_pair(JoinKind::kInner, rows.plan->clone(),
+                                       TRY(binder_.bind_select(*select, rows.scope, true)).plan);
+    } else if (const auto* notify = action.try_as<ast::NotifyStatement>()) {
+        std::vector<ExprPtr> arguments;
+        for (std::string_view text : {notify->channel, notify->payload})
+            arguments.push_back(make_constant(Value::text(text)));
+        auto once = std::make_unique<LogicalProject>();
+        ExprPtr call = TRY(binder_.call_builtin("pg_notify", std::move(arguments), -1));
+        once->items.push_back({binder_.new_output("pg_notify", call->type), std::move(call)});
+        once->children.push_back(std::make_unique<LogicalEmpty>());
+        bound.plan = std::move(once);
+    } else {
+        return binder_.bind_change(action);
+    }
+    return bound;
+}
+
+Result<LogicalPtr> RuleBinder::return_from(BoundStatement action, const LogicalModify& change,
+                                           const ScopeTable* target) {
+    std::vector<ScanColumn> row =
+        change.kind == LogicalKind::kDelete ? target->scan->columns : change.row;
+    std::erase_if(row, [](const ScanColumn& column) { return column.number <= 0; });
+    TRY(check_returning(action.fields, row));
+    std::vector<ProjectItem> returned;
+    for (std::size_t i = 0; i < row.size(); ++i)
+        returned.push_back({{row[i].id}, make_column(action.fields[i].id, action.fields[i].type)});
+    auto result = std::make_unique<LogicalProject>();
+    for (const ProjectItem& item : change.returning.items)
+        result->items.push_back({item.column, item.expr->clone()});
+    substitute(*result, returned);
+    for (ColumnId id : free_columns(*result))
+        if (std::ranges::count(action.fields, id, &ResultField::id) == 0)
+            return not_supported(
+                "RETURNING of other columns than the relation's own through a rule");
+    result->children.push_back(std::move(action.plan));
+    return LogicalPtr(std::move(result));
+}
+
+Status RuleBinder::fire_rule(const RuleDescriptor& rule, LogicalModify& change,
+                             const ScopeTable* target) {
+    for (const Rows* around = outer_; around; around = around->outer)
+        if (around->rule->oid == rule.oid)
+            return error(SqlState::kInvalidObjectDefinition,
+                         "infinite recursion detected in rules for relation \"{}\"",
+                         change.table->name);
+    auto values = std::make_unique<LogicalProject>();
+    const Scope& scope = describe_rows(change, rule.event, target, values->items);
+    values->children.push_back(TRY(source_of(change, target)));
+    const ScopedValue as_owner(binder_.check_as_, change.table->owner);
+    const ScopedValue<Variables*> unseen(binder_.environment_.variables, nullptr);
+    ExprPtr condition = rule.condition_sql.empty() ? nullptr : TRY(bind_condition(rule, scope));
+    if (condition && rule.instead) {
+        LogicalFilter own;
+        own.conditions.push_back(condition->clone());
+        substitute(own, values->items);
+        taken_over_.push_back(std::move(own.conditions[0]));
+    }
+    Rows rows{&scope, std::move(values), &rule, nullptr, outer_};
+    if (condition) rows.plan = filtered(std::move(rows.plan), std::move(condition));
+    if (obstacle_.empty()) obstacle_ = obstacle_of(rule);
+    for (std::size_t i = 0; collects_ && i < rule.actions_sql.size(); ++i) {
+        const RawStatement action = TRY(Parser().parse(rule.actions_sql[i])).front();
+        BoundStatement bound = TRY(bind_action(*action.statement, rows));
+        if (obstacle_.empty() && (action.kind == ast::StatementKind::kSelect ||
+                                  action.kind == ast::StatementKind::kNotify))
+            obstacle_ = action.kind == ast::StatementKind::kSelect ? "DO INSTEAD SELECT"
+                                                                   : "DO INSTEAD NOTIFY";
+        const bool returns = rule.replaces() && bound.returns_rows && change.returning.present;
+        actions_.push_back(
+            {returns ? TRY(return_from(std::move(bound), change, target)) : std::move(bound.plan),
+             rule.instead && action.kind == statement_.kind, returns});
+    }
+    return {};
+}
+
+Status RuleBinder::fire(LogicalModify& change, std::uint8_t event, const ScopeTable* target) {
+    const RelationPtr table = change.table;
+    if (table->rules.empty()) return {};
+    const bool is_replica =
+        TRY(binder_.environment_.eval.setting("session_replication_role", true)) == "replica";
+    const bool resolves = !target && static_cast<const LogicalInsert&>(change).conflict.action !=
+                                         ConflictClause::Action::kNone;
+    for (const RuleDescriptor& rule : table->rules) {
+        if (table->has_rows() && rule.enabled != 'A' && rule.enabled != (is_replica ? 'R' : 'O'))
+            continue;
+        if (resolves && rule.event != Event::kDelete)
+            return Error(SqlState::kFeatureNotSupported,
+                         "INSERT with ON CONFLICT clause cannot be used with table that has INSERT "
+                         "or UPDATE rules");
+        if (rule.event != event) continue;
+        TRY(fire_rule(rule, change, target));
+        has_fired_ = true;
+        is_replaced_ |= rule.replaces();
+    }
+    if (change.returning.present && (is_replaced_ || !taken_over_.empty()) &&
+        std::ranges::none_of(actions_, &Action::returns))
+        return error(SqlState::kFeatureNotSupported,
+                     "cannot perform {} RETURNING on relation \"{}\"", command_of(statement_.kind),
+                     table->name)
+            .hint(fmt::format(
+                "You need an unconditional ON {} DO INSTEAD rule with a RETURNING clause.",
+                command_of(statement_.kind)));
+    if (is_replaced_) binder_.note_written(change);
+    for (ExprPtr& condition : std::exchange(taken_over_, {})) {
+        ExprPtr is_left = make_expr(ExprKind::kBooleanTest, {type_oid::kBool}, {});
+        is_left->payload = BooleanTestKind::kNotTrue;
+        is_left->children.push_back(std::move(condition));
+        change.children[0] = filtered(std::move(change.children[0]), std::move(is_left));
+    }
+    return {};
+}
+
+Result<BoundStatement> RuleBinder::finish(BoundStatement bound, bool has_with) {
+    if (!has_fired_) return bound;
+    if (is_in_with_ && (!obstacle_.empty() || actions_.size() > 1))
+        return error(SqlState::kFeatureNotSupported,
+                     "{} rules are not supported for data-modifying statements in WITH",
+                     obstacle_.empty() ? "multi-statement DO INSTEAD" : obstacle_);
+    if (!is_replaced_) {
+        for (Action& action : actions_) action.is_counted = false;
+        // Actions of an INSERT see its rows; those of the others find the rows as they were.
+        actions_.insert(
+            statement_.kind == ast::StatementKind::kInsert ? actions_.begin() : actions_.end(),
+            {std::move(bound.plan), true, bound.returns_rows});
+    }
+    if (has_with && actions_.size() > 1)
+        return Error(
+            SqlState::kFeatureNotSupported,
+            "WITH cannot be used in a query that is rewritten by rules into multiple queries");
+    auto commands = std::make_unique<LogicalCommands>();
+    for (Action& action : actions_) {
+        if (action.is_counted) commands->counted = commands->children.size();
+        if (action.returns) commands->returning = commands->children.size();
+        commands->children.push_back(std::move(action.plan));
+    }
+    bound.plan = std::move(commands);
+    return bound;
+}
+
+Result<RuleDescriptor> RuleBinder::complete(RuleDescriptor rule, const RelationPtr& table,
+                                            BindEnvironment environment) {
+    environment.variables = nullptr;
+    environment.ignores_policies = true;
+    ParameterTypes parameters({}, false);
+    Binder binder(environment, parameters);
+    std::vector<Binder::Named> named;
+    binder.named_ = &named;
+    const ast::NotifyStatement none{};
+    RuleBinder self(binder, none);
+    binder.rules_ = &self;
+    LogicalInsert change;
+    change.table = table;
+    auto values = std::make_unique<LogicalProject>();
+    values->children.push_back(std::make_unique<LogicalEmpty>());
+    const Scope& scope = self.describe_rows(change, rule.event, nullptr, values->items);
+    Rows rows{&scope, std::move(values), &rule};
+    std::set<ObjectUse> uses;
+    const auto qualify = [&](std::string& sql) {
+        std::map<int, Oid, std::greater<>> schemas;
+        for (const Binder::Named& name : std::exchange(named, {})) {
+            uses.insert({name.object, 0});
+            if (name.location >= 0) schemas[name.location] = name.schema;
+        }
+        for (const auto& [location, schema] : schemas)
+            sql.insert(static_cast<std::size_t>(location),
+                       quoted_name(environment.catalog.schema(schema)->name) + ".");
+    };
+    if (!rule.condition_sql.empty()) TRY(self.bind_condition(rule, scope));
+    qualify(rule.condition_sql);
+    for (std::string& sql : rule.actions_sql) {
+        const RawStatement action = TRY(Parser().parse(sql)).front();
+        const BoundStatement bound = TRY(self.bind_action(*action.statement, rows));
+        qualify(sql);
+        if (action.kind == ast::StatementKind::kNotify && !rule.condition_sql.empty())
+            return Error(SqlState::kInvalidObjectDefinition,
+                         "rules with WHERE conditions can only have SELECT, INSERT, UPDATE, or "
+                         "DELETE actions");
+        if (!bound.returns_rows) continue;
+        if (!rule.replaces())
+            return error(SqlState::kFeatureNotSupported,
+                         "RETURNING lists are not supported in {} rules",
+                         rule.instead ? "conditional" : "non-INSTEAD");
+        TRY(check_returning(bound.fields, binder.row_columns(*table)));
+    }
+    for (const RelationAccess& access : binder.accesses_) {
+        if (access.role != kInvalidOid) continue;
+        if (access.relation != table->oid || access.needed != 0) uses.insert({access.relation, 0});
+        for (const auto* columns : {&access.selected, &access.inserted, &access.updated})
+            for (std::int16_t column : *columns) uses.insert({access.relation, column});
+    }
+    std::erase_if(
+        uses, [](const ObjectUse& use) { return use.relation < kFirstUserOid || use.column < 0; });
+    rule.depends_on.assign(uses.begin(), uses.end());
+    return rule;
+}
+
+}  // namespace aerolith
