@@ -36,7 +36,7 @@ constexpr std::uint8_t kOperatorsFormat = 14;
 constexpr std::uint8_t kInheritanceFormat = 15;
 /// Before it roles had no settings, and there was no hstore.
 constexpr std::uint8_t kRoleSettingsFormat = 16;
-/// Before it there were no partitions or rules.
+/// Before it there were no partitions, rules or collations.
 constexpr std::uint8_t kPartitionsFormat = 17;
 
 /// One list of fields serves both directions: `fields(archive, descriptor)` visits them in stored
@@ -200,6 +200,7 @@ void fields(A& a, D& d) {
     a.since(kDetailsFormat, d.statistics_target), a.since(kDetailsFormat, d.storage),
         a.since(kDetailsFormat, d.compression);
     a.since(kInheritanceFormat, d.is_local);
+    a.since(kPartitionsFormat, d.collation);
 }
 
 template <class A, class D>
@@ -207,6 +208,7 @@ requires std::is_same_v<std::remove_const_t<D>, IndexColumn>
 void fields(A& a, D& d) {
     a(d.number), a(d.expression_sql), a(d.type), a(d.descending), a(d.nulls_first);
     a.since(kInvertedFormat, d.operator_class);
+    a.since(kPartitionsFormat, d.collation);
 }
 
 template <class A, class D>
@@ -437,7 +439,16 @@ bool has_details(const RelationDescriptor& relation) {
                       column.compression != 0;
            });
 }
+bool has_collations(const auto& columns) {
+    return std::ranges::any_of(columns,
+                               [](const auto& column) { return !column.collation.empty(); });
+}
 std::uint8_t format_of(const RelationDescriptor& relation) {
+    if (has_collations(relation.columns) ||
+        std::ranges::any_of(relation.indexes, [](const IndexDescriptor& index) {
+            return has_collations(index.columns);
+        }))
+        return kPartitionsFormat;
     if (relation.partition_key || relation.partition_bound || !relation.rules.empty())
         return kPartitionsFormat;
     if (!relation.parents.empty() || relation.server != kInvalidOid) return kInheritanceFormat;

@@ -121,6 +121,7 @@ struct ColumnDescriptor {
     char storage = 0;                     // pg_attribute.attstorage; 0: its type's
     char compression = 0;                 // pg_attribute.attcompression
     bool is_local = true;                 // false: the table has it only because a parent has
+    std::string collation = {};           // see types/text/collation.h; empty: its type's
 };
 
 struct IndexColumn {
@@ -130,6 +131,7 @@ struct IndexColumn {
     bool descending = false;
     bool nulls_first = false;
     std::string operator_class;  // of an inverted index; empty: the type's default
+    std::string collation = {};  // as written: entries are in the order of their bytes anyway
 };
 
 struct IndexDescriptor {

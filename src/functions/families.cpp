@@ -71,6 +71,7 @@ Families all_families() {
         cluster_functions(),
         text_functions(),
         like_functions(),
+        collation_functions(),
         quote_functions(),
         concat_functions(),
         full_text_vector_functions(),

@@ -152,7 +152,7 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     for (std::size_t i = 0; i < bound.fields.size(); ++i) {
         const ResultField& field = bound.fields[i];
         const std::string name(i < into.columns.size() ? into.columns[i].name : field.name);
-        TRY(builder.place_column({0, name, field.type}));
+        TRY(builder.place_column({0, name, field.type}))->collation = field.collation;
     }
     if (statement.materialized_view)
         TRY(become_materialized_view(table, statement, bound, context));

@@ -55,7 +55,10 @@ Result<std::vector<RelationPtr>> lock_descendants(Oid table, RelationLockMode mo
 
 Status check_same_type(const ColumnDescriptor& first, const ColumnDescriptor& second,
                        std::string_view which) {
-    if (first.type == second.type) return {};
+    if (first.type == second.type && first.collation == second.collation) return {};
+    if (first.type == second.type)
+        return error(SqlState::kCollationMismatch, "{} \"{}\" has a collation conflict", which,
+                     first.name);
     return error(SqlState::kDatatypeMismatch, "{} \"{}\" has a type conflict", which, first.name)
         .detail(fmt::format("{} versus {}", format_type(first.type), format_type(second.type)));
 }
@@ -64,6 +67,7 @@ Result<ColumnDescriptor> inherited_column(const ColumnDescriptor& column,
                                           StatementContext& context) {
     ColumnDescriptor copy{0, column.name, column.type, column.not_null};
     copy.is_local = false;
+    copy.collation = column.collation;
     copy.storage = column.storage;
     copy.compression = column.compression;
     if (column.identity || column.default_sql.empty()) return copy;
@@ -98,6 +102,10 @@ Status check_fits(const RelationDescriptor& child, const RelationDescriptor& par
         const ColumnDescriptor* own = child.find_column(column.name);
         if (!own) return error(kMismatch, "child table is missing column \"{}\"", column.name);
         if (own->type != column.type) return has_other_type(child, column);
+        if (own->collation != column.collation)
+            return error(SqlState::kCollationMismatch,
+                         "child table \"{}\" has different collation for column \"{}\"", child.name,
+                         own->name);
         if (column.not_null && !own->not_null)
             return error(kMismatch, "column \"{}\" in child table must be marked NOT NULL",
                          own->name);
@@ -182,6 +190,7 @@ Status NewChild::add_columns(const RelationDescriptor& parent) {
         if (table_.columns.size() >= kMaxColumns) return too_many_columns();
         table_.columns.push_back({table_.next_column++, column.name, column.type});
         table_.columns.back().is_local = false;
+        table_.columns.back().collation = column.collation;
     }
     return {};
 }

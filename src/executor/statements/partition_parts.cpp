@@ -5,6 +5,7 @@
 #include "executor/statements/required_version.h"
 #include "executor/statements/table_builder.h"
 #include "executor/statements/table_like.h"
+#include "types/text/collation.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -147,7 +148,13 @@ Status set_partition_key(RelationDescriptor& table, const ast::PartitionBy& synt
                          format_type({type}), key.strategy == 'h' ? "hash" : "btree");
     }
     for (const ColumnDescriptor& column : table.columns) {
-        if (!column.generated || !TRY(is_in_partition_key(table, column.number, context))) continue;
+        const bool has_language = key.strategy == 'r' && !column.collation.empty() &&
+                                  !find_collation(column.collation)->locale.empty();
+        if (!(column.generated || has_language) ||
+            !TRY(is_in_partition_key(table, column.number, context)))
+            continue;
+        if (has_language)
+            return not_supported("partitioning by ranges in the collation of a language");
         return Error(SqlState::kInvalidObjectDefinition,
                      "cannot use generated column in partition key")
             .detail(fmt::format("Column \"{}\" is a generated column.", column.name));

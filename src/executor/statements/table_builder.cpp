@@ -5,8 +5,10 @@
 #include "executor/statements/authorize.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/parents.h"
+#include "executor/statements/required_version.h"
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/stored_expressions.h"
+#include "planner/bind/collations.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -64,6 +66,15 @@ std::vector<std::string> TableBuilder::own_names() const {
     return names;
 }
 
+Result<std::string> stored_collation(const ast::ObjectName& name, Type type,
+                                     StatementContext& context) {
+    if (name.empty()) return std::string();
+    const Collation& collation = *TRY(collation_named(name, type, name.location));
+    if (collation.provider == 'd') return std::string();
+    TRY(require_version(kCollationsVersion, "collations", context));
+    return collation.name;
+}
+
 Error too_many_columns() {
     return error(SqlState::kTooManyColumns, "tables can have at most {} columns", kMaxColumns);
 }
@@ -116,11 +127,7 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
         return error(SqlState::kInvalidTableDefinition, "column \"{}\" has pseudo-type {}",
                      column.name, format_type(column.type));
     }
-    if (!syntax.collation.empty()) {
-        std::string_view collation = syntax.collation.base();
-        if (collation != "C" && collation != "POSIX" && collation != "default")
-            return not_supported("a column's collation other than C", syntax.location);
-    }
+    column.collation = TRY(stored_collation(syntax.collation, column.type, context_));
     ColumnDescriptor& current = *TRY(place_column(std::move(column)));
     if (serial != kInvalidOid) {
         SequenceDescriptor options = TRY(sequence_options({}, nullptr, {serial}, context_));

@@ -41,6 +41,7 @@ Status TableLike::add_columns(TableBuilder& builder) {
         ColumnDescriptor& copy =
             *TRY(builder.place_column({0, column.name, column.type, column.not_null}));
         numbers_[column.number] = copy.number;
+        copy.collation = column.collation;
         if (includes(ast::kLikeComments)) copy.comment = column.comment;
         if (includes(ast::kLikeStorage)) copy.storage = column.storage;
         if (includes(ast::kLikeCompression)) copy.compression = column.compression;

@@ -390,6 +390,7 @@ class TreeBuilder {
 
     // policies.cpp
     const ast::Statement* create_policy(Cursor c);
+    void refuse_language(const ast::ObjectName& collation);
     const ast::Statement* create_rule(Cursor c);
     const ast::Statement* alter_rule(Cursor c);
     const ast::Statement* alter_policy(Cursor c);

@@ -29,12 +29,21 @@ const ast::Statement* TreeBuilder::create_type(Cursor c) {
     return type;
 }
 
+/// Types of one's own order texts by their bytes.
+void TreeBuilder::refuse_language(const ast::ObjectName& collation) {
+    for (std::string_view by_bytes : {"", "default", "C", "POSIX", "ucs_basic"})
+        if (collation.base() == by_bytes) return;
+    refuse(not_supported("the collation of a language in a domain or composite type",
+                         collation.location));
+}
+
 ast::ColumnDefinition TreeBuilder::type_attribute(Cursor c) {
     ast::ColumnDefinition attribute;
     attribute.location = place(c.token());
     attribute.name = ident(c);
     attribute.type = type_name(c.enter());
     if (c.accept(sql::K_COLLATE)) attribute.collation = object_name(c.enter());
+    refuse_language(attribute.collation);
     return attribute;
 }
 
@@ -48,6 +57,7 @@ const ast::Statement* TreeBuilder::create_domain(Cursor c) {
     std::vector<ast::Constraint> constraints;
     while (!c.done()) column_constraint(c.enter(), domain->definition, constraints);
     domain->definition.constraints = list(constraints);
+    refuse_language(domain->definition.collation);
     return domain;
 }
 
@@ -96,7 +106,8 @@ ast::AlterTypeAction TreeBuilder::type_action(Cursor& c) {
         action.text2 = label();
         return action;
     }
-    if (!c.accept(sql::K_RENAME)) refuse(not_supported("ALTER TYPE ... SET (...)", action.location));
+    if (!c.accept(sql::K_RENAME))
+        refuse(not_supported("ALTER TYPE ... SET (...)", action.location));
     if (c.accept(sql::K_VALUE)) {
         action.kind = Kind::kRenameValue;
         action.text = label();

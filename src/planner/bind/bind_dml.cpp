@@ -3,6 +3,7 @@
 #include "functions/json/query_options.h"
 #include "functions/misc/next_identity.h"
 #include "functions/registry.h"
+#include "planner/bind/collations.h"
 #include "planner/bind/column_names.h"
 #include "planner/bind/family_binder.h"
 #include "planner/bind/rule_binder.h"
@@ -77,6 +78,12 @@ Result<ExprPtr> Binder::bind_table_expression(const ast::Expr& syntax,
         }
         scope.tables.push_back(std::move(entry));
     }
+    Collations collations;
+    if (table) {
+        collations.learn(*table, row);
+        for (const ColumnDescriptor& column : table->columns)
+            has_collations_ |= !column.collation.empty();
+    }
     // What the catalog stores knows nothing of the function that runs the statement.
     const bool sees_variables = place == ExprPlace::kParameterValue || place == ExprPlace::kOther ||
                                 place == ExprPlace::kTriggerWhen;
@@ -85,6 +92,7 @@ Result<ExprPtr> Binder::bind_table_expression(const ast::Expr& syntax,
     Result<ExprPtr> result = bind_expr(syntax, scope, place);
     environment_.variables = variables;
     ExprPtr bound = TRY(std::move(result));
+    if (has_collations_ && !recording_) TRY(collations.apply(bound));
     if (place == ExprPlace::kCheck) return coercer_.coerce_to_boolean(std::move(bound), "CHECK");
     if (place == ExprPlace::kTriggerWhen)
         return coercer_.coerce_to_boolean(std::move(bound), "WHEN");

@@ -1,6 +1,7 @@
 #include "functions/registry.h"
 #include "parser/ast/expressions.h"
 #include "planner/bind/binder.h"
+#include "planner/bind/collations.h"
 #include "planner/bind/json/json_binder.h"
 #include "planner/bind/resolve.h"
 #include "runtime/stack_depth.h"
@@ -122,19 +123,12 @@ Result<ExprPtr> Binder::bind_expr(const ast::Expr& expr, const Scope& scope, Exp
             const auto& collate = expr.as<ast::CollateExpr>();
             ExprPtr operand =
                 TRY(coercer_.resolve_unknown(TRY(bind_expr(*collate.operand, scope, place))));
-            if (type_info(operand->type.oid).collation == kInvalidOid) {
-                return error(SqlState::kDatatypeMismatch, "collations are not supported by type {}",
-                             format_type({operand->type.oid}))
-                    .at(expr.location);
-            }
-            std::string_view name = collate.collation.base();
-            if (name != "C" && name != "POSIX" && name != "default" && name != "ucs_basic") {
-                return error(SqlState::kUndefinedObject,
-                             "collation \"{}\" for encoding \"UTF8\" does not exist", name)
-                    .at(expr.location);
-            }
-            if (recording_) return record_collation(std::move(operand), name);
-            return operand;
+            const Collation& collation =
+                *TRY(collation_named(collate.collation, operand->type, expr.location));
+            if (recording_) return record_collation(std::move(operand), collation.name);
+            has_collations_ |= !collation.locale.empty();
+            return has_collations_ ? with_collation(std::move(operand), collation)
+                                   : std::move(operand);
         }
         case ast::ExprKind::kJsonQuery:
             return JsonBinder(*this, scope, place).bind(expr.as<ast::JsonQuery>());

@@ -1,6 +1,7 @@
 #include "planner/bind/binder.h"
 
 #include "catalog/authority.h"
+#include "planner/bind/collations.h"
 #include "planner/bind/settings_update.h"
 #include "types/type_info.h"
 
@@ -32,6 +33,11 @@ Result<BoundStatement> Binder::bind(const ast::Statement& statement) {
         default:
             bound = TRY(bind_change(statement));
     }
+    if (has_collations_ && !recording_) {
+        Collations collations;
+        TRY(collations.apply(*bound.plan));
+        for (ResultField& field : bound.fields) field.collation = collations.name_of(field.id);
+    }
     bound.kind = statement.kind;
     bound.tables = tables_;
     bound.accesses = accesses_;
@@ -57,6 +63,8 @@ void Binder::use_table(const RelationPtr& table, TableAccess access) {
         return;
     }
     tables_.push_back({table, access});
+    for (const ColumnDescriptor& column : table->columns)
+        has_collations_ |= !column.collation.empty();
 }
 
 RelationAccess& Binder::access(Oid relation, Oid role) {

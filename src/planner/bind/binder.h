@@ -597,6 +597,7 @@ class Binder {
     void note_name(const ObjectHead& object, bool is_qualified, int location) const {
         if (named_) named_->push_back({object.oid, object.schema, is_qualified ? -1 : location});
     }
+    bool has_collations_ = false;  // somewhere in what was bound: see collations.h
     bool recording_ = false;
     QueryRecord* record_ = nullptr;  // of the query being bound
     std::shared_ptr<const QueryRecord> recorded_;

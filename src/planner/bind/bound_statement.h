@@ -17,6 +17,7 @@ struct ResultField {
     ColumnId id = 0;
     Oid table = kInvalidOid;  // of a plain column reference
     std::int16_t attribute = 0;
+    std::string collation = {};  // empty: its type's
 };
 
 enum class TableAccess : std::uint8_t { kRead, kLockRows, kWrite };

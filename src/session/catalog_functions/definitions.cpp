@@ -56,8 +56,9 @@ std::string operator_class_text(SessionImpl& session, const IndexColumn& column)
 }
 
 std::string index_column_options(SessionImpl& session, const IndexColumn& column) {
-    const std::string text =
-        column.operator_class.empty() ? "" : " " + operator_class_text(session, column);
+    std::string text =
+        column.collation.empty() ? "" : " COLLATE " + quoted(session, column.collation);
+    if (!column.operator_class.empty()) text += " " + operator_class_text(session, column);
     if (column.descending) return text + (column.nulls_first ? " DESC" : " DESC NULLS LAST");
     return text + (column.nulls_first ? " NULLS FIRST" : "");
 }

@@ -109,6 +109,10 @@ Status produce_columns(SystemViewContext& context, const VirtualTable::Emit& emi
                 owner.updatable =
                     is_updatable(*relation, column.number, context.session.bind_environment());
             set_column(row, owner, column.number, column.name, column.type, column.not_null);
+            if (!column.collation.empty())
+                row.set("collation_catalog", owner.database)
+                    .set("collation_schema", "pg_catalog")
+                    .set("collation_name", column.collation);
             if (column.identity)
                 set_identity(row, catalog, oid, column);
             else if (column.generated)

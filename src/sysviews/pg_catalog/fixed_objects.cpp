@@ -5,6 +5,7 @@
 #include "sysviews/acl_text.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
+#include "types/text/collation.h"
 
 namespace aerolith {
 
@@ -40,18 +41,18 @@ Oid extension_of_server(SessionImpl& session) {
 
 Status produce_pg_collation(SystemViewContext&, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_collation", emit);
-    auto common = [&](Oid oid, const char* name, char provider) -> RowBuilder& {
-        row.set("oid", oid)
-            .set("collname", name)
-            .set("collnamespace", kPgCatalogSchema)
-            .set("collowner", kBootstrapRole);
-        return row.set("collprovider", provider)
+    for (const Collation& collation : all_collations()) {
+        row.set("oid", collation.oid).set("collname", collation.name);
+        row.set("collnamespace", kPgCatalogSchema).set("collowner", kBootstrapRole);
+        row.set("collprovider", collation.provider)
             .set("collisdeterministic", true)
             .set("collencoding", -1);
-    };
-    TRY(common(100, "default", 'd').emit());
-    TRY(common(950, "C", 'c').set("collcollate", "C").set("collctype", "C").emit());
-    return common(951, "POSIX", 'c').set("collcollate", "POSIX").set("collctype", "POSIX").emit();
+        if (collation.provider == 'c')
+            row.set("collcollate", collation.name).set("collctype", collation.name);
+        if (collation.provider == 'i') row.set("colliculocale", collation.locale);
+        TRY(row.emit());
+    }
+    return {};
 }
 
 Status produce_pg_language(SystemViewContext& context, const VirtualTable::Emit& emit) {

@@ -5,6 +5,7 @@
 #include "sysviews/facts.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
+#include "types/text/collation.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -43,6 +44,9 @@ Status emit_column(RowBuilder& row, SessionImpl& session, Oid relation,
     row.set("attstattarget", column.statistics_target).set("attislocal", column.is_local);
     if (const RelationPtr table = session.catalog().relation(relation))
         row.set("attinhcount", inherited_count(*table, column, session.catalog()));
+    if (const Collation* collation =
+            column.collation.empty() ? nullptr : find_collation(column.collation))
+        row.set("attcollation", collation->oid);
     if (column.storage) row.set("attstorage", column.storage);
     if (column.compression) row.set("attcompression", column.compression);
     if (column.generated) row.set("attgenerated", column.generated);

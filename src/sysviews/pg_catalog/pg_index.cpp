@@ -4,6 +4,7 @@
 #include "sysviews/fixed_rows.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
+#include "types/text/collation.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -16,7 +17,11 @@ Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
     const Oid method = access_method(index.method);
     for (const IndexColumn& column : index.columns) {
         numbers.push_back(static_cast<Oid>(column.number));
-        collations.push_back(type_info(column.type.oid).collation);
+        const std::string& named = column.collation.empty() && column.number > 0
+                                       ? table.column(column.number).collation
+                                       : column.collation;
+        const Collation* collation = named.empty() ? nullptr : find_collation(named);
+        collations.push_back(collation ? collation->oid : type_info(column.type.oid).collation);
         classes.push_back(
             kind_of(index) == IndexKind::kInverted ? TRY(operator_class_of(column))->oid
             : column.operator_class.empty()        ? default_operator_class(method, column.type.oid)

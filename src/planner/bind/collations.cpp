@@ -1,0 +1,230 @@
+#include "planner/bind/collations.h"
+
+#include "functions/registry.h"
+#include "functions/text/collation_list.h"
+#include "types/own/own_types.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+bool is_text(Type type) {
+    const Oid oid = base_type(type).oid;
+    return oid == type_oid::kText || oid == type_oid::kVarchar || oid == type_oid::kBpchar;
+}
+
+/// Of the value's own type, so that what takes the one takes the other.
+ExprPtr call(Oid function, ExprPtr value, const Collation* collation) {
+    ExprPtr made = make_expr(ExprKind::kFunction, value->type, {}, value->location);
+    made->payload = FunctionCall{Registry::instance().scalar(function)};
+    made->children.push_back(std::move(value));
+    if (collation) made->children.push_back(make_constant(Value::text(collation->name)));
+    return made;
+}
+
+bool calls(const Expr& expr, Oid function) {
+    return expr.kind == ExprKind::kFunction && expr.call().function->spec->oid == function;
+}
+
+bool asks_order(const Expr& expr) {
+    using enum OperatorSpec::Kind;
+    const OperatorSpec* op = expr.kind == ExprKind::kFunction ? expr.call().op : nullptr;
+    return op && !op->name.starts_with('~') &&
+           std::ranges::count(std::array{kLess, kLessEqual, kGreater, kGreaterEqual}, op->kind) > 0;
+}
+
+bool is_min_or_max(const Expr& expr) {
+    const AggregateFunction* function =
+        expr.kind == ExprKind::kAggregate ? expr.get<AggregateCall>().function
+        : expr.kind == ExprKind::kWindow  ? expr.get<WindowCall>().aggregate
+                                          : nullptr;
+    return function && expr.children.size() == 1 &&
+           (function->signature.name == "min" || function->signature.name == "max");
+}
+
+template <class Op>
+Op& as(LogicalOp& op) {
+    return static_cast<Op&>(op);
+}
+
+}  // namespace
+
+Result<const Collation*> collation_named(const ast::ObjectName& name, Type type, int location) {
+    if (type_info(type.oid).collation == kInvalidOid)
+        return error(SqlState::kDatatypeMismatch, "collations are not supported by type {}",
+                     format_type({type.oid}))
+            .at(location);
+    const Collation* collation = find_collation(name.base());
+    if (!collation)
+        return error(SqlState::kUndefinedObject,
+                     "collation \"{}\" for encoding \"UTF8\" does not exist", name.base())
+            .at(location);
+    if (collation->locale.empty() || is_text(type)) return collation;
+    return not_supported(
+        fmt::format("the collation of a language for type {}", format_type({type.oid})), location);
+}
+
+ExprPtr with_collation(ExprPtr value, const Collation& collation) {
+    return call(collation_function::kMark, std::move(value), &collation);
+}
+
+void Collations::learn(const RelationDescriptor& table, const std::vector<ScanColumn>& columns) {
+    for (const ScanColumn& column : columns)
+        if (const ColumnDescriptor* stored = table.find_column(column.name);
+            stored && !stored->collation.empty())
+            columns_[column.id] = {find_collation(stored->collation)};
+}
+
+std::string Collations::name_of(ColumnId column) const {
+    const auto found = columns_.find(column);
+    const Collation* collation = found == columns_.end() ? nullptr : found->second.collation;
+    return collation && collation->provider != 'd' ? collation->name : "";
+}
+
+Status Collations::combine(Derived& all, const Derived& more, int location) {
+    const bool differ = all.collation && more.collation && all.collation != more.collation;
+    if (differ && all.is_explicit && more.is_explicit)
+        return error(SqlState::kCollationMismatch,
+                     "collation mismatch between explicit collations \"{}\" and \"{}\"",
+                     all.collation->name, more.collation->name)
+            .at(location);
+    if (all.is_explicit) return {};
+    if (more.is_explicit || !all.collation)
+        all = more;
+    else
+        all.is_undecided |= differ || more.is_undecided;
+    return {};
+}
+
+Result<bool> Collations::use_keys(std::span<ExprPtr> values, const Derived& derived) {
+    if (!std::ranges::all_of(values, is_text, &Expr::type)) return false;
+    if (derived.is_undecided)
+        return Error(SqlState::kIndeterminateCollation,
+                     "could not determine which collation to use for string comparison")
+            .hint("Use the COLLATE clause to set the collation explicitly.");
+    if (!derived.collation || derived.collation->locale.empty()) return false;
+    for (ExprPtr& value : values)
+        if (!calls(*value, collation_function::kKey))
+            value = call(collation_function::kKey, std::move(value), derived.collation);
+    return true;
+}
+
+Status Collations::order_by(std::vector<SortKey>& keys) {
+    for (SortKey& key : keys) TRY(use_keys({&key.expr, 1}, TRY(derive(key.expr))));
+    return {};
+}
+
+Result<Collations::Derived> Collations::derive(ExprPtr& expr) {
+    if (expr->kind == ExprKind::kColumn) {
+        const ColumnId column = expr->column();
+        if (keyed_.contains(column))
+            expr = call(collation_function::kOfKey, std::move(expr), nullptr);
+        const auto found = columns_.find(column);
+        return found == columns_.end() ? Derived() : found->second;
+    }
+    if (calls(*expr, collation_function::kMark)) {
+        const Collation* collation =
+            find_collation(expr->children[1]->value().as<std::string_view>());
+        expr = ExprPtr(std::move(expr->children[0]));
+        TRY(derive(expr));
+        return Derived{collation, true};
+    }
+    Derived all;
+    for (ExprPtr& child : expr->children)
+        if (child) TRY(combine(all, TRY(derive(child)), expr->location));
+    if (auto* aggregate = std::get_if<AggregateCall>(&expr->payload)) {
+        if (aggregate->filter) TRY(derive(aggregate->filter));
+        if (!aggregate->distinct && !aggregate->function->spec->ordered_set)
+            TRY(order_by(aggregate->order));
+    } else if (auto* subquery = std::get_if<SubqueryCall>(&expr->payload)) {
+        subquery->plan = subquery->plan->clone();
+        TRY(apply(*subquery->plan));
+        if (subquery->comparison) TRY(derive(subquery->comparison));
+        if (subquery->kind == SubqueryKind::kScalar) all = columns_[subquery->columns[0]];
+    } else if (asks_order(*expr)) {
+        TRY(use_keys(expr->children, all));
+    } else if (expr->kind == ExprKind::kMinMax && TRY(use_keys(expr->children, all))) {
+        expr = call(collation_function::kOfKey, std::move(expr), nullptr);
+    }
+    const TypeInfo* type = find_type(expr->type.oid);
+    return type && type->collation != kInvalidOid ? all : Derived();
+}
+
+Status Collations::apply(ExprPtr& expr) {
+    TRY(derive(expr));
+    return {};
+}
+
+Status Collations::name_column(ColumnId column, ExprPtr& value) {
+    Derived derived = TRY(derive(value));
+    derived.is_explicit = false;
+    columns_[column] = derived;
+    if (is_min_or_max(*value) && TRY(use_keys(value->children, derived))) keyed_.insert(column);
+    return {};
+}
+
+void Collations::unite(const std::vector<OutputColumn>& columns,
+                       const std::vector<ColumnId>& inputs) {
+    // None of them is explicit.
+    for (std::size_t i = 0; i < columns.size(); ++i)
+        (void)combine(columns_[columns[i].id], columns_[inputs[i]], -1);
+}
+
+Status Collations::apply(LogicalOp& op) {
+    if (op.kind == LogicalKind::kCte) ctes_[as<LogicalCte>(op).cte] = as<LogicalCte>(op).columns;
+    if (op.kind == LogicalKind::kRecursive)
+        ctes_[as<LogicalRecursive>(op).cte] = as<LogicalRecursive>(op).inputs[0];
+    for (LogicalPtr& child : op.children) TRY(apply(*child));
+    if (is_modify(op.kind)) learn(*as<LogicalModify>(op).table, as<LogicalModify>(op).row);
+    switch (op.kind) {
+        case LogicalKind::kScan:
+            learn(*as<LogicalScan>(op).table, as<LogicalScan>(op).columns);
+            return {};
+        case LogicalKind::kValues:
+            for (auto& row : as<LogicalValues>(op).rows)
+                for (std::size_t i = 0; i < row.size(); ++i) {
+                    const Derived derived = TRY(derive(row[i]));
+                    TRY(combine(columns_[as<LogicalValues>(op).columns[i].id], {derived.collation},
+                                -1));
+                }
+            return {};
+        case LogicalKind::kProject:
+            for (ProjectItem& item : as<LogicalProject>(op).items)
+                TRY(name_column(item.column.id, item.expr));
+            return {};
+        case LogicalKind::kAggregate:
+            for (ProjectItem& item : as<LogicalAggregate>(op).groups)
+                TRY(name_column(item.column.id, item.expr));
+            for (AggregateItem& item : as<LogicalAggregate>(op).aggregates)
+                TRY(name_column(item.column.id, item.call));
+            return {};
+        case LogicalKind::kWindow:
+            for (ExprPtr& key : as<LogicalWindow>(op).window.partition) TRY(derive(key));
+            for (AggregateItem& item : as<LogicalWindow>(op).calls)
+                TRY(name_column(item.column.id, item.call));
+            return order_by(as<LogicalWindow>(op).window.order);
+        case LogicalKind::kSort:
+            return order_by(as<LogicalSort>(op).keys);
+        case LogicalKind::kCteScan:
+            if (const auto found = ctes_.find(as<LogicalCteScan>(op).cte);
+                found != ctes_.end() &&
+                found->second.size() >= as<LogicalCteScan>(op).columns.size())
+                unite(as<LogicalCteScan>(op).columns, found->second);
+            return {};
+        case LogicalKind::kSetOperation:
+            for (const auto& inputs : as<LogicalSetOperation>(op).inputs)
+                unite(as<LogicalSetOperation>(op).columns, inputs);
+            return {};
+        case LogicalKind::kRecursive:
+            unite(as<LogicalRecursive>(op).columns, as<LogicalRecursive>(op).inputs[0]);
+            return {};
+        default:
+            Status status;
+            for_each_expr(op, [&](ExprPtr& expr) {
+                if (status.ok()) status = apply(expr);
+            });
+            return status;
+    }
+}
+
+}  // namespace aerolith

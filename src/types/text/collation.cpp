@@ -1,0 +1,78 @@
+#include "types/text/collation.h"
+
+#include <unicode/coll.h>
+
+#include <map>
+#include <mutex>
+
+namespace aerolith {
+namespace {
+
+std::vector<Collation> list_collations() {
+    std::vector<Collation> all{{100, "default", "", 'd'}, {950, "C"}, {951, "POSIX"}};
+    Oid next = 7000;
+    const auto add = [&](std::string name, std::string locale, char provider) {
+        all.push_back({next++, std::move(name), std::move(locale), provider});
+    };
+    for (const char* name : {"ucs_basic", "C.utf8"}) add(name, "", 'c');
+    add("und-x-icu", "und", 'i');
+    std::int32_t count = 0;
+    const icu::Locale* locales = icu::Locale::getAvailableLocales(count);
+    for (const icu::Locale& locale : std::span(locales, static_cast<std::size_t>(count))) {
+        UErrorCode status = U_ZERO_ERROR;
+        const std::string tag = locale.toLanguageTag<std::string>(status), name = locale.getName();
+        add(tag + "-x-icu", tag, 'i');
+        if (name.size() != 5 || name[2] != '_') continue;
+        add(name, tag, 'c');
+        add(name + ".utf8", tag, 'c');
+    }
+    return all;
+}
+
+/// Null: ICU cannot make it.
+const icu::Collator* collator_of(const Collation& collation) {
+    static std::mutex mutex;
+    static auto* made = new std::map<std::string, std::unique_ptr<icu::Collator>>;
+    const std::lock_guard lock(mutex);
+    std::unique_ptr<icu::Collator>& collator = (*made)[collation.locale];
+    UErrorCode status = U_ZERO_ERROR;
+    if (!collator)
+        collator.reset(icu::Collator::createInstance(
+            icu::Locale::forLanguageTag(collation.locale, status), status));
+    return collator.get();
+}
+
+}  // namespace
+
+std::span<const Collation> all_collations() {
+    static const auto* all = new std::vector<Collation>(list_collations());
+    return *all;
+}
+
+const Collation* find_collation(std::string_view name) {
+    const auto found = std::ranges::find(all_collations(), name, &Collation::name);
+    return found == all_collations().end() ? nullptr : &*found;
+}
+
+Status append_sort_key(const Collation& collation, std::string_view text, std::string& out) {
+    const icu::Collator* collator = collator_of(collation);
+    if (!collator)
+        return error(SqlState::kInvalidParameterValue, "could not open collator for locale \"{}\"",
+                     collation.locale);
+    const auto wide = icu::UnicodeString::fromUTF8(text);
+    std::vector<std::uint8_t> key(2 * text.size() + 16);
+    const auto fill = [&] {
+        return static_cast<std::size_t>(collator->getSortKey(
+            wide, key.data(),
+            static_cast<std::int32_t>(std::min<std::size_t>(key.size(), INT32_MAX))));
+    };
+    const std::size_t size = fill(), room = key.size();
+    if (size == 0) return Error(SqlState::kProgramLimitExceeded, "text is too long to be collated");
+    key.resize(size);
+    if (size > room) fill();
+    for (std::uint8_t byte : key)
+        out += {static_cast<char>('a' + (byte >> 4)), static_cast<char>('a' + (byte & 15))};
+    return {};
+}
+
+}  // namespace aerolith
