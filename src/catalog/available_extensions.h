@@ -7,8 +7,9 @@
 namespace aerolith {
 
 inline std::vector<AvailableExtension> available_extensions() {
-    return {citext_extension(), hstore_extension(), pg_trgm_extension(), pgcrypto_extension(),
-            uuid_ossp_extension()};
+    return {bloom_extension(),    btree_gin_extension(), btree_gist_extension(),
+            citext_extension(),   hstore_extension(),    pg_trgm_extension(),
+            pgcrypto_extension(), unaccent_extension(),  uuid_ossp_extension()};
 }
 
 }  // namespace aerolith

@@ -36,7 +36,7 @@ constexpr std::uint8_t kOperatorsFormat = 14;
 constexpr std::uint8_t kInheritanceFormat = 15;
 /// Before it roles had no settings, and there was no hstore.
 constexpr std::uint8_t kRoleSettingsFormat = 16;
-/// Before it there were no partitions, rules or collations.
+/// Before it there were no partitions, rules, collations, or operators of constraints.
 constexpr std::uint8_t kPartitionsFormat = 17;
 
 /// One list of fields serves both directions: `fields(archive, descriptor)` visits them in stored
@@ -228,7 +228,7 @@ void fields(A& a, D& d) {
     a(d.validated), a(d.referenced_table), a(d.referenced_columns), a(d.match_type), a(d.on_update);
     a(d.on_delete), a(d.set_columns), a(d.deferrable), a(d.deferred), a(d.comment);
     a.since(kInheritanceFormat, d.is_local);
-    a.since(kPartitionsFormat, d.parent);
+    a.since(kPartitionsFormat, d.parent), a.since(kPartitionsFormat, d.operators);
 }
 
 template <class A, class D>
@@ -444,6 +444,9 @@ bool has_collations(const auto& columns) {
                                [](const auto& column) { return !column.collation.empty(); });
 }
 std::uint8_t format_of(const RelationDescriptor& relation) {
+    if (std::ranges::any_of(relation.constraints,
+                            [](const auto& each) { return !each.operators.empty(); }))
+        return kPartitionsFormat;
     if (has_collations(relation.columns) ||
         std::ranges::any_of(relation.indexes, [](const IndexDescriptor& index) {
             return has_collations(index.columns);

@@ -178,7 +178,13 @@ struct ConstraintDescriptor {
     std::string comment;
     bool is_local = true;      // as a column's
     Oid parent = kInvalidOid;  // of a partition's key or foreign key: the partitioned table's
+    /// Of an exclusion constraint that is not a unique key: one for each column of its index.
+    std::vector<std::string> operators = {};
 
+    /// Whether it is a key that no unique index keeps: rows are looked at when a statement has ended.
+    bool is_checked_late() const {
+        return ((kind == 'p' || kind == 'u') && deferrable) || !operators.empty();
+    }
     /// Whether the children of its table have it, too.
     bool is_inheritable() const { return kind == 'c' && !no_inherit; }
 };

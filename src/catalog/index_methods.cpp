@@ -15,6 +15,9 @@ constexpr IndexMethod kIndexMethods[] = {
      .can_multi_column = true},
     {.name = "hash"},
     {.name = "brin", .can_multi_column = true},
+    {.name = "gist", .can_include = true, .can_multi_column = true},
+    {.name = "spgist", .can_include = true},
+    {.name = "bloom", .can_multi_column = true},
     {.name = "gin", .kind = IndexKind::kInverted, .can_multi_column = true},
 };
 

@@ -22,7 +22,7 @@ namespace aerolith {
 //   9  inverted indexes; functions, types, triggers, policies and their kin
 //  10  tables that inherit; foreign tables, their servers and wrappers
 //  11  settings of roles, hstore
-//  12  partitions, rules, collations
+//  12  partitions, rules, collations; exclusion by any operator, and more methods of indexes
 
 inline constexpr std::uint32_t kOldestClusterVersion = 1;
 inline constexpr std::uint32_t kNewestClusterVersion = 12;
@@ -45,7 +45,8 @@ inline constexpr std::uint32_t kInheritanceVersion = 10;
 /// From here on all can read such roles.
 inline constexpr std::uint32_t kRoleSettingsVersion = 11;
 /// From here on all can read such tables.
-inline constexpr std::uint32_t kPartitionsVersion = 12, kRulesVersion = 12, kCollationsVersion = 12;
+inline constexpr std::uint32_t kPartitionsVersion = 12, kRulesVersion = 12, kCollationsVersion = 12,
+                               kExclusionVersion = 12;
 
 class MvccStore;
 /// As the store's node has applied it. 55000: this program does not speak it.

@@ -45,6 +45,7 @@ Families all_families() {
         digest_functions(),
         crypto_functions(),
         uuid_functions(),
+        unaccent_functions(),
         trigram_functions(),
         encoding_functions(),
         conversion_functions(),

@@ -70,6 +70,7 @@ std::span<const FunctionSpec> json_build_functions();
 std::span<const FunctionSpec> xml_functions();
 std::span<const FunctionSpec> record_functions();
 std::span<const FunctionSpec> collation_functions();
+std::span<const FunctionSpec> unaccent_functions();
 std::span<const FunctionSpec> hash_partition_functions();
 std::span<const FunctionSpec> small_functions();
 std::span<const FunctionSpec> size_functions();

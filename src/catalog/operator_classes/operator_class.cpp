@@ -6,8 +6,8 @@
 namespace aerolith {
 namespace {
 
-constexpr const OperatorClass* kOperatorClasses[] = {&kArrayOps, &kJsonbOps, &kJsonbPathOps,
-                                                     &kTrigramOps, &kTsVectorOps};
+constexpr const OperatorClass* kOperatorClasses[] = {&kArrayOps, &kJsonbOps,   &kJsonbPathOps,
+                                                     &kTextOps,  &kTrigramOps, &kTsVectorOps};
 
 bool takes_type(const OperatorClass& candidate, const TypeInfo& type) {
     if (candidate.type == type_oid::kText && type.oid == type_oid::kVarchar) return true;
@@ -18,6 +18,15 @@ bool takes_type(const OperatorClass& candidate, const TypeInfo& type) {
 Error no_such_class(std::string_view name) {
     return error(SqlState::kUndefinedObject,
                  "operator class \"{}\" does not exist for access method \"gin\"", name);
+}
+
+Error no_default_class(const IndexColumn& column) {
+    return error(SqlState::kUndefinedObject,
+                 "data type {} has no default operator class for access method \"gin\"",
+                 format_type({column.type.oid}))
+        .hint(
+            "You must specify an operator class for the index or define a default operator class "
+            "for the data type.");
 }
 
 }  // namespace
@@ -39,13 +48,7 @@ Result<const OperatorClass*> operator_class_of(const IndexColumn& column) {
                          format_type({type.element}));
         return candidate;
     }
-    if (!name.empty()) return no_such_class(name);
-    return error(SqlState::kUndefinedObject,
-                 "data type {} has no default operator class for access method \"gin\"",
-                 format_type({column.type.oid}))
-        .hint(
-            "You must specify an operator class for the index or define a default operator "
-            "class for the data type.");
+    return name.empty() ? no_default_class(column) : no_such_class(name);
 }
 
 const ExtensionDescriptor* extension_of_class(const IndexColumn& column,
@@ -61,8 +64,10 @@ const ExtensionDescriptor* extension_of_class(const IndexColumn& column,
 Result<const OperatorClass*> operator_class_in(const DatabaseDescriptor& database,
                                                const IndexColumn& column) {
     const OperatorClass* found = TRY(operator_class_of(column));
-    if (found->extension.empty() || extension_of_class(column, database)) return found;
-    return no_such_class(found->name);
+    if (found->extension.empty() ||
+        std::ranges::count(database.extensions, found->extension, &ExtensionDescriptor::name) > 0)
+        return found;
+    return column.operator_class.empty() ? no_default_class(column) : no_such_class(found->name);
 }
 
 }  // namespace aerolith

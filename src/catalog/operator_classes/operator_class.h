@@ -39,6 +39,6 @@ Result<const OperatorClass*> operator_class_in(const DatabaseDescriptor& databas
                                                const IndexColumn& column);
 
 // One for each file; operator_class.cpp lists them.
-extern const OperatorClass kArrayOps, kJsonbOps, kJsonbPathOps, kTrigramOps, kTsVectorOps;
+extern const OperatorClass kArrayOps, kJsonbOps, kJsonbPathOps, kTextOps, kTrigramOps, kTsVectorOps;
 
 }  // namespace aerolith

@@ -42,6 +42,11 @@ std::size_t count_nulls(const std::vector<Value>& values) {
 
 Status ForeignKeyWatch::add_referencing(const ForeignKeyUse& use, std::vector<Value> key) {
     const ConstraintDescriptor& constraint = use.constraint();
+    if (constraint.kind == 'x') {
+        context_.foreign_key_events.push_back(
+            {ForeignKeyEvent::Kind::kUnique, use, std::move(key), {}});
+        return {};
+    }
     std::size_t nulls = count_nulls(key);
     if (nulls == key.size() || (nulls > 0 && constraint.match_type != 'f')) return {};
     if (nulls > 0) {
@@ -76,7 +81,8 @@ Status ForeignKeyWatch::updated(const Chunk& before, const Chunk& after) {
         if (is_asleep() && use.constraint().kind == 'f') continue;
         for (std::size_t row = 0; row < after.size; ++row) {
             std::vector<Value> key = values_of(use.constraint().columns, node_.row, after, row);
-            if (!same_values(key, values_of(use.constraint().columns, node_.row, before, row)))
+            const auto same = use.constraint().kind == 'x' ? same_images : same_values;
+            if (!same(key, values_of(use.constraint().columns, node_.row, before, row)))
                 TRY(add_referencing(use, std::move(key)));
         }
     }

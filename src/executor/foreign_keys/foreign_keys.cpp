@@ -1,6 +1,7 @@
 #include "executor/foreign_keys/foreign_keys.h"
 
 #include "executor/context.h"
+#include "executor/foreign_keys/exclusion.h"
 #include "executor/foreign_keys/referenced_rows.h"
 #include "executor/rows/table_format.h"
 #include "executor/triggers/row_triggers.h"
@@ -204,6 +205,8 @@ bool can_wait(const ForeignKeyEvent& event) {
 Status settle_foreign_key(const ForeignKeyEvent& event, InternalQueries& queries,
                           const FormatSettings& settings, bool at_commit) {
     if (event.kind == ForeignKeyEvent::Kind::kTrigger) return fire_trigger(*event.trigger, queries);
+    if (event.use.constraint().kind == 'x')
+        return check_exclusion(event.use, event.key, queries, settings);
     Check check{event, queries, settings};
     if (event.kind == ForeignKeyEvent::Kind::kReferencing) return check.referencing(at_commit);
     if (event.kind == ForeignKeyEvent::Kind::kUnique) return check.unique();
@@ -297,6 +300,7 @@ Status verify_unique_key(const ForeignKeyUse& use, InternalQueries& queries,
 Status verify_foreign_key(const ForeignKeyUse& use, InternalQueries& queries,
                           const FormatSettings& settings) {
     const ConstraintDescriptor& constraint = use.constraint();
+    if (constraint.kind == 'x') return verify_exclusion(use, queries, settings);
     if (constraint.kind != 'f') return verify_unique_key(use, queries, settings);
     std::string join, filled, key;
     for (std::size_t i = 0; i < constraint.columns.size(); ++i) {

@@ -80,11 +80,10 @@ Status TableAlteration::verify_references() {
     std::vector<ForeignKeyUse> uses;
     for (std::size_t i = 0; i < table_->constraints.size(); ++i) {
         const ConstraintDescriptor& constraint = table_->constraints[i];
-        const bool is_key = constraint.kind == 'p' || constraint.kind == 'u';
         const bool has_new_values = std::ranges::any_of(
             constraint.columns, [&](std::int16_t column) { return values_.contains(column); });
         if ((constraint.kind == 'f' && is_new(constraint)) ||
-            (is_key && constraint.deferrable && (is_new(constraint) || has_new_values)))
+            (constraint.is_checked_late() && (is_new(constraint) || has_new_values)))
             uses.push_back(foreign_key_use(table_, i, context_.catalog()));
     }
     for (const auto& [column, value] : values_) {

@@ -20,4 +20,8 @@ Status drop_extension(std::string_view name, bool if_exists, bool cascade,
                       StatementContext& context);
 Status comment_on_extension(std::string_view name, std::string text, StatementContext& context);
 
+inline bool has_extension(std::string_view name, StatementContext& context) {
+    return std::ranges::count(extensions_of(context), name, &ExtensionDescriptor::name) > 0;
+}
+
 }  // namespace aerolith

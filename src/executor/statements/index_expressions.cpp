@@ -21,16 +21,33 @@ Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& elem
                        bound->type};
 }
 
+Result<std::vector<std::int16_t>> TableBuilder::columns_read_by(const IndexDescriptor& index) {
+    BindEnvironment environment = context_.bind_environment();
+    ParameterTypes parameters({}, false);
+    const IndexExpressions bound =
+        TRY(Binder(environment, parameters).bind_index(table_, index, table_columns(table_)));
+    std::set<ColumnId> read;
+    for (std::size_t i = 0; i < index.columns.size(); ++i) {
+        if (bound.columns[i])
+            collect_columns(*bound.columns[i], read);
+        else
+            read.insert(static_cast<ColumnId>(index.columns[i].number));
+    }
+    for (const ExprPtr& condition : bound.predicate) collect_columns(*condition, read);
+    return std::vector<std::int16_t>(read.begin(), read.end());
+}
+
 Status TableBuilder::retype_indexes() {
     BindEnvironment environment = context_.bind_environment();
     ParameterTypes parameters({}, false);
+    const DatabaseDescriptor& database = *context_.catalog().databases().at(context_.database());
     for (IndexDescriptor& index : table_.indexes) {
         const IndexExpressions bound =
             TRY(Binder(environment, parameters).bind_index(table_, index, table_columns(table_)));
         for (std::size_t i = 0; i < index.columns.size(); ++i) {
             IndexColumn& part = index.columns[i];
             part.type = part.number ? table_.column(part.number).type : bound.columns[i]->type;
-            if (kind_of(index) == IndexKind::kInverted) TRY(operator_class_of(part));
+            if (kind_of(index) == IndexKind::kInverted) TRY(operator_class_in(database, part));
         }
     }
     return {};

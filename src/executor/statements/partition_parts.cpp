@@ -186,15 +186,8 @@ Result<bool> is_in_partition_key(const RelationDescriptor& table, std::int16_t c
                                  StatementContext& context) {
     if (!table.partition_key) return false;
     const IndexDescriptor key{.columns = table.partition_key->columns};
-    BindEnvironment environment = context.bind_environment();
-    ParameterTypes parameters({}, false);
-    const IndexExpressions bound =
-        TRY(Binder(environment, parameters).bind_index(table, key, table_columns(table)));
-    std::set<ColumnId> read;
-    for (const ExprPtr& expr : bound.columns)
-        if (expr) collect_columns(*expr, read);
-    return read.contains(static_cast<ColumnId>(column)) ||
-           std::ranges::count(key.columns, column, &IndexColumn::number) > 0;
+    RelationDescriptor read = table;
+    return std::ranges::count(TRY(TableBuilder(read, context).columns_read_by(key)), column) > 0;
 }
 
 Status check_same_persistence(const RelationDescriptor& partition, const RelationDescriptor& parent,

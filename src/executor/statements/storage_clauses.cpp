@@ -3,6 +3,7 @@
 #include <charconv>
 #include <optional>
 
+#include "executor/statements/extension.h"
 #include "types/boolean/boolean.h"
 
 namespace aerolith {
@@ -58,6 +59,11 @@ constexpr Parameter kGinParameters[] = {
     {"fastupdate", Parameter::Kind::kBoolean, 0, 1, 1},
     {"gin_pending_list_limit", Parameter::Kind::kInteger, 64, INT32_MAX, 0, true},
 };
+constexpr Parameter kGistParameters[] = {
+    {"fillfactor", Parameter::Kind::kInteger, 10, 100, 90},
+    {"buffering", Parameter::Kind::kOther},
+};
+constexpr Parameter kBloomParameters[] = {{"length", Parameter::Kind::kInteger, 1, 4096, 80}};
 constexpr Parameter kBrinParameters[] = {
     {"pages_per_range", Parameter::Kind::kInteger, 1, 131072, 128},
     {"autosummarize", Parameter::Kind::kBoolean, 0, 1, 0},
@@ -180,15 +186,15 @@ Result<std::vector<std::string>> table_storage(const StorageClauses& clauses,
 
 Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
                                                StatementContext& context) {
-    for (std::string_view known : {"gist", "spgist"}) {
-        if (clauses.access_method == known)
-            return not_supported(fmt::format("access method \"{}\"", known));
-    }
     TRY(check_tablespace(clauses.tablespace));
     if (clauses.access_method == "hash")
         return read_parameters(clauses.parameters, kHashParameters, context);
     if (clauses.access_method == "gin")
         return read_parameters(clauses.parameters, kGinParameters, context);
+    if (clauses.access_method == "gist" || clauses.access_method == "spgist")
+        return read_parameters(clauses.parameters, kGistParameters, context);
+    if (clauses.access_method == "bloom" && has_extension("bloom", context))
+        return read_parameters(clauses.parameters, kBloomParameters, context);
     if (clauses.access_method == "brin")
         return read_parameters(clauses.parameters, kBrinParameters, context);
     if (!clauses.access_method.empty() && clauses.access_method != "btree") {

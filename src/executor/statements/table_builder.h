@@ -42,6 +42,8 @@ class TableBuilder {
     Status set_generation(ColumnDescriptor& column, const ast::Constraint& syntax);
     Result<IndexDescriptor> make_index(const ast::CreateIndexStatement& syntax);
     Result<IndexColumn> index_expression(const ast::IndexElement& element);
+    /// By its columns, its expressions and its predicate; in ascending order.
+    Result<std::vector<std::int16_t>> columns_read_by(const IndexDescriptor& index);
     /// After a column has got another type; fails when an index cannot do with it.
     Status retype_indexes();
     /// OID of a sequence made for serial or identity, owned by the column.

@@ -1,9 +1,11 @@
 // Keys and other indexes of a table.
 #include "catalog/index_methods.h"
 #include "catalog/operator_classes/operator_class.h"
+#include "executor/statements/extension.h"
 #include "executor/statements/required_version.h"
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/table_builder.h"
+#include "planner/bind/resolve.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
 
@@ -47,6 +49,37 @@ Status check_has_order(Type type) {
         .hint(
             "You must specify an operator class for the index or define a default operator "
             "class for the data type.");
+}
+
+/// GiST and its kin are ordered indexes here, of the types that PostgreSQL has for them.
+Status check_takes_type(const IndexDescriptor& index, Type type, bool has_class,
+                        StatementContext& context) {
+    if (index.method != "gist" && index.method != "spgist" && index.method != "bloom")
+        return check_has_order(type);
+    TRY(require_version(kExclusionVersion, "this method of indexes", context));
+    const TypeInfo& info = type_info(base_type(type).oid);
+    if (!info.encode_key)
+        return not_supported(
+            fmt::format("access method \"{}\" for type {}", index.method, format_type({type.oid})));
+    if (index.method != "gist" || has_class || info.category == 'R' || info.category == 'U' ||
+        has_extension("btree_gist", context))
+        return {};
+    return error(SqlState::kUndefinedObject,
+                 "data type {} has no default operator class for access method \"gist\"",
+                 format_type({type.oid}))
+        .hint(
+            "You must specify an operator class for the index or define a default operator class "
+            "for the data type.");
+}
+
+Status check_excluding(std::string_view name, Type type, StatementContext& context) {
+    BindEnvironment environment = context.bind_environment();
+    ParameterTypes parameters;
+    const Binder binder(environment, parameters);
+    TRY(resolve_operator(name, type.oid, type.oid, binder.coercer(), -1));
+    if (name == "=" || name == "<>" || name == "&&" || name == "-|-") return {};
+    return error(SqlState::kWrongObjectType, "operator {} is not commutative", name)
+        .detail("Only commutative operators can be used in exclusion constraints.");
 }
 
 }  // namespace
@@ -117,10 +150,9 @@ void TableBuilder::tell_of_index(std::string_view constraint, std::string_view i
                                 index, table_.name));
 }
 
-/// With = alone it is a unique key that may be computed and partial, with errors of its own.
+/// With = alone it is a unique key that may be computed and partial, with errors of its own. Else it is
+/// looked after like a foreign key: see executor/foreign_keys/exclusion.h.
 Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
-    if (syntax.deferrable)
-        return not_supported("a deferrable exclusion constraint", syntax.location);
     TRY(require_version(kDetailsVersion, "exclusion constraints", context_));
     IndexDescriptor index;
     index.options = TRY(
@@ -131,21 +163,28 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
                      "access method \"{}\" does not support exclusion constraints", index.method);
     index.oid = TRY(context_.new_oid());
     index.storage = TRY(context_.new_oid());
-    index.unique = true;
     ConstraintDescriptor constraint;
+    constraint.deferrable = syntax.deferrable || syntax.initially_deferred;
+    constraint.deferred = syntax.initially_deferred;
     std::string joined;
     for (const ast::ExclusionElement& exclusion : syntax.exclusions) {
-        if (exclusion.operator_name.base() != "=") {
-            return not_supported("an exclusion constraint with another operator than =",
-                                 exclusion.element.location);
-        }
         index.columns.push_back(TRY(index_column(exclusion.element, index)));
+        constraint.operators.emplace_back(exclusion.operator_name.base());
+        TRY(check_excluding(constraint.operators.back(), index.columns.back().type, context_));
         if (index.columns.back().number != 0)
             constraint.columns.push_back(index.columns.back().number);
         joined += (joined.empty() ? "" : "_") + index_part_name(exclusion.element);
     }
     TRY(check_method(index));
     if (syntax.where) TRY(add_predicate(index, *syntax.where));
+    index.unique = !constraint.deferrable &&
+                   std::ranges::count(constraint.operators, "=") == std::ssize(index.columns);
+    if (index.unique) {
+        constraint.operators.clear();
+    } else {
+        TRY(require_version(kExclusionVersion, "such exclusion constraints", context_));
+        constraint.columns = TRY(columns_read_by(index));
+    }
     index.name = syntax.name.empty() ? choose_name(table_.name, joined, "excl", table_.schema,
                                                    context_, own_names())
                                      : std::string(syntax.name);
@@ -199,7 +238,7 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
         return error(SqlState::kUndefinedObject,
                      "operator class \"{}\" does not exist for access method \"btree\"", name);
     }
-    TRY(check_has_order(part.type));
+    TRY(check_takes_type(index, part.type, !name.empty(), context_));
     // Texts are in the order of their bytes anyway: these change nothing but the definition.
     if (name == "text_pattern_ops" || name == "varchar_pattern_ops" ||
         name == "bpchar_pattern_ops") {

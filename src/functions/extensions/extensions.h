@@ -50,6 +50,10 @@ struct AvailableExtension {
     std::vector<Conversion> conversions = {};
 };
 
+AvailableExtension bloom_extension();
+AvailableExtension btree_gin_extension();
+AvailableExtension btree_gist_extension();
+AvailableExtension unaccent_extension();
 AvailableExtension pg_trgm_extension();
 AvailableExtension pgcrypto_extension();
 AvailableExtension uuid_ossp_extension();

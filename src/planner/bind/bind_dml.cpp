@@ -134,8 +134,7 @@ void Binder::bind_foreign_keys(LogicalModify& modify) {
     const std::vector<ConstraintDescriptor>& own = modify.table->constraints;
     for (std::size_t i = 0; i < own.size() && modify.kind != LogicalKind::kDelete; ++i) {
         if (own[i].kind != 'f') {
-            const bool is_key = own[i].kind == 'p' || own[i].kind == 'u';
-            if (is_key && own[i].deferrable) add(modify.table, i, modify.table, modify.references);
+            if (own[i].is_checked_late()) add(modify.table, i, modify.table, modify.references);
             continue;
         }
         if (RelationPtr referenced = catalog.relation(own[i].referenced_table))

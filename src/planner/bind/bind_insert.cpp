@@ -337,6 +337,12 @@ Status Binder::bind_arbiters(const ast::OnConflict& syntax, LogicalInsert& inser
             .hint("For example, ON CONFLICT (column_name).")
             .at(syntax.location);
     }
+    for (const ConstraintDescriptor& constraint : table.constraints)
+        if (!constraint.operators.empty() &&
+            (insert.conflict.arbiters.empty() || insert.conflict.arbiters[0] == constraint.index))
+            return not_supported(
+                       "ON CONFLICT for an exclusion constraint with other operators than =")
+                .hint("Name the columns of a unique key.");
     // Whether there is a conflict tells what is in these columns.
     for (Oid arbiter : insert.conflict.arbiters)
         for (const IndexColumn& column : table.find_index(arbiter)->columns)

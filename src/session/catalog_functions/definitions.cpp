@@ -297,10 +297,12 @@ std::string foreign_key_definition(SessionImpl& session, const RelationDescripto
 
 std::string exclusion_definition(SessionImpl& session, const RelationDescriptor& table,
                                  const IndexDescriptor& index, bool pretty) {
+    const std::vector<std::string>& operators = table.constraint_of(index)->operators;
     std::string text = "EXCLUDE USING " + index.method + " (";
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         text += (i ? ", " : "") + index_column_text(session, table, index.columns[i], pretty) +
-                index_column_options(session, index.columns[i]) + " WITH =";
+                index_column_options(session, index.columns[i]) + " WITH " +
+                (operators.empty() ? "=" : operators[i]);
     }
     text += ")";
     if (!index.predicate_sql.empty())

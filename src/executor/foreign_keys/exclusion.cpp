@@ -1,0 +1,109 @@
+#include "executor/foreign_keys/exclusion.h"
+
+#include <fmt/ranges.h>
+
+#include "catalog/partitions.h"
+#include "executor/rows/table_format.h"
+#include "functions/text/text_functions.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+class Exclusion {
+  public:
+    Exclusion(const ForeignKeyUse& use, InternalQueries& queries, const FormatSettings& settings)
+        : use_(use), queries_(queries), settings_(settings) {}
+
+    Status check(const std::vector<Value>& row) const {
+        std::vector<std::string> columns;
+        for (std::int16_t number : constraint_.columns)
+            columns.push_back(fmt::format("${} AS {}", columns.size() + 1,
+                                          quoted_name(table_.column(number).name)));
+        std::vector<Value> key;
+        if (TRY(queries_.run_internal(
+                keys_of("", fmt::format("(SELECT {}) t", fmt::join(columns, ", "))), row, &key)) ==
+                0 ||
+            std::ranges::any_of(key, &Value::is_null))
+            return {};
+        std::string claimed = index_prefix(index_.storage), same;
+        for (std::size_t i = 0; i < key.size(); ++i) {
+            if (constraint_.operators[i] == "=")
+                append_key_value(key[i].type().oid, key[i].datum(), claimed);
+            same += fmt::format(" AND one.k{0} = ${0} AND other.k{0} {1} ${0}", i + 1,
+                                constraint_.operators[i]);
+        }
+        TRY(queries_.claim(claimed));
+        return find_pair(same, std::move(key), "conflicting key value violates", "existing key");
+    }
+
+    Status verify() const {
+        std::string conflict;
+        for (std::size_t i = 0; i < index_.columns.size(); ++i)
+            conflict +=
+                fmt::format(" AND other.k{0} {1} one.k{0}", i + 1, constraint_.operators[i]);
+        return find_pair(conflict, {}, "could not create", "key");
+    }
+
+  private:
+    /// The columns of the index as k1, k2 ...
+    std::string keys_of(std::string_view first, const std::string& from) const {
+        std::vector<std::string> keys;
+        for (const IndexColumn& column : index_.columns)
+            keys.push_back(fmt::format("{} AS k{}", key_sql(column, table_), keys.size() + 1));
+        return fmt::format("SELECT {}{} FROM {} WHERE {}", first, fmt::join(keys, ", "), from,
+                           index_.predicate_sql.empty() ? "true" : index_.predicate_sql);
+    }
+
+    Status find_pair(const std::string& conditions, std::vector<Value> parameters,
+                     std::string_view failure, std::string_view other) const {
+        const std::string rows = keys_of(
+            "ctid AS place, ",
+            fmt::format("ONLY {}.{}", quoted_name(use_.table_schema), quoted_name(table_.name)));
+        const std::string sql = fmt::format(
+            "SELECT * FROM ({0}) one, ({0}) other WHERE one.place <> other.place{1} LIMIT 1", rows,
+            conditions);
+        std::vector<Value> pair;
+        if (TRY(queries_.run_internal(sql, std::move(parameters), &pair)) == 0) return {};
+        const std::size_t width = pair.size() / 2;
+        return error(SqlState::kExclusionViolation, "{} exclusion constraint \"{}\"", failure,
+                     constraint_.name)
+            .detail(fmt::format("Key{} conflicts with {}{}.",
+                                shown(std::span(pair).first(width).subspan(1)), other,
+                                shown(std::span(pair).last(width - 1))))
+            .table(use_.table_schema, table_.name)
+            .constraint(constraint_.name);
+    }
+
+    std::string shown(std::span<const Value> key) const {
+        if (!queries_.may_show(table_.oid, constraint_.columns)) return {};
+        std::vector<std::string> names, texts(key.size());
+        for (std::size_t i = 0; i < key.size(); ++i) {
+            const IndexColumn& column = index_.columns[i];
+            names.push_back(column.number ? key_sql(column, table_) : column.expression_sql);
+            type_info(key[i].type().oid).print(key[i].datum(), settings_, texts[i]);
+        }
+        return fmt::format(" ({})=({})", fmt::join(names, ", "), fmt::join(texts, ", "));
+    }
+
+    const ForeignKeyUse& use_;
+    InternalQueries& queries_;
+    const FormatSettings& settings_;
+    const RelationDescriptor& table_ = *use_.table;
+    const ConstraintDescriptor& constraint_ = use_.constraint();
+    const IndexDescriptor& index_ = *table_.find_index(constraint_.index);
+};
+
+}  // namespace
+
+Status check_exclusion(const ForeignKeyUse& use, const std::vector<Value>& row,
+                       InternalQueries& queries, const FormatSettings& settings) {
+    return Exclusion(use, queries, settings).check(row);
+}
+
+Status verify_exclusion(const ForeignKeyUse& use, InternalQueries& queries,
+                        const FormatSettings& settings) {
+    return Exclusion(use, queries, settings).verify();
+}
+
+}  // namespace aerolith
