@@ -54,6 +54,19 @@ Status refuse_prepared(const DatabaseDescriptor& database, StatementContext& con
                     : fmt::format("There are {} prepared transactions using the database.", here));
 }
 
+/// They may be at other nodes, which do not say when they have gone: it looks for five seconds.
+Status end_sessions(Oid database, StatementContext& context) {
+    const std::string sql = fmt::format(
+        "SELECT pg_catalog.pg_terminate_backend(pid) FROM pg_catalog.pg_stat_activity WHERE datid "
+        "= {}",
+        database);
+    InternalQueries& queries = context.internal_queries();
+    constexpr int kTries = 500;
+    for (int tried = 0; tried < kTries && context.sessions_in(database) > 0; ++tried)
+        TRY(queries.run_internal(tried == 0 ? sql : "SELECT pg_catalog.pg_sleep(0.01)", {}));
+    return {};
+}
+
 }  // namespace
 
 Result<std::string> execute_create_database(const ast::Statement& syntax,
@@ -156,10 +169,10 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
         return Error(SqlState::kWrongObjectType, "cannot drop a template database");
     if (database->oid == context.database())
         return Error(SqlState::kObjectInUse, "cannot drop the currently open database");
+    const DatabasePtr kept = context.catalog().databases().at(database->oid);  // over the queries
+    if (statement.force) TRY(end_sessions(kept->oid, context));
     int others = context.sessions_in(database->oid);
     if (others > 0) {
-        if (statement.force)
-            return not_supported("DROP DATABASE WITH (FORCE) while sessions use it");
         return error(SqlState::kObjectInUse, "database \"{}\" is being accessed by other users",
                      statement.name)
             .detail(others == 1

@@ -94,8 +94,8 @@ Status change_sequence(ast::List<ast::Option> options, const RelationPtr& sequen
         if (option.name != "restart") continue;
         // A new generation starts at `start`: the old values come back if the transaction does not
         // commit.
-        std::int64_t at =
-            option.type == ast::Option::Type::kNone ? changed.sequence->start : option.integer;
+        std::int64_t at = option.type == ast::Option::Type::kNone ? changed.sequence->start
+                                                                  : TRY(sequence_number(option));
         if (at < changed.sequence->minimum)
             return error(SqlState::kInvalidParameterValue,
                          "RESTART value ({}) cannot be less than MINVALUE ({})", at,

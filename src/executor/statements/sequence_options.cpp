@@ -1,3 +1,4 @@
+#include "executor/statements/storage_clauses.h"
 #include "executor/statements/table_builder.h"
 #include "types/type_info.h"
 
@@ -59,6 +60,12 @@ Status check_options(const SequenceDescriptor& options, TypeRange range) {
 
 }  // namespace
 
+Result<std::int64_t> sequence_number(const ast::Option& option) {
+    std::string unused;
+    return TRY(type_info(type_oid::kInt8).parse(option_text(option), -1, FormatSettings(), unused))
+        .as<std::int64_t>();
+}
+
 Result<SequenceDescriptor> sequence_options(ast::List<ast::Option> list,
                                             const SequenceDescriptor* existing, Type type,
                                             StatementContext& context) {
@@ -73,25 +80,25 @@ Result<SequenceDescriptor> sequence_options(ast::List<ast::Option> list,
         if (!seen.insert(option.name).second)
             return Error(SqlState::kSyntaxError, "conflicting or redundant options")
                 .at(option.location);
-        auto number = [&] { return option.integer; };
+        auto number = [&] { return sequence_number(option); };
         if (option.name == "as") {
             BindEnvironment environment = context.bind_environment();
             ParameterTypes parameters;
             options.type = TRY(Binder(environment, parameters).bind_type_name(*option.type_name));
             type_given = true;
         } else if (option.name == "increment") {
-            options.increment = number();
+            options.increment = TRY(number());
         } else if (option.name == "start") {
-            options.start = number();
+            options.start = TRY(number());
             start_given = true;
         } else if (option.name == "minvalue") {
             minimum_given = option.type != ast::Option::Type::kNone;
-            if (minimum_given) options.minimum = number();
+            if (minimum_given) options.minimum = TRY(number());
         } else if (option.name == "maxvalue") {
             maximum_given = option.type != ast::Option::Type::kNone;
-            if (maximum_given) options.maximum = number();
+            if (maximum_given) options.maximum = TRY(number());
         } else if (option.name == "cache") {
-            options.cache = number();
+            options.cache = TRY(number());
         } else if (option.name == "cycle") {
             options.cycle = option.integer != 0;
         } else if (option.name != "owned_by" && option.name != "restart") {

@@ -93,6 +93,7 @@ class TableBuilder {
 std::vector<ScanColumn> table_columns(const RelationDescriptor& table);
 
 /// Sequence options of CREATE SEQUENCE and identity columns, checked as PostgreSQL does.
+Result<std::int64_t> sequence_number(const ast::Option& option);
 /// What ALTER SEQUENCE says, to a sequence.
 Status change_sequence(ast::List<ast::Option> options, const RelationPtr& sequence,
                        StatementContext& context);

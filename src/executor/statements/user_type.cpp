@@ -19,7 +19,7 @@ constexpr std::int64_t kLabelStep = std::int64_t{1} << 40;
 constexpr std::size_t kLongestLabel = 63;
 
 Status check_label(std::string_view label) {
-    if (!label.empty() && label.size() <= kLongestLabel) return {};
+    if (label.size() <= kLongestLabel) return {};
     return error(SqlState::kInvalidName, "invalid enum label \"{}\"", label)
         .detail("Labels must be 63 bytes or less.");
 }

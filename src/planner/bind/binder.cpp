@@ -182,6 +182,12 @@ Result<Type> Binder::bind_type_name(const ast::TypeName& name) {
     bool known_schema = !name.name.qualified() || name.name.parts[0] == "pg_catalog";
     const TypeInfo* info = known_schema ? find_type_by_name(name.name.base()) : nullptr;
     if (!info) info = find_own_type(name.name);
+    if (!info && name.name.base().starts_with('_')) {
+        std::vector<std::string_view> parts(name.name.parts.begin(), name.name.parts.end());
+        parts.back().remove_prefix(1);
+        if (const TypeInfo* element = find_own_type({parts, name.name.location}))
+            info = find_type(element->array);
+    }
     if (!info)
         return error(SqlState::kUndefinedObject, "type \"{}\" does not exist", full)
             .at(name.location);

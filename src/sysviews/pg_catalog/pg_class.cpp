@@ -141,6 +141,7 @@ Status produce_pg_class(SystemViewContext& context, const VirtualTable::Emit& em
         if (!schema) continue;
         common_part(row, fact.oid, fact.name, schema->oid, kBootstrapRole, fact.kind);
         row.set("relam", fact.kind == 'r' ? kHeapMethod : kInvalidOid)
+            .set("reltype", fact.oid)
             .set("relnatts", fact.columns.size());
         const RelationPtr keyed = VirtualTables::keys().relation(fact.oid);
         TRY(row.set("relhasrules", fact.kind == 'v').set("relhasindex", keyed != nullptr).emit());

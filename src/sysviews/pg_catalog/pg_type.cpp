@@ -2,6 +2,7 @@
 #include "session/catalog_functions/stored_text.h"
 #include "session/session_impl.h"
 #include "sysviews/acl_text.h"
+#include "sysviews/facts.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/array/array.h"
@@ -140,6 +141,15 @@ Status produce_pg_type(SystemViewContext& context, const VirtualTable::Emit& emi
     }
     for (const auto& [oid, type] : context.session.catalog().types())
         TRY(emit_own_type(row, context.session, *type));
+    // Listed only, under the OIDs of their tables: no value has such a type.
+    for (const TableFact& fact : table_facts()) {
+        const SchemaDescriptor* schema = context.session.catalog().find_schema(fact.schema);
+        if (!schema) continue;
+        const ObjectHead head{.schema = schema->oid, .owner = kBootstrapRole};
+        TRY(own_part(row, head, {fact.oid, std::string(fact.name), 'c', 'C', kRowIo, -1, 'd'})
+                .set("typrelid", fact.oid)
+                .emit());
+    }
     return {};
 }
 
