@@ -10,6 +10,7 @@
 #include "session/session_impl.h"
 #include "session/statements/session_statements.h"
 #include "txn/cluster_node.h"
+#include "txn/recent_commits.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -422,11 +423,19 @@ Status SessionImpl::run_query(Portal& portal, Client& client) {
     context->workers = prepared.routines.empty() ? parallel_workers() : nullptr;
     OperatorPtr tree = make_operator_tree(*plan->root, *context);
     ClientTarget target(client, portal.formats, eval_);
+    Status ran;
     {
         SessionEval::Away away(eval_, *parts_.workers);
-        TRY(tree->run(target));
+        ran = tree->run(target);
+    }
+    if (!ran.ok()) {
+        // Who has looked for a key and not found it is to try again, rather than hear that it is taken.
+        const bool is_stale = ran.error().state() == SqlState::kUniqueViolation &&
+                              TRY(transaction_->foresee_commit());
+        return is_stale ? no_serial_order() : std::move(ran);
     }
     TRY(settle_foreign_keys(*context));
+    TRY(transaction_->foresee_commit());
     // The client must not hear of success before the checks that wait for the end of a statement on
     // its own.
     if (!in_transaction_block()) TRY(settle_deferred(true));

@@ -36,6 +36,22 @@ struct CommitRequest {
     std::string_view ends_prepared;
 };
 
+/// Hears of the reads of all serializable transactions, also of those that write nothing; so it can let
+/// one commit whose reads have changed (recent_commits.h). Thread-safe. Spans are settled.
+class ReadJudge {
+  public:
+    /// As begin_serializable(), for one that only reads and is never refused: others are, for its sake.
+    virtual Result<Timestamp> begin_deferrable() = 0;
+    /// The end of one that has written nothing.
+    virtual Status commit_reads(Timestamp snapshot, const ReadSpans& reads) = 0;
+    /// Fails if its commit will, as far as that is cheap to tell. Else: whether what it read has changed.
+    virtual Result<bool> foresee(Timestamp snapshot, const ReadSpans& reads,
+                                 const WrittenKeys* writes) = 0;
+
+  protected:
+    ~ReadJudge() = default;
+};
+
 /// Who decides about snapshots and the order of commits, as transactions see it: this node, or the
 /// one that leads the cluster. Thread-safe.
 class CommitManager {
@@ -61,6 +77,8 @@ class CommitManager {
     /// A snapshot such that every later commit's keys are remembered for the check.
     virtual Result<Timestamp> begin_serializable(LockOwner& session, CancelToken& cancel) = 0;
     virtual void end_serializable(LockOwner& session, Timestamp snapshot) = 0;
+    /// Null in a cluster, where who only reads tells nobody.
+    virtual ReadJudge* read_judge() { return nullptr; }
 
     /// How many this node has made.
     virtual std::uint64_t commits() const = 0;

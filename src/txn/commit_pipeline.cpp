@@ -12,11 +12,10 @@ namespace aerolith {
 
 namespace {
 
-Error serialization_failure() {
-    return Error(SqlState::kSerializationFailure,
-                 "could not serialize access due to read/write dependencies among transactions")
-        .detail("Reason code: Canceled on identification as a pivot, during commit attempt.")
-        .hint("The transaction might succeed if retried.");
+std::shared_ptr<const ReadSpans> copy_of(const ReadSpans& reads) {
+    auto copy = std::make_shared<ReadSpans>();
+    copy->add_all(reads);
+    return copy;
 }
 
 /// Where the WriteTransaction starts in a commit's entry.
@@ -67,10 +66,22 @@ Result<Timestamp> CommitPipeline::put_in_order(CommitRequest request) {
     const std::size_t inner = TRY(inner_at(request.entry));
     {
         std::lock_guard lock(mutex_);
-        if (request.read_spans) TRY(check_serializable(request, inner));
-        commit = oracle_.next();
+        const bool records = recording();
+        RecentCommits::Ended ended;
+        if (records || request.read_spans) ended.writes = written_by(request, inner);
+        if (request.read_spans)
+            ended.overwritten_at = TRY(check_serializable(request, *ended.writes));
+        commit = ended.at = ended.horizon = oracle_.next();
         WriteTransactionBuilder::set_timestamp(request.entry, commit, inner);
-        if (recording()) remember(commit, written_by(request, inner));
+        if (records) {
+            // What a prepared transaction has read is forgotten with its locks.
+            if (!request.ends_prepared.empty())
+                ended.reads = RecentCommits::all_keys();
+            else if (judges_reads_ && request.read_spans)
+                ended.reads = copy_of(*request.read_spans);
+            recent_.add(std::move(ended));
+            forget_old();
+        }
         ProposeOptions options{.sync = request.sync, .quiet = request.quiet};
         replica_.propose(std::move(request.entry), options, [&](const Status& status) {
             if (!status.ok()) result = status.error().clone();
@@ -91,37 +102,53 @@ bool CommitPipeline::recording() {
     return false;
 }
 
-void CommitPipeline::remember(Timestamp commit, std::shared_ptr<const WrittenKeys> keys) {
-    recent_.push_back({commit, std::move(keys)});
-    forget_old();
-}
-
 /// Snapshots to come are at or above what is visible now.
 void CommitPipeline::forget_old() {
     Timestamp needed = replica_.visible();
     if (!serializable_.empty()) needed = std::min(needed, *serializable_.begin());
-    while (!recent_.empty() && recent_.front().commit <= needed) recent_.pop_front();
+    recent_.forget_up_to(needed);
 }
 
-Status CommitPipeline::check_unchanged(const CommitRequest& request) const {
-    for (auto recent = recent_.rbegin();
-         recent != recent_.rend() && recent->commit > request.snapshot; ++recent) {
-        if (recent->keys->were_read(*request.read_spans)) return serialization_failure();
-    }
-    return {};
-}
-
-Status CommitPipeline::check_serializable(const CommitRequest& request, std::size_t inner) const {
-    TRY(check_unchanged(request));
-    if (prepared_.empty()) return {};
+Result<std::optional<Timestamp>> CommitPipeline::check_serializable(
+    const CommitRequest& request, const WrittenKeys& writes) const {
+    const std::optional<Timestamp> overwritten_at = TRY(recent_.check(
+        {request.snapshot, *request.read_spans, &writes, judges_reads_ && prepared_.empty()}));
+    if (prepared_.empty()) return overwritten_at;
     WrittenKeys to_come;
     if (request.prepares) {
         for (const std::string& key : request.prepares->writes) to_come.add(key);
     }
-    const bool is_late = prepared_.comes_too_late(
-        *request.read_spans, request.prepares ? to_come : *written_by(request, inner),
-        request.prepares);
-    return is_late ? Status(serialization_failure()) : Status();
+    if (prepared_.comes_too_late(*request.read_spans, request.prepares ? to_come : writes,
+                                 request.prepares))
+        return no_serial_order();
+    return overwritten_at;
+}
+
+Status CommitPipeline::commit_reads(Timestamp snapshot, const ReadSpans& reads) {
+    std::lock_guard lock(mutex_);
+    TRY(recent_.check({snapshot, reads, nullptr, true}));
+    // Only one that began before can be a pivot for it.
+    if (*serializable_.begin() < snapshot)
+        recent_.add({oracle_.last(), nullptr, copy_of(reads), snapshot});
+    return {};
+}
+
+Result<Timestamp> CommitPipeline::begin_deferrable() {
+    for (;;) {
+        const Timestamp snapshot = TRY(begin_serializable());
+        if (commit_reads(snapshot, *RecentCommits::all_keys()).ok()) return snapshot;
+        // A pivot is on its way into the log: the next snapshot shows it.
+        end_serializable(snapshot);
+        TRY(replica_.propose_and_wait(encode_entry(TimestampAdvance{snapshot})));
+    }
+}
+
+Result<bool> CommitPipeline::foresee(Timestamp snapshot, const ReadSpans& reads,
+                                     const WrittenKeys* writes) {
+    constexpr std::size_t kMostCommits = 64;
+    std::lock_guard lock(mutex_);
+    if (recent_.count_after(snapshot) > kMostCommits) return false;
+    return TRY(recent_.check({snapshot, reads, writes, true})).has_value();
 }
 
 Status CommitPipeline::close(Timestamp timestamp) {

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <atomic>
-#include <deque>
 #include <mutex>
 #include <set>
 #include <string>
@@ -11,14 +10,14 @@
 #include "common/result.h"
 #include "txn/commit_manager.h"
 #include "txn/prepared/prepared_locks.h"
+#include "txn/recent_commits.h"
 #include "txn/timestamp.h"
-#include "txn/written_keys.h"
 
 namespace aerolith {
 
 /// Gives commits their order: a timestamp, the serializable check and the place in the log are one
 /// step. Thread-safe.
-class CommitPipeline final : public CommitManager {
+class CommitPipeline final : public CommitManager, ReadJudge {
   public:
     /// `prepared`: has the locks of those that were prepared before.
     CommitPipeline(Replica& replica, Clock& clock, Timestamp recovered, PreparedLocks& prepared)
@@ -46,13 +45,18 @@ class CommitPipeline final : public CommitManager {
     void end_serializable(LockOwner&, Timestamp snapshot) override { end_serializable(snapshot); }
     void end_serializable(Timestamp snapshot);
 
+    /// Before the first transaction, on a node on its own.
+    void judge_reads() { judges_reads_ = true; }
+    ReadJudge* read_judge() override { return judges_reads_ ? this : nullptr; }
+
     std::uint64_t commits() const override { return commits_.load(std::memory_order_relaxed); }
 
   private:
-    struct Recent {
-        Timestamp commit;
-        std::shared_ptr<const WrittenKeys> keys;
-    };
+    Result<Timestamp> begin_deferrable() override;
+    Status commit_reads(Timestamp snapshot, const ReadSpans& reads) override;
+    Result<bool> foresee(Timestamp snapshot, const ReadSpans& reads,
+                         const WrittenKeys* writes) override;
+
     /// Keys are remembered a while longer, so that the next serializable transaction need not wait
     /// for a quiet log.
     static constexpr std::int64_t kLingerNanos = 1'000'000'000;
@@ -60,10 +64,9 @@ class CommitPipeline final : public CommitManager {
     Result<Timestamp> put_in_order(CommitRequest request);
     bool recording();
     void forget_old();
-    void remember(Timestamp commit, std::shared_ptr<const WrittenKeys> keys);
-    Status check_unchanged(const CommitRequest& request) const;
-    /// The same, and what has been prepared stays as true.
-    Status check_serializable(const CommitRequest& request, std::size_t inner) const;
+    /// Also that what has been prepared stays as true. See RecentCommits::check().
+    Result<std::optional<Timestamp>> check_serializable(const CommitRequest& request,
+                                                        const WrittenKeys& writes) const;
 
     Replica& replica_;
     Clock& clock_;
@@ -73,7 +76,8 @@ class CommitPipeline final : public CommitManager {
     std::multiset<Timestamp> serializable_;
     std::int64_t record_until_ = 0;
     Timestamp recorded_from_;  // what was committed up to here is not remembered
-    std::deque<Recent> recent_;
+    RecentCommits recent_;
+    bool judges_reads_ = false;
     std::atomic<std::uint64_t> commits_{0};
 };
 

@@ -38,6 +38,7 @@ Result<std::unique_ptr<LoneNode>> LoneNode::open(MvccStore& store, LogStore& log
     const Timestamp recovered = TRY(recovered_timestamp(store, node->replica_));
     node->commits_ =
         std::make_unique<CommitPipeline>(node->replica_, runtime.clock, recovered, node->prepared_);
+    node->commits_->judge_reads();
     TRY(node->prepared_.recover(store));
     node->digests_.start(node->replica_);
     return node;

@@ -13,6 +13,7 @@
 #include "txn/read_spans.h"
 #include "txn/transaction_manager.h"
 #include "txn/write_set.h"
+#include "txn/written_keys.h"
 
 namespace aerolith {
 
@@ -58,7 +59,9 @@ Result<Snapshot> Transaction::start_statement(bool recent, std::optional<Timesta
 Result<Timestamp> Transaction::newest_snapshot(bool recent) {
     CommitManager& commits = manager_.commits_;
     if (options_.isolation == IsolationLevel::kSerializable)
-        return commits.begin_serializable(session_.locks_, session_.cancel_);
+        return commits.read_judge() && is_deferrable()
+                   ? commits.read_judge()->begin_deferrable()
+                   : commits.begin_serializable(session_.locks_, session_.cancel_);
     const std::optional<Timestamp> here = recent ? commits.recent() : std::nullopt;
     return here ? *here : commits.snapshot(session_.cancel_);
 }
@@ -75,7 +78,8 @@ Status Transaction::take_snapshot(bool recent, std::optional<Timestamp> newest) 
     snapshot_fixed_ = options_.isolation != IsolationLevel::kReadCommitted;
     if (serializable) {
         serializable_since_ = snapshot_.timestamp;
-        if (!options_.read_only) read_spans_ = std::make_unique<ReadSpans>();
+        if (!options_.read_only || (manager_.commits_.read_judge() && !is_deferrable()))
+            read_spans_ = std::make_unique<ReadSpans>();
     }
     return {};
 }
@@ -347,9 +351,33 @@ std::optional<TransactionId> Transaction::transaction_id_if_assigned() const {
 Status Transaction::commit(const CommitOptions& options) {
     ASSERT(active_);
     const bool to_say = write_set_ || !dropped_indexes_.empty() || !options.notifications.empty();
-    Status result = to_say ? propose_writes(options) : Status();
+    Status result = to_say ? propose_writes(options) : commit_reads();
     finish();
     return result;
+}
+
+Status Transaction::commit_reads() {
+    ReadJudge* judge = manager_.commits_.read_judge();
+    // What was read AS OF SYSTEM TIME is nobody's concern.
+    if (!judge || !read_spans_ || snapshot_.timestamp != serializable_since_) return {};
+    read_spans_->settle();
+    return judge->commit_reads(snapshot_.timestamp, *read_spans_);
+}
+
+Result<bool> Transaction::foresee_commit() {
+    constexpr std::size_t kMostWrites = 256;
+    ReadJudge* judge = read_spans_ ? manager_.commits_.read_judge() : nullptr;
+    if (!judge || snapshot_.timestamp != serializable_since_ ||
+        manager_.commits_.visible() == snapshot_.timestamp ||
+        (write_set_ && write_set_->position() > kMostWrites))
+        return false;
+    std::optional<WrittenKeys> writes;
+    if (write_set_)
+        write_set_->for_each_final([&](WriteEffect, std::string_view key, std::string_view) {
+            (writes ? *writes : writes.emplace()).add(key);
+        });
+    read_spans_->settle();
+    return judge->foresee(snapshot_.timestamp, *read_spans_, writes ? &*writes : nullptr);
 }
 
 /// As a WriteTransaction.
@@ -368,7 +396,7 @@ Status Transaction::propose_writes(const CommitOptions& options) {
     request.entry = effects();
     if (request.entry.size() == WriteTransactionBuilder::kEmptyBytes &&
         options.notifications.empty())
-        return {};
+        return commit_reads();
     TRY(manager_.store_.engine().health());
     if (!options.notifications.empty())
         request.entry = encode_entry(Notify{options.notifications, request.entry});

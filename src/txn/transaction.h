@@ -141,6 +141,10 @@ class Transaction {
     void begin_guarded_reads();
     void end_guarded_reads(bool guarded);
 
+    /// In SERIALIZABLE, after a statement: 40001 now, if it is known that the commit will fail. Else
+    /// whether what was read is known to have changed.
+    Result<bool> foresee_commit();
+
     // --- Writes: buffered until commit. REQUIRES: the row's lock is held. A row replaced under a
     // weaker one than FOR UPDATE keeps its unique keys.
     Status put(std::string_view key, std::string_view row, PutKind kind);
@@ -244,6 +248,8 @@ class Transaction {
     bool locked_for_update(std::string_view key) const;
     bool publish_oldest_snapshot();
     void finish();
+    bool is_deferrable() const { return options_.read_only && options_.deferrable; }
+    Status commit_reads();
     std::string effects() const;
     Status propose_writes(const CommitOptions& options);
     Result<bool> claim_prepared(std::string_view id);
