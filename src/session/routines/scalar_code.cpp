@@ -180,6 +180,9 @@ std::shared_ptr<const ScalarCode> ScalarCode::compile(const Expr& expr) {
     auto code = std::make_shared<ScalarCode>();
     if (!Builder(*code).add(expr)) return nullptr;
     code->type_ = expr.type;
+    const std::vector<Step>& steps = code->steps_;
+    code->is_sum_ = steps.size() == 2 && steps[0].source == Source::kVariable &&
+                    steps[1].op == Op::kAdd && !steps[1].is_null;
     return code;
 }
 
@@ -209,6 +212,23 @@ std::shared_ptr<const ScalarCode> ScalarCode::compile(const Expr& expr) {
 
 Status ScalarCode::evaluate(const std::vector<Value>& variables, FunctionSql& sql,
                             Value& into) const {
+    if (!is_sum_) return interpret(variables, sql, into);
+    const Step &first = steps_[0], &second = steps_[1];
+    const Value& left = variables[first.at];
+    const Value* right = second.source == Source::kVariable ? &variables[second.at] : nullptr;
+    std::int64_t sum = 0;
+    if (left.is_null() || (right && right->is_null()) ||
+        __builtin_add_overflow(number_of(left, first.source_type),
+                               right ? number_of(*right, second.source_type) : second.constant,
+                               &sum) ||
+        !fits(sum, second.type)) [[unlikely]]
+        return interpret(variables, sql, into);
+    store({sum, false}, type_, into);
+    return {};
+}
+
+[[gnu::noinline]] Status ScalarCode::interpret(const std::vector<Value>& variables,
+                                               FunctionSql& sql, Value& into) const {
     std::array<Cell, kDeepest + 2> below;  // the top of the stack
     Cell* end = below.data();
     Cell top{0, false};

@@ -66,12 +66,16 @@ class ScalarCode {
     };
     class Builder;
 
+    Status interpret(const std::vector<Value>& variables, FunctionSql& sql, Value& into) const;
     static void store(Cell cell, Type type, Value& into);
     static Status call(const Expr& call, const Cell* arguments, FunctionSql& sql, Cell& result);
 
     std::vector<Step> steps_;
     Type type_;
     bool calls_routines_ = false;
+    /// A variable plus a variable or a constant. Counters and totals are most of what loops
+    /// compute, and cost less than setting up the stack.
+    bool is_sum_ = false;
 };
 
 }  // namespace aerolith
