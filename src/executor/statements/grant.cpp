@@ -52,7 +52,7 @@ class Grant {
                     return error(SqlState::kWrongObjectType, "\"{}\" is an index", name.name);
                 }
                 Result<RelationPtr> found = find_relation(name, context_);
-                if (!found.ok()) return found.take_error().at(-1);
+                if (!found.ok()) return without_position(found.take_error());
                 RelationPtr relation = *found;
                 if (statement_.object_type == ast::ObjectType::kSequence && !relation->sequence) {
                     return error(SqlState::kWrongObjectType, "\"{}\" is not a sequence",

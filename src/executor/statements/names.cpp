@@ -65,7 +65,7 @@ Result<Catalog::IndexPlace> find_index(const ast::RelationName& name, StatementC
         }
     }
     if (!place.index && !missing_ok) {
-        return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", name.name).at(-1);
+        return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", name.name);
     }
     return place;
 }

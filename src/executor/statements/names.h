@@ -5,6 +5,12 @@
 
 namespace aerolith {
 
+/// For an error that has its place in another text than the statement's.
+inline Error without_position(Error failure) {
+    failure.diagnostic().position = -1;
+    return failure;
+}
+
 /// Where a new relation goes: the named schema or the first of the search path.
 Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& context);
 /// The same; temporary ones have a schema of their own.

@@ -53,7 +53,7 @@ Result<std::string> execute_create_rule(const ast::Statement& syntax, StatementC
     rule.actions_sql.assign(statement.actions.begin(), statement.actions.end());
     Result<RuleDescriptor> complete =
         RuleBinder::complete(std::move(rule), table, context.bind_environment());
-    if (!complete.ok()) return complete.take_error().at(-1);  // a place in one of its parts
+    if (!complete.ok()) return without_position(complete.take_error());
     RelationDescriptor changed = *table;
     auto place = std::ranges::lower_bound(changed.rules, complete->name, {}, &RuleDescriptor::name);
     if (place != changed.rules.end() && place->name == complete->name) {

@@ -62,7 +62,7 @@ Result<std::string> create_recursive_view(ast::CreateViewStatement statement,
     statement.query = &parsed.front().statement->as<ast::SelectStatement>();
     statement.recursive = false;
     Result<std::string> tag = execute_create_view(statement, context);
-    if (!tag.ok()) return tag.take_error().at(-1);
+    if (!tag.ok()) return without_position(tag.take_error());
     return tag;
 }
 

@@ -35,6 +35,32 @@ void substitute(LogicalOp& plan, const std::vector<ProjectItem>& items) {
     });
 }
 
+LogicalPtr& first_scan(LogicalPtr& plan) {
+    return plan->kind == LogicalKind::kScan ? plan : first_scan(plan->children.front());
+}
+
+/// `values` without the table's rows, if neither the action nor the statement looks at them: then
+/// the action is not repeated for each. Null: one of them does.
+LogicalPtr without_target(const LogicalProject& values, const LogicalModify& change,
+                          const LogicalScan& target, LogicalOp& action) {
+    std::set<ColumnId> read;
+    const auto note = [&](ExprPtr& column) { read.insert(column->column()); };
+    for_each_column(action, note);
+    std::erase_if(read, [&](ColumnId id) {
+        return std::ranges::count(target.columns, id, &ScanColumn::id) > 0;
+    });
+    auto rest = std::make_unique<LogicalProject>();
+    for (const ProjectItem& item : values.items)
+        if (read.contains(item.column.id)) rest->items.push_back({item.column, item.expr->clone()});
+    rest->children.push_back(change.child().clone());
+    first_scan(rest->children[0]) = std::make_unique<LogicalEmpty>();
+    for_each_column(*rest, note);
+    if (std::ranges::any_of(target.columns,
+                            [&](const ScanColumn& column) { return read.contains(column.id); }))
+        return nullptr;
+    return rest;
+}
+
 /// Why a statement that the rule is for cannot stand in WITH; empty: it can.
 std::string_view obstacle_of(const RuleDescriptor& rule) {
     if (!rule.instead) return "DO ALSO";
@@ -63,7 +89,9 @@ Status check_returning(const std::vector<ResultField>& fields, const std::vector
 RuleBinder::RuleBinder(Binder& binder, const ast::Statement& statement)
     : binder_(binder), statement_(statement), is_in_with_(!binder.with_frames_.empty()) {
     const Rows* firing = binder.rules_ ? binder.rules_->firing_ : nullptr;
-    if (firing && firing->action == &statement) outer_ = firing;
+    if (!firing || firing->action != &statement) return;
+    outer_ = firing;
+    is_in_with_ = binder.rules_->is_in_with_;
 }
 
 LogicalPtr RuleBinder::for_outer_rows(LogicalPtr plan) const {
@@ -106,9 +134,7 @@ Result<LogicalPtr> RuleBinder::source_of(const LogicalModify& change, const Scop
     const bool has_children =
         !change.only && !binder_.environment_.catalog.children(change.table->oid).empty();
     if (!target || (change.table->has_rows() && !has_children)) return source;
-    LogicalPtr* place = &source;
-    while ((*place)->kind != LogicalKind::kScan) place = &(*place)->children.front();
-    *place = TRY(read_whole(*target->scan));
+    first_scan(source) = TRY(read_whole(*target->scan));
     return source;
 }
 
@@ -219,12 +245,21 @@ Status RuleBinder::fire_rule(const RuleDescriptor& rule, LogicalModify& change,
         substitute(own, values->items);
         taken_over_.push_back(std::move(own.conditions[0]));
     }
-    Rows rows{&scope, std::move(values), &rule, nullptr, outer_};
-    if (condition) rows.plan = filtered(std::move(rows.plan), std::move(condition));
+    const auto rows_of = [&](LogicalPtr plan) {
+        return Rows{&scope,
+                    condition ? filtered(std::move(plan), condition->clone()) : std::move(plan),
+                    &rule, nullptr, outer_};
+    };
+    Rows rows = rows_of(values->clone());
     if (obstacle_.empty()) obstacle_ = obstacle_of(rule);
     for (std::size_t i = 0; collects_ && i < rule.actions_sql.size(); ++i) {
         const RawStatement action = TRY(Parser().parse(rule.actions_sql[i])).front();
         BoundStatement bound = TRY(bind_action(*action.statement, rows));
+        if (LogicalPtr fewer =
+                target ? without_target(*values, change, *target->scan, *bound.plan) : nullptr) {
+            Rows once = rows_of(std::move(fewer));
+            bound = TRY(bind_action(*action.statement, once));
+        }
         if (obstacle_.empty() && (action.kind == ast::StatementKind::kSelect ||
                                   action.kind == ast::StatementKind::kNotify))
             obstacle_ = action.kind == ast::StatementKind::kSelect ? "DO INSTEAD SELECT"
@@ -333,7 +368,16 @@ Result<RuleDescriptor> RuleBinder::complete(RuleDescriptor rule, const RelationP
     qualify(rule.condition_sql);
     for (std::string& sql : rule.actions_sql) {
         const RawStatement action = TRY(Parser().parse(sql)).front();
-        const BoundStatement bound = TRY(self.bind_action(*action.statement, rows));
+        Result<BoundStatement> tried = self.bind_action(*action.statement, rows);
+        if (!tried.ok() && rule.event != Event::kUpdate) {
+            std::vector<ProjectItem> unused;
+            rows.scope = &self.describe_rows(change, Event::kUpdate, nullptr, unused);
+            if (self.bind_action(*action.statement, rows).ok())
+                return Error(SqlState::kInvalidObjectDefinition,
+                             rule.event == Event::kInsert ? "ON INSERT rule cannot use OLD"
+                                                          : "ON DELETE rule cannot use NEW");
+        }
+        const BoundStatement bound = TRY(std::move(tried));
         qualify(sql);
         if (action.kind == ast::StatementKind::kNotify && !rule.condition_sql.empty())
             return Error(SqlState::kInvalidObjectDefinition,

@@ -65,7 +65,7 @@ class RuleBinder {
     std::vector<ExprPtr> taken_over_;  // conditions of rules that have some rows for themselves
     std::string_view obstacle_;        // to standing in a WITH query
     bool collects_ = true, is_replaced_ = false, has_fired_ = false;
-    const bool is_in_with_;
+    bool is_in_with_;
 };
 
 }  // namespace aerolith

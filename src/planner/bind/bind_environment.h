@@ -1,0 +1,40 @@
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "catalog/catalog.h"
+#include "parser/parser.h"
+#include "planner/bind/variables.h"
+
+namespace aerolith {
+
+class EvalContext;
+
+/// What binding needs of its surroundings. References have to outlive the binding only.
+struct BindEnvironment {
+    const Catalog& catalog;
+    /// Schemas in search order, pg_catalog where it belongs included.
+    std::vector<Oid> search_path;
+    std::string database;
+    EvalContext& eval;
+    Parser& parser;
+    /// What pg_temp stands for.
+    std::string temporary_schema = {};
+    /// Whose privileges on schemas count; invalid: nobody's.
+    Oid role = kInvalidOid;
+    Oid database_oid = kInvalidOid;
+    /// What a table's rows take in the store, for tables that ANALYZE has not seen.
+    std::function<double(const RelationDescriptor&)> stored_bytes = {};
+    /// Of the function that the SQL is of; null: of none.
+    Variables* variables = nullptr;
+    /// Functions whose calls stand for the expression that is bound, the outermost first.
+    std::vector<Oid> inlined = {};
+    /// Of what is only looked at, and of the checks of constraints, which have to see all rows.
+    bool ignores_policies = false;
+    /// See BoundStatement::positioned.
+    bool is_for_cursor = false;
+};
+
+}  // namespace aerolith
