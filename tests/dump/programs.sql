@@ -20,3 +20,13 @@ CREATE VIEW tools.average AS
 CREATE FUNCTION tools.notice() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN NULL; END';
 CREATE EVENT TRIGGER dropping ON sql_drop WHEN TAG IN ('DROP TABLE', 'DROP VIEW') EXECUTE FUNCTION tools.notice();
 ALTER EVENT TRIGGER dropping ENABLE ALWAYS;
+
+CREATE TABLE reading (at date NOT NULL, place text COLLATE "de-x-icu", value int CHECK (value > 0), PRIMARY KEY (at, value))
+    PARTITION BY RANGE (at);
+CREATE TABLE reading_old PARTITION OF reading FOR VALUES FROM (MINVALUE) TO ('2020-01-01') PARTITION BY HASH (value);
+CREATE TABLE reading_old_0 PARTITION OF reading_old FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+CREATE TABLE reading_new PARTITION OF reading DEFAULT;
+CREATE INDEX ON reading (place);
+INSERT INTO reading VALUES ('2019-01-01', 'Köln', 1), ('2021-01-01', 'Bonn', 2);
+CREATE RULE kept AS ON DELETE TO reading DO INSTEAD NOTHING;
+CREATE TABLE stay (during daterange, EXCLUDE USING gist (during WITH &&));

@@ -165,6 +165,10 @@ Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) 
     TRY(require_unused(*table, "ALTER TABLE", context_));
     TRY(lock_descendants(table->oid, kMode, context_));
     TRY(check_attachable(*table, *table_, context_.catalog()));
+    // What its rows reference must stay until others know that they do.
+    for (const ConstraintDescriptor& key : table_->constraints)
+        if (key.kind == 'f')
+            TRY(lock_family(key.referenced_table, RelationLockMode::kShareRowExclusive, context_));
     RelationDescriptor changed = *table;
     changed.parents = {table_->oid};
     changed.partition_bound = TRY(admit_bound(*command.bound, table->name, *table_, context_));
@@ -197,6 +201,8 @@ Status TableAlteration::detach_partition(const ast::AlterTableCommand& command) 
         return error(SqlState::kUndefinedTable,
                      "relation \"{}\" is not a partition of relation \"{}\"", table->name,
                      table_->name);
+    for (const ForeignKeyUse& use : references_to_rows(*table_, context_.catalog(), true))
+        TRY(lock_family(use.table->oid, RelationLockMode::kShare, context_));
     RelationDescriptor changed = *table;
     changed.parents.clear();
     changed.partition_bound.reset();

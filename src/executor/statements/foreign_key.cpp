@@ -1,4 +1,5 @@
 #include "executor/statements/authorize.h"
+#include "executor/statements/parents.h"
 #include "executor/statements/table_builder.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
@@ -82,6 +83,8 @@ Result<RelationPtr> TableBuilder::referenced_table(const ast::Constraint& syntax
                      table_.temporary ? "temporary" : "permanent",
                      table_.temporary ? "temporary" : "permanent");
     }
+    if (referenced->partition_key)
+        TRY(lock_family(referenced->oid, RelationLockMode::kShareRowExclusive, context_));
     return lock_other_table(name, RelationLockMode::kShareRowExclusive, context_);
 }
 

@@ -53,6 +53,13 @@ Result<std::vector<RelationPtr>> lock_descendants(Oid table, RelationLockMode mo
     }
 }
 
+Status lock_family(Oid table, RelationLockMode mode, StatementContext& context) {
+    TRY(context.transaction().lock_relation(table, mode));
+    TRY(context.refresh_catalog());
+    TRY(lock_descendants(table, mode, context));
+    return {};
+}
+
 Status check_same_type(const ColumnDescriptor& first, const ColumnDescriptor& second,
                        std::string_view which) {
     if (first.type == second.type && first.collation == second.collation) return {};

@@ -12,6 +12,8 @@ Result<RelationPtr> lock_parent(const ast::RelationName& name, const RelationDes
 /// The table's descendants, locked, each behind its parents.
 Result<std::vector<RelationPtr>> lock_descendants(Oid table, RelationLockMode mode,
                                                   StatementContext& context);
+/// The table, too.
+Status lock_family(Oid table, RelationLockMode mode, StatementContext& context);
 
 /// A parent's column as a child has it; without a number.
 Result<ColumnDescriptor> inherited_column(const ColumnDescriptor& column,

@@ -142,7 +142,10 @@ class BoundReader {
             if (values[i].kind != Kind::kValue) continue;
             const TypeInfo& type = type_info(key_.columns[i].type.oid);
             bytes.clear();
-            type.encode_key(TRY(type.parse(values[i].text, -1, FormatSettings(), bytes)), key);
+            const Datum value = TRY(type.parse(values[i].text, -1, FormatSettings(), bytes));
+            type.encode_key(
+                type.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : value,
+                key);
         }
         return key;
     }
@@ -192,8 +195,7 @@ Result<PartitionBound> admit_bound(const ast::PartitionBound& syntax, std::strin
         TRY(reader.check_apart(bound, *context.catalog().relation(other)));
     const RelationPtr rest = default_partition(parent, context.catalog());
     if (!rest) return bound;
-    TRY(context.transaction().lock_relation(rest->oid, RelationLockMode::kAccessExclusive));
-    TRY(lock_descendants(rest->oid, RelationLockMode::kAccessExclusive, context));
+    TRY(lock_family(rest->oid, RelationLockMode::kAccessExclusive, context));
     const RelationPtr holder =
         TRY(find_row_where(*rest, bound_condition(bound, parent, context.catalog()), context));
     if (!holder) return bound;

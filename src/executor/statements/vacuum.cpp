@@ -148,16 +148,20 @@ Result<std::vector<RelationPtr>> lock_permitted(const std::vector<RelationPtr>& 
         }
         LockOutcome outcome = TRY(context.transaction().lock_relation(
             table->oid, RelationLockMode::kShareUpdateExclusive, policy));
+        const bool is_named = std::ranges::any_of(
+            statement.relations,
+            [&](const ast::VacuumRelation& named) { return named.relation.name == table->name; });
         if (outcome == LockOutcome::kNotAvailable) {
-            skip_table(
-                context, SqlState::kLockNotAvailable,
-                fmt::format("skipping {} of \"{}\" --- lock not available", word, table->name));
+            if (is_named || statement.relations.empty())
+                skip_table(
+                    context, SqlState::kLockNotAvailable,
+                    fmt::format("skipping {} of \"{}\" --- lock not available", word, table->name));
             continue;
         }
         if (outcome == LockOutcome::kWaited) TRY(context.refresh_catalog());
         if (RelationPtr now = context.catalog().relation(table->oid)) {
             locked.push_back(std::move(now));
-        } else if (!statement.relations.empty()) {
+        } else if (is_named) {
             skip_table(context, SqlState::kUndefinedTable,
                        fmt::format("skipping {} of \"{}\" --- relation no longer exists", word,
                                    table->name));
