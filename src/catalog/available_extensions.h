@@ -12,4 +12,9 @@ inline std::vector<AvailableExtension> available_extensions() {
             pgcrypto_extension(), unaccent_extension(),  uuid_ossp_extension()};
 }
 
+/// Listed with them, but part of the server.
+inline AvailableExtension plpgsql_extension() {
+    return {"plpgsql", "1.0", "PL/pgSQL procedural language", {}};
+}
+
 }  // namespace aerolith

@@ -1,6 +1,7 @@
 // What drivers and tools ask for on the way: keywords, encodings, positions in the log.
 #include "functions/families.h"
 #include "functions/misc/ask_catalog.h"
+#include "functions/set/session_rows.h"
 #include "types/numeric/numeric.h"
 #include "types/text/text.h"
 #include "types/text/utf8.h"
@@ -98,7 +99,16 @@ constexpr std::pair<std::string_view, Oid> kKeywordColumns[] = {{"word", type_oi
                                                                 {"catdesc", type_oid::kText},
                                                                 {"baredesc", type_oid::kText}};
 
+constexpr std::pair<std::string_view, Oid> kExtensionColumns[] = {
+    {"name", type_oid::kName}, {"default_version", type_oid::kText}, {"comment", type_oid::kText}};
+
 constexpr SetFunctionSpec kClientSets[] = {
+    {.oid = 3082,
+     .signature = "pg_available_extensions() -> setof record",
+     .summary = "What CREATE EXTENSION can make.",
+     .columns = kExtensionColumns,
+     .volatility = Volatility::kStable,
+     .open = SessionRows<"pg_available_extensions">::open},
     {.oid = 1686,
      .signature = "pg_get_keywords() -> setof record",
      .summary = "The words that SQL gives a meaning.",

@@ -297,7 +297,10 @@ Result<ExprPtr> Binder::compare_rows(std::string_view name, std::vector<ExprPtr>
         return make_expr(name == "=" ? ExprKind::kAnd : ExprKind::kOr, {type_oid::kBool},
                          std::move(parts), location);
     }
-    if (name != "<" && name != "<=" && name != ">" && name != ">=") {
+    std::string strictly(name);
+    std::erase(strictly, '=');
+    if (name != "<" && name != "<=" && name != ">" && name != ">=" && strictly != "~<~" &&
+        strictly != "~>~") {
         return error(SqlState::kFeatureNotSupported,
                      "could not determine interpretation of row comparison operator {}", name)
             .hint("Row comparison operators must be associated with btree operator families.")
@@ -307,7 +310,7 @@ Result<ExprPtr> Binder::compare_rows(std::string_view name, std::vector<ExprPtr>
     std::vector<ExprPtr> steps;
     for (std::size_t i = 0; i + 1 < left.size(); ++i) {
         steps.push_back(TRY(compare("<>", i)));
-        steps.push_back(TRY(compare(name.substr(0, 1), i)));
+        steps.push_back(TRY(compare(strictly, i)));
     }
     ExprPtr result = TRY(compare(name, left.size() - 1));
     while (!steps.empty()) {
@@ -325,7 +328,7 @@ Result<ExprPtr> Binder::compare_rows(std::string_view name, std::vector<ExprPtr>
         branches.push_back(std::move(result));
         result = make_expr(ExprKind::kCase, {type_oid::kBool}, std::move(branches), location);
     }
-    if (left.size() == 1) return result;
+    if (left.size() == 1 || name.starts_with('~')) return result;
     // What the first pair says alone, in a form that an index serves.
     std::vector<ExprPtr> both;
     both.push_back(TRY(compare(name.starts_with('<') ? "<=" : ">=", 0)));

@@ -1,3 +1,4 @@
+#include "catalog/available_extensions.h"
 #include "executor/rows/table_format.h"
 #include "session/catalog_functions/list.h"
 #include "session/session_impl.h"
@@ -168,7 +169,20 @@ Result<Value> log_position(SessionImpl& session, const std::vector<Value>&) {
         {kPgLsn}, static_cast<std::int64_t>(session.storage().transactions().visible().value));
 }
 
+/// See SessionRows.
+Result<Value> extension_rows(SessionImpl&, const std::vector<Value>& arguments) {
+    const std::vector<AvailableExtension> all = available_extensions();
+    if (arguments.empty()) return Value::int8(std::ssize(all) + 1);
+    const auto row = static_cast<std::size_t>(arguments[0].as<std::int64_t>());
+    const AvailableExtension source = row < all.size() ? all[row] : plpgsql_extension();
+    const std::string_view texts[] = {source.name, source.version, source.comment};
+    const std::int64_t column = arguments[1].as<std::int64_t>();
+    return Value::of<std::string_view>({column == 0 ? type_oid::kName : type_oid::kText},
+                                       texts[column]);
+}
+
 constexpr CatalogFunction kNodeFunctions[] = {
+    {"pg_available_extensions", extension_rows},
     {"pg_export_snapshot", export_snapshot},
     {"pg_current_wal_lsn", log_position},
     {"pg_relation_size", relation_size<true, false>},

@@ -28,7 +28,7 @@ Status produce_pg_extension(SystemViewContext& context, const VirtualTable::Emit
 Status produce_pg_available_extensions(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_available_extensions", emit);
     std::vector<AvailableExtension> all = available_extensions();
-    all.push_back({"plpgsql", "1.0", "PL/pgSQL procedural language", {}});
+    all.push_back(plpgsql_extension());
     for (const AvailableExtension& source : all) {
         if (source.name == "plpgsql"
                 ? has_plpgsql(context.session)

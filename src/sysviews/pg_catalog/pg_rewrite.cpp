@@ -10,6 +10,26 @@
 namespace aerolith {
 namespace {
 
+constexpr std::string_view kNoTargets = "({QUERY :targetList <>})";
+
+/// Of PostgreSQL's node tree what tools read to follow keys through views: where columns come from.
+std::string target_tree(const RelationDescriptor& view, SessionImpl& session) {
+    BindEnvironment binding = session.bind_environment();
+    binding.role = kInvalidOid;
+    binding.ignores_policies = true;
+    Parser parser;
+    const auto parsed = parser.parse(view.view_sql);
+    if (!parsed.ok()) return std::string(kNoTargets);
+    const Result<BoundStatement> bound = bind_statement(*parsed->front().statement, binding, {});
+    if (!bound.ok() || bound->fields.empty()) return std::string(kNoTargets);
+    std::vector<std::string> entries;
+    for (const ResultField& field : bound->fields)
+        entries.push_back(
+            fmt::format("{{TARGETENTRY :resno {} :resorigtbl {} :resorigcol {} :resjunk false}}",
+                        entries.size() + 1, field.table, field.attribute));
+    return fmt::format("({{QUERY :targetList ({})}})", fmt::join(entries, " "));
+}
+
 Status emit_rule(RowBuilder& row, Oid view, std::string_view query) {
     row.set("oid", rule_of_view(view)).set("rulename", "_RETURN").set("ev_class", view);
     return row.set("ev_type", '1')
@@ -26,7 +46,8 @@ Status emit_rule(RowBuilder& row, Oid view, std::string_view query) {
 Status produce_pg_rewrite(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_rewrite", emit);
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
-        if (relation->has_query()) TRY(emit_rule(row, oid, relation->view_sql));
+        if (relation->has_query())
+            TRY(emit_rule(row, oid, target_tree(*relation, context.session)));
         for (const RuleDescriptor& rule : relation->rules) {
             row.set("oid", rule.oid).set("rulename", rule.name).set("ev_class", oid);
             row.set("ev_type", rule.event == TriggerDescriptor::kUpdate   ? '2'
@@ -34,17 +55,17 @@ Status produce_pg_rewrite(SystemViewContext& context, const VirtualTable::Emit& 
                                                                           : '4');
             row.set("ev_enabled", rule.enabled).set("is_instead", rule.instead);
             row.set("ev_qual", rule.condition_sql.empty() ? "<>" : rule.condition_sql);
-            TRY(row.set("ev_action", fmt::to_string(fmt::join(rule.actions_sql, "; "))).emit());
+            TRY(row.set("ev_action", kNoTargets).emit());
         }
     }
     for (const TableFact& fact : table_facts()) {
-        if (fact.kind == 'v') TRY(emit_rule(row, fact.oid, ""));
+        if (fact.kind == 'v') TRY(emit_rule(row, fact.oid, kNoTargets));
     }
     for (const SettingsRule& rule : kSettingsRules) {
         row.set("oid", rule.oid).set("rulename", rule.name).set("is_instead", rule.is_instead);
         row.set("ev_class", VirtualTables::find("pg_catalog", "pg_settings")->oid);
         row.set("ev_type", '2').set("ev_enabled", 'O').set("ev_qual", "<>");
-        TRY(row.set("ev_action", rule.action).emit());
+        TRY(row.set("ev_action", kNoTargets).emit());
     }
     return {};
 }
