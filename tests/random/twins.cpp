@@ -52,9 +52,9 @@ std::unique_ptr<Connection> open(Server& server) {
 }
 
 Answer try_out(Connection& connection, const std::string& sql) {
-    const bool merges = sql.find("MERGE") != std::string::npos;
-    const bool changes = merges || sql.find("UPDATE") != std::string::npos ||
-                         sql.find("DELETE") != std::string::npos;
+    const auto has = [&](std::string_view word) { return sql.find(word) != std::string::npos; };
+    const bool defines = has("CREATE FUNCTION"), merges = !defines && has("MERGE");
+    const bool changes = defines || merges || has("UPDATE") || has("DELETE");
     if (!changes) return connection.execute(sql);
     (void)connection.execute("BEGIN");
     Answer answer = connection.execute(sql);
