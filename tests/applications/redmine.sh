@@ -3,7 +3,8 @@
 cd /usr/share/redmine
 export RAILS_ENV=production REDMINE_LANG=en SCHEMA=$scratch/schema.rb
 export DATABASE_URL="postgresql://$PGUSER@${PGHOST//\//%2F}:$PGPORT/$PGDATABASE"
-bin/rake db:migrate redmine:load_default_data
+bin/rake db:migrate
+bin/rake redmine:load_default_data
 bin/rails runner - <<'RUBY'
 User.current = admin = User.find_by_login("admin")
 Setting.notified_events = []

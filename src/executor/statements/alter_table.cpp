@@ -173,12 +173,19 @@ Status TableAlteration::check_shape_unused() const {
 
 Status TableAlteration::apply(const ast::AlterTableCommand& command) {
     using Kind = ast::AlterTableKind;
-    if (command.kind == Kind::kAddColumn || command.kind == Kind::kDropColumn ||
-        command.kind == Kind::kAlterColumnType)
+    if (command.kind == Kind::kDropColumn || command.kind == Kind::kAlterColumnType)
         TRY(check_shape_unused());
     switch (command.kind) {
-        case ast::AlterTableKind::kAddColumn:
-            return add_column(command);
+        case ast::AlterTableKind::kAddColumn: {
+            const RelationPtr had = table_;
+            TRY(add_column(command));
+            if (had->row_type == kInvalidOid || table_->columns.size() == had->columns.size())
+                return {};
+            if (writes_rows_ || table_->columns.back().missing_value ||
+                !column_beyond_widening(had->row_type, context_.catalog()).empty())
+                return check_shape_unused();
+            return widen_stored_values(had->row_type, had->columns, 1, context_);
+        }
         case ast::AlterTableKind::kDropColumn:
             return drop_column(command);
         case ast::AlterTableKind::kAlterColumnType:

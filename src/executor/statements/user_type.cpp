@@ -213,8 +213,9 @@ class TypeChange {
     }
 
     /// Rows that are stored have the attributes they were written with.
-    Status check_unused() const {
-        const std::string column = column_storing(type_.oid, context_.catalog());
+    Status check_unused(bool adds) const {
+        const std::string column =
+            (adds ? column_beyond_widening : column_storing)(type_.oid, context_.catalog());
         if (!column.empty())
             return error(SqlState::kFeatureNotSupported,
                          "cannot alter type \"{}\" because column \"{}\" uses it", type_.name,
@@ -224,7 +225,8 @@ class TypeChange {
 
     Status change_attribute(const ast::AlterTypeAction& action) {
         using Kind = ast::AlterTypeKind;
-        if (action.kind != Kind::kRenameAttribute) TRY(check_unused());
+        if (action.kind != Kind::kRenameAttribute)
+            TRY(check_unused(action.kind == Kind::kAddAttribute));
         auto& attributes = type_.attributes;
         if (action.kind == Kind::kAddAttribute) {
             if (std::ranges::find(attributes, action.definition.name, &ColumnDescriptor::name) !=
@@ -393,6 +395,9 @@ Result<std::string> execute_alter_type(const ast::Statement& syntax, StatementCo
     if (asks_more) TRY(check_stored_values(after, context));
     TRY(context.store().put(after));
     TRY(context.catalog_changed());
+    if (after.attributes.size() > before.attributes.size())
+        TRY(widen_stored_values(after.oid, before.attributes,
+                                after.attributes.size() - before.attributes.size(), context));
     return alter_tag(kind);
 }
 
