@@ -94,7 +94,7 @@ Status satisfies_hash_partition(EvalContext&, std::span<const Vector> arguments,
                                 Vector& out) {
     const Vector &moduli = arguments[1], &remainders = arguments[2];
     for (std::size_t row = 0; row < count; ++row) {
-        if (moduli.is_null(row) || remainders.is_null(row)) {
+        if (arguments[0].is_null(row) || moduli.is_null(row) || remainders.is_null(row)) {
             out.set(row, Datum::of<bool>(false));
             continue;
         }
@@ -102,14 +102,20 @@ Status satisfies_hash_partition(EvalContext&, std::span<const Vector> arguments,
         if (modulus <= 0)
             return Error(SqlState::kInvalidParameterValue,
                          "modulus for hash partition must be an integer value greater than zero");
+        const auto remainder = remainders.at(row).as<std::int32_t>();
+        if (remainder < 0 || remainder >= modulus)
+            return error(SqlState::kInvalidParameterValue,
+                         "remainder for hash partition must be {}",
+                         remainder < 0 ? "an integer value greater than or equal to zero"
+                                       : "less than modulus");
         std::uint64_t hash = 0;
         for (const Vector& key : arguments.subspan(3)) {
             if (key.is_null(row)) continue;
             const std::uint64_t next = TRY(hash_value(base_type(key.type()).oid, key.at(row)));
             hash ^= next + 0x49a0f4dd15e5a8e3 + (hash << 54) + (hash >> 7);
         }
-        out.set(row, Datum::of<bool>(std::cmp_equal(hash % static_cast<std::uint64_t>(modulus),
-                                                    remainders.at(row).as<std::int32_t>())));
+        out.set(row, Datum::of<bool>(
+                         std::cmp_equal(hash % static_cast<std::uint64_t>(modulus), remainder)));
     }
     return {};
 }

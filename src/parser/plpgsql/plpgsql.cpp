@@ -43,6 +43,7 @@ class BodyReader {
     void mark_words(std::string_view body) {
         std::vector<SqlToken>& tokens = stream_.tokens;
         bool begins = true;  // a statement
+        int depth = 0;
         for (std::size_t at = 0; at < tokens.size(); ++at) {
             SqlToken& token = tokens[at];
             const std::string_view raw = body.substr(token.begin, token.length);
@@ -58,6 +59,12 @@ class BodyReader {
                 at += 2;  // and another may follow
                 continue;
             }
+            depth = depth_behind(token.type, depth);
+            // In brackets they are SQL's, and end nothing.
+            if (depth > 0 &&
+                (token.type == PlPgSqlParser::K_THEN || token.type == PlPgSqlParser::K_WHEN ||
+                 token.type == PlPgSqlParser::K_LOOP))
+                token.type = PlPgSqlParser::IDENT;
             switch (tokens[at].type) {
                 case PlPgSqlParser::SEMI:
                 case PlPgSqlParser::K_THEN:
@@ -72,6 +79,12 @@ class BodyReader {
                     begins = false;
             }
         }
+    }
+
+    static int depth_behind(std::uint32_t type, int depth) {
+        if (type == PlPgSqlParser::LP || type == PlPgSqlParser::LB) return depth + 1;
+        if (type == PlPgSqlParser::RP || type == PlPgSqlParser::RB) return depth - 1;
+        return type == PlPgSqlParser::SEMI ? 0 : depth;
     }
 
     static std::uint32_t word_type(std::string_view raw, bool begins, std::uint32_t next) {

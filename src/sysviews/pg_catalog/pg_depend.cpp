@@ -172,6 +172,16 @@ Status emit_rule_uses(RowBuilder& row, const Catalog& catalog, const RelationDes
     return {};
 }
 
+/// Indexes, constraints and triggers of a partition that are there for those of its table.
+Status emit_partition_parts(RowBuilder& row, Oid catalog, Oid partition, const auto& parts) {
+    for (const auto& part : parts) {
+        if (part.parent == kInvalidOid) continue;
+        TRY(emit_dependency(row, {catalog, part.oid, part.parent, 0, 'P', catalog}));
+        TRY(emit_dependency(row, {catalog, part.oid, partition, 0, 'S'}));
+    }
+    return {};
+}
+
 /// The functions of information_schema are the only ones of the system that anything depends on.
 Status emit_system_calls(RowBuilder& row) {
     constexpr Oid kCharacterLength = 15922, kOctetLength = 15923;
@@ -233,6 +243,9 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
             TRY(emit_index_owner(row, oid, index));
         for (const TriggerDescriptor& trigger : relation->triggers)
             TRY(emit_trigger(row, oid, trigger));
+        TRY(emit_partition_parts(row, kClassOfClasses, oid, relation->indexes));
+        TRY(emit_partition_parts(row, kClassOfConstraints, oid, relation->constraints));
+        TRY(emit_partition_parts(row, kClassOfTriggers, oid, relation->triggers));
         for (const RuleDescriptor& rule : relation->rules) {
             TRY(emit_dependency(row, {kClassOfRules, rule.oid, oid, 0, 'a'}));
             for (const ObjectUse& use : rule.depends_on)
