@@ -74,8 +74,7 @@ class ProgramSource {
             case 'e':
                 return one({"%v", "%i", "(%e + %v)", "(%v - %e)", "%v * %e", "%e / %v",
                             "mod(%e, %v)", "coalesce(%v, %e)", "%v + 2147483645", "NULL::int",
-                            "CASE WHEN %c THEN %v ELSE %i END",
-                            "(SELECT count(*) FROM generate_series(1, 4) g WHERE g > %v)"});
+                            "CASE WHEN %c THEN %v ELSE %i END"});
             case 'c':
                 return one({"%v %o %v", "%v %o %e", "(%c AND %c)", "(%c OR %c)", "NOT %c",
                             "%v IS NULL", "FOUND"});
@@ -91,8 +90,9 @@ class ProgramSource {
                      "CASE %v WHEN 1, 2 THEN %s WHEN %i THEN %s END CASE;",
                      "BEGIN %S EXCEPTION WHEN division_by_zero OR raise_exception THEN %s END;",
                      "DECLARE x int := %i; BEGIN %S END;", "IF %c THEN RAISE 'no'; END IF;",
-                     "IF %c THEN RETURN %e; END IF;", "SELECT %v INTO %v WHERE %c;",
-                     "EXECUTE 'SELECT $1 + 1' INTO %v USING %v;", "ASSERT %c;"});
+                     "IF %c THEN RETURN %e; END IF;", "SELECT %v INTO %v WHERE %v %o %v;",
+                     "EXECUTE 'SELECT $1 + 1' INTO %v USING %v;", "ASSERT %c;",
+                     "%v := (SELECT count(*) FROM generate_series(1, 4) g WHERE g > %v);"});
             case 'w':
                 return one({"a %o %i", "b %o %i", "%i %o a", "a IN (%i, %i)", "b IN (%i, %i)",
                             "a IS NULL", "b IS NULL", "a %o %i::bigint", "a %o %i + 0.5",
@@ -115,12 +115,14 @@ class ProgramSource {
             case 'L':
                 return "INSERT INTO log VALUES (TG_WHEN || TG_OP || TG_TABLE_NAME, OLD.a, NEW.b);";
             default:
-                return one({"UPDATE %t SET b = f(a, b) WHERE %w",
-                            "UPDATE %t SET a = a + %i WHERE %w", "DELETE FROM %t WHERE %w",
-                            "INSERT INTO %t SELECT k + 100, f(a, b), b FROM plain WHERE %w",
-                            "MERGE INTO %t USING generate_series(30, 40) g ON k = g WHEN MATCHED "
-                            "AND %w THEN UPDATE SET a = f(a, b) "
-                            "WHEN NOT MATCHED THEN INSERT VALUES (g, %i, %i)"});
+                // MERGE moves no row: findings/postgresql-merge-moved-rows-transition-table.sh
+                return one(
+                    {"UPDATE %t SET b = f(a, b) WHERE %w", "UPDATE %t SET a = a + %i WHERE %w",
+                     "DELETE FROM %t WHERE %w",
+                     "INSERT INTO %t SELECT k + 100, f(a, b), b FROM plain WHERE %w",
+                     "MERGE INTO %t USING generate_series(30, 40) g ON k = g WHEN MATCHED "
+                     "AND %w THEN UPDATE SET k = k + 100 + mod(coalesce(f(a, b), 0), 2) * 100 "
+                     "WHEN NOT MATCHED THEN INSERT VALUES (g, %i, %i)"});
         }
     }
 

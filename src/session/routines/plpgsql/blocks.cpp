@@ -193,7 +193,10 @@ StepPtr make_block(const Statement& statement, const Block& block, Compiler& com
         step->initials.push_back(std::move(initial));
     }
     compiler.loops.push_back(statement.label);
+    const bool was_guarded = compiler.is_guarded;
+    compiler.is_guarded |= !block.handlers.empty();
     step->body = compiler.steps(block.body);
+    compiler.is_guarded = was_guarded;
     for (const Handler& handler : block.handlers) {
         HandlerSteps& made = step->handlers.emplace_back();
         made.conditions = handler.conditions;

@@ -36,6 +36,7 @@ class Compiler {
     FunctionSql& sql() { return sql_; }
     const Scope& scope() const { return *scope_; }
 
+    bool is_guarded = false;  // in the body of a block with EXCEPTION
     const bool returns_set;
     const Type result;
     bool is_trigger = false;

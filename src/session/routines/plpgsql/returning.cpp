@@ -137,7 +137,9 @@ StepPtr make_return(const Statement& statement, const Return& returned, Compiler
     if (!has_value) return step;
     step->record = named_record(returned.value, compiler);
     const TypeInfo* type = find_type(compiler.result.oid);
-    const bool is_plain = !compiler.is_trigger && type && type->kind != 'c' && type->kind != 'p';
+    // A result that does not fit its type fails when the function is left, where no handler sees it.
+    const bool is_plain = !compiler.is_trigger && !compiler.is_guarded && type &&
+                          type->kind != 'c' && type->kind != 'p';
     if (!step->record)
         step->value = compiler.expression(returned.value, is_plain ? compiler.result : Type{});
     return step;
