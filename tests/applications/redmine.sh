@@ -1,4 +1,4 @@
-# A Rails application: 288 migrations of fifteen years, then projects, issues and the pages that show them.
+# A Rails application: its migrations, then projects, issues and the pages that show them.
 . "$(dirname "$0")/support.sh"
 cd /usr/share/redmine
 export RAILS_ENV=production REDMINE_LANG=en SCHEMA=$scratch/schema.rb
