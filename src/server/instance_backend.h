@@ -10,7 +10,7 @@
 namespace aerolith {
 
 /// The instance as the wire sees it.
-class InstanceBackend final : public Backend {
+class InstanceBackend final : public WireBackend {
   public:
     /// `defaults`: settings every session starts with, below those its client asks for.
     InstanceBackend(Instance& instance, std::vector<std::pair<std::string, std::string>> defaults)

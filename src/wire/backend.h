@@ -19,9 +19,9 @@ struct RoleCredentials {
 };
 
 /// What the wire needs of the database. Called on fibers of the io threads.
-class Backend {
+class WireBackend {
   public:
-    virtual ~Backend() = default;
+    virtual ~WireBackend() = default;
     /// nullopt: there is no such role.
     virtual Result<std::optional<RoleCredentials>> credentials(std::string_view role) = 0;
     virtual Result<std::unique_ptr<Session>> start_session(SessionOptions options,

@@ -17,11 +17,11 @@ class TlsContext;
 
 /// What all connections of a server share. Immutable but for the rules, which a reload replaces.
 struct WireShared {
-    WireShared(WireOptions options, Backend& backend)
+    WireShared(WireOptions options, WireBackend& backend)
         : options(std::move(options)), backend(backend) {}
 
     WireOptions options;
-    Backend& backend;
+    WireBackend& backend;
     std::shared_ptr<TlsContext> tls;  // null: none
     std::string mock_secret;
     std::atomic<int> connections{0};

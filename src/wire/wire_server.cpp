@@ -45,7 +45,7 @@ std::vector<std::string> split_addresses(const std::string& text) {
 }  // namespace
 
 struct WireServer::Parts {
-    Parts(WireOptions options, Backend& backend) : shared(std::move(options), backend) {}
+    Parts(WireOptions options, WireBackend& backend) : shared(std::move(options), backend) {}
 
     WireShared shared;
     Listener::Threads threads;
@@ -84,7 +84,7 @@ void WireServer::Parts::accept(IoThread& thread, Transport::Socket socket, PeerA
 
 WireServer::WireServer() = default;
 
-Result<std::unique_ptr<WireServer>> WireServer::start(WireOptions options, Backend& backend) {
+Result<std::unique_ptr<WireServer>> WireServer::start(WireOptions options, WireBackend& backend) {
     signal(SIGPIPE, SIG_IGN);
     std::unique_ptr<WireServer> server(new WireServer());
     server->parts_ = std::make_unique<Parts>(std::move(options), backend);

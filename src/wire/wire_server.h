@@ -10,7 +10,7 @@
 
 namespace aerolith {
 
-class Backend;
+class WireBackend;
 
 struct WireOptions {
     /// Addresses separated by commas; empty: no TCP. "*" and "localhost" are understood.
@@ -37,7 +37,7 @@ class WireServer {
   public:
     /// Reads the rules, loads the certificate, binds every address. The backend outlives the
     /// server.
-    static Result<std::unique_ptr<WireServer>> start(WireOptions options, Backend& backend);
+    static Result<std::unique_ptr<WireServer>> start(WireOptions options, WireBackend& backend);
     ~WireServer();
 
     /// Reads the rules again; on an error the old ones stay.

@@ -79,6 +79,16 @@ rule "Names are quoted by functions/text/quote.cpp alone: it knows the keywords"
     | grep -E '^src/' | grep -v 'functions/text/quote\.cpp$' \
     | xargs grep -nE "if \(c == '\"'\) [a-z_]+ \+= (c|'\"')")"
 
+rule "No two classes have one name: the linker would keep the inline functions of one for both" "$(awk '
+    FNR == 1 { space = ""; unnamed = 0 }
+    /^namespace \{/ { unnamed = 1 }
+    /^\}  \/\/ namespace$/ { unnamed = 0 }
+    /^namespace [a-z]/ { space = $2 }
+    !unnamed && /^(class|struct) [A-Z][A-Za-z0-9]*( final)?( :.*| \{.*)?$/ {
+        if ((space, $2) in first) print FILENAME ":" FNR ": " $2 " is in " first[space, $2] ", too"
+        first[space, $2] = FILENAME
+    }' $(printf '%s\n' "${code[@]}" | grep '^src/'))"
+
 rule "Headers begin with #pragma once" "$(printf '%s\n' "${code[@]}" | grep '\.h$' \
     | xargs grep -L '^#pragma once')"
 

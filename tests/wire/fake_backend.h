@@ -68,7 +68,7 @@ class FakeSession final : public Session {
 };
 
 /// Roles: ann with the password "secret", postgres without any.
-class FakeBackend final : public Backend {
+class FakeBackend final : public WireBackend {
   public:
     Result<std::optional<RoleCredentials>> credentials(std::string_view role) override;
     Result<std::unique_ptr<Session>> start_session(SessionOptions options,

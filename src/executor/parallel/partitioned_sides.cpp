@@ -15,7 +15,7 @@ const PhysicalExchange& exchange_of(const PhysicalHashJoin& join, std::size_t si
 
 }  // namespace
 
-PartitionedSide::PartitionedSide(const PhysicalExchange& node, const Division& division,
+PartitionedSide::PartitionedSide(const PhysicalExchange& node, const WorkDivision& division,
                                  KeyFiltering filtering, ExecContext& context)
     : node_(node),
       context_(context),
@@ -127,7 +127,7 @@ void PartitionedSide::report() {
     if (context_.statistics) context_.note(node_, std::move(notes));
 }
 
-PartitionedSides::PartitionedSides(const PhysicalHashJoin& join, const Division& division,
+PartitionedSides::PartitionedSides(const PhysicalHashJoin& join, const WorkDivision& division,
                                    ExecContext& context)
     : join_(join), division_(division), context_(context) {}
 

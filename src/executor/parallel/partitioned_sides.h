@@ -12,8 +12,8 @@ namespace aerolith {
 /// by key, where they are made. What a lost node had is made again here.
 class PartitionedSide {
   public:
-    PartitionedSide(const PhysicalExchange& node, const Division& division, KeyFiltering filtering,
-                    ExecContext& context);
+    PartitionedSide(const PhysicalExchange& node, const WorkDivision& division,
+                    KeyFiltering filtering, ExecContext& context);
     ~PartitionedSide();
     PartitionedSide(const PartitionedSide&) = delete;
     PartitionedSide& operator=(const PartitionedSide&) = delete;
@@ -47,7 +47,8 @@ class PartitionedSide {
 /// Both sides, as whoever wants the rows of the join has them made.
 class PartitionedSides final : public PartitionSource {
   public:
-    PartitionedSides(const PhysicalHashJoin& join, const Division& division, ExecContext& context);
+    PartitionedSides(const PhysicalHashJoin& join, const WorkDivision& division,
+                     ExecContext& context);
 
     Status run();
     Result<std::vector<RowRun>> take(std::size_t side, std::size_t partition,
@@ -59,7 +60,7 @@ class PartitionedSides final : public PartitionSource {
 
   private:
     const PhysicalHashJoin& join_;
-    const Division& division_;
+    const WorkDivision& division_;
     ExecContext& context_;
     std::array<std::unique_ptr<PartitionedSide>, 2> sides_;
 };

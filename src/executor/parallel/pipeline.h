@@ -12,7 +12,7 @@ namespace aerolith {
 /// What of a plan runs once per part.
 struct Divided {
     const PhysicalNode& pipeline;
-    const Division& division;
+    const WorkDivision& division;
     /// What other nodes run of it, the pipeline or the node on top of it, and how many rows of each
     /// part are wanted if that sorts.
     const PhysicalNode& fragment;

@@ -18,7 +18,7 @@ double box_area(const Box& box) {
 Point box_center(const Box& box) {
     return middle(box.high, box.low);
 }
-Segment diagonal(const Box& box) {
+LineSegment diagonal(const Box& box) {
     return {box.high, box.low};
 }
 Box box_of_points(Point a, Point b) {

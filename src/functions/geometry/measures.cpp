@@ -12,7 +12,7 @@ double distance(Point a, Point b) {
     return std::max(x, y) * std::sqrt(1 + share * share);
 }
 
-double distance(const Segment& segment, Point point) {
+double distance(const LineSegment& segment, Point point) {
     const Point along = subtract_points(segment.to, segment.from);
     const double square = along.x * along.x + along.y * along.y;
     if (square == 0) return distance(segment.from, point);
@@ -27,13 +27,13 @@ Point middle(Point a, Point b) {
 }
 
 /// Where their lines meet, if that is on both; a segment without length counts as upright.
-std::optional<Point> crossing(const Segment& a, const Segment& b) {
+std::optional<Point> crossing(const LineSegment& a, const LineSegment& b) {
     Line one = Line::through(a.from, a.to), other = Line::through(b.from, b.to);
     if (are_close(one.b, 0.0)) std::swap(one, other);
     if (are_close(one.b, 0.0) || are_close(other.a, one.a * (other.b / one.b))) return std::nullopt;
     const double x = (one.b * other.c - other.b * one.c) / (one.a * other.b - other.a * one.b);
     Point at{x + 0.0, -(one.a * x + one.c) / one.b + 0.0};  // no -0
-    auto is_on = [&](const Segment& segment) {
+    auto is_on = [&](const LineSegment& segment) {
         return are_close(distance(at, segment.from) + distance(at, segment.to),
                          distance(segment.from, segment.to));
     };
@@ -70,7 +70,7 @@ bool is_within(Point point, const std::vector<Point>& border) {
     bool inside = false;
     for (std::size_t i = 0, before = border.size() - 1; i < border.size(); before = i++) {
         const Point a = border[before], b = border[i];
-        if (are_close(distance(Segment{a, b}, point), 0.0)) return true;
+        if (are_close(distance(LineSegment{a, b}, point), 0.0)) return true;
         // A ray to the right crosses the border an odd number of times from within.
         if ((a.y > point.y) != (b.y > point.y) &&
             point.x < (a.x - b.x) * (point.y - b.y) / (a.y - b.y) + b.x)

@@ -15,9 +15,9 @@ inline bool is_at_most(double a, double b) {
 }
 
 double distance(Point a, Point b);
-double distance(const Segment& segment, Point point);
+double distance(const LineSegment& segment, Point point);
 Point middle(Point a, Point b);
-std::optional<Point> crossing(const Segment& a, const Segment& b);
+std::optional<Point> crossing(const LineSegment& a, const LineSegment& b);
 
 Point add_points(Point a, Point b);
 Point subtract_points(Point a, Point b);

@@ -41,37 +41,37 @@ double slope(Point a, Point b) {
     return are_close(a.y, b.y) ? 0 : (a.y - b.y) / (a.x - b.x);
 }
 
-Segment make_segment(Point from, Point to) {
+LineSegment make_segment(Point from, Point to) {
     return {from, to};
 }
-double length_of_segment(const Segment& segment) {
+double length_of_segment(const LineSegment& segment) {
     return distance(segment.from, segment.to);
 }
-Point middle_of_segment(const Segment& segment) {
+Point middle_of_segment(const LineSegment& segment) {
     return middle(segment.from, segment.to);
 }
-bool same_segment(const Segment& a, const Segment& b) {
+bool same_segment(const LineSegment& a, const LineSegment& b) {
     return are_close(a.from, b.from) && are_close(a.to, b.to);
 }
-bool another_segment(const Segment& a, const Segment& b) {
+bool another_segment(const LineSegment& a, const LineSegment& b) {
     return !same_segment(a, b);
 }
-bool is_upright_segment(const Segment& segment) {
+bool is_upright_segment(const LineSegment& segment) {
     return are_upright(segment.from, segment.to);
 }
-bool is_level_segment(const Segment& segment) {
+bool is_level_segment(const LineSegment& segment) {
     return are_level(segment.from, segment.to);
 }
-std::optional<Point> crossing_of_segments(const Segment& a, const Segment& b) {
+std::optional<Point> crossing_of_segments(const LineSegment& a, const LineSegment& b) {
     return crossing(a, b);
 }
-bool do_segments_cross(const Segment& a, const Segment& b) {
+bool do_segments_cross(const LineSegment& a, const LineSegment& b) {
     return crossing(a, b).has_value();
 }
-double distance_to_segment(Point point, const Segment& segment) {
+double distance_to_segment(Point point, const LineSegment& segment) {
     return distance(segment, point);
 }
-double distance_from_segment(const Segment& segment, Point point) {
+double distance_from_segment(const LineSegment& segment, Point point) {
     return distance(segment, point);
 }
 

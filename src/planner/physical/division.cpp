@@ -70,14 +70,14 @@ ParallelSettings parallel_settings(EvalContext& eval) {
     return settings;
 }
 
-double division_setup_cost(const Division& division, const ParallelSettings& settings) {
+double division_setup_cost(const WorkDivision& division, const ParallelSettings& settings) {
     double cost = division.workers > 0 ? settings.setup_cost : 0;
     if (division.nodes > 0)
         cost += number_setting(settings.eval, "aerolith.distributed_setup_cost");
     return cost;
 }
 
-double divided_cost(const Exchange& exchange, const Division& division,
+double divided_cost(const Exchange& exchange, const WorkDivision& division,
                     const ParallelSettings& settings) {
     double cost = division_setup_cost(division, settings) +
                   exchange.pipeline.cost / (division.workers + 1) / (division.nodes + 1);
@@ -93,14 +93,14 @@ double divided_cost(const Exchange& exchange, const Division& division,
     return cost;
 }
 
-Division best_division(const Exchange& exchange, const PhysicalNode& fragment,
-                       const ParallelSettings& settings) {
-    Division best;
+WorkDivision best_division(const Exchange& exchange, const PhysicalNode& fragment,
+                           const ParallelSettings& settings) {
+    WorkDivision best;
     const PhysicalNode* source = pipeline_source(exchange.pipeline);
     if (!source) return best;
     const double bytes = input_of(*source).bytes;
     double least = exchange.pipeline.cost;
-    auto consider = [&](Division division) {
+    auto consider = [&](WorkDivision division) {
         const double cost = divided_cost(exchange, division, settings);
         if (cost > least) return;
         best = division;

@@ -13,12 +13,12 @@ struct Exchange {
 };
 
 /// The cheapest for the pipeline; `fragment` is what other nodes would run of the plan.
-Division best_division(const Exchange& exchange, const PhysicalNode& fragment,
-                       const ParallelSettings& settings);
+WorkDivision best_division(const Exchange& exchange, const PhysicalNode& fragment,
+                           const ParallelSettings& settings);
 /// A setting's number, in bytes when it has a unit of memory.
 double number_setting(EvalContext& eval, std::string_view name);
-double division_setup_cost(const Division& division, const ParallelSettings& settings);
-double divided_cost(const Exchange& exchange, const Division& division,
+double division_setup_cost(const WorkDivision& division, const ParallelSettings& settings);
+double divided_cost(const Exchange& exchange, const WorkDivision& division,
                     const ParallelSettings& settings);
 
 }  // namespace aerolith

@@ -77,7 +77,7 @@ void add_conditions(ExplainedNode& out, std::string label, const Names& conditio
                              JsonTree::string(conditions.size() > 1 ? "(" + all + ")" : all));
 }
 
-void add_division(ExplainedNode& out, const Division& division) {
+void add_division(ExplainedNode& out, const WorkDivision& division) {
     if (division.workers > 0)
         out.details.emplace_back("Workers Planned",
                                  JsonTree::number(std::to_string(division.workers)));

@@ -51,17 +51,17 @@ void enter_builds(PhysicalNode& pipeline, const ParallelSettings& settings) {
 }
 
 /// `fragment`: what other nodes would run, the pipeline or the node on top of it.
-Division divide(PhysicalNode& pipeline, const Exchange& exchange, const PhysicalNode& fragment,
-                const ParallelSettings& settings) {
+WorkDivision divide(PhysicalNode& pipeline, const Exchange& exchange, const PhysicalNode& fragment,
+                    const ParallelSettings& settings) {
     partition_joins(pipeline, settings.eval);
-    const Division division = best_division(exchange, fragment, settings);
+    const WorkDivision division = best_division(exchange, fragment, settings);
     if (!division.any()) join_partitions(pipeline);
     return division;
 }
 
 void add_gather(PhysicalPtr& node, const ParallelSettings& settings) {
     const Exchange exchange{*node, node->rows, node->rows};
-    const Division division = divide(*node, exchange, *node, settings);
+    const WorkDivision division = divide(*node, exchange, *node, settings);
     if (!division.any()) return;
     auto gather = std::make_unique<PhysicalGather>();
     gather->division = division;

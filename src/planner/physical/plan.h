@@ -49,7 +49,7 @@ enum class PlanKind : std::uint8_t {
 };
 
 /// Who runs the parts of a plan that is cut into parts.
-struct Division {
+struct WorkDivision {
     int workers = 0;  // threads beside the statement's own, on each node
     int nodes = 0;    // other nodes
     bool any() const { return workers > 0 || nodes > 0; }
@@ -213,7 +213,7 @@ struct PhysicalAggregate : PhysicalNode {
     PhysicalAggregate() : PhysicalNode(PlanKind::kAggregate) {}
     std::vector<ExprPtr> groups;
     std::vector<ExprPtr> aggregates;  // kAggregate
-    Division division;  // as of a gather: each part is aggregated, the results are combined
+    WorkDivision division;  // as of a gather: each part is aggregated, the results are combined
 };
 
 /// The child's rows come sorted by partition, then order; the values of `calls` go behind its
@@ -228,7 +228,7 @@ struct PhysicalWindow : PhysicalNode {
 /// reads; rows come in the order of the parts.
 struct PhysicalGather : PhysicalNode {
     PhysicalGather() : PhysicalNode(PlanKind::kGather) {}
-    Division division;
+    WorkDivision division;
 };
 
 struct PhysicalSort : PhysicalNode {
@@ -236,7 +236,7 @@ struct PhysicalSort : PhysicalNode {
     std::vector<SortKey> keys;
     /// Top-N: limit + offset of the operator above, evaluated before the sort starts.
     ExprPtr limit, offset;
-    Division division;  // as of a gather: each thread sorts its part, the parts are merged
+    WorkDivision division;  // as of a gather: each thread sorts its part, the parts are merged
 };
 
 struct PhysicalLimit : PhysicalNode {

@@ -15,7 +15,7 @@ class ShapePrinter {
 
     void print(double number) { print_float(number, digits_, out_); }
     void print(Point point) { enclose('(', ')', point.x, point.y); }
-    void print(const Segment& segment) { enclose('[', ']', segment.from, segment.to); }
+    void print(const LineSegment& segment) { enclose('[', ']', segment.from, segment.to); }
     void print(const Box& box) { list(box.high, box.low); }
     void print(const Line& line) { enclose('{', '}', line.a, line.b, line.c); }
     void print(const Circle& circle) { enclose('<', '>', circle.center, circle.radius); }
@@ -145,7 +145,7 @@ void describe_point(TypeInfo& type) {
     ShapeType<Point>::describe<&ShapeReader::point, kPoint>(type);
 }
 void describe_lseg(TypeInfo& type) {
-    ShapeType<Segment>::describe<&ShapeReader::segment, kSegment>(type);
+    ShapeType<LineSegment>::describe<&ShapeReader::segment, kSegment>(type);
 }
 void describe_box(TypeInfo& type) {
     ShapeType<Box>::describe<&ShapeReader::box, kBox>(type);

@@ -89,10 +89,10 @@ Result<Point> ShapeReader::point() {
     return point;
 }
 
-Result<Segment> ShapeReader::segment() {
+Result<LineSegment> ShapeReader::segment() {
     const Points read = TRY(points(2, true));
     TRY(finish());
-    return Segment{read.points[0], read.points[1]};
+    return LineSegment{read.points[0], read.points[1]};
 }
 
 Result<Box> ShapeReader::box() {
@@ -104,7 +104,7 @@ Result<Box> ShapeReader::box() {
 Result<Line> ShapeReader::line() {
     skip_spaces();
     if (!skip('{')) {
-        const Segment on_it = TRY(segment());
+        const LineSegment on_it = TRY(segment());
         if (are_close(on_it.from, on_it.to))
             return Error(SqlState::kInvalidTextRepresentation,
                          "invalid line specification: must be two distinct points");

@@ -11,7 +11,7 @@ class ShapeReader {
         : text_(text), rest_(text), type_(type) {}
 
     Result<Point> point();
-    Result<Segment> segment();
+    Result<LineSegment> segment();
     Result<Box> box();
     Result<Line> line();
     Result<Circle> circle();

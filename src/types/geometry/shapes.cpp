@@ -63,7 +63,7 @@ void store_shape<Polygon>(const Polygon& polygon, std::string& out) {
     template Shape load_shape<Shape>(std::string_view); \
     template void store_shape<Shape>(const Shape&, std::string&);
 SHAPE(Point)
-SHAPE(Segment)
+SHAPE(LineSegment)
 SHAPE(Box)
 SHAPE(Line)
 SHAPE(Circle)

@@ -26,7 +26,7 @@ inline bool are_close(Point a, Point b) {
 
 // Every shape is stored as its numbers, 8 bytes each, little endian; a path has a byte before them
 // that says whether it is closed.
-struct Segment {
+struct LineSegment {
     Point from, to;
 };
 struct Box {
