@@ -1,5 +1,6 @@
 #include "session/cursor_run.h"
 
+#include "common/scoped_value.h"
 #include "common/statement_boundary.h"
 #include "runtime/fiber.h"
 
@@ -23,8 +24,12 @@ struct CursorRun::Shared {
 };
 
 CursorRun::CursorRun(FiberExecutor& executor, StatementUse& use, std::string name,
+                     StatementFrame& frame, const Snapshot& snapshot,
                      std::function<Status(PushTarget&)> body)
-    : shared_(std::make_shared<Shared>(use)), name_(std::move(name)) {
+    : shared_(std::make_shared<Shared>(use)),
+      name_(std::move(name)),
+      frame_(frame),
+      snapshot_(snapshot) {
     shared_->executor = &executor;
     shared_->body = std::move(body);
 }
@@ -50,6 +55,7 @@ Status CursorRun::resume() {
         std::uint64_t wanted() const override { return shared.rows_wanted; }
         Shared& shared;
     };
+    const ScopedValue<std::optional<Snapshot>> innermost(frame_.snapshot, snapshot_);
     if (!shared_->started) {
         shared_->started = true;
         Fiber::start(*shared_->executor, [shared = shared_] {

@@ -7,6 +7,7 @@
 #include "executor/operators/operator.h"
 #include "runtime/scheduler.h"
 #include "runtime/wait.h"
+#include "session/run/statement_frame.h"
 
 namespace aerolith {
 
@@ -15,9 +16,10 @@ namespace aerolith {
 /// runs at a time.
 class CursorRun {
   public:
-    /// `body` runs the plan into the target it is given, for the statement of `use`.
-    CursorRun(FiberExecutor& executor, StatementUse& use, std::string name,
-              std::function<Status(PushTarget&)> body);
+    /// `body` runs the plan into the target it is given, for the statement of `use`. Whenever it
+    /// goes on, `frame` has its snapshot.
+    CursorRun(FiberExecutor& executor, StatementUse& use, std::string name, StatementFrame& frame,
+              const Snapshot& snapshot, std::function<Status(PushTarget&)> body);
     /// Ends the plan: its next push is told to stop.
     ~CursorRun();
     CursorRun(const CursorRun&) = delete;
@@ -31,6 +33,8 @@ class CursorRun {
     Status resume();
     std::shared_ptr<Shared> shared_;
     std::string name_;  // of the portal, for messages
+    StatementFrame& frame_;
+    const Snapshot snapshot_;
     bool failed_ = false;
     Chunk rest_;
     std::size_t rest_at_ = 0;

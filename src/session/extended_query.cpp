@@ -1,11 +1,15 @@
-#include "session/cancel_timer.h"
+#include "common/scoped_value.h"
 #include "session/delayed_answer.h"
+#include "session/run/prepare.h"
+#include "session/run/queries.h"
+#include "session/run/utility.h"
 #include "session/session_impl.h"
 #include "session/statements/session_statements.h"
 #include "types/text/wire_text.h"
 #include "types/type_info.h"
 
 namespace aerolith {
+
 namespace {
 
 /// The value's bytes with the texts in them as UTF-8.
@@ -96,183 +100,27 @@ std::string with_count(std::string_view tag, std::uint64_t rows) {
     return fmt::format("{} {}", tag.substr(0, space), rows);
 }
 
-}  // namespace
-
-Status SessionImpl::parse(std::string_view name, std::string_view sql,
-                          std::span<const Oid> parameter_types) {
-    cancel_token().clear_statement();
-    auto fail = [&](Error error) {
-        abort_statement();
-        return Status(std::move(error));
-    };
-    if (!name.empty() && statements_.contains(name)) {
-        return fail(error(SqlState::kDuplicatePreparedStatement,
-                          "prepared statement \"{}\" already exists", name));
-    }
-    Result<std::vector<RawStatement>> parsed = parse_text(sql);
-    if (!parsed.ok()) return fail(parsed.take_error());
-    if (parsed->size() > 1)
-        return fail(Error(SqlState::kSyntaxError,
-                          "cannot insert multiple commands into a prepared statement"));
-    PreparedPtr prepared;
-    if (parsed->empty()) {
-        prepared = std::make_shared<Prepared>();
-    } else {
-        const RawStatement& raw = parsed->front();
-        Status allowed = check_failed_block(*raw.statement);
-        if (!allowed.ok()) return allowed;
-        if (state_ != State::kFailed) {
-            Status begun = ensure_transaction();
-            if (begun.ok()) begun = load_catalog();
-            if (!begun.ok()) return fail(begun.take_error());
-        }
-        Status known = check_types_exist(parameter_types);
-        if (!known.ok()) return fail(known.take_error());
-        Result<PreparedPtr> made =
-            make_prepared(raw, sql, {parameter_types.begin(), parameter_types.end()}, true);
-        if (!made.ok()) return fail(made.take_error());
-        prepared = std::move(*made);
-        for (std::size_t i = 0; i < prepared->parameters.size(); ++i) {
-            if (prepared->parameters[i] == kInvalidOid)
-                return fail(error(SqlState::kIndeterminateDatatype,
-                                  "could not determine data type of parameter ${}", i + 1));
-        }
-    }
-    prepared->name = name;
-    prepared->fixed_result = true;
-    prepared->prepare_time = eval_.clock_time();
-    statements_.insert_or_assign(std::string(name), std::move(prepared));
-    return {};
-}
-
-Status SessionImpl::decode_parameters(std::span<const ParameterValue> parameters, Portal& portal) {
-    const SessionEval::Away away(eval_, *parts_.workers);
-    for (std::size_t i = 0; i < parameters.size(); ++i) {
-        portal.parameters.push_back(TRY(decode_parameter(
-            parameters[i], portal.statement->parameters[i], i + 1, format_, client_encoding())));
-    }
-    return {};
-}
-
-Status SessionImpl::bind(std::string_view portal_name, std::string_view statement_name,
-                         std::span<const ParameterValue> parameters,
-                         std::span<const ValueFormat> result_formats) {
-    auto fail = [&](Error error) {
-        abort_statement();
-        return Status(std::move(error));
-    };
-    auto found = statements_.find(statement_name);
-    if (found == statements_.end()) {
-        if (statement_name.empty())
-            return fail(Error(SqlState::kInvalidSqlStatementName,
-                              "unnamed prepared statement does not exist"));
-        return fail(error(SqlState::kInvalidSqlStatementName,
-                          "prepared statement \"{}\" does not exist", statement_name));
-    }
-    PreparedPtr prepared = found->second;
-    if (parameters.size() != prepared->parameters.size() && prepared->raw) {
-        return fail(
-            error(SqlState::kProtocolViolation,
-                  "bind message supplies {} parameters, but prepared statement \"{}\" requires {}",
-                  parameters.size(), statement_name, prepared->parameters.size()));
-    }
-    if (prepared->raw) {
-        Status allowed = check_failed_block(*prepared->raw->statement);
-        if (!allowed.ok()) return allowed;
-    }
-    if (!portal_name.empty() && portals_.contains(portal_name)) {
-        return fail(error(SqlState::kDuplicateCursor, "cursor \"{}\" already exists", portal_name));
-    }
-    // What it returns is told before it runs.
-    const bool may_differ = own_catalog_changes_ || !catalog_ ||
-                            catalog_generation_ != parts_.catalogs.generation() ||
-                            prepared->catalog_version != catalog_->version();
-    if (prepared->is_query && prepared->fixed_result && may_differ) {
-        Status planned = ensure_transaction();
-        if (planned.ok()) planned = load_catalog();
-        if (planned.ok()) planned = plan_prepared(*prepared);
-        if (!planned.ok()) return fail(planned.take_error());
-    }
-    auto portal = std::make_shared<Portal>();
-    portal->name = portal_name;
-    portal->statement = prepared;
-    portal->creation_time = eval_.clock_time();
-    Status decoded = decode_parameters(parameters, *portal);
-    if (!decoded.ok()) return fail(decoded.take_error());
-    std::size_t columns = prepared->fields.size();
-    if (prepared->raw && !prepared->is_query) {
-        StatementDescription shape{{}, prepared->fields, {}, prepared->returns_rows};
-        describe_session_statement(*prepared->raw->statement, *this, shape);
-        columns = shape.fields.size();
-    }
-    if (result_formats.size() > 1 && result_formats.size() != columns) {
-        return fail(error(SqlState::kProtocolViolation,
-                          "bind message has {} result formats but query has {} columns",
-                          result_formats.size(), columns));
-    }
-    if (result_formats.size() == 1)
-        portal->formats.assign(columns, result_formats[0]);
-    else
-        portal->formats.assign(result_formats.begin(), result_formats.end());
-    if (state_ != State::kFailed) {
-        Status begun = ensure_transaction();
-        if (!begun.ok()) return fail(begun.take_error());
-    }
-    add_portal(std::string(portal_name), std::move(portal));
-    return {};
-}
-
-Result<Session::StatementDescription> SessionImpl::describe_statement(std::string_view name) {
-    auto found = statements_.find(name);
-    if (found == statements_.end()) {
-        abort_statement();
-        if (name.empty())
-            return Error(SqlState::kInvalidSqlStatementName,
-                         "unnamed prepared statement does not exist");
-        return error(SqlState::kInvalidSqlStatementName, "prepared statement \"{}\" does not exist",
-                     name);
-    }
-    const Prepared& prepared = *found->second;
-    StatementDescription description{
-        prepared.parameters, prepared.fields, {}, prepared.returns_rows};
+Session::StatementDescription shape_of(const Prepared& prepared, Backend& backend) {
+    Session::StatementDescription shape{{}, prepared.fields, {}, prepared.returns_rows};
     if (prepared.raw && !prepared.is_query)
-        describe_session_statement(*prepared.raw->statement, *this, description);
-    return description;
+        describe_session_statement(*prepared.raw->statement, backend, shape);
+    return shape;
 }
 
-Result<Session::StatementDescription> SessionImpl::describe_portal(std::string_view name) {
-    auto found = portals_.find(name);
-    if (found == portals_.end()) {
-        abort_statement();
-        return error(SqlState::kInvalidCursorName, "portal \"{}\" does not exist", name);
-    }
-    const Prepared& prepared = *found->second->statement;
-    StatementDescription description{
-        {}, prepared.fields, found->second->formats, prepared.returns_rows};
-    if (prepared.raw && !prepared.is_query)
-        describe_session_statement(*prepared.raw->statement, *this, description);
-    return description;
-}
-
-/// And nothing else is known to follow: no other portal waits.
-bool SessionImpl::is_first_of_transaction(const Portal& portal) const {
-    return state_ == State::kImplicit && !has_executed_ && portal.statement->is_query &&
-           portals_.size() == 1 && !portal.run && !portal.done;
-}
-
-Result<bool> SessionImpl::run_utility_portal(Portal& portal, std::uint64_t max_rows,
-                                             Client& client) {
+/// Rows that it answers may be asked for in parts; true: there may be more of them.
+Result<bool> run_utility_portal(Portal& portal, std::uint64_t max_rows, Client& client,
+                                Backend& backend) {
     const Prepared& prepared = *portal.statement;
     const bool is_first = !std::exchange(portal.done, true);
     if (is_first) {
-        StatementDescription shape{{}, prepared.fields, {}, prepared.returns_rows};
-        describe_session_statement(*prepared.raw->statement, *this, shape);
-        if (shape.returns_rows && max_rows > 0) portal.rows = new_cursor_rows();
+        const Session::StatementDescription shape = shape_of(prepared, backend);
+        if (shape.returns_rows && max_rows > 0) portal.rows = backend.new_cursor_rows();
         portal.answers_rows = shape.returns_rows;
         PortalClient shaped(client, portal);
-        utility_parameters_ = portal.parameters;
-        Result<std::string> tag = run_utility(*prepared.raw->statement, prepared.text, shaped);
-        utility_parameters_.clear();
+        const ScopedValue<std::span<const Value>> given(backend.frame().parameters,
+                                                        portal.parameters);
+        Result<std::string> tag =
+            run_utility(*prepared.raw->statement, prepared.text, shaped, backend);
         if (std::string word = TRY(std::move(tag)); !word.empty()) portal.tag = std::move(word);
         if (portal.rows) TRY(portal.rows->finish());
     } else if (!portal.answers_rows) {
@@ -293,91 +141,201 @@ Result<bool> SessionImpl::run_utility_portal(Portal& portal, std::uint64_t max_r
     return false;
 }
 
+}  // namespace
+
+Result<PreparedPtr> SessionImpl::prepare_text(std::string_view sql,
+                                              std::span<const Oid> parameter_types) {
+    const std::vector<RawStatement> parsed = TRY(parse_text(sql));
+    if (parsed.size() > 1)
+        return Error(SqlState::kSyntaxError,
+                     "cannot insert multiple commands into a prepared statement");
+    if (parsed.empty()) return std::make_shared<Prepared>();
+    TRY(check_failed_block(*parsed.front().statement));
+    if (transaction_.state() != TransactionState::kFailed) {
+        TRY(transaction_.ensure());
+        TRY(backend_.refresh_catalog());
+    }
+    TRY(check_types_exist(parameter_types));
+    PreparedPtr prepared = TRY(make_prepared(
+        parsed.front(), sql, {parameter_types.begin(), parameter_types.end()}, true, backend_));
+    for (std::size_t i = 0; i < prepared->parameters.size(); ++i) {
+        if (prepared->parameters[i] == kInvalidOid)
+            return error(SqlState::kIndeterminateDatatype,
+                         "could not determine data type of parameter ${}", i + 1);
+    }
+    return prepared;
+}
+
+Status SessionImpl::parse(std::string_view name, std::string_view sql,
+                          std::span<const Oid> parameter_types) {
+    cancel_token().clear_statement();
+    auto add = [&]() -> Status {
+        TRY(backend_.prepared_statements().check_unused(name));
+        PreparedPtr prepared = TRY(prepare_text(sql, parameter_types));
+        prepared->name = name;
+        prepared->fixed_result = true;
+        prepared->prepare_time = backend_.eval().clock_time();
+        backend_.prepared_statements().add(std::move(prepared));
+        return {};
+    };
+    Status added = add();
+    return added.ok() ? Status() : fail(added.take_error());
+}
+
+Status SessionImpl::decode_parameters(std::span<const ParameterValue> parameters, Portal& portal) {
+    const SessionEval::Away away = backend_.away();
+    for (std::size_t i = 0; i < parameters.size(); ++i) {
+        portal.parameters.push_back(TRY(decode_parameter(
+            parameters[i], portal.statement->parameters[i], i + 1, format(), client_encoding())));
+    }
+    return {};
+}
+
+Result<PortalPtr> SessionImpl::make_portal(const PreparedPtr& prepared,
+                                           std::span<const ParameterValue> parameters,
+                                           std::span<const ValueFormat> result_formats) {
+    // What it returns is told before it runs.
+    SessionCatalog& catalog = backend_.catalog_state();
+    const bool may_differ = catalog.has_own_changes() || !catalog.current() ||
+                            !catalog.is_newest() ||
+                            prepared->catalog_version != catalog.current()->version();
+    if (prepared->is_query && prepared->fixed_result && may_differ) {
+        TRY(transaction_.ensure());
+        TRY(catalog.load());
+        TRY(plan_prepared(*prepared, backend_));
+    }
+    auto portal = std::make_shared<Portal>();
+    portal->statement = prepared;
+    portal->creation_time = backend_.eval().clock_time();
+    TRY(decode_parameters(parameters, *portal));
+    const std::size_t columns =
+        prepared->is_query ? prepared->fields.size() : shape_of(*prepared, backend_).fields.size();
+    if (result_formats.size() > 1 && result_formats.size() != columns) {
+        return error(SqlState::kProtocolViolation,
+                     "bind message has {} result formats but query has {} columns",
+                     result_formats.size(), columns);
+    }
+    if (result_formats.size() == 1)
+        portal->formats.assign(columns, result_formats[0]);
+    else
+        portal->formats.assign(result_formats.begin(), result_formats.end());
+    return portal;
+}
+
+Status SessionImpl::bind(std::string_view portal_name, std::string_view statement_name,
+                         std::span<const ParameterValue> parameters,
+                         std::span<const ValueFormat> result_formats) {
+    auto add = [&]() -> Status {
+        const PreparedPtr prepared = TRY(backend_.prepared_statements().find(statement_name));
+        if (parameters.size() != prepared->parameters.size() && prepared->raw) {
+            return error(
+                SqlState::kProtocolViolation,
+                "bind message supplies {} parameters, but prepared statement \"{}\" requires {}",
+                parameters.size(), statement_name, prepared->parameters.size());
+        }
+        if (prepared->raw) TRY(check_failed_block(*prepared->raw->statement));
+        if (!portal_name.empty() && backend_.portals().contains(portal_name))
+            return error(SqlState::kDuplicateCursor, "cursor \"{}\" already exists", portal_name);
+        PortalPtr portal = TRY(make_portal(prepared, parameters, result_formats));
+        portal->name = portal_name;
+        TRY(transaction_.ensure());
+        backend_.portals().add(std::move(portal));
+        return {};
+    };
+    Status added = add();
+    return added.ok() ? Status() : fail(added.take_error());
+}
+
+Result<Session::StatementDescription> SessionImpl::describe_statement(std::string_view name) {
+    Result<PreparedPtr> prepared = backend_.prepared_statements().find(name);
+    if (!prepared.ok()) return fail(prepared.take_error());
+    StatementDescription description = shape_of(**prepared, backend_);
+    description.parameters = (*prepared)->parameters;
+    return description;
+}
+
+Result<Session::StatementDescription> SessionImpl::describe_portal(std::string_view name) {
+    Result<PortalPtr> portal = backend_.portals().find(name, "portal");
+    if (!portal.ok()) return fail(portal.take_error());
+    StatementDescription description = shape_of(*(*portal)->statement, backend_);
+    description.formats = (*portal)->formats;
+    return description;
+}
+
+Result<bool> SessionImpl::run_any_portal(Portal& portal, std::uint64_t max_rows, Client& client) {
+    Prepared& prepared = *portal.statement;
+    if (!prepared.raw) {
+        TRY(client.empty_query());
+        return false;
+    }
+    TRY(check_failed_block(*prepared.raw->statement));
+    TRY(transaction_.ensure());
+    executed_in_ = transaction_.count();
+    backend_.eval().set_statement_time(backend_.eval().clock_time());
+    if (!prepared.is_query) return run_utility_portal(portal, max_rows, client, backend_);
+    if (portal.done && !prepared.returns_rows) return cannot_run(portal);
+    if (portal.done) {
+        TRY(client.complete(query_tag(prepared.kind, 0)));
+        return false;
+    }
+    if (portal.run || (max_rows > 0 && prepared.returns_rows))
+        return run_portal(portal, max_rows, client, backend_);
+    TRY(run_query(portal, false, client, backend_));
+    return false;
+}
+
+Result<bool> SessionImpl::run_to_end(Portal& portal, std::uint64_t max_rows, bool ends,
+                                     Client& client) {
+    const bool is_suspended = TRY(run_any_portal(portal, max_rows, client));
+    TRY(check_end());
+    // COPY takes a Sync that comes before its data for none.
+    if (ends && portal.statement->is_query && !is_suspended &&
+        transaction_.state() == TransactionState::kImplicit)
+        TRY(transaction_.commit());
+    return is_suspended;
+}
+
 Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows, bool ends,
                                   Client& client) {
-    auto found = portals_.find(name);
-    if (found == portals_.end()) {
-        abort_statement();
-        return error(SqlState::kInvalidCursorName, "portal \"{}\" does not exist", name);
-    }
-    PortalPtr portal = found->second;
+    Result<PortalPtr> found = backend_.portals().find(name, "portal");
+    if (!found.ok()) return fail(found.take_error());
+    const PortalPtr portal = std::move(*found);
+    const CancelTimer timer = begin_message("active", portal->statement->text);
+    const bool is_first = executed_in_ != transaction_.count();
+    // Nothing else is known to follow: no other portal waits.
+    const bool is_alone = is_first && transaction_.state() == TransactionState::kImplicit &&
+                          portal->statement->is_query && backend_.portals().all().size() == 1 &&
+                          !portal->run && !portal->done &&
+                          (max_rows == 0 || !portal->statement->returns_rows);
+    const ScopedValue frame(
+        backend_.frame(),
+        StatementFrame{.is_whole_transaction =
+                           ends && is_first && transaction_.state() != TransactionState::kBlock});
     DelayedAnswer answer(client);
-    client_ = &answer;
-    cancel_token().clear_statement();
-    set_activity("active", portal->statement->text);
-    const CancelTimer timer(executor_, cancel_token(), statement_timeout());
-    is_whole_transaction_ = ends && !has_executed_ && state_ != State::kBlock;
-    const bool runs_whole = max_rows == 0 || !portal->statement->returns_rows;
-    auto run = [&]() -> Result<bool> {
-        Prepared& prepared = *portal->statement;
-        if (!prepared.raw) {
-            TRY(answer.empty_query());
-            return false;
-        }
-        TRY(check_failed_block(*prepared.raw->statement));
-        if (state_ != State::kFailed) TRY(ensure_transaction());
-        has_executed_ = true;
-        eval_.set_statement_time(eval_.clock_time());
-        if (!prepared.is_query) return run_utility_portal(*portal, max_rows, answer);
-        if (portal->done && !prepared.returns_rows) return cannot_run(*portal);
-        if (portal->done) {
-            TRY(answer.complete(query_tag(prepared.kind, 0)));
-            return false;
-        }
-        // Changes run to their end whatever the limit: their rows are paged out of what they
-        // returned.
-        if (runs_whole && !portal->run) {
-            TRY(prepare_to_run(prepared));
-            TRY(run_query(*portal, answer));
-            return false;
-        }
-        return run_portal(*portal, max_rows, answer);
-    };
-    // COPY takes a Sync that comes before its data for none.
-    const bool commits = ends && portal->statement->is_query;
-    auto run_to_end = [&]() -> Result<bool> {
-        const bool is_suspended = TRY(run());
-        TRY(check_end());
-        if (commits && !is_suspended && state_ == State::kImplicit) TRY(commit_transaction());
-        return is_suspended;
-    };
-    const bool is_alone = is_first_of_transaction(*portal) && runs_whole;
-    Result<bool> suspended = run_to_end();
+    const ScopedValue<Client*> hears(process_.client, &answer);
+    Result<bool> suspended = run_to_end(*portal, max_rows, ends, answer);
     for (int runs = 1; !suspended.ok() && is_alone && can_run_anew(suspended.error(), answer, runs);
          ++runs) {
-        abort_statement();
+        transaction_.abort_statement();
         answer.forget();
         portal->done = false;
-        portals_.insert_or_assign(portal->name, portal);
-        suspended = run_to_end();
+        backend_.portals().add(portal);
+        suspended = run_to_end(*portal, max_rows, ends, answer);
     }
     // Of a statement that did what it was to do, too, when only its transaction fails.
     Status told = answer.release();
     if (suspended.ok() && !told.ok()) suspended = told.take_error();
-    client_ = nullptr;
-    is_whole_transaction_ = false;
-    if (!suspended.ok()) abort_statement();
-    set_activity(state_ == State::kBlock ? "idle in transaction" : "idle", "");
+    if (!suspended.ok()) transaction_.abort_statement();
+    show_idle();
     return suspended;
 }
 
-void SessionImpl::close_statement(std::string_view name) {
-    auto found = statements_.find(name);
-    if (found != statements_.end()) statements_.erase(found);
-}
-
-void SessionImpl::close_portal(std::string_view name) {
-    auto found = portals_.find(name);
-    if (found != portals_.end()) portals_.erase(found);
-}
-
 Status SessionImpl::sync(bool failed, Client& client) {
-    if (state_ != State::kImplicit) return {};
-    client_ = &client;  // settings go back to what they were
-    Status committed = failed ? Status() : commit_transaction();
-    if (failed || !committed.ok()) rollback_transaction();
-    client_ = nullptr;
-    return committed;
+    if (transaction_.state() != TransactionState::kImplicit) return {};
+    const ScopedValue hears(process_.client, &client);  // settings go back to what they were
+    if (!failed) return transaction_.commit();
+    transaction_.rollback();
+    return {};
 }
 
 }  // namespace aerolith

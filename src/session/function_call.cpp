@@ -1,6 +1,7 @@
+#include "common/scoped_value.h"
 #include "functions/registry.h"
-#include "session/cancel_timer.h"
 #include "session/forwarding_client.h"
+#include "session/run/queries.h"
 #include "session/session_impl.h"
 
 namespace aerolith {
@@ -65,30 +66,28 @@ std::string call_text(const Signature& signature) {
 Result<Value> SessionImpl::call_function(Oid oid, std::span<const ParameterValue> arguments,
                                          Client& client) {
     ResultKeeper keeper(client);
-    client_ = &keeper;
-    cancel_token().clear_statement();
-    set_activity("fastpath function call", "");
-    const CancelTimer timer(executor_, cancel_token(), statement_timeout());
+    const ScopedValue<Client*> hears(process_.client, &keeper);
+    const CancelTimer timer = begin_message("fastpath function call", "");
     auto run = [&]() -> Status {
         TRY(check_block_lives());
-        TRY(ensure_transaction());
-        TRY(load_catalog());
-        eval_.set_statement_time(eval_.clock_time());
+        TRY(transaction_.ensure());
+        TRY(backend_.catalog_state().load());
+        backend_.eval().set_statement_time(backend_.eval().clock_time());
         const Signature& signature = TRY(function_to_call(oid, arguments.size()))->signature;
         Portal portal;
         portal.statement = std::make_shared<Prepared>();
         portal.statement->parameters = signature.arguments;
         TRY(decode_parameters(arguments, portal));
-        portal.statement = TRY(internal_statement(call_text(signature), portal.parameters));
-        TRY(prepare_to_run(*portal.statement));
-        TRY(run_query(portal, keeper));
+        portal.statement =
+            TRY(backend_.constraints().internal_statement(call_text(signature), portal.parameters));
+        TRY(run_query(portal, false, keeper, backend_));
         TRY(check_end());
-        return state_ == State::kImplicit ? commit_transaction() : Status();
+        return transaction_.state() == TransactionState::kImplicit ? transaction_.commit()
+                                                                   : Status();
     };
     Status ran = run();
-    client_ = nullptr;
-    if (!ran.ok()) abort_statement();
-    set_activity(state_ == State::kBlock ? "idle in transaction" : "idle", "");
+    if (!ran.ok()) transaction_.abort_statement();
+    show_idle();
     if (!ran.ok()) return ran.take_error();
     return std::move(keeper.result);
 }

@@ -289,13 +289,13 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
         }
         entry.process_id = parts_->storage->transactions().process_id(parts_->next_process_id++);
     }
-    auto session = std::make_unique<SessionImpl>(*this, std::move(options), *database, *role,
-                                                 executor, entry.process_id);
-    TRY(session->start(*database, *role));
+    auto session = std::make_unique<SessionImpl>(*this, std::move(options), database->oid,
+                                                 role->oid, executor, entry.process_id);
+    TRY(session->backend().settings().start(*database, *role));
     entry.cancel_key = session->cancel_key();
     entry.cancel = &session->cancel_token();
-    entry.use = &session->use();
-    entry.activity = session->activity();
+    entry.use = &session->backend().process().use;
+    entry.activity = session->backend().process().activity;
     {
         std::lock_guard lock(parts_->sessions_mutex);
         parts_->sessions[entry.process_id] = std::move(entry);

@@ -20,8 +20,6 @@
 
 namespace aerolith {
 
-class SessionImpl;
-
 /// Row ids for tables without a primary key: blocks of a logged sequence, handed out in order.
 class RowIdAllocator final : public RowIdSource {
   public:

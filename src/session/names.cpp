@@ -8,8 +8,8 @@
 #include "functions/type_functions.h"
 #include "parser/parser.h"
 #include "planner/bind/binder.h"
+#include "session/backend/backend.h"
 #include "session/catalog_functions/stored_text.h"
-#include "session/session_impl.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -49,7 +49,7 @@ Result<Oid> find_function(std::string_view text, const std::optional<std::vector
 
 class SessionNames final : public ObjectNames {
   public:
-    explicit SessionNames(SessionImpl& session) : session_(session) {}
+    explicit SessionNames(Backend& session) : session_(session) {}
 
     std::string name_of(Oid type, Oid object) override {
         switch (type) {
@@ -210,7 +210,7 @@ class SessionNames final : public ObjectNames {
         return {};
     }
 
-    SessionImpl& session_;
+    Backend& session_;
 };
 
 }  // namespace
@@ -236,7 +236,7 @@ Result<std::vector<std::string>> split_name(std::string_view text) {
     return parts;
 }
 
-std::unique_ptr<ObjectNames> make_object_names(SessionImpl& session) {
+std::unique_ptr<ObjectNames> make_object_names(Backend& session) {
     return std::make_unique<SessionNames>(session);
 }
 

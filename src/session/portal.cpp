@@ -2,6 +2,27 @@
 
 namespace aerolith {
 
+bool is_query_kind(ast::StatementKind kind) {
+    return kind == ast::StatementKind::kSelect || kind == ast::StatementKind::kInsert ||
+           kind == ast::StatementKind::kUpdate || kind == ast::StatementKind::kDelete ||
+           kind == ast::StatementKind::kMerge;
+}
+
+std::string query_tag(ast::StatementKind kind, std::uint64_t rows) {
+    switch (kind) {
+        case ast::StatementKind::kInsert:
+            return fmt::format("INSERT 0 {}", rows);
+        case ast::StatementKind::kUpdate:
+            return fmt::format("UPDATE {}", rows);
+        case ast::StatementKind::kDelete:
+            return fmt::format("DELETE {}", rows);
+        case ast::StatementKind::kMerge:
+            return fmt::format("MERGE {}", rows);
+        default:
+            return fmt::format("SELECT {}", rows);
+    }
+}
+
 Chunk& Portal::pass(Chunk& chunk) {
     places.reset();
     if (chunk.size == 0 || statement->positioned.empty()) return chunk;

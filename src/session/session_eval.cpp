@@ -5,11 +5,12 @@
 #include <openssl/rand.h>
 
 #include "runtime/fiber.h"
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/names.h"
 #include "session/routines/routine_calls.h"
-#include "session/session_impl.h"
+#include "txn/cluster_node.h"
 
 namespace aerolith {
 namespace {
@@ -29,8 +30,7 @@ SequenceOptions options_of(const SequenceDescriptor& sequence) {
 
 }  // namespace
 
-SessionEval::SessionEval(SessionImpl& session)
-    : session_(session), names_(make_object_names(session)) {
+SessionEval::SessionEval(Backend& session) : session_(session), names_(make_object_names(session)) {
     generator_.seed(std::random_device{}());
 }
 
@@ -73,8 +73,8 @@ Status SessionEval::check_interrupts() {
 
 void SessionEval::return_home() {
     Fiber* fiber = Fiber::current();
-    if (pool_ && fiber && &fiber->executor() != &session_.executor())
-        fiber->move_to(session_.executor());
+    if (pool_ && fiber && &fiber->executor() != &session_.process().executor)
+        fiber->move_to(session_.process().executor);
 }
 
 Status SessionEval::sleep(double seconds) {
@@ -88,7 +88,7 @@ Status SessionEval::sleep(double seconds) {
 
 std::string SessionEval::role_name(Oid oid) {
     const RoleDescriptor* role = session_.catalog().role(oid);
-    return role ? role->name : session_.options().user;
+    return role ? role->name : session_.process().options.user;
 }
 
 std::string SessionEval::current_user() {
@@ -106,20 +106,24 @@ Status SessionEval::require(const RelationDescriptor& sequence, Privileges any) 
 }
 
 std::string SessionEval::current_database() {
-    return session_.options().database;
+    return session_.process().options.database;
 }
 std::int32_t SessionEval::backend_pid() {
-    return session_.process_id();
+    return session_.process().id;
 }
 
 std::size_t SessionEval::other_nodes() {
-    return session_.other_nodes();
+    // Fragments do not take these along.
+    if (!format_->array_nulls || format_->quotes_all_names) return 0;
+    const ClusterNode* cluster = session_.storage().cluster();
+    return cluster ? cluster->connected_members().size() : 0;
 }
 
 std::vector<std::string> SessionEval::search_path(bool implicit) {
     std::vector<std::string> names;
     const std::vector<Oid>& path = session_.search_path();
-    for (std::size_t i = implicit ? 0 : session_.implied_schemas(); i < path.size(); ++i) {
+    for (std::size_t i = implicit ? 0 : session_.catalog_state().implied_schemas(); i < path.size();
+         ++i) {
         if (const SchemaDescriptor* schema = session_.catalog().schema(path[i]))
             names.push_back(schema->name);
     }
@@ -138,7 +142,7 @@ Result<RelationPtr> SessionEval::sequence(Oid oid) {
 Result<RelationPtr> SessionEval::locked_sequence(Oid oid) {
     TRY(sequence(oid));
     TRY(session_.transaction().lock_relation(oid, RelationLockMode::kRowExclusive));
-    RelationPtr relation = TRY(session_.newest_relation(oid));
+    RelationPtr relation = TRY(session_.catalog_state().newest_relation(oid));
     if (!relation)
         return error(SqlState::kUndefinedTable, "relation with OID {} does not exist", oid);
     return relation;
@@ -238,12 +242,12 @@ Status SessionEval::check_domain(Oid domain, const Vector& values, std::size_t c
     return session_.routines().check_domain(domain, values, count);
 }
 bool SessionEval::may_show(Oid relation, std::span<const std::int16_t> columns) {
-    return session_.may_show(relation, columns);
+    return session_.roles().may_show(relation, columns);
 }
 
 Result<std::string> SessionEval::setting(std::string_view name, bool missing_ok) {
     const SettingSpec* spec = session_.settings().find(name);
-    if (spec) return session_.shown_setting(*spec);
+    if (spec) return session_.roles().shown_setting(*spec);
     if (missing_ok) return std::string();
     return error(SqlState::kUndefinedObject, "unrecognized configuration parameter \"{}\"", name);
 }

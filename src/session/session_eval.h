@@ -10,12 +10,12 @@
 
 namespace aerolith {
 
-class SessionImpl;
+class Backend;
 
 /// What functions see of their session.
 class SessionEval final : public EvalContext {
   public:
-    explicit SessionEval(SessionImpl& session);
+    explicit SessionEval(Backend& session);
     ~SessionEval() override;
     void set_format(const FormatSettings* format);
     void set_statement_time(std::int64_t time) { statement_time_ = time; }
@@ -74,7 +74,7 @@ class SessionEval final : public EvalContext {
     /// One whose values are going to be drawn or set: ALTER SEQUENCE has to wait, and is waited
     /// for.
     Result<RelationPtr> locked_sequence(Oid oid);
-    SessionImpl& session_;
+    Backend& session_;
     std::mt19937_64 generator_;
     std::unique_ptr<ObjectNames> names_;
     FiberExecutor* pool_ = nullptr;

@@ -1,13 +1,16 @@
 #pragma once
 
+#include "executor/statements/catalog_view.h"
+
 namespace aerolith {
 
-class SessionImpl;
+class Backend;
 
-/// What the row source of a system view may read: the session that asks, and through it the whole
-/// instance.
+/// What the row source of a system view may read.
 struct SystemViewContext {
-    SessionImpl& session;
+    CatalogView& session;
+    /// For views of the session's own objects and of the node.
+    Backend& backend;
 };
 
 }  // namespace aerolith

@@ -1,12 +1,12 @@
 #include "sysviews/acl_text.h"
 
 #include "catalog/authority.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 
 namespace aerolith {
 
-std::string acl_array(SessionImpl& session, const Acl& acl) {
+std::string acl_array(CatalogView& session, const Acl& acl) {
     Authority authority(session.catalog(), session.database());
     std::vector<std::string> items;
     for (const AclItem& item : acl) items.push_back(authority.item_text(item));

@@ -6,9 +6,9 @@
 
 namespace aerolith {
 
-class SessionImpl;
+class CatalogView;
 
 /// "{postgres=arwdDxt/postgres,reader=r/postgres}"
-std::string acl_array(SessionImpl& session, const Acl& acl);
+std::string acl_array(CatalogView& session, const Acl& acl);
 
 }  // namespace aerolith

@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-class SessionImpl;
+class CatalogView;
 
 /// Where the rows of a system table come from; the tables themselves are in facts/tables.def. One
 /// without a source has no rows.
@@ -28,7 +28,7 @@ inline constexpr Oid kAerolithExtension = 13099, kPlpgsqlExtension = 13559;
 inline constexpr Oid kPlpgsqlLanguage = 13563;  // pg_language.oid
 /// What our own schema belongs to, so that pg_dump leaves it to the server: plpgsql as long as it
 /// is there, for migration tools write down every extension that they see.
-Oid extension_of_server(SessionImpl& session);
+Oid extension_of_server(CatalogView& session);
 
 // One per row source, each in the file of its table.
 #define SOURCE(schema, table) Status produce_##table(SystemViewContext&, const VirtualTable::Emit&);

@@ -1,6 +1,7 @@
 #include "executor/catalog/large_object_store.h"
 
 #include "catalog/descriptor_codec.h"
+#include "executor/statements/statement_context.h"
 
 namespace aerolith {
 namespace {
@@ -72,10 +73,10 @@ Result<LargeObjectDescriptor> LargeObjectStore::lock(Oid object) {
     return decode_large_object(row.view());
 }
 
-Result<Oid> LargeObjectStore::create(Oid object) {
+Result<Oid> LargeObjectStore::create(Oid object, StatementContext& statement) {
     const bool is_given = object != kInvalidOid;
     for (;;) {
-        if (!is_given) object = TRY(context_.new_oid());
+        if (!is_given) object = TRY(statement.new_oid());
         const std::string key = object_key(object);
         TRY(context_.transaction().lock_row(key, RowLockMode::kUpdate));
         RowBuffer row;

@@ -3,9 +3,11 @@
 #include <functional>
 
 #include "catalog/large_object.h"
-#include "executor/statements/statement_context.h"
+#include "executor/statements/catalog_view.h"
 
 namespace aerolith {
+
+class StatementContext;
 
 // Large objects are rows of the system, which all nodes have. On disk: never change.
 //
@@ -22,10 +24,9 @@ class LargeObjectStore {
     static constexpr std::int64_t kPageBytes = 2048;
     static constexpr std::int64_t kMostBytes = INT32_MAX * kPageBytes;
 
-    explicit LargeObjectStore(StatementContext& context)
+    explicit LargeObjectStore(CatalogView& context)
         : LargeObjectStore(context, context.database()) {}
-    LargeObjectStore(StatementContext& context, Oid database)
-        : context_(context), database_(database) {}
+    LargeObjectStore(CatalogView& context, Oid database) : context_(context), database_(database) {}
 
     /// Everything committed by now, and all that the transaction has written.
     Snapshot now() const;
@@ -36,7 +37,7 @@ class LargeObjectStore {
     /// To change it: its newest descriptor, which nobody else changes until the transaction ends.
     Result<LargeObjectDescriptor> lock(Oid object);
     /// One of the current role, without bytes. An `object` of 0 takes an OID that is free.
-    Result<Oid> create(Oid object);
+    Result<Oid> create(Oid object, StatementContext& statement);
     /// REQUIRES: lock()
     Status put(const LargeObjectDescriptor& object);
     Status erase(Oid object);
@@ -64,7 +65,7 @@ class LargeObjectStore {
     Status scan(const Snapshot& snapshot, KeySpan span, const UseRow& use);
     Status erase_pages(Oid object, std::int64_t first_page);
 
-    StatementContext& context_;
+    CatalogView& context_;
     const Oid database_;
 };
 

@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-Authority authority_of(StatementContext& context) {
+Authority authority_of(CatalogView& context) {
     return {context.catalog(), context.database()};
 }
 

@@ -25,7 +25,7 @@ Result<Oid> new_owner(const ast::RoleSpec& spec, StatementContext& context);
 /// Grants of the old owner become the new one's.
 void change_owner(std::optional<Acl>& acl, Oid before, Oid after);
 
-Authority authority_of(StatementContext& context);
+Authority authority_of(CatalogView& context);
 
 /// 42501 unless the current role may make columns of the type.
 Status require_usage(Oid type, StatementContext& context);

@@ -30,7 +30,7 @@ Result<std::vector<Oid>> indexes_reading(const RelationDescriptor& table, std::i
 }
 
 Result<std::vector<std::string>> generated_from(const RelationDescriptor& table,
-                                                std::int16_t column, StatementContext& context) {
+                                                std::int16_t column, CatalogView& context) {
     std::vector<std::string> found;
     BindEnvironment environment = context.bind_environment();
     ParameterTypes parameters({}, false);

@@ -9,6 +9,6 @@ Result<std::vector<Oid>> indexes_reading(const RelationDescriptor& table, std::i
                                          StatementContext& context);
 /// Names of the generated columns that are computed from it.
 Result<std::vector<std::string>> generated_from(const RelationDescriptor& table,
-                                                std::int16_t column, StatementContext& context);
+                                                std::int16_t column, CatalogView& context);
 
 }  // namespace aerolith

@@ -36,7 +36,7 @@ Acl sorted(Acl acl) {
 
 }  // namespace
 
-const std::vector<DefaultAcl>& default_acls(StatementContext& context) {
+const std::vector<DefaultAcl>& default_acls(CatalogView& context) {
     static const std::vector<DefaultAcl> kNone;
     const auto& databases = context.catalog().databases();
     const auto own = databases.find(context.database());

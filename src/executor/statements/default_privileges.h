@@ -16,7 +16,7 @@ Status change_default_acl(const AclChange& change, AclKind kind, Oid schema,
 /// Stores what `change` makes of them, but for those that then say nothing.
 Status change_default_acls(const std::function<Status(std::vector<DefaultAcl>&)>& change,
                            StatementContext& context);
-const std::vector<DefaultAcl>& default_acls(StatementContext& context);
+const std::vector<DefaultAcl>& default_acls(CatalogView& context);
 /// "default privileges on new relations belonging to role r in schema s"
 std::string describe(const DefaultAcl& entry, const Catalog& catalog);
 

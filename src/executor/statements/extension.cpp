@@ -61,11 +61,11 @@ Status install(const AvailableExtension& source, std::string_view schema,
 
 }  // namespace
 
-bool has_plpgsql(StatementContext& context) {
+bool has_plpgsql(CatalogView& context) {
     return context.catalog().find_database(context.database_name())->plpgsql.has_value();
 }
 
-std::vector<ExtensionDescriptor> extensions_of(StatementContext& context) {
+std::vector<ExtensionDescriptor> extensions_of(CatalogView& context) {
     return context.catalog().databases().at(context.database())->extensions;
 }
 

@@ -7,10 +7,10 @@
 namespace aerolith {
 
 /// Whether the database has that extension: it may have been dropped.
-bool has_plpgsql(StatementContext& context);
+bool has_plpgsql(CatalogView& context);
 
 /// Of this database, without plpgsql.
-std::vector<ExtensionDescriptor> extensions_of(StatementContext& context);
+std::vector<ExtensionDescriptor> extensions_of(CatalogView& context);
 Status put_extensions(std::vector<ExtensionDescriptor> extensions, StatementContext& context);
 /// 2BP01 for a member of one.
 Status check_not_of_extension(const SchemaObject& object, StatementContext& context);

@@ -18,10 +18,8 @@ Result<std::uint64_t> fill_table(const RelationPtr& table, BoundStatement query,
     }
     insert->children.push_back(std::move(query.plan));
     PhysicalPlanPtr plan = plan_query(std::move(insert), query.tables, context.eval());
-    std::unique_ptr<ExecContext> exec = context.make_exec_context(plan);
     CollectTarget none;
-    TRY(make_operator_tree(*plan->root, *exec)->run(none));
-    return exec->rows_affected;
+    return context.run_plan(plan, none);
 }
 
 }  // namespace aerolith

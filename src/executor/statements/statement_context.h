@@ -7,6 +7,7 @@
 #include "executor/catalog/catalog_store.h"
 #include "executor/context.h"
 #include "executor/operators/operator.h"
+#include "executor/statements/catalog_view.h"
 #include "parser/ast/object.h"
 #include "parser/ast/setting.h"
 #include "parser/parser.h"
@@ -22,16 +23,9 @@ struct SettingChange {
 };
 
 /// What DDL and utility statements work with. Implemented by the session; lives for one statement.
-class StatementContext {
+class StatementContext : public CatalogView {
   public:
-    virtual ~StatementContext() = default;
-
-    virtual Transaction& transaction() = 0;
-    virtual NodeStorage& storage() = 0;
-    virtual EvalContext& eval() = 0;
     virtual RowIdSource& row_ids() = 0;
-    /// As of the last change of this transaction.
-    virtual const Catalog& catalog() = 0;
     virtual CatalogStore& store() = 0;
     /// Catalog rows changed: `catalog()` is read again, and what other sessions cache is dropped at
     /// commit.
@@ -39,12 +33,7 @@ class StatementContext {
     /// Reads the catalog again, after a wait in which others may have changed it.
     virtual Status refresh_catalog() = 0;
 
-    virtual CancelToken& cancel_token() = 0;
-    virtual Oid database() = 0;
-    virtual std::string database_name() = 0;
-    virtual Oid current_role() = 0;
     virtual Oid session_role() = 0;
-    virtual const std::vector<Oid>& search_path() = 0;
     virtual Result<Oid> new_oid() = 0;
     virtual void notice(Diagnostic diagnostic) = 0;
     /// Inside BEGIN (or a string of several statements).
@@ -64,13 +53,12 @@ class StatementContext {
     virtual Status next_transaction() = 0;
     /// The same, but what has been done since the last one is undone.
     virtual Status restart_transaction() = 0;
-    /// Runs a planned statement to its end; its rows are pushed into `target`.
-    virtual Status run_plan(const PhysicalPlanPtr& plan, PushTarget& target) = 0;
+    /// Runs a planned statement to its end; its rows are pushed into `target`. Gives the number of
+    /// rows that it has changed. REQUIRES: its tables are locked.
+    virtual Result<std::uint64_t> run_plan(const PhysicalPlanPtr& plan, PushTarget& target) = 0;
+    /// For expressions, and for who reads and writes rows without a plan.
     virtual std::unique_ptr<ExecContext> make_exec_context() = 0;
-    /// To run a plan, whose tables are in use as long as the context lives.
-    virtual std::unique_ptr<ExecContext> make_exec_context(const PhysicalPlanPtr& plan) = 0;
     virtual InternalQueries& internal_queries() = 0;
-    virtual std::string temporary_schema_name() = 0;
     /// The schema of the session's temporary relations, made when there is none.
     virtual Result<Oid> temporary_schema() = 0;
     /// After commit: forget a dropped sequence's state.
@@ -88,25 +76,6 @@ class StatementContext {
     /// To reshape a table. False: an unfinished statement of the session works with it as it is.
     virtual bool take_table(Oid table) = 0;
 
-    /// What the rows of a table take in the store; an estimate.
-    virtual double stored_bytes(const RelationDescriptor& table) = 0;
-
-    /// Of the function that runs a statement which may read them.
-    virtual Variables* variables() { return nullptr; }
-
-    BindEnvironment bind_environment() {
-        return BindEnvironment{
-            catalog(),
-            search_path(),
-            database_name(),
-            eval(),
-            parser_,
-            temporary_schema_name(),
-            current_role(),
-            database(),
-            [this](const RelationDescriptor& table) { return stored_bytes(table); },
-            variables()};
-    }
     void notice(Severity severity, std::string message) {
         Diagnostic diagnostic;
         diagnostic.severity = severity;
@@ -115,9 +84,6 @@ class StatementContext {
         diagnostic.message = std::move(message);
         notice(std::move(diagnostic));
     }
-
-  private:
-    Parser parser_;
 };
 
 /// Runs a statement and gives its command tag.

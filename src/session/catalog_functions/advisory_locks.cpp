@@ -1,5 +1,5 @@
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
-#include "session/session_impl.h"
 #include "txn/advisory_tag.h"
 #include "txn/lock_manager.h"
 
@@ -9,7 +9,7 @@ namespace {
 using LockArguments = std::vector<Value>;
 
 /// One number of 64 bits and two of 32 are spaces of their own, in every database.
-LockTag tag_of(SessionImpl& session, const LockArguments& arguments) {
+LockTag tag_of(Backend& session, const LockArguments& arguments) {
     if (arguments.size() == 1)
         return advisory_tag(session.database(),
                             static_cast<std::uint64_t>(arguments[0].as<std::int64_t>()));
@@ -23,18 +23,19 @@ Value locked_value() {
 }
 
 template <RelationLockMode mode, LockDuration duration, WaitPolicy policy>
-Result<Value> advisory_lock(SessionImpl& session, const LockArguments& arguments) {
+Result<Value> advisory_lock(Backend& session, const LockArguments& arguments) {
     LockOutcome outcome = TRY(session.storage().transactions().lock_manager().acquire_advisory(
-        session.slot().locks(), tag_of(session, arguments), static_cast<std::uint8_t>(mode),
-        duration, policy, session.cancel_token()));
+        session.process().slot->locks(), tag_of(session, arguments),
+        static_cast<std::uint8_t>(mode), duration, policy, session.cancel_token()));
     if (policy == WaitPolicy::kBlock) return locked_value();
     return Value::boolean(outcome != LockOutcome::kNotAvailable);
 }
 
 template <RelationLockMode mode>
-Result<Value> advisory_unlock(SessionImpl& session, const LockArguments& arguments) {
+Result<Value> advisory_unlock(Backend& session, const LockArguments& arguments) {
     bool held = session.storage().transactions().lock_manager().release_advisory(
-        session.slot().locks(), tag_of(session, arguments), static_cast<std::uint8_t>(mode));
+        session.process().slot->locks(), tag_of(session, arguments),
+        static_cast<std::uint8_t>(mode));
     if (!held) {
         session.notice(
             error(SqlState::kWarning, "you don't own a lock of type {}", relation_lock_name(mode))
@@ -44,8 +45,9 @@ Result<Value> advisory_unlock(SessionImpl& session, const LockArguments& argumen
     return Value::boolean(held);
 }
 
-Result<Value> advisory_unlock_all(SessionImpl& session, const LockArguments&) {
-    session.storage().transactions().lock_manager().release_all_advisory(session.slot().locks());
+Result<Value> advisory_unlock_all(Backend& session, const LockArguments&) {
+    session.storage().transactions().lock_manager().release_all_advisory(
+        session.process().slot->locks());
     return locked_value();
 }
 

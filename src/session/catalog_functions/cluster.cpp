@@ -1,7 +1,7 @@
 #include "executor/rows/table_format.h"
 #include "functions/misc/ask_catalog.h"
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
-#include "session/session_impl.h"
 #include "txn/cluster_node.h"
 #include "types/type_info.h"
 
@@ -9,7 +9,7 @@ namespace aerolith {
 namespace {
 
 /// Only a superuser may, and only where there is a cluster.
-Result<ClusterNode*> cluster_for(SessionImpl& session, std::string_view function) {
+Result<ClusterNode*> cluster_for(Backend& session, std::string_view function) {
     TRY(require_superuser(session, function));
     ClusterNode* cluster = session.storage().cluster();
     if (!cluster)
@@ -24,7 +24,7 @@ Result<RaftNode> node_number(const Value& argument) {
     return error(SqlState::kInvalidParameterValue, "nodes have numbers from 1, not {}", number);
 }
 
-Result<Value> transfer_leadership(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> transfer_leadership(Backend& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = TRY(cluster_for(session, "transfer_leadership"));
     const bool of_group = arguments.size() == 2;
     const auto group =
@@ -34,7 +34,7 @@ Result<Value> transfer_leadership(SessionImpl& session, const std::vector<Value>
         TRY(cluster->administration().transfer_leadership(group, node, &session.cancel_token())));
 }
 
-Result<Value> drain_node(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> drain_node(Backend& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = TRY(cluster_for(session, "drain_node"));
     const RaftNode node = TRY(node_number(arguments[0]));
     return Value::boolean(TRY(cluster->administration().drain_node(node, &session.cancel_token())));
@@ -43,7 +43,7 @@ Result<Value> drain_node(SessionImpl& session, const std::vector<Value>& argumen
 using NodeVerb = Status (ClusterAdministration::*)(RaftNode, CancelToken*);
 
 template <FunctionName name, NodeVerb verb>
-Result<Value> change_node(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> change_node(Backend& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = TRY(cluster_for(session, name.value));
     const RaftNode node = TRY(node_number(arguments[0]));
     ClusterAdministration administration = cluster->administration();
@@ -51,7 +51,7 @@ Result<Value> change_node(SessionImpl& session, const std::vector<Value>& argume
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-Result<Value> label_node(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> label_node(Backend& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = TRY(cluster_for(session, "label_node"));
     const RaftNode node = TRY(node_number(arguments[0]));
     const NodeLabels changes = TRY(parse_labels(arguments[1].as<std::string_view>()));
@@ -59,29 +59,29 @@ Result<Value> label_node(SessionImpl& session, const std::vector<Value>& argumen
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-Result<Value> set_replication(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> set_replication(Backend& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = TRY(cluster_for(session, "set_replication"));
     TRY(cluster->administration().set_replication(arguments[0].as<std::string_view>(),
                                                   &session.cancel_token()));
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-Result<Value> upgrade(SessionImpl& session, const std::vector<Value>&) {
+Result<Value> upgrade(Backend& session, const std::vector<Value>&) {
     ClusterNode* cluster = TRY(cluster_for(session, "upgrade"));
     TRY(cluster->administration().upgrade(&session.cancel_token()));
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-Result<Value> last_commit(SessionImpl& session, const std::vector<Value>&) {
-    if (session.last_log_index() == 0) return Value::null({type_oid::kInt8});
-    return Value::of<std::int64_t>({type_oid::kInt8},
-                                   static_cast<std::int64_t>(session.last_log_index()));
+Result<Value> last_commit(Backend& session, const std::vector<Value>&) {
+    if (session.transaction_state().last_log_index() == 0) return Value::null({type_oid::kInt8});
+    return Value::of<std::int64_t>(
+        {type_oid::kInt8}, static_cast<std::int64_t>(session.transaction_state().last_log_index()));
 }
 
 /// Anybody has receipts of what is theirs; an entry of others shows what they wrote.
-Result<Value> receipt(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> receipt(Backend& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = session.storage().cluster();
-    std::uint64_t index = session.last_log_index();
+    std::uint64_t index = session.transaction_state().last_log_index();
     if (!arguments.empty()) {
         cluster = TRY(cluster_for(session, "receipt"));
         index = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
@@ -91,7 +91,7 @@ Result<Value> receipt(SessionImpl& session, const std::vector<Value>& arguments)
     return Value::of<std::string_view>({type_oid::kJson}, receipt_to_json(receipt));
 }
 
-Result<Value> read_as(SessionImpl& session, const Value& given, Type type) {
+Result<Value> read_as(Backend& session, const Value& given, Type type) {
     if (given.type().oid == type.oid) return given;
     std::string text;
     type_info(given.type().oid).print(given.datum(), session.format(), text);
@@ -105,7 +105,7 @@ Result<Value> read_as(SessionImpl& session, const Value& given, Type type) {
 
 /// The key of the row whose key columns have the values, each given as any type that reads like
 /// the column's.
-Result<std::string> row_key(SessionImpl& session, const RelationPtr& table,
+Result<std::string> row_key(Backend& session, const RelationPtr& table,
                             std::span<const Value> values) {
     const TableFormat format(table);
     if (format.has_hidden_key())
@@ -134,7 +134,7 @@ Result<std::string> row_key(SessionImpl& session, const RelationPtr& table,
 }
 
 /// The transaction's entry shows what else it wrote.
-Result<Value> row_receipt(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> row_receipt(Backend& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = TRY(cluster_for(session, "row_receipt"));
     const Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     const RelationPtr table = session.catalog().relation(oid);

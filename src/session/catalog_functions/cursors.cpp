@@ -1,17 +1,14 @@
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
-#include "session/session_impl.h"
 
 namespace aerolith {
 namespace {
 
 /// For WHERE CURRENT OF. NULL: an outer join has found no row of the table.
-Result<Value> current_place(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> current_place(Backend& session, const std::vector<Value>& arguments) {
     const auto name = arguments[0].as<std::string_view>();
     const auto table = static_cast<Oid>(arguments[1].as<std::int32_t>());
-    const auto found = session.portals().find(name);
-    if (found == session.portals().end())
-        return error(SqlState::kInvalidCursorName, "cursor \"{}\" does not exist", name);
-    const Portal& portal = *found->second;
+    const Portal& portal = *TRY(session.portals().find(name));
     const Prepared& query = *portal.statement;
     auto refuse = [&](std::string_view why) {
         return error(SqlState::kInvalidCursorState, "cursor \"{}\" {}", name, why);

@@ -8,27 +8,19 @@
 #include "planner/bind/settings_update.h"
 #include "planner/deparse/catalog_names.h"
 #include "planner/deparse/stored_sql.h"
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
-#include "session/session_impl.h"
 #include "types/type_info.h"
 
 namespace aerolith {
 namespace {
 
-Oid oid_at(const std::vector<Value>& arguments, std::size_t at) {
-    return static_cast<Oid>(arguments[at].as<std::int32_t>());
-}
-
-Value no_text() {
-    return Value::null({type_oid::kText});
-}
-
-std::string quoted(SessionImpl& session, std::string_view name) {
+std::string quoted(Backend& session, std::string_view name) {
     return quoted_name(name, session.format().quotes_all_names);
 }
 
-std::string column_list(SessionImpl& session, const RelationDescriptor& table,
+std::string column_list(Backend& session, const RelationDescriptor& table,
                         const std::vector<std::int16_t>& numbers) {
     std::string text;
     for (std::int16_t number : numbers)
@@ -36,7 +28,7 @@ std::string column_list(SessionImpl& session, const RelationDescriptor& table,
     return text;
 }
 
-std::string index_column_text(SessionImpl& session, const RelationDescriptor& table,
+std::string index_column_text(Backend& session, const RelationDescriptor& table,
                               const IndexColumn& column, bool pretty) {
     if (column.number != 0) return quoted(session, table.column(column.number).name);
     std::string text = shown_expression(session, column.expression_sql, &table, pretty);
@@ -45,7 +37,7 @@ std::string index_column_text(SessionImpl& session, const RelationDescriptor& ta
     return call ? text : "(" + text + ")";
 }
 
-std::string operator_class_text(SessionImpl& session, const IndexColumn& column) {
+std::string operator_class_text(Backend& session, const IndexColumn& column) {
     const Catalog& catalog = session.catalog();
     const ExtensionDescriptor* extension =
         extension_of_class(column, *catalog.databases().at(session.database()));
@@ -55,7 +47,7 @@ std::string operator_class_text(SessionImpl& session, const IndexColumn& column)
     return quoted(session, schema->name) + "." + column.operator_class;
 }
 
-std::string index_column_options(SessionImpl& session, const IndexColumn& column) {
+std::string index_column_options(Backend& session, const IndexColumn& column) {
     std::string text =
         column.collation.empty() ? "" : " COLLATE " + quoted(session, column.collation);
     if (!column.operator_class.empty()) text += " " + operator_class_text(session, column);
@@ -63,7 +55,7 @@ std::string index_column_options(SessionImpl& session, const IndexColumn& column
     return text + (column.nulls_first ? " NULLS FIRST" : "");
 }
 
-Result<Value> get_index_definition(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> get_index_definition(Backend& session, const std::vector<Value>& arguments) {
     Catalog::IndexPlace place = session.catalog().listed_index(oid_at(arguments, 0));
     if (!place.index) return no_text();
     std::int32_t number = arguments.size() > 1 ? arguments[1].as<std::int32_t>() : 0;
@@ -78,7 +70,7 @@ Result<Value> get_index_definition(SessionImpl& session, const std::vector<Value
     return Value::text(index_column_text(session, *place.table, place.index->columns[at], pretty));
 }
 
-Result<Value> get_constraint_definition(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> get_constraint_definition(Backend& session, const std::vector<Value>& arguments) {
     bool pretty = arguments.size() > 1 && arguments[1].as<bool>();
     for (const auto& [oid, relation] : session.catalog().relations()) {
         for (const ConstraintDescriptor& constraint : relation->constraints) {
@@ -97,7 +89,7 @@ Result<Value> get_constraint_definition(SessionImpl& session, const std::vector<
     return no_text();
 }
 
-Result<Value> get_expression(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> get_expression(Backend& session, const std::vector<Value>& arguments) {
     RelationPtr table = session.catalog().relation(oid_at(arguments, 1));
     bool pretty = arguments.size() > 2 && arguments[2].as<bool>();
     std::string_view text = arguments[0].as<std::string_view>();
@@ -109,7 +101,7 @@ Result<Value> get_expression(SessionImpl& session, const std::vector<Value>& arg
     return Value::text(shown_expression(session, text, table.get(), pretty, target));
 }
 
-Result<Value> get_view_definition(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> get_view_definition(Backend& session, const std::vector<Value>& arguments) {
     Oid oid = arguments[0].type().oid == type_oid::kText
                   ? TRY(session.eval().relation_oid(arguments[0].as<std::string_view>()))
                   : oid_at(arguments, 0);
@@ -129,7 +121,7 @@ Result<Value> get_view_definition(SessionImpl& session, const std::vector<Value>
     return Value::text(shown_view(session, view, pretty));
 }
 
-Result<Value> get_serial_sequence(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> get_serial_sequence(Backend& session, const std::vector<Value>& arguments) {
     Oid table_oid = TRY(session.eval().relation_oid(arguments[0].as<std::string_view>()));
     RelationPtr table = session.catalog().relation(table_oid);
     if (!table) return no_text();
@@ -149,7 +141,7 @@ Result<Value> get_serial_sequence(SessionImpl& session, const std::vector<Value>
     return no_text();
 }
 
-std::string rule_definition(SessionImpl& session, const RelationDescriptor& table,
+std::string rule_definition(Backend& session, const RelationDescriptor& table,
                             const RuleDescriptor& rule) {
     std::string actions = fmt::to_string(fmt::join(rule.actions_sql, ";\n "));
     if (rule.actions_sql.size() != 1) actions = actions.empty() ? "NOTHING" : "(" + actions + ")";
@@ -160,7 +152,7 @@ std::string rule_definition(SessionImpl& session, const RelationDescriptor& tabl
                        rule.instead ? "INSTEAD " : "", actions);
 }
 
-Result<Value> get_rule_definition(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> get_rule_definition(Backend& session, const std::vector<Value>& arguments) {
     for (const auto& [oid, table] : session.catalog().relations())
         for (const RuleDescriptor& rule : table->rules)
             if (rule.oid == oid_at(arguments, 0))
@@ -171,7 +163,7 @@ Result<Value> get_rule_definition(SessionImpl& session, const std::vector<Value>
                                    rule->name, rule->action));
 }
 
-Result<Value> get_partition_key(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> get_partition_key(Backend& session, const std::vector<Value>& arguments) {
     const RelationPtr table = session.catalog().relation(oid_at(arguments, 0));
     if (!table || !table->partition_key) return no_text();
     std::string columns;
@@ -186,18 +178,18 @@ Result<Value> get_partition_key(SessionImpl& session, const std::vector<Value>& 
                                    columns));
 }
 
-Result<Value> get_partition_condition(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> get_partition_condition(Backend& session, const std::vector<Value>& arguments) {
     const RelationPtr table = session.catalog().relation(oid_at(arguments, 0));
     const std::string sql = table ? partition_condition(*table, session.catalog()) : "";
     return sql.empty() ? no_text() : Value::text(shown_expression(session, sql, table.get()));
 }
 
-Result<Value> get_nothing(SessionImpl&, const std::vector<Value>&) {
+Result<Value> get_nothing(Backend&, const std::vector<Value>&) {
     return no_text();
 }
 
 /// Of the objects of catalog/object_kinds.h.
-Result<Value> describe_object(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> describe_object(Backend& session, const std::vector<Value>& arguments) {
     const auto catalog = static_cast<Oid>(arguments[0].as<std::int32_t>()),
                object = static_cast<Oid>(arguments[1].as<std::int32_t>());
     if (catalog == kInvalidOid || session.catalog().catalog_of(object) != catalog)
@@ -235,7 +227,7 @@ std::string option_list(const std::vector<std::string>& options) {
 
 }  // namespace
 
-std::string index_definition(SessionImpl& session, const RelationDescriptor& table,
+std::string index_definition(Backend& session, const RelationDescriptor& table,
                              const IndexDescriptor& index, bool pretty) {
     CatalogNames names{session.catalog(), pretty ? session.search_path() : std::vector<Oid>{},
                        session.format().quotes_all_names};
@@ -275,7 +267,7 @@ std::string_view action_name(char action) {
     }
 }
 
-std::string foreign_key_definition(SessionImpl& session, const RelationDescriptor& table,
+std::string foreign_key_definition(Backend& session, const RelationDescriptor& table,
                                    const ConstraintDescriptor& constraint) {
     RelationPtr referenced = session.catalog().relation(constraint.referenced_table);
     if (!referenced) return {};
@@ -295,7 +287,7 @@ std::string foreign_key_definition(SessionImpl& session, const RelationDescripto
     return text;
 }
 
-std::string exclusion_definition(SessionImpl& session, const RelationDescriptor& table,
+std::string exclusion_definition(Backend& session, const RelationDescriptor& table,
                                  const IndexDescriptor& index, bool pretty) {
     const std::vector<std::string>& operators = table.constraint_of(index)->operators;
     std::string text = "EXCLUDE USING " + index.method + " (";
@@ -312,7 +304,7 @@ std::string exclusion_definition(SessionImpl& session, const RelationDescriptor&
 
 }  // namespace
 
-std::string constraint_definition(SessionImpl& session, const RelationDescriptor& table,
+std::string constraint_definition(Backend& session, const RelationDescriptor& table,
                                   const ConstraintDescriptor& constraint, bool pretty) {
     std::string text;
     if (constraint.kind == 'f') {

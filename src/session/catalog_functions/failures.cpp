@@ -1,6 +1,6 @@
 #include "common/assert.h"
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
-#include "session/session_impl.h"
 
 namespace aerolith {
 namespace {
@@ -11,7 +11,7 @@ std::size_t descend(std::size_t depth) {
 }
 
 /// What must end only the statement that it happens to.
-Result<Value> fail(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> fail(Backend& session, const std::vector<Value>& arguments) {
     TRY(require_superuser(session, "fail"));
     const auto how = arguments[0].datum().as<std::string_view>();
     if (how == "assertion") UNREACHABLE();
@@ -22,9 +22,9 @@ Result<Value> fail(SessionImpl& session, const std::vector<Value>& arguments) {
                  "a statement can fail by assertion, exception, memory or recursion");
 }
 
-Result<Value> fail_allocations(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> fail_allocations(Backend& session, const std::vector<Value>& arguments) {
     TRY(require_superuser(session, "fail_allocations"));
-    session.meter().fail_every(arguments[0].datum().as<std::int64_t>());
+    session.process().meter.fail_every(arguments[0].datum().as<std::int64_t>());
     return arguments[0];
 }
 

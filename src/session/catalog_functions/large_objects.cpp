@@ -1,9 +1,9 @@
 #include "executor/catalog/large_object_store.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/large_object.h"
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/copy/server_file.h"
-#include "session/session_impl.h"
 
 namespace aerolith {
 namespace {
@@ -26,11 +26,11 @@ Value bytes_value(std::string_view bytes) {
     return Value::of<std::string_view>({type_oid::kBytea}, bytes);
 }
 
-bool asks_no_privileges(SessionImpl& session) {
+bool asks_no_privileges(Backend& session) {
     return session.settings().value("lo_compat_privileges") == "on";
 }
 
-Status require(const LargeObjectDescriptor& object, Privileges needed, SessionImpl& session) {
+Status require(const LargeObjectDescriptor& object, Privileges needed, Backend& session) {
     if (asks_no_privileges(session)) return {};
     constexpr AclKind kKind = AclKind::kLargeObject;
     const Acl acl = effective_acl(object.acl, kKind, object.owner);
@@ -39,7 +39,7 @@ Status require(const LargeObjectDescriptor& object, Privileges needed, SessionIm
                  object.oid);
 }
 
-Status require_writable(std::string_view function, SessionImpl& session) {
+Status require_writable(std::string_view function, Backend& session) {
     if (!session.transaction().read_only()) return {};
     return error(SqlState::kReadOnlySqlTransaction,
                  "cannot execute {}() in a read-only transaction", function);
@@ -73,36 +73,36 @@ Result<std::string> read_at(const Snapshot& snapshot, Oid object, std::int64_t o
 
 // --- Objects
 
-Result<Value> lo_creat(SessionImpl& session, const ObjectArguments&) {
+Result<Value> lo_creat(Backend& session, const ObjectArguments&) {
     TRY(require_writable("lo_creat", session));
-    return oid_value(TRY(LargeObjectStore(session).create(kInvalidOid)));
+    return oid_value(TRY(LargeObjectStore(session).create(kInvalidOid, session)));
 }
 
-Result<Value> lo_create(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_create(Backend& session, const ObjectArguments& arguments) {
     TRY(require_writable("lo_create", session));
-    return oid_value(TRY(LargeObjectStore(session).create(object_oid(arguments[0]))));
+    return oid_value(TRY(LargeObjectStore(session).create(object_oid(arguments[0]), session)));
 }
 
-Result<Value> lo_from_bytea(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_from_bytea(Backend& session, const ObjectArguments& arguments) {
     TRY(require_writable("lo_from_bytea", session));
     LargeObjectStore objects(session);
-    const Oid object = TRY(objects.create(object_oid(arguments[0])));
+    const Oid object = TRY(objects.create(object_oid(arguments[0]), session));
     TRY(objects.write(object, 0, arguments[1].as<std::string_view>()));
     return oid_value(object);
 }
 
-Result<Value> lo_unlink(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_unlink(Backend& session, const ObjectArguments& arguments) {
     TRY(require_writable("lo_unlink", session));
     LargeObjectStore objects(session);
     const Oid oid = object_oid(arguments[0]);
     const LargeObjectDescriptor object = TRY(objects.get(objects.now(), oid));
     if (!asks_no_privileges(session)) TRY(require_owner(object, session));
     TRY(objects.erase(oid));
-    session.large_objects().close_object(oid, session.transaction());
+    session.transaction_state().large_objects().close_object(oid, session.transaction());
     return Value::int4(1);
 }
 
-Result<Value> lo_get(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_get(Backend& session, const ObjectArguments& arguments) {
     LargeObjectStore objects(session);
     const Snapshot snapshot = session.transaction().snapshot();
     const Oid oid = object_oid(arguments[0]);
@@ -117,7 +117,7 @@ Result<Value> lo_get(SessionImpl& session, const ObjectArguments& arguments) {
     return bytes_value(TRY(read_at(snapshot, oid, offset, size, objects)));
 }
 
-Result<Value> lo_put(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_put(Backend& session, const ObjectArguments& arguments) {
     TRY(require_writable("lo_put", session));
     LargeObjectStore objects(session);
     const Oid oid = object_oid(arguments[0]);
@@ -130,11 +130,11 @@ Result<Value> lo_put(SessionImpl& session, const ObjectArguments& arguments) {
 
 // --- Descriptors
 
-Result<OpenObject*> descriptor_of(SessionImpl& session, const ObjectArguments& arguments) {
-    return session.large_objects().find(arguments[0].as<std::int32_t>());
+Result<OpenObject*> descriptor_of(Backend& session, const ObjectArguments& arguments) {
+    return session.transaction_state().large_objects().find(arguments[0].as<std::int32_t>());
 }
 
-Result<OpenObject*> writer_of(SessionImpl& session, const ObjectArguments& arguments) {
+Result<OpenObject*> writer_of(Backend& session, const ObjectArguments& arguments) {
     OpenObject* open = TRY(descriptor_of(session, arguments));
     if (!open->snapshot) return open;
     return error(SqlState::kObjectNotInPrerequisiteState,
@@ -142,28 +142,30 @@ Result<OpenObject*> writer_of(SessionImpl& session, const ObjectArguments& argum
                  arguments[0].as<std::int32_t>());
 }
 
-Result<Value> lo_open(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_open(Backend& session, const ObjectArguments& arguments) {
     const Oid oid = object_oid(arguments[0]);
     const auto mode = arguments[1].as<std::int32_t>();
     if ((mode & (kForReading | kForWriting)) == 0)
         return error(SqlState::kInvalidParameterValue,
                      "invalid flags for opening a large object: {}", mode);
     LargeObjectStore objects(session);
-    OpenObject open{.object = oid, .savepoints = session.savepoint_depth()};
+    OpenObject open{.object = oid, .savepoints = session.transaction_state().savepoint_depth()};
     if ((mode & kForWriting) == 0) open.snapshot = session.transaction().snapshot();
     const LargeObjectDescriptor object = TRY(objects.get(seen_by(open, objects), oid));
     TRY(require(object, privilege::kSelect, session));
     if (!open.snapshot) TRY(require(object, privilege::kUpdate, session));
-    return Value::int4(session.large_objects().open(open, session.transaction()));
+    return Value::int4(
+        session.transaction_state().large_objects().open(open, session.transaction()));
 }
 
-Result<Value> lo_close(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_close(Backend& session, const ObjectArguments& arguments) {
     TRY(descriptor_of(session, arguments));
-    session.large_objects().close(arguments[0].as<std::int32_t>(), session.transaction());
+    session.transaction_state().large_objects().close(arguments[0].as<std::int32_t>(),
+                                                      session.transaction());
     return Value::int4(0);
 }
 
-Result<Value> loread(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> loread(Backend& session, const ObjectArguments& arguments) {
     OpenObject* open = TRY(descriptor_of(session, arguments));
     LargeObjectStore objects(session);
     const std::string bytes = TRY(read_at(seen_by(*open, objects), open->object, open->position,
@@ -172,7 +174,7 @@ Result<Value> loread(SessionImpl& session, const ObjectArguments& arguments) {
     return bytes_value(bytes);
 }
 
-Result<Value> lowrite(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lowrite(Backend& session, const ObjectArguments& arguments) {
     TRY(require_writable("lowrite", session));
     OpenObject* open = TRY(writer_of(session, arguments));
     const auto bytes = arguments[1].as<std::string_view>();
@@ -182,8 +184,7 @@ Result<Value> lowrite(SessionImpl& session, const ObjectArguments& arguments) {
     return Value::int4(static_cast<std::int32_t>(bytes.size()));
 }
 
-Result<std::int64_t> seek(SessionImpl& session, const ObjectArguments& arguments,
-                          std::int64_t offset) {
+Result<std::int64_t> seek(Backend& session, const ObjectArguments& arguments, std::int64_t offset) {
     enum Whence : std::int32_t { kFromStart, kFromHere, kFromEnd };
     OpenObject* open = TRY(descriptor_of(session, arguments));
     const auto whence = arguments[2].as<std::int32_t>();
@@ -211,24 +212,24 @@ Result<Value> narrow(std::int64_t position, std::string_view function,
                  arguments[0].as<std::int32_t>());
 }
 
-Result<Value> lo_lseek(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_lseek(Backend& session, const ObjectArguments& arguments) {
     const std::int64_t position = TRY(seek(session, arguments, arguments[1].as<std::int32_t>()));
     return narrow(position, "lo_lseek", arguments);
 }
 
-Result<Value> lo_lseek64(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_lseek64(Backend& session, const ObjectArguments& arguments) {
     return Value::int8(TRY(seek(session, arguments, arguments[1].as<std::int64_t>())));
 }
 
-Result<Value> lo_tell(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_tell(Backend& session, const ObjectArguments& arguments) {
     return narrow(TRY(descriptor_of(session, arguments))->position, "lo_tell", arguments);
 }
 
-Result<Value> lo_tell64(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_tell64(Backend& session, const ObjectArguments& arguments) {
     return Value::int8(TRY(descriptor_of(session, arguments))->position);
 }
 
-Result<Value> truncate(SessionImpl& session, const ObjectArguments& arguments, std::int64_t size) {
+Result<Value> truncate(Backend& session, const ObjectArguments& arguments, std::int64_t size) {
     TRY(require_writable("lo_truncate", session));
     const OpenObject* open = TRY(writer_of(session, arguments));
     TRY(check_target(size, "truncation"));
@@ -236,11 +237,11 @@ Result<Value> truncate(SessionImpl& session, const ObjectArguments& arguments, s
     return Value::int4(0);
 }
 
-Result<Value> lo_truncate(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_truncate(Backend& session, const ObjectArguments& arguments) {
     return truncate(session, arguments, arguments[1].as<std::int32_t>());
 }
 
-Result<Value> lo_truncate64(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_truncate64(Backend& session, const ObjectArguments& arguments) {
     return truncate(session, arguments, arguments[1].as<std::int64_t>());
 }
 
@@ -253,7 +254,7 @@ Error file_error(const Error& cause, std::string_view failed, std::string_view p
                  system_reason(cause));
 }
 
-Result<Value> lo_import(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_import(Backend& session, const ObjectArguments& arguments) {
     TRY(require_superuser(session, "lo_import"));
     TRY(require_writable("lo_import", session));
     const auto path = arguments[0].as<std::string_view>();
@@ -261,7 +262,7 @@ Result<Value> lo_import(SessionImpl& session, const ObjectArguments& arguments) 
     if (!file.ok()) return file_error(file.error(), "open", path);
     LargeObjectStore objects(session);
     const Oid object =
-        TRY(objects.create(arguments.size() > 1 ? object_oid(arguments[1]) : kInvalidOid));
+        TRY(objects.create(arguments.size() > 1 ? object_oid(arguments[1]) : kInvalidOid, session));
     std::string piece;
     for (std::int64_t at = 0;; at += kPiece) {
         piece.resize(kPiece);
@@ -274,7 +275,7 @@ Result<Value> lo_import(SessionImpl& session, const ObjectArguments& arguments) 
     }
 }
 
-Result<Value> lo_export(SessionImpl& session, const ObjectArguments& arguments) {
+Result<Value> lo_export(Backend& session, const ObjectArguments& arguments) {
     TRY(require_superuser(session, "lo_export"));
     const Oid oid = object_oid(arguments[0]);
     const auto path = arguments[1].as<std::string_view>();

@@ -3,13 +3,13 @@
 #include <map>
 
 #include "executor/statements/authorize.h"
-#include "session/session_impl.h"
+#include "session/backend/backend.h"
 
 namespace aerolith {
 namespace {
 
 using CallByName =
-    std::map<std::string_view, Result<Value> (*)(SessionImpl&, const std::vector<Value>&)>;
+    std::map<std::string_view, Result<Value> (*)(Backend&, const std::vector<Value>&)>;
 
 const CallByName& calls() {
     static const CallByName instance = [] {
@@ -30,12 +30,12 @@ const CallByName& calls() {
 
 }  // namespace
 
-Status require_superuser(SessionImpl& session, std::string_view function) {
+Status require_superuser(Backend& session, std::string_view function) {
     if (authority_of(session).is_superuser(session.current_role())) return {};
     return error(SqlState::kInsufficientPrivilege, "permission denied for function {}", function);
 }
 
-Result<Value> call_catalog_function(SessionImpl& session, std::string_view name,
+Result<Value> call_catalog_function(Backend& session, std::string_view name,
                                     const std::vector<Value>& arguments) {
     auto found = calls().find(name);
     if (found == calls().end()) return not_supported(fmt::format("the function {}", name));

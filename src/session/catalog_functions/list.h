@@ -9,19 +9,26 @@
 
 namespace aerolith {
 
-class SessionImpl;
+class Backend;
 
 /// A function that reads the catalog or the node. The kernel has dealt with NULL arguments of
 /// strict ones.
 struct CatalogFunction {
     std::string_view name;
-    Result<Value> (*call)(SessionImpl& session, const std::vector<Value>& arguments);
+    Result<Value> (*call)(Backend& session, const std::vector<Value>& arguments);
 };
 
-/// 42501 "permission denied for function f" for who is no superuser.
-Status require_superuser(SessionImpl& session, std::string_view function);
+inline Oid oid_at(const std::vector<Value>& arguments, std::size_t at) {
+    return static_cast<Oid>(arguments[at].as<std::int32_t>());
+}
+inline Value no_text() {
+    return Value::null({type_oid::kText});
+}
 
-Result<Value> call_catalog_function(SessionImpl& session, std::string_view name,
+/// 42501 "permission denied for function f" for who is no superuser.
+Status require_superuser(Backend& session, std::string_view function);
+
+Result<Value> call_catalog_function(Backend& session, std::string_view name,
                                     const std::vector<Value>& arguments);
 
 // The families, one file each.

@@ -1,7 +1,8 @@
 #include "catalog/available_extensions.h"
 #include "executor/rows/table_format.h"
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
-#include "session/session_impl.h"
+#include "session/statements/transaction_statements.h"
 #include "txn/lock_manager.h"
 #include "types/array/array.h"
 
@@ -13,19 +14,19 @@ constexpr std::int64_t kBlockBytes = 8192;
 constexpr Oid kPgLsn = 3220;
 
 /// In whole blocks, as PostgreSQL's files are.
-std::int64_t stored_bytes(SessionImpl& session, IndexId index) {
+std::int64_t stored_bytes(Backend& session, IndexId index) {
     std::uint64_t bytes =
         session.storage().approximate_bytes(KeySpan::of_prefix(index_prefix(index)));
     return (static_cast<std::int64_t>(bytes) + kBlockBytes - 1) / kBlockBytes * kBlockBytes;
 }
 
-std::int64_t table_bytes(SessionImpl& session, const RelationDescriptor& table) {
+std::int64_t table_bytes(Backend& session, const RelationDescriptor& table) {
     if (table.sequence) return kBlockBytes;
     return stored_bytes(session, table.storage);
 }
 
 /// Those that do not share the table's own storage: the key of a table is where its rows lie.
-std::int64_t index_bytes(SessionImpl& session, const RelationDescriptor& table) {
+std::int64_t index_bytes(Backend& session, const RelationDescriptor& table) {
     std::int64_t bytes = 0;
     for (const IndexDescriptor& index : table.indexes) {
         if (index.storage != table.storage) bytes += stored_bytes(session, index.storage);
@@ -35,7 +36,7 @@ std::int64_t index_bytes(SessionImpl& session, const RelationDescriptor& table) 
 
 /// NULL for an oid that is no relation; 0 for the system's tables, which are made as they are read.
 template <bool with_rows, bool with_indexes>
-Result<Value> relation_size(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> relation_size(Backend& session, const std::vector<Value>& arguments) {
     Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     if (RelationPtr table = session.catalog().relation(oid)) {
         return Value::int8((with_rows ? table_bytes(session, *table) : 0) +
@@ -47,11 +48,11 @@ Result<Value> relation_size(SessionImpl& session, const std::vector<Value>& argu
     return is_computed ? Value::int8(0) : Value::null({type_oid::kInt8});
 }
 
-Result<Value> database_size(SessionImpl& session, const std::vector<Value>&) {
+Result<Value> database_size(Backend& session, const std::vector<Value>&) {
     return Value::int8(static_cast<std::int64_t>(session.storage().statistics().table_file_bytes));
 }
 
-Result<Value> relation_filenode(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> relation_filenode(Backend& session, const std::vector<Value>& arguments) {
     Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     Oid node = kInvalidOid;
     if (const RelationPtr relation = session.catalog().relation(oid))
@@ -63,7 +64,7 @@ Result<Value> relation_filenode(SessionImpl& session, const std::vector<Value>& 
 }
 
 /// Sessions whose locks, held or asked for before, this one waits for.
-Result<Value> blocking_sessions(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> blocking_sessions(Backend& session, const std::vector<Value>& arguments) {
     ArrayBuilder array(type_oid::kInt4);
     for (std::int32_t blocker : session.storage().transactions().lock_manager().blockers(
              arguments[0].as<std::int32_t>())) {
@@ -76,7 +77,7 @@ Result<Value> blocking_sessions(SessionImpl& session, const std::vector<Value>& 
 
 /// What PostgreSQL's isolation tester asks: whether one of the named sessions keeps this one
 /// waiting.
-Result<Value> is_blocked_by(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> is_blocked_by(Backend& session, const std::vector<Value>& arguments) {
     std::vector<std::int32_t> blockers =
         session.storage().transactions().lock_manager().blockers(arguments[0].as<std::int32_t>());
     ArrayView named(arguments[1].as<std::string_view>());
@@ -90,54 +91,54 @@ Result<Value> is_blocked_by(SessionImpl& session, const std::vector<Value>& argu
     return Value::boolean(blocked);
 }
 
-Result<Value> start_time(SessionImpl& session, const std::vector<Value>&) {
+Result<Value> start_time(Backend& session, const std::vector<Value>&) {
     return Value::of<std::int64_t>({type_oid::kTimestamptz},
                                    session.parts().start_time - kUnixToPostgres);
 }
 
-Result<Value> transaction_number(SessionImpl& session, const std::vector<Value>&) {
+Result<Value> transaction_number(Backend& session, const std::vector<Value>&) {
     return Value::int8(static_cast<std::int64_t>(session.transaction().transaction_id()));
 }
 
-Result<Value> assigned_transaction_number(SessionImpl& session, const std::vector<Value>&) {
+Result<Value> assigned_transaction_number(Backend& session, const std::vector<Value>&) {
     auto assigned = session.transaction().transaction_id_if_assigned();
     return assigned ? Value::int8(static_cast<std::int64_t>(*assigned))
                     : Value::null({type_oid::kInt8});
 }
 
-Result<Value> running_query(SessionImpl& session, const std::vector<Value>&) {
-    std::lock_guard lock(session.activity()->mutex);
-    return Value::text(session.activity()->query);
+Result<Value> running_query(Backend& session, const std::vector<Value>&) {
+    std::lock_guard lock(session.process().activity->mutex);
+    return Value::text(session.process().activity->query);
 }
 
 /// NULLs are as empty texts.
-Result<Value> notify(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> notify(Backend& session, const std::vector<Value>& arguments) {
     auto text = [&](std::size_t at) {
         return arguments[at].is_null() ? std::string_view() : arguments[at].as<std::string_view>();
     };
-    TRY(session.send_notification(text(0), text(1)));
+    TRY(session.notifications().send(text(0), text(1)));
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-Result<Value> null_text(SessionImpl&, const std::vector<Value>&) {
+Result<Value> null_text(Backend&, const std::vector<Value>&) {
     return Value::null({type_oid::kText});
 }
-Result<Value> null_number(SessionImpl&, const std::vector<Value>&) {
+Result<Value> null_number(Backend&, const std::vector<Value>&) {
     return Value::null({type_oid::kInt4});
 }
 /// 0: it has none yet.
-Result<Value> my_temp_schema(SessionImpl& session, const std::vector<Value>&) {
+Result<Value> my_temp_schema(Backend& session, const std::vector<Value>&) {
     const SchemaDescriptor* schema = session.catalog().find_schema(session.temporary_schema_name());
     return Value::of<std::int32_t>({type_oid::kOid},
                                    schema ? static_cast<std::int32_t>(schema->oid) : 0);
 }
-Result<Value> nothing_done(SessionImpl&, const std::vector<Value>&) {
+Result<Value> nothing_done(Backend&, const std::vector<Value>&) {
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
-Result<Value> is_false(SessionImpl&, const std::vector<Value>&) {
+Result<Value> is_false(Backend&, const std::vector<Value>&) {
     return Value::boolean(false);
 }
-Result<Value> reload_configuration(SessionImpl& session, const std::vector<Value>&) {
+Result<Value> reload_configuration(Backend& session, const std::vector<Value>&) {
     TRY(require_superuser(session, "pg_reload_conf"));
     // At once, so that the next statement has them.
     if (Status read = session.parts().setting_files->reload(); !read.ok())
@@ -147,30 +148,30 @@ Result<Value> reload_configuration(SessionImpl& session, const std::vector<Value
     return Value::boolean(reload != nullptr);
 }
 /// There is no logging collector.
-Result<Value> rotate_log(SessionImpl& session, const std::vector<Value>&) {
+Result<Value> rotate_log(Backend& session, const std::vector<Value>&) {
     TRY(require_superuser(session, "pg_rotate_logfile"));
     return Value::boolean(false);
 }
-Result<Value> reset_statistics(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> reset_statistics(Backend& session, const std::vector<Value>& arguments) {
     TRY(require_superuser(session, "pg_stat_reset"));
     return nothing_done(session, arguments);
 }
-Result<Value> empty_text(SessionImpl&, const std::vector<Value>&) {
+Result<Value> empty_text(Backend&, const std::vector<Value>&) {
     return Value::text("");
 }
 
-Result<Value> export_snapshot(SessionImpl& session, const std::vector<Value>&) {
-    return Value::text(TRY(session.export_snapshot()));
+Result<Value> export_snapshot(Backend& session, const std::vector<Value>&) {
+    return Value::text(TRY(export_snapshot(session)));
 }
 
 /// Changes of a cluster's log, or of the node's own, as a position in it.
-Result<Value> log_position(SessionImpl& session, const std::vector<Value>&) {
+Result<Value> log_position(Backend& session, const std::vector<Value>&) {
     return Value::of<std::int64_t>(
         {kPgLsn}, static_cast<std::int64_t>(session.storage().transactions().visible().value));
 }
 
 /// See SessionRows.
-Result<Value> extension_rows(SessionImpl&, const std::vector<Value>& arguments) {
+Result<Value> extension_rows(Backend&, const std::vector<Value>& arguments) {
     const std::vector<AvailableExtension> all = available_extensions();
     if (arguments.empty()) return Value::int8(std::ssize(all) + 1);
     const auto row = static_cast<std::size_t>(arguments[0].as<std::int64_t>());

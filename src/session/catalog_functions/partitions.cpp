@@ -1,8 +1,8 @@
 // The trees of partitioned tables, and those of their indexes.
 #include "catalog/partitions.h"
 
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
-#include "session/session_impl.h"
 
 namespace aerolith {
 namespace {
@@ -54,7 +54,7 @@ Value regclass(Oid oid) {
 
 /// See SessionRows.
 template <auto nodes_of>
-Result<Value> rows(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> rows(Backend& session, const std::vector<Value>& arguments) {
     const std::vector<TreeNode> nodes =
         nodes_of(static_cast<Oid>(arguments[0].as<std::int32_t>()), session.catalog());
     if (arguments.size() == 1) return Value::int8(std::ssize(nodes));
@@ -64,7 +64,7 @@ Result<Value> rows(SessionImpl& session, const std::vector<Value>& arguments) {
     return row[arguments[2].as<std::int64_t>()];
 }
 
-Result<Value> root(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> root(Backend& session, const std::vector<Value>& arguments) {
     const std::vector<TreeNode> nodes =
         ancestors_of(static_cast<Oid>(arguments[0].as<std::int32_t>()), session.catalog());
     return regclass(nodes.empty() ? kInvalidOid : nodes.back().oid);

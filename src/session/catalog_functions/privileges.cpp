@@ -1,7 +1,7 @@
 #include "catalog/row_security.h"
 #include "functions/registry.h"
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
-#include "session/session_impl.h"
 #include "types/array/array.h"
 #include "types/oid/object_names.h"
 #include "types/type_info.h"
@@ -58,7 +58,7 @@ struct Arguments {
     std::vector<Value> rest;
 };
 
-Result<Oid> role_named(SessionImpl& session, const Value& value) {
+Result<Oid> role_named(Backend& session, const Value& value) {
     if (is_oid(value)) return oid_of(value);
     std::string_view name = value.as<std::string_view>();
     if (name == "public") return kInvalidOid;
@@ -66,7 +66,7 @@ Result<Oid> role_named(SessionImpl& session, const Value& value) {
     return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", name);
 }
 
-Result<Arguments> split_arguments(SessionImpl& session, const std::vector<Value>& arguments,
+Result<Arguments> split_arguments(Backend& session, const std::vector<Value>& arguments,
                                   std::size_t without_role) {
     Arguments split;
     bool given = arguments.size() > without_role;
@@ -75,31 +75,31 @@ Result<Arguments> split_arguments(SessionImpl& session, const std::vector<Value>
     return split;
 }
 
-Result<Oid> relation_of(SessionImpl& session, const Value& value) {
+Result<Oid> relation_of(Backend& session, const Value& value) {
     return is_oid(value) ? Result<Oid>(oid_of(value))
                          : session.eval().relation_oid(value.as<std::string_view>());
 }
 
-Authority authority(SessionImpl& session) {
+Authority authority(Backend& session) {
     return {session.catalog(), session.database()};
 }
 
-bool answer_for(SessionImpl& session, const std::vector<Question>& questions, Oid role,
-                const Acl& acl, Oid owner, AclKind kind) {
+bool answer_for(Backend& session, const std::vector<Question>& questions, Oid role, const Acl& acl,
+                Oid owner, AclKind kind) {
     return answer(questions, authority(session).granted(role, acl, kind),
                   authority(session).grantable(role, acl, owner, kind));
 }
 
 /// Everybody reads the system's tables, but for some.
 Value system_answer(const VirtualTable& table, const std::vector<Question>& questions,
-                    SessionImpl& session, Oid role) {
+                    Backend& session, Oid role) {
     constexpr auto kAll = static_cast<Privileges>(~0);
     if (authority(session).is_superuser(role)) return Value::boolean(answer(questions, kAll, kAll));
     const Privileges granted = table.for_superusers ? Privileges{0} : privilege::kSelect;
     return Value::boolean(answer(questions, granted, Privileges{0}));
 }
 
-Result<Value> has_relation_privilege(SessionImpl& session, const std::vector<Value>& arguments,
+Result<Value> has_relation_privilege(Backend& session, const std::vector<Value>& arguments,
                                      Privileges allowed) {
     Arguments split = TRY(split_arguments(session, arguments, 2));
     Oid oid = TRY(relation_of(session, split.rest[0]));
@@ -115,12 +115,12 @@ Result<Value> has_relation_privilege(SessionImpl& session, const std::vector<Val
                                      relation->owner, kind));
 }
 
-Result<Value> has_table_privilege(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> has_table_privilege(Backend& session, const std::vector<Value>& arguments) {
     return has_relation_privilege(
         session, arguments, all_privileges(AclKind::kTable) | all_privileges(AclKind::kSequence));
 }
 
-Result<Value> has_sequence_privilege(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> has_sequence_privilege(Backend& session, const std::vector<Value>& arguments) {
     Oid oid = TRY(relation_of(session, arguments[arguments.size() - 2]));
     RelationPtr relation = session.catalog().relation(oid);
     if (relation && !relation->sequence)
@@ -128,7 +128,7 @@ Result<Value> has_sequence_privilege(SessionImpl& session, const std::vector<Val
     return has_relation_privilege(session, arguments, all_privileges(AclKind::kSequence));
 }
 
-Result<Value> has_column_privilege(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> has_column_privilege(Backend& session, const std::vector<Value>& arguments) {
     Arguments split = TRY(split_arguments(session, arguments, 3));
     Oid oid = TRY(relation_of(session, split.rest[0]));
     std::vector<Question> questions = TRY(
@@ -158,7 +158,7 @@ Result<Value> has_column_privilege(SessionImpl& session, const std::vector<Value
         answer_for(session, questions, split.role, acl, relation->owner, AclKind::kTable));
 }
 
-Result<Value> has_any_column_privilege(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> has_any_column_privilege(Backend& session, const std::vector<Value>& arguments) {
     Arguments split = TRY(split_arguments(session, arguments, 2));
     Oid oid = TRY(relation_of(session, split.rest[0]));
     std::vector<Question> questions = TRY(
@@ -179,7 +179,7 @@ Result<Value> has_any_column_privilege(SessionImpl& session, const std::vector<V
 /// unknown name is an error.
 template <class Descriptor>
 Result<Value> answer_on(const Descriptor* object, AclKind kind, std::string_view what,
-                        SqlState unknown, SessionImpl& session, const Arguments& split) {
+                        SqlState unknown, Backend& session, const Arguments& split) {
     const Value& name = split.rest[0];
     if (!object && is_oid(name)) return Value::null({type_oid::kBool});
     if (!object)
@@ -190,7 +190,7 @@ Result<Value> answer_on(const Descriptor* object, AclKind kind, std::string_view
     return Value::boolean(answer_for(session, questions, split.role, acl, object->owner, kind));
 }
 
-Result<Value> has_schema_privilege(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> has_schema_privilege(Backend& session, const std::vector<Value>& arguments) {
     Arguments split = TRY(split_arguments(session, arguments, 2));
     const Value& name = split.rest[0];
     const SchemaDescriptor* schema =
@@ -200,7 +200,7 @@ Result<Value> has_schema_privilege(SessionImpl& session, const std::vector<Value
                      split);
 }
 
-Result<Value> has_database_privilege(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> has_database_privilege(Backend& session, const std::vector<Value>& arguments) {
     Arguments split = TRY(split_arguments(session, arguments, 2));
     const Value& name = split.rest[0];
     const DatabaseDescriptor* database = nullptr;
@@ -213,7 +213,7 @@ Result<Value> has_database_privilege(SessionImpl& session, const std::vector<Val
 }
 
 /// The object that a text names, read as a value of regprocedure or regtype.
-Result<Oid> registered_oid(Oid type, const Value& name, SessionImpl& session) {
+Result<Oid> registered_oid(Oid type, const Value& name, Backend& session) {
     if (is_oid(name)) return oid_of(name);
     return ObjectNames::of(session.format())->find(type, name.as<std::string_view>());
 }
@@ -221,7 +221,7 @@ Result<Oid> registered_oid(Oid type, const Value& name, SessionImpl& session) {
 /// What is built in has the default privileges.
 const ObjectHead kBuiltIn{kInvalidOid, kPgCatalogSchema, "", kBootstrapRole, {}, ""};
 
-Result<Value> has_function_privilege(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> has_function_privilege(Backend& session, const std::vector<Value>& arguments) {
     const Arguments split = TRY(split_arguments(session, arguments, 2));
     const Oid oid = TRY(registered_oid(type_oid::kRegprocedure, split.rest[0], session));
     const RoutinePtr own = session.catalog().routines().find(oid);
@@ -230,7 +230,7 @@ Result<Value> has_function_privilege(SessionImpl& session, const std::vector<Val
                      session, split);
 }
 
-Result<Value> has_type_privilege(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> has_type_privilege(Backend& session, const std::vector<Value>& arguments) {
     const Arguments split = TRY(split_arguments(session, arguments, 2));
     const TypeInfo* info =
         find_type(TRY(registered_oid(type_oid::kRegtype, split.rest[0], session)));
@@ -243,12 +243,12 @@ Result<Value> has_type_privilege(SessionImpl& session, const std::vector<Value>&
 
 /// Languages and tablespaces are everybody's to use.
 template <Privileges allowed>
-Result<Value> has_common_privilege(SessionImpl&, const std::vector<Value>& arguments) {
+Result<Value> has_common_privilege(Backend&, const std::vector<Value>& arguments) {
     TRY(parse_questions(arguments.back().as<std::string_view>(), allowed));
     return Value::boolean(true);
 }
 
-Result<Value> has_role(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> has_role(Backend& session, const std::vector<Value>& arguments) {
     Arguments split = TRY(split_arguments(session, arguments, 2));
     Oid group = TRY(role_named(session, split.rest[0]));
     std::string mode;
@@ -263,7 +263,7 @@ Result<Value> has_role(SessionImpl& session, const std::vector<Value>& arguments
 }
 
 /// acldefault(kind, owner): the letters are those of pg_default_acl and pg_dump.
-Result<Value> default_privileges(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> default_privileges(Backend& session, const std::vector<Value>& arguments) {
     static constexpr std::pair<char, AclKind> kKinds[] = {
         {'c', AclKind::kColumn},        {'r', AclKind::kTable},
         {'s', AclKind::kSequence},      {'d', AclKind::kDatabase},
@@ -297,14 +297,14 @@ Result<Value> default_privileges(SessionImpl& session, const std::vector<Value>&
     return Value::of<std::string_view>({type_oid::kAclItemArray}, bytes);
 }
 
-Result<Value> user_name_by_oid(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> user_name_by_oid(Backend& session, const std::vector<Value>& arguments) {
     Oid oid = oid_of(arguments[0]);
     const RoleDescriptor* role = session.catalog().role(oid);
     std::string name = role ? role->name : fmt::format("unknown (OID={})", oid);
     return Value::of<std::string_view>({type_oid::kName}, name);
 }
 
-Result<Value> row_security_is_active(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> row_security_is_active(Backend& session, const std::vector<Value>& arguments) {
     const RelationPtr table = session.catalog().relation(TRY(relation_of(session, arguments[0])));
     return Value::boolean(table &&
                           has_row_security(*table, session.current_role(), authority(session)));

@@ -3,30 +3,22 @@
 #include "catalog/foreign_key_triggers.h"
 #include "functions/text/text_functions.h"
 #include "planner/deparse/stored_sql.h"
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/names.h"
 #include "session/routines/routine_calls.h"
-#include "session/session_impl.h"
 #include "types/type_info.h"
 
 /// Functions and triggers as the SQL that would make them again.
 namespace aerolith {
 namespace {
 
-Oid oid_at(const std::vector<Value>& arguments, std::size_t at) {
-    return static_cast<Oid>(arguments[at].as<std::int32_t>());
-}
-
-Value no_text() {
-    return Value::null({type_oid::kText});
-}
-
-RoutinePtr routine_at(SessionImpl& session, const std::vector<Value>& arguments) {
+RoutinePtr routine_at(Backend& session, const std::vector<Value>& arguments) {
     return session.catalog().routines().find(oid_at(arguments, 0));
 }
 
-std::string parameter_text(SessionImpl& session, const FunctionDescriptor& function,
+std::string parameter_text(Backend& session, const FunctionDescriptor& function,
                            const FunctionParameter& parameter, bool defaults) {
     std::string text = parameter.mode == 'v'   ? "VARIADIC "
                        : parameter.mode == 'b' ? "INOUT "
@@ -40,8 +32,7 @@ std::string parameter_text(SessionImpl& session, const FunctionDescriptor& funct
     return text;
 }
 
-std::string parameter_list(SessionImpl& session, const FunctionDescriptor& function,
-                           bool defaults) {
+std::string parameter_list(Backend& session, const FunctionDescriptor& function, bool defaults) {
     std::string text;
     for (const FunctionParameter& parameter : function.parameters) {
         if (parameter.mode == 't') continue;
@@ -50,7 +41,7 @@ std::string parameter_list(SessionImpl& session, const FunctionDescriptor& funct
     return text;
 }
 
-std::string result_text(SessionImpl& session, const FunctionDescriptor& function) {
+std::string result_text(Backend& session, const FunctionDescriptor& function) {
     std::string columns;
     for (const FunctionParameter& parameter : function.parameters) {
         if (parameter.mode != 't') continue;
@@ -104,7 +95,7 @@ std::string dollar_quoted(const std::string& body, std::string tag) {
     return "$" + tag + "$" + body + "$" + tag + "$";
 }
 
-Result<Value> get_function_definition(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> get_function_definition(Backend& session, const std::vector<Value>& arguments) {
     const RoutinePtr routine = routine_at(session, arguments);
     if (!routine) {
         if (function_signature_of(oid_at(arguments, 0)))
@@ -130,7 +121,7 @@ Result<Value> get_function_definition(SessionImpl& session, const std::vector<Va
 }
 
 template <bool defaults>
-Result<Value> get_arguments(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> get_arguments(Backend& session, const std::vector<Value>& arguments) {
     if (const RoutinePtr routine = routine_at(session, arguments))
         return Value::text(parameter_list(session, routine->descriptor, defaults));
     const Signature* signature = function_signature_of(oid_at(arguments, 0));
@@ -145,7 +136,7 @@ Result<Value> get_arguments(SessionImpl& session, const std::vector<Value>& argu
     return Value::text(text);
 }
 
-Result<Value> get_result(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> get_result(Backend& session, const std::vector<Value>& arguments) {
     if (const RoutinePtr routine = routine_at(session, arguments))
         return routine->is_procedure() ? no_text()
                                        : Value::text(result_text(session, routine->descriptor));
@@ -154,7 +145,7 @@ Result<Value> get_result(SessionImpl& session, const std::vector<Value>& argumen
     return Value::text((signature->returns_set ? "SETOF " : "") + format_type({signature->result}));
 }
 
-Result<Value> get_argument_default(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> get_argument_default(Backend& session, const std::vector<Value>& arguments) {
     const RoutinePtr routine = routine_at(session, arguments);
     const std::int32_t number = arguments[1].as<std::int32_t>();
     if (!routine || number < 1 ||
@@ -165,13 +156,13 @@ Result<Value> get_argument_default(SessionImpl& session, const std::vector<Value
     return sql.empty() ? no_text() : Value::text(shown_expression(session, sql, nullptr));
 }
 
-Result<Value> get_function_body(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> get_function_body(Backend& session, const std::vector<Value>& arguments) {
     const RoutinePtr routine = routine_at(session, arguments);
     if (!routine || !routine->descriptor.has_standard_body) return no_text();
     return Value::text(standard_body(routine->descriptor));
 }
 
-Result<Value> get_trigger_definition(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> get_trigger_definition(Backend& session, const std::vector<Value>& arguments) {
     const bool pretty = arguments.size() > 1 && arguments[1].as<bool>();
     for (const auto& [oid, table] : session.catalog().relations()) {
         for (const TriggerDescriptor& trigger : table->triggers)
@@ -187,7 +178,7 @@ Result<Value> get_trigger_definition(SessionImpl& session, const std::vector<Val
     return no_text();
 }
 
-Result<Value> get_trigger_depth(SessionImpl& session, const std::vector<Value>&) {
+Result<Value> get_trigger_depth(Backend& session, const std::vector<Value>&) {
     return Value::int4(session.routines().trigger_depth());
 }
 
@@ -212,7 +203,7 @@ std::string standard_body(const FunctionDescriptor& function) {
     return text + ";\nEND";
 }
 
-std::string trigger_definition(SessionImpl& session, const RelationDescriptor& table,
+std::string trigger_definition(Backend& session, const RelationDescriptor& table,
                                const TriggerDescriptor& trigger, bool pretty) {
     const Catalog& catalog = session.catalog();
     std::string text = trigger.constraint ? "CREATE CONSTRAINT TRIGGER " : "CREATE TRIGGER ";

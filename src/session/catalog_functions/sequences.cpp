@@ -1,11 +1,11 @@
 #include "catalog/authority.h"
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
-#include "session/session_impl.h"
 
 namespace aerolith {
 namespace {
 
-Result<SequenceState> state_of(SessionImpl& session, const RelationDescriptor& relation) {
+Result<SequenceState> state_of(Backend& session, const RelationDescriptor& relation) {
     const SequenceDescriptor& sequence = *relation.sequence;
     SequenceOptions options;
     options.start = sequence.restart.value_or(sequence.start);
@@ -16,7 +16,7 @@ Result<SequenceState> state_of(SessionImpl& session, const RelationDescriptor& r
 }
 
 /// NULL before the first nextval() and for who may not read it.
-Result<Value> sequence_last_value(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> sequence_last_value(Backend& session, const std::vector<Value>& arguments) {
     RelationPtr relation =
         session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
     if (!relation || !relation->sequence) return Value::null({type_oid::kInt8});
@@ -29,7 +29,7 @@ Result<Value> sequence_last_value(SessionImpl& session, const std::vector<Value>
 }
 
 /// Column by column of SELECT * FROM a_sequence: last_value, log_cnt, is_called.
-Result<Value> sequence_column(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> sequence_column(Backend& session, const std::vector<Value>& arguments) {
     RelationPtr relation =
         session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
     if (!relation || !relation->sequence) return Value::null({type_oid::kInt8});

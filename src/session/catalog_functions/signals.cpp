@@ -1,11 +1,11 @@
 #include "catalog/authority.h"
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
-#include "session/session_impl.h"
 
 namespace aerolith {
 namespace {
 
-Status check_may_stop(SessionImpl& session, Oid owner, CancelReason reason) {
+Status check_may_stop(Backend& session, Oid owner, CancelReason reason) {
     constexpr Oid kSignalBackendRole = 4200;
     const bool cancels = reason == CancelReason::kUserRequest;
     const Authority authority(session.catalog(), session.database());
@@ -22,7 +22,7 @@ Status check_may_stop(SessionImpl& session, Oid owner, CancelReason reason) {
 }
 
 template <CancelReason reason>
-Result<Value> stop_session(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> stop_session(Backend& session, const std::vector<Value>& arguments) {
     ClusterSessions& sessions = session.parts().cluster_sessions;
     const auto process_id = arguments[0].as<std::int32_t>();
     if (auto found = sessions.find(process_id, session.cancel_token())) {

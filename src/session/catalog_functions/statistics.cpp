@@ -1,5 +1,5 @@
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
-#include "session/session_impl.h"
 
 namespace aerolith {
 namespace {
@@ -9,18 +9,18 @@ Oid object_of(const std::vector<Value>& arguments) {
 }
 
 /// As ANALYZE has found them.
-Result<Value> live_rows(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> live_rows(Backend& session, const std::vector<Value>& arguments) {
     const TableStatisticsPtr statistics = session.catalog().statistics(object_of(arguments));
     return Value::int8(statistics ? static_cast<std::int64_t>(statistics->rows) : 0);
 }
 
-Result<Value> sessions_in(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> sessions_in(Backend& session, const std::vector<Value>& arguments) {
     return Value::int4(session.sessions_in(object_of(arguments)));
 }
 
 /// The node counts for all databases together; the one that asks gets it.
 template <std::atomic<std::uint64_t> NodeCounters::*counter>
-Result<Value> counted(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> counted(Backend& session, const std::vector<Value>& arguments) {
     if (object_of(arguments) != session.database()) return Value::int8(0);
     return Value::int8(static_cast<std::int64_t>((session.parts().counters.*counter).load()));
 }

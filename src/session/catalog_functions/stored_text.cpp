@@ -1,15 +1,15 @@
 #include "session/catalog_functions/stored_text.h"
 
 #include "planner/deparse/stored_sql.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 
 namespace aerolith {
 
-CatalogNames shown_names(SessionImpl& session) {
+CatalogNames shown_names(CatalogView& session) {
     return {session.catalog(), session.search_path(), session.format().quotes_all_names};
 }
 
-std::string shown_expression(SessionImpl& session, std::string_view text,
+std::string shown_expression(CatalogView& session, std::string_view text,
                              const RelationDescriptor* table, bool pretty, Type target) {
     BindEnvironment binding = session.bind_environment();
     CatalogNames names = shown_names(session);
@@ -21,7 +21,7 @@ std::string shown_expression(SessionImpl& session, std::string_view text,
     return printed.ok() ? printed->text : std::string(text);
 }
 
-std::string shown_view(SessionImpl& session, const RelationDescriptor& view, bool pretty) {
+std::string shown_view(CatalogView& session, const RelationDescriptor& view, bool pretty) {
     BindEnvironment binding = session.bind_environment();
     CatalogNames names = shown_names(session);
     PrintOptions options{names, session.eval().format(), pretty};
@@ -31,7 +31,7 @@ std::string shown_view(SessionImpl& session, const RelationDescriptor& view, boo
     return (printed.ok() ? printed->text : " " + view.view_sql) + ";";
 }
 
-std::string shown_signature(SessionImpl& session, const FunctionDescriptor& function) {
+std::string shown_signature(CatalogView& session, const FunctionDescriptor& function) {
     const CatalogNames names = shown_names(session);
     std::string text = names.routine(function) + "(";
     for (Oid type : function.input_types())

@@ -1,10 +1,10 @@
 #include <algorithm>
 
 #include "functions/function.h"
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/names.h"
-#include "session/session_impl.h"
 
 namespace aerolith {
 namespace {
@@ -19,7 +19,7 @@ bool is_bare(std::string_view name) {
 }
 
 /// Whether the search path finds this very relation under its bare name.
-Result<Value> table_is_visible(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> table_is_visible(Backend& session, const std::vector<Value>& arguments) {
     Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     std::string name = session.eval().relation_name(oid);
     if (name.empty()) return Value::null({type_oid::kBool});
@@ -28,7 +28,7 @@ Result<Value> table_is_visible(SessionImpl& session, const std::vector<Value>& a
 }
 
 /// Functions live in pg_catalog, which is always searched, but for our own.
-Result<Value> function_is_visible(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> function_is_visible(Backend& session, const std::vector<Value>& arguments) {
     const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     if (const RoutinePtr routine = session.catalog().routines().find(oid))
         return Value::boolean(is_bare(shown_routine(session, routine->descriptor)));
@@ -37,19 +37,19 @@ Result<Value> function_is_visible(SessionImpl& session, const std::vector<Value>
     return Value::boolean(std::ranges::count(session.search_path(), kAerolithSchema) > 0);
 }
 
-Result<Value> type_is_visible(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> type_is_visible(Backend& session, const std::vector<Value>& arguments) {
     const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     return Value::boolean(oid < kFirstCatalogType || is_bare(shown_type(session, {oid})));
 }
 
-Result<Value> operator_is_visible(SessionImpl& session, const std::vector<Value>& arguments) {
+Result<Value> operator_is_visible(Backend& session, const std::vector<Value>& arguments) {
     const auto own =
         session.catalog().operators().find(static_cast<Oid>(arguments[0].as<std::int32_t>()));
     return Value::boolean(!own || shown_names(session).operator_name(own->spec) == own->spec.name);
 }
 
 /// Of what is all in pg_catalog.
-Result<Value> is_visible(SessionImpl&, const std::vector<Value>&) {
+Result<Value> is_visible(Backend&, const std::vector<Value>&) {
     return Value::boolean(true);
 }
 

@@ -1,13 +1,13 @@
 #include "session/copy/copy_file.h"
 
 #include "catalog/authority.h"
+#include "session/backend/backend.h"
 #include "session/copy/server_file.h"
-#include "session/session_impl.h"
 
 namespace aerolith {
 namespace {
 
-Status check_role(bool for_reading, SessionImpl& session) {
+Status check_role(bool for_reading, Backend& session) {
     if (Authority(session.catalog(), session.database()).is_superuser(session.current_role()))
         return {};
     return error(SqlState::kInsufficientPrivilege,
@@ -32,7 +32,7 @@ Error open_error(const Error& cause, std::string_view path, bool for_reading) {
 }  // namespace
 
 Result<std::unique_ptr<CopyFile>> CopyFile::open(std::string_view path, bool for_reading,
-                                                 SessionImpl& session) {
+                                                 Backend& session) {
     TRY(check_role(for_reading, session));
     if (!for_reading && !path.starts_with('/'))
         return Error(SqlState::kInvalidName, "relative path not allowed for COPY to file");

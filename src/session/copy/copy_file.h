@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-class SessionImpl;
+class Backend;
 
 /// Stands in for the client of COPY with a file of the server: the stream comes from the file or
 /// goes there.
@@ -13,7 +13,7 @@ class CopyFile final : public Client {
   public:
     /// Checks the role and the path and opens the file; an existing one is replaced.
     static Result<std::unique_ptr<CopyFile>> open(std::string_view path, bool for_reading,
-                                                  SessionImpl& session);
+                                                  Backend& session);
 
     Status begin_copy_in(bool, std::size_t) override { return {}; }
     Result<std::optional<std::string_view>> read_copy_data() override;

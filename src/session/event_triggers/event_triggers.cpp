@@ -3,23 +3,22 @@
 #include <set>
 
 #include "executor/statements/command_tag.h"
+#include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/routines/routine_calls.h"
-#include "session/session_impl.h"
 
 namespace aerolith {
 namespace {
 
 /// In the order of their names.
-Status fire_event(const DdlEvent& event, SessionImpl& session) {
+Status fire_event(const DdlEvent& event, Backend& session) {
     const char role = session.settings().value("session_replication_role") == "replica" ? 'R' : 'O';
     std::map<std::string, RoutinePtr> functions;
     for (const auto& [oid, trigger] : session.catalog().objects<EventTriggerDescriptor>())
         if (trigger->event == event.name && (trigger->enabled == 'A' || trigger->enabled == role) &&
             (trigger->tags.empty() || std::ranges::count(trigger->tags, event.tag) > 0))
             functions[trigger->name] = session.catalog().routines().find(trigger->function);
-    const SessionEval::Away away(static_cast<SessionEval&>(session.eval()),
-                                 *session.parts().workers);
+    const SessionEval::Away away = session.away();
     for (const auto& [name, function] : functions) {
         const FunctionSql::OwnSnapshot snapshot(session.routines().sql(), true);
         if (function) TRY(session.routines().fire(*function, event));
@@ -38,7 +37,7 @@ std::vector<Oid> written_at(std::span<const std::string> keys, const CatalogStor
 }
 
 /// With no arguments the number of rows, with a row and a column their value.
-Result<Value> event_value(SessionImpl& session, const std::vector<Value>& arguments,
+Result<Value> event_value(Backend& session, const std::vector<Value>& arguments,
                           std::string_view event_name, std::string_view complaint) {
     const DdlEvent* event = session.routines().event();
     if (!event || (event->name != event_name && event_name == "sql_drop"))
@@ -53,13 +52,13 @@ Result<Value> event_value(SessionImpl& session, const std::vector<Value>& argume
 
 constexpr CatalogFunction kEventCalls[] = {
     {"pg_event_trigger_dropped_objects",
-     [](SessionImpl& session, const std::vector<Value>& arguments) {
+     [](Backend& session, const std::vector<Value>& arguments) {
          return event_value(session, arguments, "sql_drop",
                             "pg_event_trigger_dropped_objects() can only be called in a sql_drop "
                             "event trigger function");
      }},
     {"pg_event_trigger_ddl_commands",
-     [](SessionImpl& session, const std::vector<Value>& arguments) {
+     [](Backend& session, const std::vector<Value>& arguments) {
          return event_value(
              session, arguments, "ddl_command_end",
              "pg_event_trigger_ddl_commands() can only be called in an event trigger function");
@@ -68,7 +67,7 @@ constexpr CatalogFunction kEventCalls[] = {
 
 }  // namespace
 
-Result<std::string> with_event_triggers(const ast::Statement& statement, SessionImpl& session,
+Result<std::string> with_event_triggers(const ast::Statement& statement, Backend& session,
                                         const std::function<Result<std::string>()>& run) {
     if (session.catalog().objects<EventTriggerDescriptor>().empty()) return run();
     const std::string tag = event_tag(statement);
@@ -76,11 +75,11 @@ Result<std::string> with_event_triggers(const ast::Statement& statement, Session
     TRY(session.transaction().begin_statement());
     TRY(fire_event({"ddl_command_start", tag, {}}, session));
     const Catalog before = session.catalog();
-    const std::uint64_t transaction = session.transaction_count();
+    const std::uint64_t transaction = session.transaction_state().count();
     const std::size_t known = session.store().changes().size();
     std::string result = TRY(run());
-    const std::size_t first = transaction == session.transaction_count() ? known : 0;
-    std::vector<std::string> keys = session.committed_steps();
+    const std::size_t first = transaction == session.transaction_state().count() ? known : 0;
+    std::vector<std::string> keys = session.transaction_state().committed_steps;
     std::ranges::copy(session.store().changes().subspan(first), std::back_inserter(keys));
     const CatalogDifference difference{statement, tag, before, session.catalog(),
                                        written_at(keys, session.store())};

@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-class SessionImpl;
+class Backend;
 
 /// What the function of an event trigger is called for.
 struct DdlEvent {
@@ -17,7 +17,7 @@ struct DdlEvent {
 };
 
 /// Runs a statement that changes the catalog, with the event triggers that it fires around it.
-Result<std::string> with_event_triggers(const ast::Statement& statement, SessionImpl& session,
+Result<std::string> with_event_triggers(const ast::Statement& statement, Backend& session,
                                         const std::function<Result<std::string>()>& run);
 
 }  // namespace aerolith

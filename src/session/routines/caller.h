@@ -1,14 +1,14 @@
 #pragma once
 
+#include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
-#include "session/session_impl.h"
 
 namespace aerolith {
 
 /// SECURITY DEFINER and SET, for as long as the function runs.
 class RoutineCalls::Caller {
   public:
-    Caller(SessionImpl& session, const FunctionDescriptor& function)
+    Caller(Backend& session, const FunctionDescriptor& function)
         : session_(session),
           role_(session.current_role()),
           depth_(session.settings().savepoint_depth()) {
@@ -32,7 +32,7 @@ class RoutineCalls::Caller {
     Caller& operator=(const Caller&) = delete;
 
   private:
-    SessionImpl& session_;
+    Backend& session_;
     const Oid role_;
     const std::size_t depth_;
     std::vector<std::pair<const SettingSpec*, std::string>> settings_;

@@ -17,11 +17,6 @@ using plpgsql::Program;
 
 constexpr Oid kTriggerType = 2279, kEventTriggerType = 3838;
 
-bool is_row(Oid type) {
-    const TypeInfo* info = find_type(type);
-    return type == type_oid::kRecord || (info && info->kind == 'c');
-}
-
 /// Whether the last statement of a SQL function gives what that returns.
 Status check_result(const Prepared& last, Activation& function) {
     const Oid result = function.result_type.oid;
@@ -218,6 +213,11 @@ Status read_plpgsql(const FunctionDescriptor& function, Compiler& compiler) {
 }
 
 }  // namespace
+
+bool is_row(Oid type) {
+    const TypeInfo* info = find_type(type);
+    return type == type_oid::kRecord || (info && info->kind == 'c');
+}
 
 Result<std::shared_ptr<Program>> compile(const FunctionDescriptor& function, std::vector<Oid> types,
                                          FunctionSql& sql, bool checks) {

@@ -11,4 +11,7 @@ Result<std::shared_ptr<plpgsql::Program>> compile(const FunctionDescriptor& func
                                                   std::vector<Oid> types, FunctionSql& sql,
                                                   bool checks);
 
+/// A record or a composite type.
+bool is_row(Oid type);
+
 }  // namespace aerolith

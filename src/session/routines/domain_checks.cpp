@@ -1,6 +1,6 @@
+#include "session/backend/backend.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/routines/routine_calls.h"
-#include "session/session_impl.h"
 #include "types/array/array.h"
 #include "types/record/record.h"
 #include "types/type_info.h"

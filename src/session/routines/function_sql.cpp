@@ -3,9 +3,11 @@
 #include "executor/foreign_keys/foreign_keys.h"
 #include "functions/text/text_functions.h"
 #include "planner/physical/plan.h"
+#include "session/backend/backend.h"
 #include "session/routines/kept_rows.h"
 #include "session/routines/routine_calls.h"
-#include "session/session_impl.h"
+#include "session/run/embedded_statements.h"
+#include "session/run/queries.h"
 #include "session/statements/session_statements.h"
 #include "types/own/own_types.h"
 #include "types/record/record.h"
@@ -48,12 +50,12 @@ Result<Value> ReadyExpression::evaluate(FunctionSql& sql, const std::vector<Valu
 FunctionSql::OwnSnapshot::OwnSnapshot(FunctionSql& sql, bool is_needed) {
     if (!is_needed) return;
     session_ = &sql.session_;
-    before_ = session_->running_snapshot();
+    before_ = session_->frame().snapshot;
     if (const Result<Snapshot> now = session_->transaction().begin_statement(); now.ok())
-        session_->running_snapshot() = *now;
+        session_->frame().snapshot = *now;
 }
 FunctionSql::OwnSnapshot::~OwnSnapshot() {
-    if (session_) session_->running_snapshot() = *before_;
+    if (session_) session_->frame().snapshot = before_;
 }
 
 Status FunctionSql::may_act() const {
@@ -71,7 +73,7 @@ BindEnvironment FunctionSql::bind_environment() {
     return session_.bind_environment();
 }
 std::uint64_t FunctionSql::epoch() const {
-    return session_.transaction_count();
+    return session_.transaction_state().count();
 }
 
 Result<PreparedPtr> FunctionSql::prepare(const std::string& text, Variables& variables,
@@ -81,7 +83,8 @@ Result<PreparedPtr> FunctionSql::prepare(const std::string& text, Variables& var
         return Error(SqlState::kSyntaxError,
                      statements.empty() ? "missing expression"
                                         : "cannot insert multiple commands into a statement");
-    PreparedPtr prepared = TRY(session_.make_embedded(statements.front(), text, variables, wanted));
+    PreparedPtr prepared =
+        TRY(make_embedded(statements.front(), text, variables, wanted, session_));
     if (prepared->kind == ast::StatementKind::kExplain ||
         prepared->kind == ast::StatementKind::kShow) {
         Session::StatementDescription description;
@@ -120,23 +123,23 @@ Result<std::uint64_t> FunctionSql::run(Prepared& prepared, const std::vector<Val
     TRY(may_act());
     if (!prepared.is_query && prepared.returns_rows)
         return push_answer(prepared, variables, target);
-    return session_.run_embedded(prepared, variables, reads_as_caller, target, rows);
+    return run_embedded(prepared, variables, reads_as_caller, target, rows, session_);
 }
 
 Result<std::string> FunctionSql::run_other(Prepared& prepared, Variables& names,
                                            const std::vector<Value>& variables, Client& client) {
     TRY(may_act());
-    return session_.run_embedded_utility(prepared, {&names, &variables}, client);
+    return run_embedded_utility(prepared, {&names, &variables}, client, session_);
 }
 std::vector<std::size_t> FunctionSql::call_outputs() {
-    return std::exchange(session_.call_outputs(), {});
+    return std::exchange(call_outputs_, {});
 }
 
 Result<std::string> FunctionSql::open(PreparedPtr prepared, std::vector<Value> variables,
                                       std::string name, std::optional<bool> scroll,
                                       bool is_positioned) {
     TRY(may_act());
-    if (name.empty()) name = session_.new_cursor_name();
+    if (name.empty()) name = session_.portals().new_name();
     if (session_.portals().contains(name))
         return error(SqlState::kDuplicateCursor, "cursor \"{}\" already in use", name);
     auto portal = std::make_shared<Portal>();
@@ -149,10 +152,10 @@ Result<std::string> FunctionSql::open(PreparedPtr prepared, std::vector<Value> v
     portal->no_scroll = scroll && !*scroll;
     portal->creation_time = session_.eval().clock_time();
     if (portal->statement->is_query)
-        TRY(session_.open_cursor(*portal));
+        TRY(open_cursor(*portal, session_));
     else
         TRY(keep_answer(*portal));
-    session_.add_portal(name, std::move(portal));
+    session_.portals().add(std::move(portal));
     return name;
 }
 
@@ -183,17 +186,14 @@ Status FunctionSql::keep_answer(Portal& portal) {
 }
 
 void FunctionSql::keep_beyond_transaction(const std::string& cursor) {
-    session_.portals().at(cursor)->is_read_by_loop = true;
+    session_.portals().all().at(cursor)->is_read_by_loop = true;
 }
 
 Result<Chunk> FunctionSql::fetch(const std::string& cursor, std::uint64_t rows) {
     TRY(may_act());
-    auto found = session_.portals().find(cursor);
-    if (found == session_.portals().end())
-        return error(SqlState::kInvalidCursorName, "cursor \"{}\" does not exist", cursor);
-    const PortalPtr portal = found->second;  // it may be closed meanwhile
+    const PortalPtr portal = TRY(session_.portals().find(cursor));  // it may be closed meanwhile
     if (portal->run) {
-        Chunk next = TRY(session_.fetch_rows(*portal->run, rows));
+        Chunk next = TRY(fetch_rows(*portal->run, rows, session_));
         return std::move(portal->pass(next));
     }
     // Its transaction has ended, and it was read to the end for that.
@@ -213,10 +213,8 @@ Result<Chunk> FunctionSql::fetch(const std::string& cursor, std::uint64_t rows) 
 
 Status FunctionSql::close(const std::string& cursor) {
     TRY(may_act());
-    auto found = session_.portals().find(cursor);
-    if (found == session_.portals().end())
-        return error(SqlState::kInvalidCursorName, "cursor \"{}\" does not exist", cursor);
-    session_.portals().erase(found);
+    TRY(session_.portals().find(cursor));
+    session_.portals().close(cursor);
     return {};
 }
 
@@ -230,7 +228,7 @@ Result<FunctionSql::Fetched> FunctionSql::move(const std::string& cursor, std::s
     prepared.raw = parsed.front();
     prepared.text = text;
     KeptRows kept;
-    const std::string tag = TRY(session_.run_embedded_utility(prepared, {}, kept));
+    const std::string tag = TRY(run_embedded_utility(prepared, {}, kept, session_));
     Fetched fetched;
     fetched.fields = std::move(kept.fields);
     fetched.count = std::stoull(tag.substr(tag.rfind(' ') + 1));
@@ -309,14 +307,16 @@ Result<Value> FunctionSql::convert_row(const Value& row, Type to) {
 }
 
 std::size_t FunctionSql::begin_subtransaction() {
-    return session_.begin_subtransaction();
+    return session_.transaction_state().add_savepoint("");
 }
 Status FunctionSql::end_subtransaction(std::size_t subtransaction, bool undo) {
-    return session_.end_subtransaction(subtransaction, undo);
+    Status undone = undo ? session_.transaction_state().roll_back_to(subtransaction) : Status();
+    session_.transaction_state().release(subtransaction);
+    return undone;
 }
 Status FunctionSql::end_transaction(bool commit, bool chain) {
     TRY(may_act());
-    return session_.end_transaction_of_procedure(commit, chain);
+    return end_transaction_of_procedure(commit, chain, session_);
 }
 
 }  // namespace aerolith

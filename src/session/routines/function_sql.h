@@ -15,7 +15,7 @@
 namespace aerolith {
 
 class RoutineCalls;
-class SessionImpl;
+class Backend;
 
 /// An expression that reads nothing but variables, ready to be evaluated again and again, also while
 /// it is being evaluated: by a function that calls itself.
@@ -43,7 +43,7 @@ class ReadyExpression {
 class FunctionSql {
   public:
     /// `catalog`: where the session has the one of the moment.
-    FunctionSql(SessionImpl& session, RoutineCalls& calls, const CatalogPtr& catalog)
+    FunctionSql(Backend& session, RoutineCalls& calls, const CatalogPtr& catalog)
         : session_(session), calls_(calls), catalog_(catalog) {}
 
     EvalContext& eval();
@@ -79,6 +79,7 @@ class FunctionSql {
                                   const std::vector<Value>& variables, Client& client);
     /// Which arguments of the CALL that has just run take its results, in their order.
     std::vector<std::size_t> call_outputs();
+    void set_call_outputs(std::vector<std::size_t> outputs) { call_outputs_ = std::move(outputs); }
     /// A cursor over the query with the values that the variables have now. `name` empty: one of its
     /// own. Gives its name.
     Result<std::string> open(PreparedPtr prepared, std::vector<Value> variables, std::string name,
@@ -109,7 +110,7 @@ class FunctionSql {
         OwnSnapshot& operator=(const OwnSnapshot&) = delete;
 
       private:
-        SessionImpl* session_ = nullptr;
+        Backend* session_ = nullptr;
         std::optional<Snapshot> before_;
     };
 
@@ -126,11 +127,12 @@ class FunctionSql {
     Status keep_answer(Portal& portal);
     Result<Value> convert_row(const Value& row, Type to);
 
-    SessionImpl& session_;
+    Backend& session_;
     RoutineCalls& calls_;
     const CatalogPtr& catalog_;
     std::map<std::pair<Oid, std::pair<Oid, std::int32_t>>, std::shared_ptr<ReadyExpression>>
         conversions_;
+    std::vector<std::size_t> call_outputs_;
     std::uint64_t conversions_catalog_ = 0;   // whose casts they use
     std::vector<RoutinePtr> cast_functions_;  // that they call
 };

@@ -4,10 +4,10 @@
 #include "executor/spill/row_spool.h"
 #include "planner/physical/builder.h"
 #include "runtime/stack_depth.h"
+#include "session/backend/backend.h"
 #include "session/event_triggers/event_triggers.h"
 #include "session/routines/caller.h"
 #include "session/routines/compile.h"
-#include "session/session_impl.h"
 #include "session/statements/session_statements.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
@@ -18,11 +18,6 @@ using plpgsql::Activation;
 using plpgsql::Program;
 
 namespace {
-
-bool is_row(Oid type) {
-    const TypeInfo* info = find_type(type);
-    return type == type_oid::kRecord || (info && info->kind == 'c');
-}
 
 Value record_of(const std::vector<RowTypeField>& fields, const std::vector<Value>& row, Type type) {
     RecordBuilder builder(row.size());

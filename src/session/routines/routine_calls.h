@@ -20,7 +20,7 @@ struct DdlEvent;
 class RoutineCalls {
   public:
     /// `catalog`: see FunctionSql.
-    RoutineCalls(SessionImpl& session, const CatalogPtr& catalog)
+    RoutineCalls(Backend& session, const CatalogPtr& catalog)
         : session_(session), sql_(session, *this, catalog) {}
 
     /// See EvalContext::call_routine() and open_routine().
@@ -87,7 +87,7 @@ class RoutineCalls {
     Result<bool> holds(const TriggerCall& call, const Chunk* before, const Chunk& after,
                        std::size_t row);
 
-    SessionImpl& session_;
+    Backend& session_;
     FunctionSql sql_;
     std::map<std::pair<Oid, ArgumentTypes>, Compiled> compiled_;
     std::map<Oid, Domain> domains_;

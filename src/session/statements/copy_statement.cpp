@@ -10,6 +10,7 @@
 #include "session/copy/copy_file.h"
 #include "session/copy/copy_reader.h"
 #include "session/copy/copy_writer.h"
+#include "session/run/statement_run.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
@@ -77,7 +78,7 @@ class CountedRows final : public RowSource, public PushTarget {
 };
 
 Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOptions& options,
-                              SessionImpl& session, Client& client, Job& job) {
+                              Backend& session, Client& client, Job& job) {
     RelationPtr table = TRY(find_relation(statement.relation, session));
     if (table->instead_of() & TriggerDescriptor::kInsert) return not_supported("COPY into a view");
     if (table->kind != RelationKind::kTable)
@@ -108,16 +109,16 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     auto reader = make_copy_reader([&client] { return client.read_copy_data(); }, options,
                                    table->name, std::move(columns), session.format());
     TRY(session.transaction().begin_statement());
-    std::unique_ptr<ExecContext> context = session.make_exec_context(plan);
     CountedRows counted(*reader, job);
-    context->copy_source = &counted;
+    StatementRun run(plan, session);
+    ExecContext& context = run.open_at(session.transaction().advance_command());
+    context.copy_source = &counted;
     CollectTarget none;
-    TRY(make_operator_tree(*plan->root, *context)->run(none));
-    TRY(settle_foreign_keys(*context));
-    return fmt::format("COPY {}", context->rows_affected);
+    TRY(run.run(none));
+    return fmt::format("COPY {}", context.rows_affected);
 }
 
-Result<BoundStatement> bind_copied_query(const ast::Statement& query, SessionImpl& session) {
+Result<BoundStatement> bind_copied_query(const ast::Statement& query, Backend& session) {
     if (query.kind == ast::StatementKind::kMerge)
         return Error(SqlState::kFeatureNotSupported, "MERGE not supported in COPY");
     if (!is_query_kind(query.kind)) return not_supported("COPY of this statement");
@@ -133,7 +134,7 @@ Result<BoundStatement> bind_copied_query(const ast::Statement& query, SessionImp
 /// Of a table with row-level security.
 Result<BoundStatement> bind_visible_rows(const RelationDescriptor& table,
                                          const std::vector<std::int16_t>& columns,
-                                         SessionImpl& session) {
+                                         Backend& session) {
     std::string names;
     for (std::int16_t number : columns)
         names += (names.empty() ? "" : ", ") + quoted_name(table.column(number).name);
@@ -144,7 +145,7 @@ Result<BoundStatement> bind_visible_rows(const RelationDescriptor& table,
 }
 
 Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
-                                         const CopyOptions& options, SessionImpl& session) {
+                                         const CopyOptions& options, Backend& session) {
     RelationPtr table = TRY(find_relation(statement.relation, session));
     if (table->has_query() || table->partition_key) {
         return error(SqlState::kWrongObjectType, "cannot copy from {} \"{}\"",
@@ -178,7 +179,7 @@ Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
 }
 
 Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptions& options,
-                            SessionImpl& session, Client& client, Job& job) {
+                            Backend& session, Client& client, Job& job) {
     BoundStatement bound = TRY(prepare_query(
         [&] {
             return statement.query ? bind_copied_query(*statement.query, session)
@@ -198,11 +199,12 @@ Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptio
 
 }  // namespace
 
-Result<std::string> execute_copy(const ast::Statement& syntax, std::string_view,
-                                 SessionImpl& session, Client& client) {
+Result<std::string> execute_copy(const ast::Statement& syntax, std::string_view, Backend& session,
+                                 Client& client) {
     const auto& statement = syntax.as<ast::CopyStatement>();
     if (statement.is_program) return not_supported("COPY with a program of the server");
-    CopyOptions options = TRY(read_copy_options(statement, session.client_encoding()));
+    CopyOptions options =
+        TRY(read_copy_options(statement, *session.settings().hot().client_encoding));
     std::unique_ptr<CopyFile> file;
     if (!statement.is_stdio) file = TRY(CopyFile::open(statement.file, statement.is_from, session));
     Client& peer = file ? *file : client;

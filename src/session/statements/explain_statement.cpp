@@ -2,6 +2,8 @@
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
 #include "planner/physical/explain_format.h"
+#include "session/run/prepare.h"
+#include "session/run/statement_run.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
@@ -70,39 +72,31 @@ Oid explained_type(const ast::Statement& statement) {
 }
 
 Result<std::string> execute_explain(const ast::Statement& syntax, std::string_view,
-                                    SessionImpl& session, Client& client) {
+                                    Backend& session, Client& client) {
     const auto& statement = syntax.as<ast::ExplainStatement>();
     ExplainRequest request = TRY(read_request(statement));
-    const std::vector<Value>& parameters = session.utility_parameters();
+    const std::span<const Value> parameters = session.frame().parameters;
     PreparedPtr prepared;
     if (const auto* execute = statement.statement->try_as<ast::ExecuteStatement>()) {
-        auto found = session.prepared_statements().find(execute->name);
-        if (found == session.prepared_statements().end()) {
-            return error(SqlState::kInvalidSqlStatementName,
-                         "prepared statement \"{}\" does not exist", execute->name);
-        }
+        prepared = TRY(session.prepared_statements().find(execute->name));
         if (request.analyze) return not_supported("EXPLAIN ANALYZE EXECUTE");
-        prepared = found->second;
     } else {
         RawStatement raw;
         raw.statement =
             std::shared_ptr<const ast::Statement>(std::shared_ptr<void>(), statement.statement);
         raw.kind = statement.statement->kind;
-        prepared = TRY(session.make_prepared(raw, "", types_of(parameters)));
+        prepared = TRY(make_prepared(raw, "", types_of(parameters), false, session));
     }
     if (!prepared->is_query) return not_supported("EXPLAIN of this statement");
     std::int64_t planned = system_clock().monotonic_nanos();
-    TRY(session.prepare_to_run(*prepared));
+    StatementRun run = TRY(StatementRun::begin(*prepared, session));
     std::map<const PhysicalNode*, ExecContext::NodeStatistics> statistics;
     std::int64_t started = system_clock().monotonic_nanos();
     if (request.analyze) {
-        std::unique_ptr<ExecContext> context =
-            TRY(session.open_exec_context(*prepared, parameters));
-        context->statistics = &statistics;
-        context->workers = session.parallel_workers();
+        TRY(run.open({parameters.begin(), parameters.end()}))->statistics = &statistics;
+        run.allow_workers();
         DiscardTarget nowhere;
-        TRY(make_operator_tree(*prepared->plan->root, *context)->run(nowhere));
-        TRY(settle_foreign_keys(*context));
+        TRY(run.run(nowhere));
     }
     std::int64_t ended = system_clock().monotonic_nanos();
     auto measure = [&](const PhysicalNode& node) -> std::optional<Measured> {

@@ -6,6 +6,9 @@
 #include "parser/ast/maintenance.h"
 #include "parser/ast/prepare.h"
 #include "parser/ast/transaction.h"
+#include "session/run/prepare.h"
+#include "session/run/queries.h"
+#include "session/run/utility.h"
 #include "session/statements/session_statements.h"
 #include "types/type_info.h"
 
@@ -23,55 +26,35 @@ RawStatement inner_statement(const ast::Statement& inner,
     return raw;
 }
 
-Result<PreparedPtr> find_prepared(std::string_view name, SessionImpl& session) {
-    auto found = session.prepared_statements().find(name);
-    if (found == session.prepared_statements().end()) {
-        return error(SqlState::kInvalidSqlStatementName, "prepared statement \"{}\" does not exist",
-                     name);
-    }
-    return found->second;
-}
-
-Result<PortalPtr> find_cursor(std::string_view name, SessionImpl& session) {
-    auto found = session.portals().find(name);
-    if (found == session.portals().end())
-        return error(SqlState::kInvalidCursorName, "cursor \"{}\" does not exist", name);
-    return found->second;
-}
-
 }  // namespace
 
 /// The tree of the statement must outlive it: it is parsed again from its own text.
 Result<std::string> execute_prepare(const ast::Statement& syntax, std::string_view text,
-                                    SessionImpl& session, Client&) {
+                                    Backend& session, Client&) {
     const auto& statement = syntax.as<ast::PrepareStatement>();
-    if (session.prepared_statements().contains(statement.name)) {
-        return error(SqlState::kDuplicatePreparedStatement,
-                     "prepared statement \"{}\" already exists", statement.name);
-    }
+    TRY(session.prepared_statements().check_unused(statement.name));
     std::vector<Oid> types;
     BindEnvironment environment = session.bind_environment();
     ParameterTypes parameters;
     Binder binder(environment, parameters);
     for (const ast::TypeName* type : statement.argument_types)
         types.push_back(TRY(binder.bind_type_name(*type)).oid);
-    std::vector<RawStatement> parsed = TRY(session.session_parser().parse(statement.query_text));
+    std::vector<RawStatement> parsed = TRY(Parser().parse(statement.query_text));
     PreparedPtr prepared =
-        TRY(session.make_prepared(parsed.front(), statement.query_text, std::move(types), true));
+        TRY(make_prepared(parsed.front(), statement.query_text, std::move(types), true, session));
     prepared->name = statement.name;
     prepared->from_sql = true;
     prepared->declaration = text;
     prepared->fixed_result = true;
     prepared->prepare_time = session.eval().clock_time();
-    session.prepared_statements().insert_or_assign(std::string(statement.name),
-                                                   std::move(prepared));
+    session.prepared_statements().add(std::move(prepared));
     return std::string("PREPARE");
 }
 
 Result<std::string> execute_execute(const ast::Statement& syntax, std::string_view text,
-                                    SessionImpl& session, Client& client) {
+                                    Backend& session, Client& client) {
     const auto& statement = syntax.as<ast::ExecuteStatement>();
-    PreparedPtr prepared = TRY(find_prepared(statement.name, session));
+    PreparedPtr prepared = TRY(session.prepared_statements().find(statement.name));
     if (!prepared->raw) {
         TRY(client.empty_query());
         return std::string();
@@ -82,7 +65,7 @@ Result<std::string> execute_execute(const ast::Statement& syntax, std::string_vi
             .detail(fmt::format("Expected {} parameters but got {}.", prepared->parameters.size(),
                                 statement.arguments.size()));
     }
-    if (!prepared->is_query) return session.run_utility(*prepared->raw->statement, text, client);
+    if (!prepared->is_query) return run_utility(*prepared->raw->statement, text, client, session);
     Portal portal;
     portal.statement = prepared;
     BindEnvironment environment = session.bind_environment();
@@ -102,21 +85,19 @@ Result<std::string> execute_execute(const ast::Statement& syntax, std::string_vi
         bound = TRY(binder.coercer().coerce(std::move(bound), {wanted}, CastContext::kAssignment));
         portal.parameters.push_back(TRY(evaluate_scalar(*bound, *context)));
     }
-    TRY(session.prepare_to_run(*prepared));
-    if (prepared->returns_rows) TRY(client.describe_rows(prepared->fields, {}));
-    TRY(session.run_query(portal, client));
+    TRY(run_query(portal, true, client, session));
     return std::string();
 }
 
 Result<std::string> execute_deallocate(const ast::Statement& syntax, std::string_view,
-                                       SessionImpl& session, Client&) {
+                                       Backend& session, Client&) {
     const auto& statement = syntax.as<ast::DeallocateStatement>();
     if (statement.name.empty()) {
-        session.prepared_statements().clear();
+        session.prepared_statements().close_all();
         return std::string("DEALLOCATE ALL");
     }
-    TRY(find_prepared(statement.name, session));
-    session.close_statement(statement.name);
+    TRY(session.prepared_statements().find(statement.name));
+    session.prepared_statements().close(statement.name);
     return std::string("DEALLOCATE");
 }
 
@@ -127,7 +108,7 @@ std::vector<Oid> types_of(std::span<const Value> values) {
 }
 
 Result<std::string> execute_declare_cursor(const ast::Statement& syntax, std::string_view text,
-                                           SessionImpl& session, Client&) {
+                                           Backend& session, Client&) {
     const auto& statement = syntax.as<ast::DeclareCursorStatement>();
     if (!statement.hold && !session.in_transaction_block()) {
         return Error(SqlState::kNoActiveSqlTransaction,
@@ -138,8 +119,8 @@ Result<std::string> execute_declare_cursor(const ast::Statement& syntax, std::st
     // The tree belongs to the statement being run; the plan made here does not point into it.
     RawStatement raw = inner_statement(*statement.query, nullptr, "");
     auto portal = std::make_shared<Portal>();
-    portal->parameters = session.utility_parameters();
-    portal->statement = TRY(session.make_prepared(raw, "", types_of(portal->parameters)));
+    portal->parameters.assign(session.frame().parameters.begin(), session.frame().parameters.end());
+    portal->statement = TRY(make_prepared(raw, "", types_of(portal->parameters), false, session));
     portal->name = statement.name;
     portal->statement->declaration = text;
     portal->is_cursor = portal->is_positioned = true;
@@ -158,9 +139,9 @@ Result<std::string> execute_declare_cursor(const ast::Statement& syntax, std::st
             .detail("Holdable cursors must be READ ONLY.");
     }
     portal->creation_time = session.eval().clock_time();
-    TRY(session.open_cursor(*portal));
+    TRY(open_cursor(*portal, session));
     portal->statement->raw.reset();
-    session.add_portal(std::string(statement.name), std::move(portal));
+    session.portals().add(std::move(portal));
     return std::string("DECLARE CURSOR");
 }
 
@@ -219,7 +200,7 @@ std::span<const ValueFormat> formats_of_fetch(const Portal& portal) {
 }
 
 Result<std::string> fetch_from_rows(const ast::FetchStatement& statement, Portal& portal,
-                                    SessionImpl& session, Client& client) {
+                                    Backend& session, Client& client) {
     if (!portal.rows) portal.rows = session.new_cursor_rows();
     if (portal.run) {
         TRY(portal.rows->read_all(*portal.run));
@@ -249,19 +230,19 @@ Result<std::string> fetch_from_rows(const ast::FetchStatement& statement, Portal
 }
 
 /// A portal of the protocol is a cursor too, from the first FETCH on.
-Status start_portal(Portal& portal, SessionImpl& session) {
+Status start_portal(Portal& portal, Backend& session) {
     if (portal.is_cursor || portal.run || portal.done) return {};
     if (!portal.statement->is_query || !portal.statement->returns_rows)
         return Error(SqlState::kInternalError, "unsupported portal strategy");
-    return session.open_cursor(portal);
+    return open_cursor(portal, session);
 }
 
 }  // namespace
 
-Result<std::string> execute_fetch(const ast::Statement& syntax, std::string_view,
-                                  SessionImpl& session, Client& client) {
+Result<std::string> execute_fetch(const ast::Statement& syntax, std::string_view, Backend& session,
+                                  Client& client) {
     const auto& statement = syntax.as<ast::FetchStatement>();
-    PortalPtr portal = TRY(find_cursor(statement.cursor, session));
+    PortalPtr portal = TRY(session.portals().find(statement.cursor));
     TRY(start_portal(*portal, session));
     if (portal->scrollable || portal->held)
         return fetch_from_rows(statement, *portal, session, client);
@@ -292,22 +273,22 @@ Result<std::string> execute_fetch(const ast::Statement& syntax, std::string_view
     return fmt::format("{} {}", statement.is_move ? "MOVE" : "FETCH", moved);
 }
 
-Result<std::string> execute_close(const ast::Statement& syntax, std::string_view,
-                                  SessionImpl& session, Client&) {
+Result<std::string> execute_close(const ast::Statement& syntax, std::string_view, Backend& session,
+                                  Client&) {
     const auto& statement = syntax.as<ast::ClosePortalStatement>();
     if (statement.name.empty()) {
-        std::erase_if(session.portals(), [](const auto& entry) { return entry.second->is_cursor; });
+        session.portals().close_cursors();
         return std::string("CLOSE CURSOR ALL");
     }
-    TRY(find_cursor(statement.name, session));
-    session.close_portal(statement.name);
+    TRY(session.portals().find(statement.name));
+    session.portals().close(statement.name);
     return std::string("CLOSE CURSOR");
 }
 
 namespace {
 
 /// Who may read may keep a table from being dropped; other locks are for those who may change it.
-bool may_lock(const RelationDescriptor& table, RelationLockMode mode, SessionImpl& session) {
+bool may_lock(const RelationDescriptor& table, RelationLockMode mode, Backend& session) {
     Privileges any = privilege::kUpdate | privilege::kDelete | privilege::kTruncate;
     if (mode == RelationLockMode::kAccessShare) any = privilege::kSelect;
     if (mode == RelationLockMode::kRowExclusive) any |= privilege::kInsert;
@@ -316,8 +297,8 @@ bool may_lock(const RelationDescriptor& table, RelationLockMode mode, SessionImp
 
 }  // namespace
 
-Result<std::string> execute_lock(const ast::Statement& syntax, std::string_view,
-                                 SessionImpl& session, Client&) {
+Result<std::string> execute_lock(const ast::Statement& syntax, std::string_view, Backend& session,
+                                 Client&) {
     const auto& statement = syntax.as<ast::LockStatement>();
     if (!session.in_transaction_block())
         return Error(SqlState::kNoActiveSqlTransaction,

@@ -24,7 +24,7 @@ std::vector<ResultField> output_fields(const Binder::BoundCall& call) {
 
 }  // namespace
 
-Status prepare_call(Prepared& prepared, SessionImpl& session) {
+Status prepare_call(Prepared& prepared, Backend& session) {
     BindEnvironment environment = session.bind_environment();
     ParameterTypes parameters(prepared.parameters, true);
     const Binder::BoundCall call =
@@ -36,7 +36,7 @@ Status prepare_call(Prepared& prepared, SessionImpl& session) {
     return {};
 }
 
-Result<std::string> execute_do(const ast::Statement& syntax, std::string_view, SessionImpl& session,
+Result<std::string> execute_do(const ast::Statement& syntax, std::string_view, Backend& session,
                                Client&) {
     const auto& statement = syntax.as<ast::DoStatement>();
     TRY(session.transaction().begin_statement());
@@ -44,20 +44,20 @@ Result<std::string> execute_do(const ast::Statement& syntax, std::string_view, S
     return std::string("DO");
 }
 
-Result<std::string> execute_call(const ast::Statement& syntax, std::string_view,
-                                 SessionImpl& session, Client& client) {
+Result<std::string> execute_call(const ast::Statement& syntax, std::string_view, Backend& session,
+                                 Client& client) {
     const auto& statement = syntax.as<ast::CallStatement>();
     TRY(session.transaction().begin_statement());
     BindEnvironment environment = session.bind_environment();
-    const SessionImpl::Embedding& from = session.embedding();
-    ParameterTypes parameters(
-        from.names ? from.names->parameter_types() : types_of(session.utility_parameters()), false);
+    const Embedding from = session.frame().embedding;
+    const std::span<const Value> given = session.frame().parameters;
+    ParameterTypes parameters(from.names ? from.names->parameter_types() : types_of(given), false);
     Binder binder(environment, parameters);
     Binder::BoundCall call = TRY(binder.bind_call(*statement.call));
     const FunctionDescriptor& procedure = call.routine->descriptor;
     const std::unique_ptr<ExecContext> context = session.make_exec_context();
-    context->variables = session.embedding().values;
-    context->parameters = session.utility_parameters();
+    context->variables = from.values;
+    context->parameters.assign(given.begin(), given.end());
     std::vector<Value> inputs;
     std::vector<std::size_t> outputs;
     for (std::size_t i = 0; i < procedure.parameters.size(); ++i) {
@@ -71,7 +71,7 @@ Result<std::string> execute_call(const ast::Statement& syntax, std::string_view,
     const std::vector<ResultField> fields = output_fields(call);
     const std::vector<Value> row =
         TRY(session.routines().call_procedure(*call.routine, std::move(inputs)));
-    session.call_outputs() = outputs;
+    session.routines().sql().set_call_outputs(std::move(outputs));
     if (fields.empty()) return std::string("CALL");
     Chunk chunk;
     chunk.size = 1;

@@ -1,13 +1,13 @@
 #pragma once
 
-#include "session/session_impl.h"
+#include "session/backend/backend.h"
 
 namespace aerolith {
 
 /// A statement about the session itself. Returns its tag; empty when it has already completed
 /// towards the client.
 using SessionStatementHandler = Result<std::string> (*)(const ast::Statement& statement,
-                                                        std::string_view text, SessionImpl& session,
+                                                        std::string_view text, Backend& session,
                                                         Client& client);
 
 /// Null: not of this list.
@@ -16,53 +16,53 @@ SessionStatementHandler find_session_statement(ast::StatementKind kind);
 /// session itself knows enough, so that nobody has to be asked.
 bool needs_newest_catalog(const ast::Statement& statement);
 /// Rows that SHOW, EXPLAIN, EXECUTE and FETCH will return, for Describe.
-void describe_session_statement(const ast::Statement& statement, SessionImpl& session,
+void describe_session_statement(const ast::Statement& statement, Backend& session,
                                 Session::StatementDescription& description);
 
 /// For the parameters of a query inside another statement.
 std::vector<Oid> types_of(std::span<const Value> values);
 
 Result<std::string> execute_set(const ast::Statement& statement, std::string_view text,
-                                SessionImpl& session, Client& client);
+                                Backend& session, Client& client);
 Result<std::string> execute_alter_system(const ast::Statement& statement, std::string_view text,
-                                         SessionImpl& session, Client& client);
+                                         Backend& session, Client& client);
 Result<std::string> execute_show(const ast::Statement& statement, std::string_view text,
-                                 SessionImpl& session, Client& client);
+                                 Backend& session, Client& client);
 Result<std::string> execute_prepare(const ast::Statement& statement, std::string_view text,
-                                    SessionImpl& session, Client& client);
+                                    Backend& session, Client& client);
 Result<std::string> execute_execute(const ast::Statement& statement, std::string_view text,
-                                    SessionImpl& session, Client& client);
+                                    Backend& session, Client& client);
 Result<std::string> execute_deallocate(const ast::Statement& statement, std::string_view text,
-                                       SessionImpl& session, Client& client);
+                                       Backend& session, Client& client);
 Result<std::string> execute_declare_cursor(const ast::Statement& statement, std::string_view text,
-                                           SessionImpl& session, Client& client);
+                                           Backend& session, Client& client);
 Result<std::string> execute_fetch(const ast::Statement& statement, std::string_view text,
-                                  SessionImpl& session, Client& client);
+                                  Backend& session, Client& client);
 Result<std::string> execute_close(const ast::Statement& statement, std::string_view text,
-                                  SessionImpl& session, Client& client);
+                                  Backend& session, Client& client);
 Result<std::string> execute_discard(const ast::Statement& statement, std::string_view text,
-                                    SessionImpl& session, Client& client);
+                                    Backend& session, Client& client);
 Result<std::string> execute_copy(const ast::Statement& statement, std::string_view text,
-                                 SessionImpl& session, Client& client);
+                                 Backend& session, Client& client);
 /// Of the one column of an EXPLAIN.
 Oid explained_type(const ast::Statement& statement);
 Result<std::string> execute_explain(const ast::Statement& statement, std::string_view text,
-                                    SessionImpl& session, Client& client);
+                                    Backend& session, Client& client);
 Result<std::string> execute_lock(const ast::Statement& statement, std::string_view text,
-                                 SessionImpl& session, Client& client);
+                                 Backend& session, Client& client);
 Result<std::string> execute_notify(const ast::Statement& statement, std::string_view text,
-                                   SessionImpl& session, Client& client);
+                                   Backend& session, Client& client);
 Result<std::string> execute_listen(const ast::Statement& statement, std::string_view text,
-                                   SessionImpl& session, Client& client);
+                                   Backend& session, Client& client);
 Result<std::string> execute_unlisten(const ast::Statement& statement, std::string_view text,
-                                     SessionImpl& session, Client& client);
+                                     Backend& session, Client& client);
 Result<std::string> execute_do(const ast::Statement& statement, std::string_view text,
-                               SessionImpl& session, Client& client);
+                               Backend& session, Client& client);
 /// Of a CALL that a client parses: the types of its parameters, and the row that it answers with.
-Status prepare_call(Prepared& prepared, SessionImpl& session);
+Status prepare_call(Prepared& prepared, Backend& session);
 Result<std::string> execute_call(const ast::Statement& statement, std::string_view text,
-                                 SessionImpl& session, Client& client);
+                                 Backend& session, Client& client);
 Result<std::string> execute_set_constraints(const ast::Statement& statement, std::string_view text,
-                                            SessionImpl& session, Client& client);
+                                            Backend& session, Client& client);
 
 }  // namespace aerolith

@@ -6,6 +6,7 @@
 #include "parser/ast/setting.h"
 #include "session/routines/routine_calls.h"
 #include "session/statements/session_statements.h"
+#include "session/statements/transaction_statements.h"
 #include "types/datetime/interval.h"
 
 namespace aerolith {
@@ -15,7 +16,7 @@ ResultField text_field(std::string_view name) {
     return {std::string(name), {type_oid::kText}, 0};
 }
 
-Result<const SettingSpec*> setting_named(std::string_view name, SessionImpl& session,
+Result<const SettingSpec*> setting_named(std::string_view name, Backend& session,
                                          bool declare = false) {
     const SettingSpec* spec =
         declare ? session.settings().find_or_declare(name) : session.settings().find(name);
@@ -68,7 +69,7 @@ std::string list_text(const ast::SetStatement& statement) {
     return text;
 }
 
-Status set_session_characteristics(const ast::TransactionModes& modes, SessionImpl& session) {
+Status set_session_characteristics(const ast::TransactionModes& modes, Backend& session) {
     if (modes.isolation != ast::IsolationLevel::kDefault) {
         static constexpr std::string_view kNames[] = {"", "read uncommitted", "read committed",
                                                       "repeatable read", "serializable"};
@@ -86,8 +87,8 @@ Status set_session_characteristics(const ast::TransactionModes& modes, SessionIm
 
 }  // namespace
 
-Result<std::string> execute_set(const ast::Statement& syntax, std::string_view,
-                                SessionImpl& session, Client&) {
+Result<std::string> execute_set(const ast::Statement& syntax, std::string_view, Backend& session,
+                                Client&) {
     const auto& statement = syntax.as<ast::SetStatement>();
     auto outside_block = [&](std::string_view command) {
         if (session.in_transaction_block()) return;
@@ -121,14 +122,14 @@ Result<std::string> execute_set(const ast::Statement& syntax, std::string_view,
             return std::string("RESET");
         case ast::SetKind::kTransaction:
             outside_block("SET TRANSACTION");
-            TRY(session.apply_modes(syntax));
+            TRY(apply_modes(statement.modes, session));
             return std::string("SET");
         case ast::SetKind::kSessionCharacteristics:
             TRY(set_session_characteristics(statement.modes, session));
             return std::string("SET");
         case ast::SetKind::kTransactionSnapshot:
             outside_block("SET TRANSACTION");
-            TRY(session.import_snapshot(value_text(statement.values[0])));
+            TRY(import_snapshot(value_text(statement.values[0]), session));
             return std::string("SET");
         case ast::SetKind::kCurrent:
             return not_supported("SET ... FROM CURRENT");
@@ -136,7 +137,7 @@ Result<std::string> execute_set(const ast::Statement& syntax, std::string_view,
     UNREACHABLE();
 }
 
-Result<SettingChange> SessionImpl::read_setting(const ast::SetStatement& statement) {
+Result<SettingChange> Backend::read_setting(const ast::SetStatement& statement) {
     (void)settings_.find_or_declare(statement.name);  // as in PostgreSQL
     SettingChange change;
     if (statement.set_kind == ast::SetKind::kCurrent)
@@ -148,7 +149,7 @@ Result<SettingChange> SessionImpl::read_setting(const ast::SetStatement& stateme
 }
 
 Result<std::string> execute_alter_system(const ast::Statement& syntax, std::string_view,
-                                         SessionImpl& session, Client&) {
+                                         Backend& session, Client&) {
     const ast::SetStatement& statement = *syntax.as<ast::AlterSystemStatement>().set;
     if (session.in_transaction_block() || session.routines().is_running())
         return Error(SqlState::kActiveSqlTransaction,
@@ -172,8 +173,8 @@ Result<std::string> execute_alter_system(const ast::Statement& syntax, std::stri
     return std::string("ALTER SYSTEM");
 }
 
-Result<std::string> execute_show(const ast::Statement& syntax, std::string_view,
-                                 SessionImpl& session, Client& client) {
+Result<std::string> execute_show(const ast::Statement& syntax, std::string_view, Backend& session,
+                                 Client& client) {
     const auto& statement = syntax.as<ast::ShowStatement>();
     Session::StatementDescription description;
     describe_session_statement(syntax, session, description);
@@ -190,20 +191,20 @@ Result<std::string> execute_show(const ast::Statement& syntax, std::string_view,
     };
     if (statement.name == "all") {
         for (const SettingSpec& spec : all_settings()) {
-            if (is_listed(spec) && session.may_see(spec))
+            if (is_listed(spec) && session.roles().may_see(spec))
                 add_row({std::string(spec.name), session.settings().show(spec),
                          std::string(spec.summary)});
         }
     } else {
         const SettingSpec* spec = TRY(setting_named(statement.name, session));
-        add_row({TRY(session.shown_setting(*spec))});
+        add_row({TRY(session.roles().shown_setting(*spec))});
     }
     TRY(client.describe_rows(description.fields, {}));
     TRY(client.send_rows(rows, {}));
     return std::string("SHOW");
 }
 
-void describe_session_statement(const ast::Statement& statement, SessionImpl& session,
+void describe_session_statement(const ast::Statement& statement, Backend& session,
                                 Session::StatementDescription& description) {
     auto use = [&](const Prepared& prepared) {
         description.fields = prepared.fields;
@@ -219,11 +220,11 @@ void describe_session_statement(const ast::Statement& statement, SessionImpl& se
             description.fields = {text_field(spec ? spec->name : show->name)};
         }
     } else if (const auto* execute = statement.try_as<ast::ExecuteStatement>()) {
-        auto found = session.prepared_statements().find(execute->name);
-        if (found != session.prepared_statements().end()) use(*found->second);
+        if (const auto found = session.prepared_statements().find(execute->name); found.ok())
+            use(**found);
     } else if (const auto* fetch = statement.try_as<ast::FetchStatement>()) {
-        auto found = session.portals().find(fetch->cursor);
-        if (found != session.portals().end() && !fetch->is_move) use(*found->second->statement);
+        const auto found = session.portals().find(fetch->cursor);
+        if (found.ok() && !fetch->is_move) use(*(*found)->statement);
     } else if (statement.kind == ast::StatementKind::kExplain) {
         description.returns_rows = true;
         description.fields = {text_field("QUERY PLAN")};

@@ -1,5 +1,5 @@
 #include "cluster/shard_map.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "txn/cluster_node.h"

@@ -1,6 +1,6 @@
 #include "catalog/authority.h"
 #include "runtime/jobs.h"
-#include "session/session_impl.h"
+#include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -25,12 +25,12 @@ std::string_view job_word(JobState state) {
 
 /// What went wrong may quote somebody's data.
 Status produce_jobs(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    SessionImpl& session = context.session;
+    CatalogView& session = context.session;
     const bool all =
         Authority(session.catalog(), session.database()).is_superuser(session.current_role());
     RowBuilder row("aerolith", "jobs", emit);
     for (const auto& [node, jobs] :
-         session.parts().cluster_sessions.all_jobs(session.cancel_token())) {
+         context.backend.parts().cluster_sessions.all_jobs(session.cancel_token())) {
         for (const JobRecord& job : jobs) {
             row.set("node", node).set("job", job.number).set("kind", job.kind);
             row.set("target", job.target).set("state", job_word(job.state));
@@ -46,10 +46,10 @@ Status produce_jobs(SystemViewContext& context, const VirtualTable::Emit& emit) 
 }
 
 Status produce_node_metrics(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    SessionImpl& session = context.session;
+    CatalogView& session = context.session;
     RowBuilder row("aerolith", "node_metrics", emit);
     for (const auto& [node, metrics] :
-         session.parts().cluster_sessions.all_metrics(session.cancel_token())) {
+         context.backend.parts().cluster_sessions.all_metrics(session.cancel_token())) {
         for (const NodeMetric& metric : metrics) {
             row.set("node", node).set("name", metric.name).set("value", metric.value);
             if (!metric.label.empty()) row.set("label", metric.label);

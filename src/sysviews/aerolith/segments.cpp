@@ -1,4 +1,4 @@
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "storage/segments/segment_store.h"
 #include "sysviews/aerolith/relations_by_prefix.h"
 #include "sysviews/row_builder.h"

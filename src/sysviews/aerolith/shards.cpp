@@ -2,7 +2,7 @@
 
 #include "executor/rows/table_format.h"
 #include "security/digest.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/aerolith/relations_by_prefix.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"

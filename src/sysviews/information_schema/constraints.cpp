@@ -1,5 +1,5 @@
 #include "session/catalog_functions/stored_text.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/information_schema/shown_to.h"
 #include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"

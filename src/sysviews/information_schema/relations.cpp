@@ -1,6 +1,6 @@
 #include "planner/bind/views/simple_view.h"
 #include "session/catalog_functions/stored_text.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/facts.h"
 #include "sysviews/information_schema/shown_to.h"
 #include "sysviews/row_builder.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "catalog/authority.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 
 namespace aerolith {
 
@@ -11,7 +11,7 @@ namespace aerolith {
 /// (PostgreSQL manual, "The Information Schema").
 class ShownTo {
   public:
-    explicit ShownTo(SessionImpl& session)
+    explicit ShownTo(CatalogView& session)
         : authority_(session.catalog(), session.database()), role_(session.current_role()) {}
 
     bool owns(const RelationDescriptor& relation) const {

@@ -1,8 +1,9 @@
 #include "catalog/authority.h"
 #include "catalog/own_schema.h"
 #include "executor/statements/extension.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
+#include "sysviews/pg_catalog/class_oids.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/text/collation.h"
@@ -21,7 +22,6 @@ Status produce_pg_namespace(SystemViewContext& context, const VirtualTable::Emit
 
 /// Rights that schemas have from the start; pg_dump leaves those out.
 Status produce_pg_init_privs(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    constexpr Oid kClassOfSchemas = 2615;
     RowBuilder row("pg_catalog", "pg_init_privs", emit);
     for (Oid oid : {kPgCatalogSchema, kPublicSchema, kInformationSchema, kAerolithSchema}) {
         SchemaDescriptor schema;
@@ -35,7 +35,7 @@ Status produce_pg_init_privs(SystemViewContext& context, const VirtualTable::Emi
     return {};
 }
 
-Oid extension_of_server(SessionImpl& session) {
+Oid extension_of_server(CatalogView& session) {
     return has_plpgsql(session) ? kPlpgsqlExtension : kAerolithExtension;
 }
 

@@ -1,4 +1,4 @@
-#include "session/session_impl.h"
+#include "session/backend/backend.h"
 #include "storage/segments/segment_store.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -40,7 +40,7 @@ Status produce_pg_backend_memory_contexts(SystemViewContext& context,
     };
     set_bytes(static_cast<std::int64_t>(context.session.transaction().write_bytes()));
     TRY(row.set("name", "TopTransactionContext").set("level", 0).emit());
-    set_bytes(std::max<std::int64_t>(context.session.use().bytes.load(), 0));
+    set_bytes(std::max<std::int64_t>(context.backend.process().use.bytes.load(), 0));
     return row.set("name", "PortalContext")
         .set("parent", "TopTransactionContext")
         .set("level", 1)

@@ -1,5 +1,5 @@
 #include "functions/registry.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 

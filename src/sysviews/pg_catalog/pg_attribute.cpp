@@ -1,6 +1,6 @@
 #include "catalog/inheritance.h"
 #include "catalog/system_columns.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/facts.h"
 #include "sysviews/row_builder.h"
@@ -30,7 +30,7 @@ RowBuilder& attribute_part(RowBuilder& row, Oid relation, std::int64_t number,
     return row.set("attcollation", info ? info->collation : kInvalidOid);
 }
 
-Status emit_column(RowBuilder& row, SessionImpl& session, Oid relation,
+Status emit_column(RowBuilder& row, CatalogView& session, Oid relation,
                    const ColumnDescriptor& column) {
     if (column.dropped) {
         attribute_part(row, relation, column.number,

@@ -2,7 +2,7 @@
 
 #include "catalog/partitions.h"
 #include "functions/text/text_functions.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/facts.h"
 #include "sysviews/fixed_rows.h"
@@ -40,7 +40,7 @@ std::vector<std::string> table_options(const RelationDescriptor& table, const Ca
 }
 
 /// `referenced`: tables that foreign keys refer to.
-Status emit_relation(RowBuilder& row, SessionImpl& session, const RelationDescriptor& relation,
+Status emit_relation(RowBuilder& row, CatalogView& session, const RelationDescriptor& relation,
                      const std::set<Oid>& referenced) {
     const Catalog& catalog = session.catalog();
     char kind = relation.partition_key ? 'p' : static_cast<char>(relation.kind);

@@ -1,5 +1,5 @@
 #include "catalog/inheritance.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"

@@ -3,8 +3,9 @@
 #include "executor/statements/column_readers.h"
 #include "executor/statements/extension.h"
 #include "functions/registry.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/facts.h"
+#include "sysviews/pg_catalog/class_oids.h"
 #include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/rules.h"
@@ -14,16 +15,11 @@
 namespace aerolith {
 namespace {
 
-constexpr Oid kClassOfClasses = 1259, kClassOfDefaults = 2604, kClassOfConstraints = 2606,
-              kClassOfProcedures = 1255, kClassOfSchemas = 2615, kClassOfExtensions = 3079,
-              kClassOfRules = 2618, kClassOfTypes = 1247, kClassOfTriggers = 2620,
-              kClassOfPolicies = 3256;
-
 struct Dependency {
     Oid class_oid, object, on;
     std::int16_t on_column;
     char kind;
-    Oid on_class = kClassOfClasses;
+    Oid on_class = kClassOfRelations;
 };
 
 Status emit_dependency(RowBuilder& row, const Dependency& dependency) {
@@ -40,7 +36,7 @@ Status emit_dependency(RowBuilder& row, const Dependency& dependency) {
 Dependency use_of(const Catalog& catalog, Oid class_oid, Oid object, const ObjectUse& use) {
     const Oid on_class = catalog.catalog_of(use.relation);
     return {class_oid,  object, use.relation,
-            use.column, 'n',    on_class ? on_class : kClassOfClasses};
+            use.column, 'n',    on_class ? on_class : kClassOfRelations};
 }
 
 /// Built-in types need no mention; one of arrays counts as its elements'.
@@ -84,10 +80,10 @@ Status emit_type(RowBuilder& row, const Catalog& catalog, const TypeDescriptor& 
                             {kClassOfConstraints, check.oid, type.oid, 0, 'a', kClassOfTypes}));
     if (type.relation)
         TRY(emit_dependency(row,
-                            {kClassOfClasses, type.relation, type.oid, 0, 'i', kClassOfTypes}));
+                            {kClassOfRelations, type.relation, type.oid, 0, 'i', kClassOfTypes}));
     for (const ColumnDescriptor& attribute : type.attributes) {
         if (!attribute.dropped)
-            TRY(emit_type_use(row, kClassOfClasses, type.relation, attribute.type.oid,
+            TRY(emit_type_use(row, kClassOfRelations, type.relation, attribute.type.oid,
                               attribute.number));
     }
     for (const ObjectUse& use : type.depends_on)
@@ -95,7 +91,7 @@ Status emit_type(RowBuilder& row, const Catalog& catalog, const TypeDescriptor& 
     return {};
 }
 
-Status emit_trigger(RowBuilder& row, Oid table, const TriggerDescriptor& trigger) {
+Status emit_trigger_uses(RowBuilder& row, Oid table, const TriggerDescriptor& trigger) {
     TRY(emit_dependency(
         row, {kClassOfTriggers, trigger.oid, trigger.function, 0, 'n', kClassOfProcedures}));
     TRY(emit_dependency(row, {kClassOfTriggers, trigger.oid, table, 0, 'a'}));
@@ -111,7 +107,7 @@ Status emit_extension(RowBuilder& row, Oid extension) {
     };
     TRY(member(kClassOfSchemas, kAerolithSchema));
     for (const TableFact& fact : table_facts()) {
-        if (fact.schema == "aerolith") TRY(member(kClassOfClasses, fact.oid));
+        if (fact.schema == "aerolith") TRY(member(kClassOfRelations, fact.oid));
     }
     for (const ScalarFunction& function : Registry::instance().all_scalars()) {
         if (function.signature.schema == "aerolith")
@@ -143,20 +139,20 @@ Status emit_constraint(RowBuilder& row, Oid table, const ConstraintDescriptor& c
 Status emit_index_owner(RowBuilder& row, Oid table, const IndexDescriptor& index) {
     if (index.constraint != kInvalidOid) {
         return emit_dependency(
-            row, {kClassOfClasses, index.oid, index.constraint, 0, 'i', kClassOfConstraints});
+            row, {kClassOfRelations, index.oid, index.constraint, 0, 'i', kClassOfConstraints});
     }
     bool any = false;
     for (const IndexColumn& column : index.columns) {
         if (column.number == 0) continue;
         any = true;
-        TRY(emit_dependency(row, {kClassOfClasses, index.oid, table, column.number, 'a'}));
+        TRY(emit_dependency(row, {kClassOfRelations, index.oid, table, column.number, 'a'}));
     }
-    return any ? Status() : emit_dependency(row, {kClassOfClasses, index.oid, table, 0, 'a'});
+    return any ? Status() : emit_dependency(row, {kClassOfRelations, index.oid, table, 0, 'a'});
 }
 
 /// Generated columns depend on those that they are computed from.
 Status emit_readers(RowBuilder& row, const RelationDescriptor& table, std::int16_t column,
-                    SessionImpl& session) {
+                    CatalogView& session) {
     for (const std::string& name : TRY(generated_from(table, column, session)))
         TRY(emit_dependency(
             row, {kClassOfDefaults, table.find_column(name)->default_oid, table.oid, column, 'n'}));
@@ -221,13 +217,13 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
             const SequenceDescriptor& sequence = *relation->sequence;
             char kind = sequence.is_identity ? 'i' : 'a';
             TRY(emit_dependency(
-                row, {kClassOfClasses, oid, sequence.owner_table, sequence.owner_column, kind}));
+                row, {kClassOfRelations, oid, sequence.owner_table, sequence.owner_column, kind}));
         }
         const bool has_generated =
             std::ranges::any_of(relation->columns, &ColumnDescriptor::generated);
         for (const ColumnDescriptor& column : relation->columns) {
             if (column.dropped) continue;
-            TRY(emit_type_use(row, kClassOfClasses, oid, column.type.oid, column.number));
+            TRY(emit_type_use(row, kClassOfRelations, oid, column.type.oid, column.number));
             if (has_generated) TRY(emit_readers(row, *relation, column.number, context.session));
             if (column.default_sql.empty() || column.identity) continue;
             TRY(emit_dependency(row,
@@ -242,8 +238,8 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
         for (const IndexDescriptor& index : relation->indexes)
             TRY(emit_index_owner(row, oid, index));
         for (const TriggerDescriptor& trigger : relation->triggers)
-            TRY(emit_trigger(row, oid, trigger));
-        TRY(emit_partition_parts(row, kClassOfClasses, oid, relation->indexes));
+            TRY(emit_trigger_uses(row, oid, trigger));
+        TRY(emit_partition_parts(row, kClassOfRelations, oid, relation->indexes));
         TRY(emit_partition_parts(row, kClassOfConstraints, oid, relation->constraints));
         TRY(emit_partition_parts(row, kClassOfTriggers, oid, relation->triggers));
         for (const RuleDescriptor& rule : relation->rules) {
@@ -257,7 +253,7 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
                 TRY(emit_dependency(row, use_of(catalog, kClassOfPolicies, policy.oid, use)));
         }
         TRY(emit_dependency(row,
-                            {kClassOfClasses, oid, relation->schema, 0, 'n', kClassOfSchemas}));
+                            {kClassOfRelations, oid, relation->schema, 0, 'n', kClassOfSchemas}));
         // A dump makes functions of its rows behind it.
         if (relation->row_type) {
             TRY(emit_dependency(row, {kClassOfTypes, relation->row_type, oid, 0, 'i'}));
@@ -267,12 +263,13 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
         if (relation->has_query()) TRY(emit_rule_uses(row, catalog, *relation));
         for (Oid parent : relation->parents)
             TRY(emit_dependency(
-                row, {kClassOfClasses, oid, parent, 0, relation->partition_bound ? 'a' : 'n'}));
+                row, {kClassOfRelations, oid, parent, 0, relation->partition_bound ? 'a' : 'n'}));
         if (relation->server)
-            TRY(emit_dependency(row, use_of(catalog, kClassOfClasses, oid, {relation->server, 0})));
+            TRY(emit_dependency(row,
+                                use_of(catalog, kClassOfRelations, oid, {relation->server, 0})));
         // So that a dump makes the other table first.
         if (const Oid other = relation->sharding.colocated_with; catalog.relation(other))
-            TRY(emit_dependency(row, {kClassOfClasses, oid, other, 0, 'n'}));
+            TRY(emit_dependency(row, {kClassOfRelations, oid, other, 0, 'n'}));
     }
     for (const auto& [oid, routine] : catalog.routines())
         TRY(emit_routine(row, catalog, routine->descriptor));

@@ -1,7 +1,8 @@
 #include "executor/catalog/large_object_store.h"
 #include "executor/statements/extension.h"
 #include "session/catalog_functions/comments.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
+#include "sysviews/pg_catalog/class_oids.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -15,13 +16,12 @@ Status produce_pg_description(SystemViewContext& context, const VirtualTable::Em
             .set("objsubid", comment.column);
         TRY(row.set("description", comment.text).emit());
     }
-    SessionImpl& session = context.session;
+    CatalogView& session = context.session;
     TRY(LargeObjectStore(session).for_each([&](const LargeObjectDescriptor& object) -> Status {
         if (object.comment.empty()) return {};
         row.set("objoid", object.oid).set("classoid", kLargeObjectClass).set("objsubid", 0);
         return row.set("description", object.comment).emit();
     }));
-    constexpr Oid kClassOfExtensions = 3079;
     for (const ExtensionDescriptor& extension : extensions_of(session)) {
         if (extension.comment.empty()) continue;
         row.set("objoid", extension.oid).set("classoid", kClassOfExtensions).set("objsubid", 0);

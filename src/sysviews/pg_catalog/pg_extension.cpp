@@ -1,6 +1,6 @@
 #include "catalog/available_extensions.h"
 #include "executor/statements/extension.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 

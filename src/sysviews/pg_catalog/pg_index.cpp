@@ -1,6 +1,6 @@
 #include "catalog/index_methods.h"
 #include "catalog/operator_classes/operator_class.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/fixed_rows.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"

@@ -1,5 +1,5 @@
 #include "executor/catalog/large_object_store.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"

@@ -1,4 +1,4 @@
-#include "session/session_impl.h"
+#include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "txn/advisory_tag.h"
@@ -69,7 +69,7 @@ class LockRows {
 }  // namespace
 
 Status produce_pg_locks(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    SessionImpl& session = context.session;
+    CatalogView& session = context.session;
     LockRows rows(emit);
     std::set<Holder> holders;
     std::multimap<std::uint64_t, Holder> row_holders;
@@ -84,9 +84,10 @@ Status produce_pg_locks(SystemViewContext& context, const VirtualTable::Emit& em
         else
             waiting.push_back(&lock);
     }
-    const bool is_listed = std::ranges::any_of(
-        holders, [&](const Holder& holder) { return holder.first == session.process_id(); });
-    if (!is_listed) holders.insert({session.process_id(), 0});
+    const bool is_listed = std::ranges::any_of(holders, [&](const Holder& holder) {
+        return holder.first == context.backend.process().id;
+    });
+    if (!is_listed) holders.insert({context.backend.process().id, 0});
     for (const Holder& holder : holders) TRY(rows.own(holder));
     for (const LockInfo* lock : waiting) {
         const auto [first, last] = row_holders.equal_range(lock->low);

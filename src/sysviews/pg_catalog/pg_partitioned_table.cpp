@@ -1,5 +1,5 @@
 #include "catalog/partitions.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/fixed_rows.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"

@@ -1,4 +1,4 @@
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "txn/prepared/prepared_transaction.h"
@@ -9,7 +9,7 @@ constexpr std::int64_t kPostgresEpochMicros = 946684800LL * 1000000;
 
 /// As the cluster has them now, whatever the statement's snapshot.
 Status produce_pg_prepared_xacts(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    SessionImpl& session = context.session;
+    CatalogView& session = context.session;
     TRY(session.storage().transactions().catch_up(session.cancel_token()));
     RowBuilder row("pg_catalog", "pg_prepared_xacts", emit);
     for (const PreparedTransaction& prepared :

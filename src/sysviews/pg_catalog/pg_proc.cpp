@@ -1,7 +1,7 @@
 #include "functions/registry.h"
 #include "functions/type_functions.h"
 #include "session/names.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -68,7 +68,7 @@ void set_parameters(RowBuilder& row, const FunctionDescriptor& function) {
     if (!std::ranges::all_of(names, &std::string::empty)) row.set("proargnames", array_text(names));
 }
 
-Status emit_routine(RowBuilder& row, SessionImpl& session, const Routine& routine) {
+Status emit_routine(RowBuilder& row, CatalogView& session, const Routine& routine) {
     const FunctionDescriptor& function = routine.descriptor;
     const std::vector<Oid> inputs = function.input_types();
     row.set("oid", function.oid)

@@ -1,7 +1,7 @@
 #include <fmt/ranges.h>
 #include "planner/bind/settings_update.h"
 #include "session/catalog_functions/stored_text.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/facts.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/rules.h"
@@ -13,7 +13,7 @@ namespace {
 constexpr std::string_view kNoTargets = "({QUERY :targetList <>})";
 
 /// Of PostgreSQL's node tree what tools read to follow keys through views: where columns come from.
-std::string target_tree(const RelationDescriptor& view, SessionImpl& session) {
+std::string target_tree(const RelationDescriptor& view, CatalogView& session) {
     BindEnvironment binding = session.bind_environment();
     binding.role = kInvalidOid;
     binding.ignores_policies = true;

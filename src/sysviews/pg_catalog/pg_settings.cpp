@@ -1,4 +1,4 @@
-#include "session/session_impl.h"
+#include "session/backend/backend.h"
 #include "session/setting_values.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -67,9 +67,9 @@ std::string choices_array(std::string_view choices) {
 
 Status produce_pg_settings(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_settings", emit);
-    const Settings& settings = context.session.settings();
+    const Settings& settings = context.backend.settings();
     for (const SettingSpec& spec : all_settings()) {
-        if (!is_listed(spec) || !context.session.may_see(spec)) continue;
+        if (!is_listed(spec) || !context.backend.roles().may_see(spec)) continue;
         const std::string& value = settings.value(spec.name);
         row.set("name", spec.name)
             .set("setting", value)
@@ -93,7 +93,7 @@ Status produce_pg_settings(SystemViewContext& context, const VirtualTable::Emit&
 Status produce_pg_file_settings(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_file_settings", emit);
     int number = 0;
-    for (const FileSetting& setting : TRY(context.session.parts().setting_files->read())) {
+    for (const FileSetting& setting : TRY(context.backend.parts().setting_files->read())) {
         row.set("sourcefile", setting.file).set("sourceline", setting.line).set("seqno", ++number);
         if (!setting.name.empty()) row.set("name", setting.name).set("setting", setting.value);
         if (!setting.error.empty()) row.set("error", setting.error);

@@ -1,13 +1,11 @@
 #include "executor/catalog/large_object_store.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
+#include "sysviews/pg_catalog/class_oids.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
 namespace aerolith {
 namespace {
-
-constexpr Oid kClassOfDatabases = 1262, kClassOfRoles = 1260, kClassOfRelations = 1259,
-              kClassOfSchemas = 2615, kClassOfPolicies = 3256;
 
 struct SharedObject {
     Oid database, class_oid, object;

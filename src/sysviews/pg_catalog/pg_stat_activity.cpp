@@ -1,5 +1,5 @@
 #include "executor/statements/authorize.h"
-#include "session/session_impl.h"
+#include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -42,14 +42,14 @@ void set_session(RowBuilder& row, const ActivityRecord& session, bool is_shown) 
 }  // namespace
 
 Status produce_pg_stat_activity(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    SessionImpl& session = context.session;
+    CatalogView& session = context.session;
     RowBuilder row("pg_catalog", "pg_stat_activity", emit);
     const Authority authority = authority_of(session);
     const Oid role = session.current_role();
     const bool sees_all =
         authority.is_superuser(role) || authority.acts_as(role, kReadAllStatsRole);
     for (const ActivityRecord& record :
-         session.parts().cluster_sessions.list(session.cancel_token())) {
+         context.backend.parts().cluster_sessions.list(session.cancel_token())) {
         set_session(row, record, sees_all || authority.acts_as(role, record.role));
         TRY(row.emit());
     }

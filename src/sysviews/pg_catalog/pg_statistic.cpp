@@ -1,5 +1,5 @@
 #include "functions/registry.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/distinct_share.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -51,7 +51,7 @@ class StatisticRow {
 
 Status produce_pg_statistic(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_statistic", emit);
-    SessionImpl& session = context.session;
+    CatalogView& session = context.session;
     for (const auto& [oid, relation] : session.catalog().relations()) {
         TableStatisticsPtr statistics = session.catalog().statistics(oid);
         if (!statistics) continue;

@@ -1,5 +1,5 @@
 #include "catalog/row_security.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/distinct_share.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -20,7 +20,7 @@ std::string values_text(const std::vector<Value>& values, const FormatSettings& 
 /// Of the tables the current role may read.
 Status produce_pg_stats(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_stats", emit);
-    SessionImpl& session = context.session;
+    CatalogView& session = context.session;
     Authority authority(session.catalog(), session.database());
     for (const auto& [oid, relation] : session.catalog().relations()) {
         TableStatisticsPtr statistics = session.catalog().statistics(oid);

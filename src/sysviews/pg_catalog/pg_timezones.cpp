@@ -1,4 +1,4 @@
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/datetime/zone.h"

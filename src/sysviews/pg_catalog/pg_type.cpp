@@ -1,6 +1,6 @@
 #include "functions/type_functions.h"
 #include "session/catalog_functions/stored_text.h"
-#include "session/session_impl.h"
+#include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/facts.h"
 #include "sysviews/row_builder.h"
@@ -72,7 +72,7 @@ RowBuilder& own_part(RowBuilder& row, const ObjectHead& type, const OwnTypeFacts
         .set("typtypmod", -1);
 }
 
-Status emit_domain(RowBuilder& row, SessionImpl& session, const TypeDescriptor& domain) {
+Status emit_domain(RowBuilder& row, CatalogView& session, const TypeDescriptor& domain) {
     const TypeInfo& base = type_info(domain.base.oid);
     const TypeIo* of_base = find_type_io(base_type(domain.base).oid);
     TypeIo io = of_base ? *of_base : base.category == 'E' ? kEnumIo : kArrayIo;
@@ -111,7 +111,7 @@ Status emit_row_type(RowBuilder& row, const RelationDescriptor& relation) {
 }
 
 /// The type itself and that of its arrays.
-Status emit_own_type(RowBuilder& row, SessionImpl& session, const TypeDescriptor& type) {
+Status emit_own_type(RowBuilder& row, CatalogView& session, const TypeDescriptor& type) {
     if (type.kind == 'd') {
         TRY(emit_domain(row, session, type));
     } else if (type.kind == 'b') {

@@ -1,0 +1,138 @@
+#include "session/backend/backend.h"
+
+#include "runtime/fiber.h"
+#include "session/backend/temporary_tables.h"
+#include "session/cancel_timer.h"
+#include "session/routines/routine_calls.h"
+#include "session/run/statement_run.h"
+
+namespace aerolith {
+
+Backend::Backend(Instance::Parts& node, SessionOptions options, Oid database, Oid role,
+                 FiberExecutor& executor, std::int32_t process_id)
+    : process_(node, std::move(options), database, role, executor, process_id),
+      routines_(std::make_unique<RoutineCalls>(*this, catalog_.current())) {
+    eval_.set_format(&settings_.format());
+    settings_.on_valid_change = [this](const SettingSpec& spec, const std::string& value) {
+        return setting_changed(spec, value);
+    };
+}
+
+Backend::~Backend() {
+    transaction_.rollback();
+    portals_.close_all();
+    if (catalog_.has_temporary_schema() && Fiber::current()) {
+        if (transaction_.ensure().ok() && drop_temporary_objects(*this).ok())
+            transaction_.commit().ok();
+        else
+            transaction_.rollback();
+    }
+    std::lock_guard lock(process_.node.sessions_mutex);
+    process_.node.sessions.erase(process_.id);
+}
+
+Status Backend::setting_changed(const SettingSpec& spec, const std::string& value) {
+    if (spec.name == "role") return roles_.set_role(value);
+    if (spec.name == "session_authorization") return roles_.set_session_authorization(value);
+    if (spec.name == "temp_file_limit") temp_.set_limit(std::stoll(value));
+    if (spec.name == "search_path" && catalog_.current()) {
+        settings_.set_internal("search_path", value);
+        catalog_.resolve_search_path();
+    }
+    if (spec.name.starts_with("transaction_") && transaction_.is_open()) {
+        TransactionOptions options = transaction().options();
+        if (spec.name == "transaction_read_only") options.read_only = value == "on";
+        if (spec.name == "transaction_deferrable") options.deferrable = value == "on";
+        if (spec.name == "transaction_isolation") options.isolation = isolation_level_named(value);
+        TRY(transaction().set_options(options));
+        settings_.transaction_was_set(options, value == "read uncommitted");
+    }
+    return {};
+}
+
+Status Backend::catalog_changed() {
+    catalog_.note_own_changes();
+    return catalog_.load();
+}
+
+void Backend::notice(Diagnostic diagnostic) {
+    if (!process_.client || !settings_.client_hears(diagnostic.severity)) return;
+    eval_.return_home();
+    process_.client->notice(diagnostic);
+}
+
+Result<Oid> Backend::temporary_schema() {
+    return open_temporary_schema(*this);
+}
+
+Result<std::uint64_t> Backend::run_plan(const PhysicalPlanPtr& plan, PushTarget& target) {
+    StatementRun run(plan, *this);
+    ExecContext& context = run.open_at(transaction().advance_command());
+    context.variables = frame_.embedding.values;
+    TRY(run.run(target));
+    return context.rows_affected;
+}
+
+std::unique_ptr<ExecContext> Backend::make_exec_context(const Snapshot& snapshot) {
+    auto context = std::make_unique<ExecContext>(
+        ExecContext{transaction(), snapshot, eval_, *process_.node.row_ids, temp_});
+    context->catalog = catalog_.current();
+    context->views = &view_context_;
+    context->work_mem_bytes = settings_.hot().work_mem_bytes;
+    context->hash_mem_bytes = static_cast<std::size_t>(
+        static_cast<double>(settings_.hot().work_mem_bytes) * settings_.hot().hash_mem_multiplier);
+    context->internal = &constraints_;
+    context->use = &process_.use;
+    context->keeps_foreign_keys = settings_.hot().keeps_foreign_keys;
+    context->cluster = process_.node.storage->cluster();
+    context->fragments = &process_.node.fragments;
+    return context;
+}
+
+std::unique_ptr<ExecContext> Backend::make_exec_context() {
+    transaction().advance_command();
+    return make_exec_context(transaction().snapshot());
+}
+
+Result<Oid> Backend::new_oid() {
+    SequenceOptions options;
+    options.start = kFirstUserOid;
+    options.max = UINT32_MAX;
+    options.cycle = true;
+    return static_cast<Oid>(TRY(process_.node.storage->sequences().nextval(
+        system_sequences_, kOidSequence, options, "oids")));
+}
+
+double Backend::stored_bytes(const RelationDescriptor& table) {
+    return static_cast<double>(parts().table_sizes->bytes(table.storage));
+}
+
+int Backend::sessions_in(Oid database) {
+    return static_cast<int>(std::ranges::count(process_.node.cluster_sessions.list(cancel_token()),
+                                               database, &ActivityRecord::database));
+}
+
+Status Backend::commit_beside(const CatalogChange& change, CancelToken* cancel) {
+    constexpr std::chrono::seconds kMostPatience{10};
+    TransactionManager& transactions = process_.transactions();
+    const std::unique_ptr<SessionSlot> slot = transactions.attach_session(process_.id, cancel);
+    eval_.return_home();
+    const CancelTimer timer(process_.executor, slot->cancel(),
+                            cancel ? std::chrono::seconds() : kMostPatience);
+    const std::unique_ptr<Transaction> transaction = transactions.begin(*slot);
+    TRY(transaction->begin_statement());
+    CatalogStore store(*transaction, process_.database);
+    const std::shared_ptr<Catalog> now = TRY(store.load(transactions.visible()));
+    store.set_read_at(now->read_at());
+    TRY(change(*now, store, *transaction));
+    process_.node.catalogs.begin_change();
+    Status committed = transaction->commit();
+    process_.node.catalogs.end_change();
+    return committed;
+}
+
+Status Backend::check_routine(const FunctionDescriptor& function) {
+    return settings_.boolean("check_function_bodies") ? routines_->check(function) : Status();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,119 @@
+#pragma once
+
+#include <memory>
+
+#include "executor/statements/statement_context.h"
+#include "session/backend/constraint_queries.h"
+#include "session/backend/portals.h"
+#include "session/backend/session_catalog.h"
+#include "session/backend/session_notifications.h"
+#include "session/backend/session_roles.h"
+#include "session/backend/session_settings.h"
+#include "session/backend/session_transaction.h"
+#include "session/run/statement_frame.h"
+#include "session/session_eval.h"
+#include "session/system_view_context.h"
+#include "session/tables_in_use.h"
+
+namespace aerolith {
+
+class RoutineCalls;
+
+/// A session without its protocol: it holds the parts, each of which has its own state, and is
+/// through them the context of DDL. One fiber at a time.
+class Backend final : public StatementContext {
+  public:
+    Backend(Instance::Parts& node, SessionOptions options, Oid database, Oid role,
+            FiberExecutor& executor, std::int32_t process_id);
+    /// Rolls back, and drops the temporary objects.
+    ~Backend() override;
+
+    BackendProcess& process() { return process_; }
+    Instance::Parts& parts() { return process_.node; }
+    SessionSettings& settings() { return settings_; }
+    SessionCatalog& catalog_state() { return catalog_; }
+    SessionRoles& roles() { return roles_; }
+    SessionTransaction& transaction_state() { return transaction_; }
+    SessionNotifications& notifications() { return notifications_; }
+    ConstraintQueries& constraints() { return constraints_; }
+    PreparedStatements& prepared_statements() { return statements_; }
+    Portals& portals() { return portals_; }
+    RoutineCalls& routines() { return *routines_; }
+    StatementFrame& frame() { return frame_; }
+    TablesInUse& tables_in_use() { return tables_in_use_; }
+    SequenceCache& sequence_cache() { return sequence_cache_; }
+
+    SessionEval::Away away() { return {eval_, *process_.node.workers}; }
+    std::unique_ptr<ExecContext> make_exec_context(const Snapshot& snapshot);
+    std::unique_ptr<CursorRows> new_cursor_rows() {
+        return std::make_unique<CursorRows>(temp_, settings_.hot().work_mem_bytes);
+    }
+
+    // CatalogView
+    const Catalog& catalog() override { return *catalog_.current(); }
+    const std::vector<Oid>& search_path() override { return catalog_.search_path(); }
+    std::string temporary_schema_name() override { return catalog_.temporary_schema_name(); }
+    Oid database() override { return process_.database; }
+    std::string database_name() override { return process_.options.database; }
+    Oid current_role() override { return process_.role; }
+    Transaction& transaction() override { return transaction_.current(); }
+    NodeStorage& storage() override { return *process_.node.storage; }
+    SessionEval& eval() override { return eval_; }
+    CancelToken& cancel_token() override { return process_.cancel_token(); }
+    double stored_bytes(const RelationDescriptor& table) override;
+    Variables* variables() override { return frame_.embedding.names; }
+
+    // StatementContext
+    RowIdSource& row_ids() override { return *process_.node.row_ids; }
+    CatalogStore& store() override { return catalog_.store(); }
+    Status catalog_changed() override;
+    Status refresh_catalog() override { return catalog_.load(); }
+    Oid session_role() override { return roles_.session_role(); }
+    void become(Oid role) override { roles_.become(role); }
+    Result<Oid> new_oid() override;
+    void notice(Diagnostic diagnostic) override;
+    using StatementContext::notice;
+    bool in_transaction_block() override {
+        return transaction_.state() == TransactionState::kBlock || frame_.is_in_string;
+    }
+    bool is_whole_transaction() override { return frame_.is_whole_transaction; }
+    Status try_out(const std::function<Status()>& work) override {
+        return transaction_.try_out(work);
+    }
+    Status commit_beside(const CatalogChange& change, CancelToken* cancel) override;
+    Status next_transaction() override { return transaction_.next(); }
+    Status restart_transaction() override { return transaction_.restart(); }
+    Result<std::uint64_t> run_plan(const PhysicalPlanPtr& plan, PushTarget& target) override;
+    std::unique_ptr<ExecContext> make_exec_context() override;
+    InternalQueries& internal_queries() override { return constraints_; }
+    Result<Oid> temporary_schema() override;
+    void forget_sequence_on_commit(Oid sequence, std::uint32_t generation) override {
+        transaction_.forget_on_commit({sequence, generation});
+    }
+    Result<SettingChange> read_setting(const ast::SetStatement& statement) override;
+    int sessions_in(Oid database) override;
+    Status check_routine(const FunctionDescriptor& function) override;
+    bool take_table(Oid table) override { return tables_in_use_.take(table); }
+
+  private:
+    Status setting_changed(const SettingSpec& spec, const std::string& value);
+
+    BackendProcess process_;
+    SessionSettings settings_{process_};
+    SessionCatalog catalog_{process_, settings_};
+    SessionRoles roles_{process_, settings_, catalog_};
+    SessionNotifications notifications_{process_};
+    SessionEval eval_{*this};
+    TempSpace temp_{*process_.node.temp};
+    TablesInUse tables_in_use_;
+    SystemViewContext view_context_{*this, *this};
+    SequenceCache sequence_cache_, system_sequences_;
+    StatementFrame frame_;
+    SessionTransaction transaction_{*this};
+    std::unique_ptr<RoutineCalls> routines_;
+    PreparedStatements statements_;
+    Portals portals_;
+    ConstraintQueries constraints_{*this};
+};
+
+}  // namespace aerolith

@@ -1,0 +1,36 @@
+#include "session/backend/backend_process.h"
+
+namespace aerolith {
+
+BackendProcess::BackendProcess(Instance::Parts& node, SessionOptions options, Oid database,
+                               Oid role, FiberExecutor& executor, std::int32_t id)
+    : node(node),
+      options(std::move(options)),
+      database(database),
+      role(role),
+      executor(executor),
+      id(id),
+      slot(transactions().attach_session(id)) {
+    slot->set_database(database);
+    activity->options = this->options;
+    activity->database = database;
+    activity->role = role;
+    activity->backend_start = activity->state_change = system_clock().wall_micros();
+}
+
+void BackendProcess::set_activity(std::string_view state, std::string_view query,
+                                  std::int64_t transaction_start) {
+    if (state == "active") NodeCounters::count(node.counters.statements);
+    use.text = query;
+    std::lock_guard lock(activity->mutex);
+    std::int64_t now = system_clock().wall_micros();
+    activity->state = state;
+    activity->state_change = now;
+    if (!query.empty()) {
+        activity->query = query.substr(0, 1024);
+        activity->query_start = now;
+    }
+    activity->transaction_start = transaction_start;
+}
+
+}  // namespace aerolith

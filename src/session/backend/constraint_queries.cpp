@@ -1,0 +1,171 @@
+#include "session/backend/constraint_queries.h"
+
+#include "executor/statements/referencing.h"
+#include "executor/triggers/row_triggers.h"
+#include "session/backend/backend.h"
+#include "session/routines/routine_calls.h"
+#include "session/run/prepare.h"
+#include "session/run/statement_run.h"
+
+namespace aerolith {
+
+namespace {
+
+class CountTarget final : public RowSink {
+  public:
+    Result<bool> push(Chunk& chunk) override {
+        for (const Vector& column : chunk.columns) {
+            if (rows == 0 && first_row && chunk.size > 0) first_row->push_back(column.value(0));
+        }
+        rows += chunk.size;
+        return true;
+    }
+    std::uint64_t rows = 0;
+    std::vector<Value>* first_row = nullptr;
+};
+
+/// What is read while it lives needs no check at commit if locks guard what was found.
+class GuardedReads {
+  public:
+    explicit GuardedReads(Transaction& transaction) : transaction_(transaction) {
+        transaction.begin_guarded_reads();
+    }
+    ~GuardedReads() { transaction_.end_guarded_reads(found); }
+    GuardedReads(const GuardedReads&) = delete;
+    GuardedReads& operator=(const GuardedReads&) = delete;
+
+    bool found = false;
+
+  private:
+    Transaction& transaction_;
+};
+
+}  // namespace
+
+Result<PreparedPtr> ConstraintQueries::internal_statement(std::string_view sql,
+                                                          const std::vector<Value>& parameters) {
+    std::vector<Oid> types;
+    std::string key(sql);
+    for (const Value& value : parameters) {
+        types.push_back(value.type().oid);
+        key += fmt::format(" {}", value.type().oid);
+    }
+    if (auto found = internal_statements_.find(key); found != internal_statements_.end())
+        return found->second;
+    std::vector<RawStatement> statements = TRY(Parser().parse(sql));
+    auto prepared = std::make_shared<Prepared>();
+    prepared->raw = statements.front();
+    prepared->text = sql;
+    prepared->kind = statements.front().kind;
+    prepared->parameters = std::move(types);
+    prepared->is_query = prepared->internal = true;
+    TRY(plan_prepared(*prepared, backend_));
+    constexpr std::size_t kMost = 256;
+    if (internal_statements_.size() >= kMost) internal_statements_.clear();
+    internal_statements_[key] = prepared;
+    return prepared;
+}
+
+Result<bool> ConstraintQueries::hold(ForeignKeyUse& use) {
+    TRY(backend_.transaction().lock_relation(use.referenced->oid, RelationLockMode::kRowShare));
+    TRY(backend_.transaction().lock_relation(use.table->oid, RelationLockMode::kRowShare));
+    if (backend_.catalog_state().is_newest()) return true;
+    TRY(backend_.catalog_state().load());
+    const RelationPtr table = backend_.catalog().relation(use.table->oid);
+    if (!table) return false;
+    const Oid constraint = use.constraint().oid;
+    const auto found =
+        std::ranges::find(table->constraints, constraint, &ConstraintDescriptor::oid);
+    if (found == table->constraints.end()) return false;
+    use = foreign_key_use(table, static_cast<std::size_t>(found - table->constraints.begin()),
+                          backend_.catalog());
+    return true;
+}
+
+/// Above READ COMMITTED too rows that others committed meanwhile count for a constraint.
+Result<std::uint64_t> ConstraintQueries::run_internal(std::string_view sql,
+                                                      std::vector<Value> parameters,
+                                                      std::vector<Value>* first_row) {
+    return run_internal_at(std::nullopt, sql, std::move(parameters), first_row);
+}
+
+Result<bool> ConstraintQueries::finds_and_locks(std::string_view sql,
+                                                std::vector<Value> parameters) {
+    std::optional<Timestamp> timestamp;
+    if (backend_.transaction().isolation() != IsolationLevel::kReadCommitted)
+        timestamp = backend_.transaction().snapshot().timestamp;
+    GuardedReads reads(backend_.transaction());
+    reads.found = TRY(run_internal_at(timestamp, sql, std::move(parameters), nullptr)) > 0;
+    return reads.found;
+}
+
+/// Without a timestamp it sees all that there is once the tables are locked.
+Result<std::uint64_t> ConstraintQueries::run_internal_at(std::optional<Timestamp> timestamp,
+                                                         std::string_view sql,
+                                                         std::vector<Value> parameters,
+                                                         std::vector<Value>* first_row) {
+    PreparedPtr prepared = TRY(internal_statement(sql, parameters));
+    StatementRun run = TRY(StatementRun::begin(*prepared, backend_));
+    Snapshot snapshot = backend_.transaction().advance_command();
+    snapshot.timestamp = timestamp.value_or(backend_.storage().transactions().visible());
+    ExecContext& context = run.open_at(snapshot);
+    context.parameters = std::move(parameters);
+    CountTarget rows;
+    rows.first_row = first_row;
+    std::vector<ForeignKeyEvent> events = TRY(run.run_operators(rows));
+    std::ranges::move(events, std::back_inserter(internal_events_));
+    return prepared->kind == ast::StatementKind::kSelect ? rows.rows : context.rows_affected;
+}
+
+bool ConstraintQueries::is_deferred(const ConstraintDescriptor& constraint) {
+    if (!constraint.deferrable) return false;
+    return deferred_.is_deferred(constraint.oid, constraint.deferred);
+}
+
+bool ConstraintQueries::is_deferred(const TriggerDescriptor& trigger) {
+    if (!trigger.deferrable) return false;
+    return deferred_.is_deferred(trigger.constraint, trigger.deferred);
+}
+
+Result<TriggerOutcome> ConstraintQueries::fire(const TriggerCall& call) {
+    return backend_.routines().fire(call);
+}
+
+Chunk ConstraintQueries::fire_quietly(const TriggerCall& call, const Chunk* before,
+                                      const Chunk& after) {
+    return backend_.routines().fire_quietly(call, before, after);
+}
+
+void ConstraintQueries::defer(ForeignKeyEvent event) {
+    deferred_.add(std::move(event));
+}
+
+Status ConstraintQueries::settle_deferred(bool all) {
+    auto is_due = [&](const ForeignKeyEvent& event) {
+        const bool is_trigger = event.kind == ForeignKeyEvent::Kind::kTrigger;
+        return all || !(is_trigger ? is_deferred(trigger_of(*event.trigger))
+                                   : is_deferred(event.use.constraint()));
+    };
+    TRY(deferred_.settle_due(is_due, [&](const ForeignKeyEvent& event) -> Status {
+        TRY(settle_foreign_key(event, *this, backend_.format(), true));
+        for (ForeignKeyEvent& more : take_events()) deferred_.add(std::move(more));
+        return {};
+    }));
+    if (backend_.transaction_state().savepoint_depth() == 0) deferred_.forget_settled();
+    return {};
+}
+
+Status ConstraintQueries::claim(std::string_view key) {
+    TRY(backend_.transaction().lock_row(key, RowLockMode::kUpdate));
+    return {};
+}
+
+std::vector<ForeignKeyEvent> ConstraintQueries::take_events() {
+    return std::exchange(internal_events_, {});
+}
+
+bool ConstraintQueries::may_show(Oid relation, std::span<const std::int16_t> columns) {
+    return backend_.roles().may_show(relation, columns);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,59 @@
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "executor/foreign_keys/foreign_keys.h"
+#include "session/deferred_checks.h"
+#include "session/portal.h"
+
+namespace aerolith {
+
+class Backend;
+
+/// What foreign keys, deferrable keys and triggers ask of the session: statements of the system's
+/// own, and a place for checks that wait for the end of the transaction.
+class ConstraintQueries final : public InternalQueries {
+  public:
+    explicit ConstraintQueries(Backend& backend) : backend_(backend) {}
+
+    Result<std::uint64_t> run_internal(std::string_view sql, std::vector<Value> parameters,
+                                       std::vector<Value>* first_row) override;
+    Result<bool> finds_and_locks(std::string_view sql, std::vector<Value> parameters) override;
+    bool is_deferred(const ConstraintDescriptor& constraint) override;
+    Result<bool> hold(ForeignKeyUse& use) override;
+    Status claim(std::string_view key) override;
+    bool may_show(Oid relation, std::span<const std::int16_t> columns) override;
+    std::vector<ForeignKeyEvent> take_events() override;
+    void defer(ForeignKeyEvent event) override;
+    Result<TriggerOutcome> fire(const TriggerCall& call) override;
+    Chunk fire_quietly(const TriggerCall& call, const Chunk* before, const Chunk& after) override;
+    bool is_deferred(const TriggerDescriptor& trigger) override;
+
+    /// For which no privileges are asked; kept for the next time.
+    Result<PreparedPtr> internal_statement(std::string_view sql,
+                                           const std::vector<Value>& parameters);
+    void forget_statements() { internal_statements_.clear(); }
+
+    DeferredChecks& deferred() { return deferred_; }
+    /// Constraints that are not deferred any more, or all of them at the end of the transaction.
+    Status settle_deferred(bool all);
+    void end_transaction() {
+        internal_events_.clear();
+        deferred_.clear();
+    }
+
+  private:
+    Result<std::uint64_t> run_internal_at(std::optional<Timestamp> timestamp, std::string_view sql,
+                                          std::vector<Value> parameters,
+                                          std::vector<Value>* first_row);
+
+    Backend& backend_;
+    std::map<std::string, PreparedPtr, std::less<>> internal_statements_;
+    std::vector<ForeignKeyEvent> internal_events_;
+    DeferredChecks deferred_;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,49 @@
+#include "session/backend/portals.h"
+
+namespace aerolith {
+
+Result<PreparedPtr> PreparedStatements::find(std::string_view name) const {
+    if (const auto found = statements_.find(name); found != statements_.end()) return found->second;
+    if (name.empty())
+        return Error(SqlState::kInvalidSqlStatementName,
+                     "unnamed prepared statement does not exist");
+    return error(SqlState::kInvalidSqlStatementName, "prepared statement \"{}\" does not exist",
+                 name);
+}
+
+Status PreparedStatements::check_unused(std::string_view name) const {
+    if (name.empty() || !statements_.contains(name)) return {};
+    return error(SqlState::kDuplicatePreparedStatement, "prepared statement \"{}\" already exists",
+                 name);
+}
+
+Result<PortalPtr> Portals::find(std::string_view name, std::string_view noun) const {
+    if (const auto found = portals_.find(name); found != portals_.end()) return found->second;
+    return error(SqlState::kInvalidCursorName, "{} \"{}\" does not exist", noun, name);
+}
+
+void Portals::add(PortalPtr portal) {
+    portal->number = ++last_number_;
+    portals_.insert_or_assign(portal->name, portal);
+}
+
+void Portals::close(std::string_view name) {
+    if (const auto found = portals_.find(name); found != portals_.end()) portals_.erase(found);
+}
+
+void Portals::close_cursors() {
+    std::erase_if(portals_, [](const auto& entry) { return entry.second->is_cursor; });
+}
+
+void Portals::close_after(std::uint64_t number) {
+    std::erase_if(portals_, [&](const auto& entry) {
+        return !entry.second->held && entry.second->number > number;
+    });
+}
+
+void Portals::close_unholdable() {
+    std::erase_if(portals_,
+                  [](const auto& entry) { return !entry.second->held && !entry.second->holdable; });
+}
+
+}  // namespace aerolith

@@ -1,0 +1,152 @@
+#include "session/backend/session_settings.h"
+
+#include <algorithm>
+
+namespace aerolith {
+
+IsolationLevel isolation_level_named(std::string_view name) {
+    if (name == "serializable") return IsolationLevel::kSerializable;
+    if (name == "repeatable read") return IsolationLevel::kRepeatableRead;
+    return IsolationLevel::kReadCommitted;
+}
+
+SessionSettings::SessionSettings(BackendProcess& process) : process_(process) {
+    on_change = [this](const SettingSpec& spec, std::string& value) {
+        return changed(spec, value);
+    };
+}
+
+Status SessionSettings::start(const DatabaseDescriptor& database, const RoleDescriptor& role) {
+    TRY(set_initial("session_authorization", process_.options.user));
+    set_internal("data_directory", process_.node.options.data_directory);
+    set_internal("port", std::to_string(process_.node.options.port));
+    set_internal("listen_addresses", process_.node.options.listen_address);
+    set_internal("max_connections", std::to_string(process_.node.options.max_connections));
+    process_.slot->set_deadlock_timeout(std::chrono::milliseconds(integer("deadlock_timeout")));
+    set_internal("config_file", process_.node.setting_files->main_file());
+    follow_files();
+    auto take = [&](const std::vector<std::string>& settings, SettingSource source) {
+        for (const std::string& setting : settings) {
+            const std::size_t equals = setting.find('=');
+            // One that a newer version refuses keeps nobody out.
+            (void)set_initial(setting.substr(0, equals), setting.substr(equals + 1), source);
+        }
+    };
+    take(database.settings, SettingSource::kDatabase);
+    for (const auto& [in, settings] : role.settings) {
+        if (in == kInvalidOid) take(settings, SettingSource::kRole);
+        if (in == database.oid) take(settings, SettingSource::kRoleInDatabase);
+    }
+    set_internal("is_superuser", role.superuser ? "on" : "off");
+    for (const auto& [name, value] : process_.options.settings) {
+        Status taken = set_initial(name, value);
+        if (!taken.ok()) return taken.take_error().severity(Severity::kFatal);
+    }
+    if (!process_.options.application_name.empty())
+        TRY(set_initial("application_name", process_.options.application_name));
+    return {};
+}
+
+void SessionSettings::follow_files() {
+    const std::uint64_t generation = process_.node.setting_files->generation();
+    if (std::exchange(files_generation_, generation) == generation) return;
+    take_from_files(process_.node.setting_files->values());
+}
+
+void SessionSettings::refresh_hot(const SettingSpec& spec, const std::string& value) {
+    if (spec.name == "default_transaction_isolation") {
+        hot_.default_uncommitted = value == "read uncommitted";
+        hot_.default_options.isolation = isolation_level_named(value);
+    }
+    if (spec.name == "default_transaction_read_only")
+        hot_.default_options.read_only = value == "on";
+    if (spec.name == "default_transaction_deferrable")
+        hot_.default_options.deferrable = value == "on";
+    if (spec.name == "statement_timeout") hot_.statement_timeout_ms = std::stoll(value);
+    if (spec.name == "idle_session_timeout") hot_.idle_timeout_ms = std::stoll(value);
+    if (spec.name == "idle_in_transaction_session_timeout")
+        hot_.idle_in_transaction_timeout_ms = std::stoll(value);
+    if (spec.name == "work_mem")
+        hot_.work_mem_bytes = static_cast<std::size_t>(std::stoll(value)) * 1024;
+    if (spec.name == "hash_mem_multiplier") hot_.hash_mem_multiplier = std::stod(value);
+    if (spec.name == "max_parallel_workers_per_gather") hot_.parallel = value != "0";
+    if (spec.name == "read_from") hot_.reads_from_follower = value == "follower";
+    if (spec.name == "session_replication_role") hot_.keeps_foreign_keys = value != "replica";
+    if (spec.name == "row_security") hot_.row_security = value == "on";
+    if (spec.name == "standard_conforming_strings") hot_.strings_have_escapes = value == "off";
+    if (spec.name == "client_encoding") hot_.client_encoding = find_encoding(value);
+    if (spec.name == "synchronous_commit") hot_.synchronous_commit = value != "off";
+}
+
+Status SessionSettings::changed(const SettingSpec& spec, std::string& value) {
+    TRY(apply_format_setting(spec, value, format_));
+    TRY(check_setting(spec, value));
+    if (spec.name == "DateStyle") value = date_style_text(format_);
+    if (spec.name == "TimeZone") value = format_.time_zone_name;
+    if (spec.name == "client_encoding") value = find_encoding(value)->name;
+    TRY(on_valid_change(spec, value));
+    if (spec.name == "lock_timeout")
+        process_.slot->set_lock_timeout(std::chrono::milliseconds(std::stoll(value)));
+    if (spec.name == "deadlock_timeout")
+        process_.slot->set_deadlock_timeout(std::chrono::milliseconds(std::stoll(value)));
+    refresh_hot(spec, value);
+    static constexpr std::string_view kReported[] = {"application_name",
+                                                     "client_encoding",
+                                                     "DateStyle",
+                                                     "IntervalStyle",
+                                                     "TimeZone",
+                                                     "is_superuser",
+                                                     "session_authorization",
+                                                     "standard_conforming_strings"};
+    if (process_.client && std::ranges::find(kReported, spec.name) != std::end(kReported))
+        process_.client->parameter_status(spec.name, value);
+    if (spec.name == "application_name") {
+        std::lock_guard lock(process_.activity->mutex);
+        process_.activity->options.application_name = value;
+    }
+    return {};
+}
+
+std::vector<std::pair<std::string, std::string>> SessionSettings::reported() const {
+    std::vector<std::pair<std::string, std::string>> reported;
+    for (std::string_view name :
+         {"application_name", "client_encoding", "DateStyle", "default_transaction_read_only",
+          "in_hot_standby", "integer_datetimes", "IntervalStyle", "is_superuser", "server_encoding",
+          "server_version", "session_authorization", "standard_conforming_strings", "TimeZone"}) {
+        reported.emplace_back(name, value(name));
+    }
+    return reported;
+}
+
+void SessionSettings::show_transaction(const TransactionOptions& options,
+                                       std::optional<bool> asked) {
+    const bool uncommitted = asked.value_or(shown_uncommitted_);
+    if (options.isolation != shown_options_.isolation || uncommitted != shown_uncommitted_) {
+        static constexpr std::string_view kNames[] = {"read committed", "repeatable read",
+                                                      "serializable"};
+        bool other_name = uncommitted && options.isolation == IsolationLevel::kReadCommitted;
+        set_internal("transaction_isolation",
+                     std::string(other_name ? "read uncommitted"
+                                            : kNames[static_cast<int>(options.isolation)]));
+        shown_uncommitted_ = uncommitted;
+    }
+    if (options.read_only != shown_options_.read_only)
+        set_internal("transaction_read_only", options.read_only ? "on" : "off");
+    if (options.deferrable != shown_options_.deferrable)
+        set_internal("transaction_deferrable", options.deferrable ? "on" : "off");
+    shown_options_ = options;
+}
+
+bool SessionSettings::client_hears(Severity severity) const {
+    static constexpr std::string_view kLevels[] = {
+        "debug5", "debug4", "debug3", "debug2", "debug1", "log", "notice", "warning", "error"};
+    const std::string& least = value("client_min_messages");
+    auto rank = static_cast<std::size_t>(std::ranges::find(kLevels, least) - std::begin(kLevels));
+    std::size_t own = severity == Severity::kWarning  ? 7
+                      : severity == Severity::kNotice ? 6
+                      : severity == Severity::kDebug  ? 4
+                                                      : 5;
+    return severity == Severity::kInfo || own >= rank;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,213 @@
+#include "session/backend/session_transaction.h"
+
+#include "common/assert.h"
+#include "common/scoped_value.h"
+#include "session/backend/backend.h"
+#include "session/backend/temporary_tables.h"
+#include "session/run/queries.h"
+
+namespace aerolith {
+
+Status SessionTransaction::ensure() {
+    constexpr std::int64_t kPostgresEpoch = 946684800LL * 1000000;
+    if (transaction_) return {};
+    BackendProcess& process = backend_.process();
+    SessionSettings& settings = backend_.settings();
+    settings.follow_files();
+    transaction_ = process.transactions().begin(*process.slot, settings.hot().default_options);
+    settings.show_transaction(settings.hot().default_options, settings.hot().default_uncommitted);
+    backend_.catalog_state().begin_transaction(*transaction_);
+    state_ = TransactionState::kImplicit;
+    ++count_;
+    process.meter.restart();
+    process.meter.arm();
+    has_queried = false;
+    settings.begin_transaction();
+    settings.format().now = transaction_->start_wall_micros() - kPostgresEpoch;
+    return backend_.catalog_state().load();
+}
+
+Status SessionTransaction::begin_block() {
+    TRY(ensure());
+    state_ = TransactionState::kBlock;
+    base_savepoint_ = transaction_->savepoint();
+    return {};
+}
+
+Status SessionTransaction::set_options(const TransactionOptions& options,
+                                       std::optional<bool> uncommitted) {
+    TRY(transaction_->set_options(options));
+    backend_.settings().show_transaction(options, uncommitted);
+    return {};
+}
+
+void SessionTransaction::finish(bool committed) noexcept {
+    BackendProcess& process = backend_.process();
+    NodeCounters::count(committed ? process.node.counters.commits
+                                  : process.node.counters.rollbacks);
+    backend_.settings().end_transaction(committed);
+    savepoints_.clear();
+    large_objects_.clear();
+    forgotten_sequences_.clear();
+    backend_.constraints().end_transaction();
+    backend_.notifications().end_transaction(committed);
+    backend_.catalog_state().end_transaction();
+    transaction_.reset();
+    state_ = TransactionState::kIdle;
+    process.meter.restart();
+    process.meter.disarm();
+}
+
+Status SessionTransaction::ready_to_commit() {
+    TRY(hold_cursors(backend_));
+    backend_.portals().close_unholdable();
+    TRY(end_temporary_tables(backend_));
+    return backend_.constraints().settle_deferred(true);
+}
+
+Status SessionTransaction::commit() {
+    if (!transaction_) return {};
+    Status ready = ready_to_commit();
+    if (ready.ok()) return commit_written();
+    rollback();
+    return ready;
+}
+
+Status SessionTransaction::commit_written() noexcept {
+    CommitOptions options;
+    options.synchronous = backend_.settings().hot().synchronous_commit;
+    options.notifications = backend_.notifications().begin_commit();
+    const std::vector<std::string> catalog_keys = transaction_->catalog_keys();
+    const bool changes_catalog =
+        backend_.catalog_state().has_own_changes() || !catalog_keys.empty();
+    if (changes_catalog) backend_.parts().catalogs.begin_change(&catalog_keys);
+    Status committed = transaction_->commit(options);
+    if (committed.ok() && transaction_->log_index() != 0)
+        last_log_index_ = transaction_->log_index();
+    if (changes_catalog) backend_.parts().catalogs.end_change();
+    std::vector<SequenceId> forgotten = forgotten_sequences_;
+    finish(committed.ok());
+    if (committed.ok()) {
+        for (const SequenceId& id : forgotten) backend_.storage().sequences().forget(id).ok();
+    }
+    return committed;
+}
+
+Status SessionTransaction::prepare(std::string_view id) noexcept {
+    PreparedTransaction prepared;
+    prepared.hold.id = id;
+    prepared.hold.database = backend_.database();
+    prepared.owner = backend_.current_role();
+    prepared.prepared_at = system_clock().wall_micros();
+    for (const SequenceId& sequence : forgotten_sequences_)
+        prepared.forgotten.push_back({sequence.oid, sequence.generation});
+    Status kept = transaction_->prepare(std::move(prepared));
+    finish(kept.ok());
+    return kept;
+}
+
+void SessionTransaction::rollback() noexcept {
+    if (!transaction_) {
+        state_ = TransactionState::kIdle;
+        return;
+    }
+    backend_.portals().close_after(0);
+    transaction_->rollback();
+    finish(false);
+}
+
+/// An implicit transaction is gone; a block waits for ROLLBACK, with what came after its last
+/// savepoint undone.
+void SessionTransaction::abort_statement() noexcept {
+    if (state_ == TransactionState::kImplicit || state_ == TransactionState::kIdle) {
+        rollback();
+        return;
+    }
+    if (state_ != TransactionState::kBlock) return;
+    backend_.portals().close_after(savepoints_.empty() ? 0 : savepoints_.back().last_portal);
+    // Kept for AND CHAIN, where PostgreSQL forgets them (findings/postgresql-chain-after-error.sh).
+    const TransactionOptions options = transaction_->options();
+    transaction_->rollback_to(savepoints_.empty() ? base_savepoint_ : savepoints_.back().id);
+    transaction_->set_options(options).value();
+    SessionCatalog& catalog = backend_.catalog_state();
+    catalog.own_changes_undone(catalog.has_own_changes());
+    state_ = TransactionState::kFailed;
+}
+
+Status SessionTransaction::next() {
+    ASSERT(!backend_.in_transaction_block());
+    if (transaction_)
+        std::ranges::copy(backend_.store().changes(), std::back_inserter(committed_steps));
+    TRY(commit());
+    return restart();
+}
+
+Status SessionTransaction::restart() {
+    ASSERT(!backend_.in_transaction_block());
+    rollback();
+    TRY(ensure());
+    TransactionOptions options = transaction_->options();
+    options.isolation = IsolationLevel::kReadCommitted;
+    TRY(transaction_->set_options(options));
+    TRY(transaction_->begin_statement());
+    has_queried = true;
+    return {};
+}
+
+Status SessionTransaction::roll_back_to(std::size_t position) {
+    if (state_ == TransactionState::kFailed) state_ = TransactionState::kBlock;
+    const NamedSavepoint& savepoint = savepoints_[position];
+    backend_.portals().close_after(savepoint.last_portal);
+    large_objects_.roll_back(position, *transaction_);
+    transaction_->rollback_to(savepoint.id);
+    SessionCatalog& catalog = backend_.catalog_state();
+    catalog.own_changes_undone(catalog.has_own_changes());
+    backend_.settings().rollback_to(savepoint.settings_depth);
+    backend_.settings().show_transaction(transaction_->options());
+    backend_.notifications().pending().drop_after(savepoint.notifications);
+    backend_.constraints().deferred().roll_back_to(savepoint.deferred);
+    forgotten_sequences_.resize(savepoint.forgotten_sequences);
+    savepoints_.resize(position + 1);
+    return catalog.has_own_changes() ? catalog.load() : Status();
+}
+
+void SessionTransaction::release(std::size_t position) {
+    transaction_->release(savepoints_[position].id);
+    backend_.settings().show_transaction(transaction_->options());
+    large_objects_.release(position);
+    savepoints_.resize(position);
+}
+
+std::size_t SessionTransaction::add_savepoint(std::string_view name) {
+    savepoints_.push_back(
+        {std::string(name), transaction_->savepoint(), backend_.settings().savepoint_depth(),
+         backend_.notifications().pending().position(), forgotten_sequences_.size(),
+         backend_.portals().last_number(), backend_.constraints().deferred().mark()});
+    return savepoints_.size() - 1;
+}
+
+Result<std::size_t> SessionTransaction::find_savepoint(std::string_view name) const {
+    for (std::size_t i = savepoints_.size(); i-- > 0;)
+        if (savepoints_[i].name == name) return i;
+    return error(SqlState::kInvalidSavepointSpecification, "savepoint \"{}\" does not exist", name);
+}
+
+Status SessionTransaction::try_out(const std::function<Status()>& work) {
+    SessionCatalog& catalog = backend_.catalog_state();
+    const SavepointId before = transaction_->savepoint();
+    const std::size_t forgotten_sequences = forgotten_sequences_.size();
+    const bool had_changes = catalog.has_own_changes();
+    Status done;
+    {
+        const ScopedValue<Client*> nobody(backend_.process().client, nullptr);
+        done = work();
+    }
+    transaction_->rollback_to(before);
+    transaction_->release(before);
+    forgotten_sequences_.resize(forgotten_sequences);
+    catalog.own_changes_undone(had_changes);
+    TRY(std::move(done));
+    return catalog.load();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,89 @@
+#include "session/backend/temporary_tables.h"
+
+#include "executor/statements/drop_plan.h"
+#include "functions/text/text_functions.h"
+#include "session/backend/backend.h"
+
+namespace aerolith {
+
+Result<Oid> open_temporary_schema(Backend& backend) {
+    std::string name = backend.temporary_schema_name();
+    const SchemaDescriptor* known = backend.catalog().find_schema(name);
+    if (known && backend.catalog_state().has_temporary_schema()) return known->oid;
+    backend.catalog_state().take_temporary_schema();
+    if (known) {
+        // Of a session that ended before it could clean up.
+        Oid oid = known->oid;
+        TRY(drop_temporary_objects(backend));
+        return oid;
+    }
+    SchemaDescriptor schema;
+    schema.oid = TRY(backend.new_oid());
+    schema.name = name;
+    schema.owner = kBootstrapRole;
+    // Whatever role the session takes on; the tables have owners of their own.
+    schema.acl = Acl{{kInvalidOid, kBootstrapRole, privilege::kUsage | privilege::kCreate, 0}};
+    TRY(backend.store().claim_name(ObjectClass::kSchema, kInvalidOid, schema.name, schema.oid));
+    TRY(backend.store().put(schema));
+    TRY(backend.catalog_changed());
+    return schema.oid;
+}
+
+Status drop_temporary_objects(Backend& backend) {
+    const SchemaDescriptor* schema = backend.catalog().find_schema(backend.temporary_schema_name());
+    if (!schema) return {};
+    DropPlan plan(backend);
+    plan.add_schema(*schema);
+    return plan.execute();
+}
+
+Status end_temporary_tables(Backend& backend) {
+    if (!backend.catalog_state().has_temporary_schema() || !backend.transaction().has_writes())
+        return {};
+    const SchemaDescriptor* schema = backend.catalog().find_schema(backend.temporary_schema_name());
+    if (!schema) return {};
+    std::vector<RelationPtr> dropped, emptied;
+    for (const auto& [oid, relation] : backend.catalog().relations()) {
+        if (relation->schema != schema->oid || relation->on_commit == 'p') continue;
+        (relation->on_commit == 'c' ? dropped : emptied).push_back(relation);
+    }
+    for (const RelationPtr& table : emptied)
+        TRY(backend.constraints().run_internal(
+            fmt::format("DELETE FROM ONLY {}.{}", quoted_name(backend.temporary_schema_name()),
+                        quoted_name(table->name)),
+            {}, nullptr));
+    if (dropped.empty()) return {};
+    DropPlan plan(backend);
+    for (const RelationPtr& table : dropped) plan.add_relation(table);
+    return plan.execute();
+}
+
+/// What it has used is locked; what it has made may not be.
+Result<bool> uses_temporary_objects(Backend& backend) {
+    if (!backend.catalog_state().has_temporary_schema()) return false;
+    std::uint64_t generation = 0;
+    const CatalogPtr before = TRY(backend.catalog_state().committed(generation));
+    const std::vector<LockName> locks = backend.transaction().held_locks();
+    auto is_used = [&](Oid relation) {
+        return std::ranges::find(locks, LockTag{LockClass::kRelation, 0, relation},
+                                 &LockName::tag) != locks.end();
+    };
+    for (const CatalogPtr& catalog : {before, backend.catalog_state().current()}) {
+        const SchemaDescriptor* schema = catalog->find_schema(backend.temporary_schema_name());
+        for (const auto& [oid, relation] : catalog->relations()) {
+            if (schema && relation->schema == schema->oid &&
+                (is_used(oid) || !before->relation(oid)))
+                return true;
+        }
+        // Of functions and types: what was made or dropped.
+        const Catalog& other = catalog == before ? backend.catalog() : *before;
+        bool differs = false;
+        catalog->for_each_object([&](const ObjectHead& object) {
+            differs |= schema && object.schema == schema->oid && !other.catalog_of(object.oid);
+        });
+        if (differs) return true;
+    }
+    return false;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,114 @@
+#include "session/run/embedded_statements.h"
+
+#include "common/scoped_value.h"
+#include "parser/ast/copy.h"
+#include "session/backend/backend.h"
+#include "session/run/prepare.h"
+#include "session/run/queries.h"
+#include "session/run/statement_run.h"
+#include "session/run/utility.h"
+
+namespace aerolith {
+
+namespace {
+
+class CountingTarget final : public PushTarget {
+  public:
+    explicit CountingTarget(PushTarget& target) : target_(target) {}
+    Result<bool> push(Chunk& chunk) override {
+        rows += chunk.size;
+        return target_.push(chunk);
+    }
+    std::uint64_t wanted() const override { return target_.wanted(); }
+    std::uint64_t rows = 0;
+
+  private:
+    PushTarget& target_;
+};
+
+}  // namespace
+
+Result<PreparedPtr> make_embedded(const RawStatement& raw, std::string_view sql,
+                                  Variables& variables, Type wanted, Backend& backend) {
+    auto prepared = std::make_shared<Prepared>();
+    prepared->raw = raw;
+    prepared->text = sql;
+    prepared->kind = raw.kind;
+    prepared->is_query = is_query_kind(raw.kind);
+    prepared->parameters = variables.parameter_types();
+    prepared->variables = &variables;
+    prepared->wanted = wanted;
+    TRY(backend.catalog_state().load());
+    if (prepared->is_query) TRY(plan_prepared(*prepared, backend));
+    return prepared;
+}
+
+Result<std::uint64_t> run_embedded(Prepared& prepared, const std::vector<Value>& variables,
+                                   bool reads_as_caller, PushTarget& target,
+                                   const std::map<std::uint32_t, WithRows*>* rows,
+                                   Backend& backend) {
+    // What a utility statement may name is not seen by what it calls.
+    const ScopedValue names(backend.frame().embedding, Embedding{});
+    StatementRun run = TRY(StatementRun::begin(prepared, backend));
+    if (reads_as_caller && !prepared.plan->read_only) {
+        const std::string tag = query_tag(prepared.kind, 0);
+        return error(SqlState::kFeatureNotSupported, "{} is not allowed in a non-volatile function",
+                     tag.substr(0, tag.find(' ')));
+    }
+    const std::optional<Snapshot>& callers = backend.frame().snapshot;
+    ExecContext* context = reads_as_caller && callers ? &run.open_at(*callers) : TRY(run.open({}));
+    context->variables = &variables;
+    if (rows) context->ctes = *rows;
+    CountingTarget counted(target);
+    TRY(run.run(counted));
+    return prepared.kind == ast::StatementKind::kSelect ? counted.rows : context->rows_affected;
+}
+
+Result<std::string> run_embedded_utility(Prepared& prepared, Embedding from, Client& client,
+                                         Backend& backend) {
+    const ast::Statement& statement = *prepared.raw->statement;
+    const bool reads_variables = statement.kind == ast::StatementKind::kCall ||
+                                 statement.kind == ast::StatementKind::kExplain ||
+                                 statement.kind == ast::StatementKind::kCreateTableAs ||
+                                 statement.kind == ast::StatementKind::kSelect;
+    if (statement.kind == ast::StatementKind::kTransaction)
+        return Error(SqlState::kFeatureNotSupported, "unsupported transaction command in PL/pgSQL");
+    if (const auto* copy = statement.try_as<ast::CopyStatement>(); copy && copy->is_stdio)
+        return Error(SqlState::kFeatureNotSupported, "cannot COPY to/from client in PL/pgSQL");
+    // A procedure may end the transaction where the one that calls it may.
+    const bool runs_on =
+        statement.kind == ast::StatementKind::kCall || statement.kind == ast::StatementKind::kDo;
+    const StatementFrame& outer = backend.frame();
+    const ScopedValue inner(
+        backend.frame(),
+        StatementFrame{.is_in_string = !runs_on || outer.is_in_string,
+                       .is_whole_transaction = runs_on && outer.is_whole_transaction,
+                       .embedding = reads_variables ? from : Embedding{}});
+    return run_utility(statement, prepared.text, client, backend);
+}
+
+Status end_transaction_of_procedure(bool commit, bool chain, Backend& backend) {
+    if (backend.in_transaction_block())
+        return Error(SqlState::kInvalidTransactionTermination, "invalid transaction termination");
+    if (backend.transaction_state().savepoint_depth() > 0)
+        return error(SqlState::kInvalidTransactionTermination,
+                     "cannot {} while a subtransaction is active", commit ? "commit" : "roll back");
+    for (const auto& [name, portal] : backend.portals().all()) {
+        if (!portal->is_read_by_loop) continue;
+        if (portal->statement->kind != ast::StatementKind::kSelect)
+            return Error(SqlState::kInvalidTransactionTermination,
+                         "cannot perform transaction commands inside a cursor loop that is not "
+                         "read-only");
+        portal->holdable = true;
+    }
+    TRY(hold_cursors(backend));
+    const TransactionOptions options = backend.transaction().options();
+    if (commit)
+        TRY(backend.transaction_state().commit());
+    else
+        backend.transaction_state().rollback();
+    TRY(backend.transaction_state().ensure());
+    return chain ? backend.transaction_state().set_options(options) : Status();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,158 @@
+#include "session/run/prepare.h"
+
+#include "executor/catalog/past_catalog.h"
+#include "executor/rows/table_format.h"
+#include "parser/ast/cursor.h"
+#include "parser/ast/explain.h"
+#include "session/statements/session_statements.h"
+
+namespace aerolith {
+
+namespace {
+
+/// The query of a statement that runs one with the parameters it is given itself.
+const ast::Statement* query_inside(const ast::Statement& statement) {
+    const ast::Statement* inner = nullptr;
+    if (const auto* declare = statement.try_as<ast::DeclareCursorStatement>())
+        inner = declare->query;
+    else if (const auto* explain = statement.try_as<ast::ExplainStatement>())
+        inner = explain->statement;
+    return inner && is_query_kind(inner->kind) ? inner : nullptr;
+}
+
+/// Converts the only column, or fails as an assignment would.
+Status convert_result(BoundStatement& bound, Type wanted, BindEnvironment& environment) {
+    if (bound.fields.size() != 1) {
+        return error(SqlState::kSyntaxError, "query returned {} column{}", bound.fields.size(),
+                     bound.fields.size() == 1 ? "" : "s");
+    }
+    ResultField& field = bound.fields.front();
+    if (field.type == wanted || wanted.oid == type_oid::kRecord) return {};
+    ParameterTypes parameters({}, false);
+    const Coercer coercer(environment.eval, parameters,
+                          {environment.catalog, environment.search_path, keep_in(bound.routines)});
+    // What SQL has no assignment for, PL/pgSQL converts through its text when it has the value.
+    if (!coercer.can_coerce(field.type.oid, wanted.oid, CastContext::kAssignment)) return {};
+    if (bound.plan->kind == LogicalKind::kProject) {
+        ProjectItem& item = static_cast<LogicalProject&>(*bound.plan).items.front();
+        item.expr = TRY(coercer.coerce(std::move(item.expr), wanted, CastContext::kAssignment));
+        item.column.type = item.expr->type;
+        field.type = item.expr->type;
+        return {};
+    }
+    auto project = std::make_unique<LogicalProject>();
+    ExprPtr converted =
+        TRY(coercer.coerce(make_column(field.id, field.type), wanted, CastContext::kAssignment));
+    const OutputColumn column{bound.next_column++, field.name, converted->type};
+    project->items.push_back({column, std::move(converted)});
+    project->children.push_back(std::move(bound.plan));
+    bound.plan = std::move(project);
+    field.id = column.id;
+    field.type = column.type;
+    return {};
+}
+
+bool same_types(const std::vector<ResultField>& a, const std::vector<ResultField>& b) {
+    return std::ranges::equal(
+        a, b, {}, [](const ResultField& field) { return field.type.oid; },
+        [](const ResultField& field) { return field.type.oid; });
+}
+
+Result<PreparedPtr> try_prepare(const RawStatement& raw, std::string_view sql,
+                                std::vector<Oid> parameter_types, bool more_parameters,
+                                Backend& backend) {
+    auto prepared = std::make_shared<Prepared>();
+    prepared->raw = raw;
+    prepared->text = sql;
+    prepared->kind = raw.kind;
+    prepared->is_query = is_query_kind(raw.kind);
+    prepared->parameters = std::move(parameter_types);
+    prepared->more_parameters = more_parameters;
+    if (prepared->is_query && !(raw.kind == ast::StatementKind::kSelect &&
+                                raw.statement->as<ast::SelectStatement>().into)) {
+        TRY(plan_prepared(*prepared, backend));
+    } else {
+        prepared->is_query = false;
+        if (const ast::Statement* inner = query_inside(*raw.statement)) {
+            BindEnvironment environment = backend.bind_environment();
+            BoundStatement bound =
+                TRY(bind_statement(*inner, environment, prepared->parameters, more_parameters));
+            prepared->parameters = bound.parameters;
+        } else if (raw.kind == ast::StatementKind::kCall && more_parameters) {
+            TRY(prepare_call(*prepared, backend));
+        }
+    }
+    return prepared;
+}
+
+}  // namespace
+
+/// What is not there may have come into being at another node a moment ago.
+Result<PreparedPtr> make_prepared(const RawStatement& raw, std::string_view sql,
+                                  std::vector<Oid> parameter_types, bool more_parameters,
+                                  Backend& backend) {
+    Result<PreparedPtr> prepared = try_prepare(raw, sql, parameter_types, more_parameters, backend);
+    if (prepared.ok() || !backend.catalog_state().was_behind()) return prepared;
+    return try_prepare(raw, sql, std::move(parameter_types), more_parameters, backend);
+}
+
+Status plan_prepared(Prepared& prepared, Backend& backend) {
+    const SessionEval::Away away = backend.away();
+    BindEnvironment environment = backend.bind_environment();
+    environment.variables = prepared.variables;
+    environment.ignores_policies = prepared.internal;
+    environment.is_for_cursor = prepared.is_for_cursor;
+    BoundStatement bound = TRY(bind_statement(*prepared.raw->statement, environment,
+                                              prepared.parameters, prepared.more_parameters));
+    if (prepared.wanted.oid != kInvalidOid)
+        TRY(convert_result(bound, prepared.wanted, environment));
+    if (prepared.fixed_result && prepared.plan && !same_types(prepared.fields, bound.fields))
+        return Error(SqlState::kFeatureNotSupported, "cached plan must not change result type");
+    prepared.parameters = bound.parameters;
+    prepared.fields = bound.fields;
+    prepared.positioned = bound.positioned;
+    prepared.returns_rows = bound.returns_rows;
+    prepared.tables = bound.tables;
+    prepared.accesses = bound.accesses;
+    prepared.routines = std::move(bound.routines);
+    prepared.as_of = std::shared_ptr<const Expr>(std::move(bound.as_of));
+    prepared.plan = plan_statement(bound, backend.eval());
+    prepared.catalog_number = backend.catalog().number();
+    prepared.catalog_version =
+        backend.catalog_state().has_own_changes() ? 0 : backend.catalog().version();
+    prepared.search_path = backend.search_path();
+    prepared.role = backend.current_role();
+    prepared.row_security = backend.settings().hot().row_security;
+    return {};
+}
+
+Status plan_for_past(Prepared& prepared, Timestamp moment, Backend& backend) {
+    if (moment.value >= backend.catalog().read_at()) return {};
+    auto has_written = [&](const RelationDescriptor& table) {
+        return backend.transaction().has_written_in(
+            KeySpan::of_prefix(index_prefix(table.storage)));
+    };
+    SessionCatalog& catalog = backend.catalog_state();
+    CatalogPtr past = for_past(catalog.current(), *TRY(catalog.at(moment)), has_written);
+    if (past == catalog.current()) return {};
+    const std::vector<ResultField> told = prepared.fields;
+    const ScopedValue may_change(prepared.fixed_result, false);
+    const ScopedValue<CatalogPtr> newest = catalog.replaced_by(std::move(past));
+    TRY(plan_prepared(prepared, backend));
+    if (same_types(told, prepared.fields)) return {};
+    return Error(prepared.as_of ? SqlState::kFeatureNotSupported : SqlState::kSerializationFailure,
+                 "a column cannot be shown as it was: its type was another one then");
+}
+
+bool is_plan_stale(const Prepared& prepared, Backend& backend) {
+    const Catalog& catalog = backend.catalog();
+    const bool same_catalog =
+        backend.catalog_state().has_own_changes() || prepared.catalog_version == 0
+            ? prepared.catalog_number == catalog.number()
+            : prepared.catalog_version == catalog.version();
+    return !same_catalog || prepared.search_path != backend.search_path() ||
+           prepared.role != backend.current_role() ||
+           prepared.row_security != backend.settings().hot().row_security;
+}
+
+}  // namespace aerolith

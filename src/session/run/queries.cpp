@@ -1,0 +1,109 @@
+#include "session/run/queries.h"
+
+#include "session/backend/backend.h"
+#include "session/run/statement_run.h"
+#include "txn/recent_commits.h"
+
+namespace aerolith {
+
+namespace {
+
+/// Sends rows to the client as they come.
+class ClientTarget final : public RowSink {
+  public:
+    ClientTarget(Client& client, std::span<const ValueFormat> formats, SessionEval& eval)
+        : client_(client), formats_(formats), eval_(eval) {}
+    Result<bool> push(Chunk& chunk) override {
+        rows += chunk.size;
+        eval_.return_home();
+        TRY(client_.send_rows(chunk, formats_));
+        return true;
+    }
+    std::uint64_t rows = 0;
+
+  private:
+    Client& client_;
+    std::span<const ValueFormat> formats_;
+    SessionEval& eval_;
+};
+
+}  // namespace
+
+Status run_query(Portal& portal, bool describes, Client& client, Backend& backend) {
+    Prepared& prepared = *portal.statement;
+    StatementRun run = TRY(StatementRun::begin(prepared, backend));
+    if (describes && prepared.returns_rows) TRY(client.describe_rows(prepared.fields, {}));
+    const ExecContext* context = TRY(run.open(portal.parameters));
+    run.allow_workers();
+    ClientTarget target(client, portal.formats, backend.eval());
+    Status ran;
+    {
+        const SessionEval::Away away = backend.away();
+        ran = run.run(target);
+    }
+    if (!ran.ok()) {
+        // Who has looked for a key and not found it is to try again, rather than hear that it is taken.
+        const bool is_stale = ran.error().state() == SqlState::kUniqueViolation &&
+                              TRY(backend.transaction().foresee_commit());
+        return is_stale ? no_serial_order() : std::move(ran);
+    }
+    TRY(backend.transaction().foresee_commit());
+    // The client must not hear of success before the checks that wait for the end of a statement on
+    // its own.
+    if (!backend.in_transaction_block()) TRY(backend.constraints().settle_deferred(true));
+    portal.done = true;
+    std::uint64_t rows =
+        prepared.kind == ast::StatementKind::kSelect ? target.rows : context->rows_affected;
+    return client.complete(query_tag(prepared.kind, rows));
+}
+
+Status open_cursor(Portal& portal, Backend& backend) {
+    Prepared& prepared = *portal.statement;
+    if (portal.is_positioned && !std::exchange(prepared.is_for_cursor, true))
+        prepared.catalog_number = prepared.catalog_version = 0;  // to be planned anew
+    const auto run = std::make_shared<StatementRun>(TRY(StatementRun::begin(prepared, backend)));
+    const Snapshot snapshot = TRY(run->open(portal.parameters))->snapshot;
+    backend.transaction().pin(snapshot);
+    portal.run = std::make_unique<CursorRun>(
+        backend.process().executor, backend.process().use, portal.name, backend.frame(), snapshot,
+        [run](PushTarget& target) { return run->run(target); });
+    return {};
+}
+
+Result<Chunk> fetch_rows(CursorRun& run, std::uint64_t max_rows, Backend& backend) {
+    const SessionEval::Away away = backend.away();
+    return run.fetch(max_rows);
+}
+
+Result<bool> run_portal(Portal& portal, std::uint64_t max_rows, Client& client, Backend& backend) {
+    Prepared& prepared = *portal.statement;
+    if (!portal.run) TRY(open_cursor(portal, backend));
+    std::uint64_t sent = 0;
+    while (max_rows == 0 || sent < max_rows) {
+        Chunk rows =
+            TRY(fetch_rows(*portal.run, max_rows == 0 ? kVectorSize : max_rows - sent, backend));
+        portal.pass(rows);
+        if (rows.size == 0) {
+            portal.done = true;
+            TRY(client.complete(query_tag(prepared.kind, sent)));
+            return false;
+        }
+        sent += rows.size;
+        TRY(client.send_rows(rows, portal.formats));
+    }
+    portal.rows_sent += sent;
+    return true;
+}
+
+Status hold_cursors(Backend& backend) {
+    for (auto& [name, portal] : backend.portals().all()) {
+        if (!portal->holdable || portal->held) continue;
+        if (!portal->rows) portal->rows = backend.new_cursor_rows();
+        if (portal->run) TRY(portal->rows->read_all(*portal->run));
+        portal->run.reset();
+        portal->held = true;
+    }
+    return {};
+}
+
+}  // namespace aerolith

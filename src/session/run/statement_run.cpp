@@ -1,0 +1,178 @@
+#include "session/run/statement_run.h"
+
+#include "common/scoped_value.h"
+#include "executor/expression/evaluator.h"
+#include "executor/statements/check_access.h"
+#include "executor/statements/inner_query.h"
+#include "runtime/fiber.h"
+#include "session/backend/backend.h"
+#include "session/run/prepare.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+
+namespace {
+
+constexpr std::int64_t kPostgresEpochOffset = 946684800LL * 1000000;
+
+std::string_view command_name(ast::StatementKind kind) {
+    switch (kind) {
+        case ast::StatementKind::kInsert:
+            return "INSERT";
+        case ast::StatementKind::kUpdate:
+            return "UPDATE";
+        case ast::StatementKind::kDelete:
+            return "DELETE";
+        case ast::StatementKind::kMerge:
+            return "MERGE";
+        default:
+            return "SELECT FOR UPDATE";
+    }
+}
+
+/// '2026-01-01 12:00', '-10s', or a decimal timestamp of the store: the moment AS OF SYSTEM TIME
+/// names.
+Result<Timestamp> parse_system_time(std::string_view text, const FormatSettings& format) {
+    bool digits = !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
+    if (digits) return Timestamp{std::stoull(std::string(text))};
+    std::string bytes;
+    if (text.starts_with('-')) {
+        Datum datum = TRY(type_info(type_oid::kInterval).parse(text, -1, format, bytes));
+        Interval interval = datum.as<Interval>();
+        std::int64_t micros =
+            interval.microseconds +
+            (static_cast<std::int64_t>(interval.days) + 30LL * interval.months) * 86400000000LL;
+        if (micros > 0)
+            return Error(SqlState::kInvalidParameterValue,
+                         "AS OF SYSTEM TIME must not be in the future");
+        return Timestamp::end_of_millisecond(system_clock().wall_micros() + micros);
+    }
+    Datum datum = TRY(type_info(type_oid::kTimestamptz).parse(text, -1, format, bytes));
+    return Timestamp::end_of_millisecond(datum.as<std::int64_t>() + kPostgresEpochOffset);
+}
+
+Result<Timestamp> system_time(const Expr& as_of, Backend& backend) {
+    const Value value =
+        TRY(evaluate_scalar(as_of, *backend.make_exec_context(backend.transaction().snapshot())));
+    if (value.is_null())
+        return Error(SqlState::kInvalidParameterValue, "AS OF SYSTEM TIME must not be NULL");
+    std::string text;
+    type_info(value.type().oid).print(value.datum(), backend.format(), text);
+    return parse_system_time(text, backend.format());
+}
+
+}  // namespace
+
+Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend) {
+    StatementRun run(nullptr, backend);
+    run.prepared_ = &prepared;
+    TRY(run.plan_and_hold_tables());
+    if (!prepared.internal) TRY(check_access(prepared.accesses, backend));
+    if (prepared.plan->constant_error) return prepared.plan->constant_error->clone();
+    if (backend.transaction().read_only() && !prepared.plan->read_only) {
+        return error(SqlState::kReadOnlySqlTransaction,
+                     "cannot execute {} in a read-only transaction", command_name(prepared.kind));
+    }
+    return run;
+}
+
+Status StatementRun::plan_and_hold_tables() {
+    SessionCatalog& catalog = backend_->catalog_state();
+    for (;;) {
+        TRY(catalog.load());
+        Status planned =
+            is_plan_stale(*prepared_, *backend_) ? plan_prepared(*prepared_, *backend_) : Status();
+        if (planned.ok()) {
+            TRY(hold_tables());
+            if (catalog.is_newest()) return {};
+        } else if (!catalog.was_behind()) {
+            return planned;
+        }
+        // Somebody's change is being committed: let it end before looking again. Whoever commits
+        // may need this very thread.
+        if (Fiber* fiber = Fiber::current()) fiber->yield();
+        TRY(backend_->cancel_token().check());
+    }
+}
+
+Status StatementRun::hold_tables() {
+    follower_snapshot_.reset();
+    newest_.reset();
+    if (reads_from_follower()) {
+        follower_snapshot_ = TRY(take_snapshot());
+        return {};
+    }
+    std::vector<Transaction::RelationToLock> relations;
+    relations.reserve(prepared_->tables.size());
+    for (const TableUse& use : prepared_->tables)
+        relations.push_back({use.table->oid, lock_mode(use.access)});
+    newest_ = TRY(backend_->transaction().lock_relations(relations));
+    return {};
+}
+
+/// What a transaction has written, and what a serializable one reads, is the leader's matter.
+bool StatementRun::reads_from_follower() const {
+    const Transaction& transaction = backend_->transaction();
+    return backend_->settings().hot().reads_from_follower && backend_->storage().cluster() &&
+           prepared_->plan->read_only && !transaction.has_writes() &&
+           !backend_->catalog_state().has_own_changes() &&
+           transaction.isolation() != IsolationLevel::kSerializable;
+}
+
+Result<Snapshot> StatementRun::take_snapshot() {
+    Transaction& transaction = backend_->transaction();
+    backend_->transaction_state().has_queried = true;
+    if (prepared_->as_of && !prepared_->plan->read_only)
+        return Error(SqlState::kFeatureNotSupported,
+                     "AS OF SYSTEM TIME can only be used in a statement that reads");
+    Result<Snapshot> now = reads_from_follower() ? transaction.begin_recent_statement()
+                                                 : transaction.begin_statement(newest_);
+    if (!now.ok() || !prepared_->as_of) return now;
+    return transaction.snapshot_as_of(TRY(system_time(*prepared_->as_of, *backend_)));
+}
+
+Result<ExecContext*> StatementRun::open(std::vector<Value> parameters) {
+    SessionCatalog& catalog = backend_->catalog_state();
+    const Snapshot snapshot = follower_snapshot_ ? *follower_snapshot_ : TRY(take_snapshot());
+    // System tables show what the snapshot has waited for.
+    if (!follower_snapshot_ && !catalog.has_own_changes()) TRY(catalog.load());
+    if (prepared_->as_of ||
+        (backend_->transaction().fixed_snapshot() && prepared_->plan->read_only))
+        TRY(plan_for_past(*prepared_, snapshot.timestamp, *backend_));
+    TRY(check_readable(prepared_->tables));
+    open_at(snapshot).parameters = std::move(parameters);
+    return context_.get();
+}
+
+ExecContext& StatementRun::open_at(const Snapshot& snapshot) {
+    // What runs within may plan the same statement anew.
+    if (prepared_) plan_ = prepared_->plan;
+    context_ = backend_->make_exec_context(snapshot);
+    context_->correlations.resize(plan_->correlation_count);
+    context_->in_turn = plan_->in_turn;
+    backend_->tables_in_use().add(*context_, plan_);
+    return *context_;
+}
+
+void StatementRun::allow_workers() {
+    // A function may write while it is called, and nobody may read then but who calls it.
+    if (prepared_->routines.empty() &&
+        (backend_->settings().hot().parallel || backend_->storage().cluster()))
+        context_->workers = backend_->parts().workers.get();
+}
+
+Status StatementRun::run(PushTarget& target) {
+    const ScopedValue<std::optional<Snapshot>> innermost(backend_->frame().snapshot,
+                                                         context_->snapshot);
+    TRY(make_operator_tree(*plan_->root, *context_)->run(target));
+    return settle_foreign_keys(*context_);
+}
+
+Result<std::vector<ForeignKeyEvent>> StatementRun::run_operators(PushTarget& target) {
+    const ScopedValue<std::optional<Snapshot>> innermost(backend_->frame().snapshot,
+                                                         context_->snapshot);
+    TRY(make_operator_tree(*plan_->root, *context_)->run(target));
+    return std::move(context_->foreign_key_events);
+}
+
+}  // namespace aerolith

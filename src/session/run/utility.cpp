@@ -1,0 +1,78 @@
+#include "session/run/utility.h"
+
+#include "parser/ast/unsupported.h"
+#include "runtime/fiber.h"
+#include "session/event_triggers/event_triggers.h"
+#include "session/statements/session_statements.h"
+#include "session/statements/transaction_statements.h"
+
+namespace aerolith {
+
+namespace {
+
+/// "CreateTable" as "CREATE TABLE".
+std::string command_words(ast::StatementKind kind) {
+    std::string words;
+    for (char c : ast::statement_kind_name(kind)) {
+        if (c >= 'A' && c <= 'Z' && !words.empty()) words += ' ';
+        words += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+    }
+    return words;
+}
+
+/// What it has changed by a catalog that others have changed meanwhile is undone, and done again:
+/// to the client it has waited for them.
+Result<std::string> define(const ast::Statement& statement, UtilityHandler handler,
+                           Backend& backend) {
+    const SessionEval::Away away = backend.away();
+    SessionTransaction& transactions = backend.transaction_state();
+    const std::uint64_t first = transactions.count();
+    for (;;) {
+        const TablesInUse::Reshaping reshaping(backend.tables_in_use());
+        TRY(backend.transaction().begin_statement());
+        const bool had_changes = backend.catalog_state().has_own_changes();
+        const SavepointId before = backend.transaction().mark_statement();
+        Result<std::string> tag = handler(statement, backend);
+        if (!transactions.is_open() || transactions.count() != first) return tag;
+        const std::optional<Timestamp> conflict = backend.store().take_conflict();
+        if (tag.ok()) backend.transaction().keep_statement(before);
+        if (tag.ok() || !conflict) return tag;
+        backend.transaction().undo_statement(before);
+        backend.catalog_state().own_changes_undone(had_changes);
+        while (backend.storage().transactions().visible() < *conflict) {
+            if (Fiber* fiber = Fiber::current()) fiber->yield();
+            TRY(backend.cancel_token().check());
+        }
+        TRY(backend.catalog_state().load());
+    }
+}
+
+}  // namespace
+
+Result<std::string> run_utility(const ast::Statement& statement, std::string_view text,
+                                Client& client, Backend& backend) {
+    if (statement.kind == ast::StatementKind::kTransaction)
+        return execute_transaction(statement, backend);
+    if (statement.kind == ast::StatementKind::kUnsupported)
+        return not_supported(statement.as<ast::UnsupportedStatement>().name);
+    if (needs_newest_catalog(statement))
+        TRY(backend.storage().transactions().catch_up(backend.cancel_token()));
+    TRY(backend.catalog_state().load());
+    backend.eval().set_statement_time(backend.eval().clock_time());
+    if (SessionStatementHandler handler = find_session_statement(statement.kind)) {
+        const SessionEval::Away away = backend.away();
+        return handler(statement, text, backend, client);
+    }
+    UtilityHandler handler = find_utility(statement.kind);
+    if (!handler) return not_supported(command_words(statement.kind));
+    if (backend.transaction().read_only()) {
+        return error(SqlState::kReadOnlySqlTransaction,
+                     "cannot execute {} in a read-only transaction", command_words(statement.kind));
+    }
+    backend.transaction_state().has_queried = true;
+    backend.transaction_state().committed_steps.clear();
+    return with_event_triggers(statement, backend,
+                               [&] { return define(statement, handler, backend); });
+}
+
+}  // namespace aerolith

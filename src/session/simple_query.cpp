@@ -1,0 +1,72 @@
+#include "common/scoped_value.h"
+#include "session/delayed_answer.h"
+#include "session/run/prepare.h"
+#include "session/run/queries.h"
+#include "session/run/utility.h"
+#include "session/session_impl.h"
+
+namespace aerolith {
+
+Status SessionImpl::simple_query(std::string_view sql, Client& client) {
+    const ScopedValue hears(process_.client, &client);
+    if (!transaction_.is_open()) settings_.follow_files();
+    const CancelTimer timer = begin_message("active", sql);
+    Status ran = run_string(sql, client);
+    if (!ran.ok()) transaction_.abort_statement();
+    show_idle();
+    return ran;
+}
+
+Status SessionImpl::run_string(std::string_view sql, Client& client) {
+    const std::vector<RawStatement> statements = TRY(parse_text(sql));
+    if (statements.empty()) return client.empty_query();
+    const bool is_idle = transaction_.state() == TransactionState::kIdle;
+    const ScopedValue frame(
+        backend_.frame(),
+        StatementFrame{.is_in_string = statements.size() > 1,
+                       .is_whole_transaction = is_idle && statements.size() == 1});
+    for (std::size_t i = 0; i + 1 < statements.size(); ++i)
+        TRY(run_statement(statements[i], sql, client));
+    const RawStatement& last = statements.back();
+    const bool is_alone =
+        transaction_.state() == TransactionState::kIdle && is_query_kind(last.kind);
+    DelayedAnswer answer(client);
+    const ScopedValue<Client*> hears(process_.client, &answer);
+    Status ran = run_last(last, sql, answer);
+    for (int runs = 1; !ran.ok() && is_alone && can_run_anew(ran.error(), answer, runs); ++runs) {
+        transaction_.abort_statement();
+        answer.forget();
+        ran = run_last(last, sql, answer);
+    }
+    if (ran.ok()) return answer.release();
+    answer.tell_columns().ok();
+    return ran;
+}
+
+Status SessionImpl::run_statement(const RawStatement& raw, std::string_view sql, Client& client) {
+    TRY(check_failed_block(*raw.statement));
+    TRY(cancel_token().check());
+    if (transaction_.state() != TransactionState::kFailed) TRY(transaction_.ensure());
+    if (!is_query_kind(raw.kind)) {
+        std::string tag = TRY(run_utility(
+            *raw.statement,
+            sql.substr(static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length)),
+            client, backend_));
+        return tag.empty() ? Status() : client.complete(tag);
+    }
+    TRY(backend_.catalog_state().load());
+    backend_.eval().set_statement_time(backend_.eval().clock_time());
+    Portal portal;
+    portal.statement = TRY(make_prepared(raw, sql, {}, false, backend_));
+    return run_query(portal, true, client, backend_);
+}
+
+/// The last statement of a string, and the end of the implicit transaction around it. A COMMIT
+/// inside the string has ended what came before it.
+Status SessionImpl::run_last(const RawStatement& raw, std::string_view sql, Client& client) {
+    TRY(run_statement(raw, sql, client));
+    TRY(check_end());
+    return transaction_.state() == TransactionState::kImplicit ? transaction_.commit() : Status();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,67 @@
+#include "parser/ast/transaction.h"
+#include "session/statements/session_statements.h"
+
+namespace aerolith {
+
+namespace {
+
+/// All of that name in the first schema that has any, and whether each is deferrable.
+Result<std::map<Oid, bool>> constraints_called(const ast::RelationName& name,
+                                               const Catalog& catalog, std::vector<Oid> schemas) {
+    if (!name.schema.empty()) {
+        const SchemaDescriptor* schema = catalog.find_schema(name.schema);
+        if (!schema)
+            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name.schema);
+        schemas = {schema->oid};
+    }
+    std::map<Oid, std::map<Oid, bool>> by_schema;
+    for (const auto& [oid, relation] : catalog.relations()) {
+        if (const ConstraintDescriptor* constraint = relation->find_constraint(name.name))
+            by_schema[relation->schema][constraint->oid] = constraint->deferrable;
+        for (const TriggerDescriptor& trigger : relation->triggers) {
+            if (trigger.constraint != kInvalidOid && trigger.name == name.name)
+                by_schema[relation->schema][trigger.constraint] = trigger.deferrable;
+        }
+    }
+    for (const Oid schema : schemas) {
+        if (by_schema.contains(schema)) return by_schema[schema];
+    }
+    return error(SqlState::kUndefinedObject, "constraint \"{}\" does not exist", name.name);
+}
+
+Status set_constraints(const ast::SetConstraintsStatement& statement, Backend& backend) {
+    if (statement.constraints.empty()) {
+        backend.constraints().deferred().modes() = {{}, statement.deferred};
+        return statement.deferred ? Status() : backend.constraints().settle_deferred(false);
+    }
+    for (const ast::RelationName& name : statement.constraints) {
+        const std::map<Oid, bool> found =
+            TRY(constraints_called(name, backend.catalog(), backend.search_path()));
+        for (const auto& [oid, deferrable] : found) {
+            if (deferrable)
+                backend.constraints().deferred().modes().deferred[oid] = statement.deferred;
+            else if (statement.deferred)
+                return error(SqlState::kWrongObjectType, "constraint \"{}\" is not deferrable",
+                             name.name);
+        }
+    }
+    return statement.deferred ? Status() : backend.constraints().settle_deferred(false);
+}
+
+}  // namespace
+
+Result<std::string> execute_set_constraints(const ast::Statement& syntax, std::string_view,
+                                            Backend& session, Client&) {
+    const auto& statement = syntax.as<ast::SetConstraintsStatement>();
+    if (!session.in_transaction_block()) {
+        Diagnostic warning;
+        warning.severity = Severity::kWarning;
+        warning.state = SqlState::kNoActiveSqlTransaction;
+        warning.message = "SET CONSTRAINTS can only be used in transaction blocks";
+        session.notice(std::move(warning));
+    }
+    TRY(set_constraints(statement, session));
+    return std::string("SET CONSTRAINTS");
+}
+
+}  // namespace aerolith

@@ -1,0 +1,13 @@
+#pragma once
+
+#include "catalog/descriptors.h"
+
+namespace aerolith {
+
+/// The system tables by which pg_depend and its kin say what kind an object is.
+inline constexpr Oid kClassOfTypes = 1247, kClassOfProcedures = 1255, kClassOfRelations = 1259,
+                     kClassOfRoles = 1260, kClassOfDatabases = 1262, kClassOfDefaults = 2604,
+                     kClassOfConstraints = 2606, kClassOfSchemas = 2615, kClassOfRules = 2618,
+                     kClassOfTriggers = 2620, kClassOfExtensions = 3079, kClassOfPolicies = 3256;
+
+}  // namespace aerolith
