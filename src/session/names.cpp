@@ -9,6 +9,7 @@
 #include "parser/parser.h"
 #include "planner/bind/binder.h"
 #include "session/backend/backend.h"
+#include "planner/bind/resolve.h"
 #include "session/catalog_functions/stored_text.h"
 #include "types/type_info.h"
 

@@ -6,6 +6,7 @@
 #include "executor/statements/names.h"
 #include "executor/statements/stored_expressions.h"
 #include "functions/text/text_functions.h"
+#include "planner/bind/resolve.h"
 #include "types/type_info.h"
 
 namespace aerolith {

@@ -3,6 +3,7 @@
 #include "executor/statements/names.h"
 #include "functions/type_functions.h"
 #include "parser/ast/definition.h"
+#include "planner/bind/resolve.h"
 #include "planner/deparse/catalog_names.h"
 
 /// CREATE and ALTER OPERATOR.

@@ -53,4 +53,10 @@ struct BoundStatement {
     ColumnId next_column = 0;          // first id the statement has not used
 };
 
+/// CALL: the procedure and its arguments.
+struct BoundCall {
+    RoutinePtr routine;
+    std::vector<ExprPtr> arguments;
+};
+
 }  // namespace aerolith

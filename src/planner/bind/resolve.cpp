@@ -243,4 +243,11 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
     return finish(left.front());
 }
 
+Type set_column_type(Oid declared, const Signature& function,
+                     const std::vector<ExprPtr>& arguments) {
+    std::vector<Oid> actual;
+    for (const ExprPtr& argument : arguments) actual.push_back(argument->type.oid);
+    return {settled_type(declared, function.arguments, actual)};
+}
+
 }  // namespace aerolith

@@ -3,7 +3,15 @@
 #include "common/scoped_value.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/notify.h"
-#include "planner/bind/family_binder.h"
+#include "planner/bind/call/calls.h"
+#include "planner/bind/change/change.h"
+#include "planner/bind/change/family_binder.h"
+#include "planner/bind/change/target.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/from/joins.h"
+#include "planner/bind/from/relations.h"
+#include "planner/bind/query/query.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -86,33 +94,33 @@ Status check_returning(const std::vector<ResultField>& fields, const std::vector
 
 }  // namespace
 
-RuleBinder::RuleBinder(Binder& binder, const ast::Statement& statement)
-    : binder_(binder), statement_(statement), is_in_with_(!binder.with_frames_.empty()) {
-    const Rows* firing = binder.rules_ ? binder.rules_->firing_ : nullptr;
+RuleBinder::RuleBinder(BindContext& context, const ast::Statement& statement)
+    : context_(context), statement_(statement), is_in_with_(context.ctes.is_inside()) {
+    const Rows* firing = context.rules ? context.rules->firing_ : nullptr;
     if (!firing || firing->action != &statement) return;
     outer_ = firing;
-    is_in_with_ = binder.rules_->is_in_with_;
+    is_in_with_ = context.rules->is_in_with_;
 }
 
 LogicalPtr RuleBinder::for_outer_rows(LogicalPtr plan) const {
-    return outer_ ? binder_.join_pair(JoinKind::kInner, outer_->plan->clone(), std::move(plan))
+    return outer_ ? join_pair(JoinKind::kInner, outer_->plan->clone(), std::move(plan))
                   : std::move(plan);
 }
 
 LogicalPtr RuleBinder::beside_outer_rows(LogicalPtr target) const {
-    return outer_ ? binder_.join_pair(JoinKind::kInner, std::move(target), outer_->plan->clone())
+    return outer_ ? join_pair(JoinKind::kInner, std::move(target), outer_->plan->clone())
                   : std::move(target);
 }
 
 Result<LogicalPtr> RuleBinder::read_whole(const LogicalScan& scan) {
-    const RelationPtr table = binder_.environment_.catalog.relation(scan.table->oid);
-    const Privileges needed = binder_.access(table->oid, binder_.check_as_).needed;
+    const RelationPtr table = context_.environment.catalog.relation(scan.table->oid);
+    const Privileges needed = context_.uses.access(table->oid).needed;
     Scope scope;
     auto rows = std::make_unique<LogicalProject>();
     rows->children.push_back(TRY(table->has_rows()
-                                     ? FamilyBinder(binder_).scan(table, scan.alias, scope)
-                                     : binder_.bind_view(table, {}, scope)));
-    binder_.access(table->oid, binder_.check_as_).needed = needed;
+                                     ? FamilyBinder(context_).scan(table, scan.alias, scope)
+                                     : bind_view(context_, table, {}, scope)));
+    context_.uses.access(table->oid).needed = needed;
     const ScopeTable& read = scope.tables.front();
     for (const ScanColumn& column : scan.columns) {
         ExprPtr value = make_constant(Value::null(column.type));
@@ -129,10 +137,10 @@ Result<LogicalPtr> RuleBinder::read_whole(const LogicalScan& scan) {
 }
 
 Result<LogicalPtr> RuleBinder::source_of(const LogicalModify& change, const ScopeTable* target) {
-    if (target) TRY(binder_.hide_rows(*target, 'r'));
+    if (target) TRY(context_.policies.hide_rows(*target, 'r'));
     LogicalPtr source = change.child().clone();
     const bool has_children =
-        !change.only && !binder_.environment_.catalog.children(change.table->oid).empty();
+        !change.only && !context_.environment.catalog.children(change.table->oid).empty();
     if (!target || (change.table->has_rows() && !has_children)) return source;
     first_scan(source) = TRY(read_whole(*target->scan));
     return source;
@@ -140,7 +148,7 @@ Result<LogicalPtr> RuleBinder::source_of(const LogicalModify& change, const Scop
 
 Scope& RuleBinder::describe_rows(const LogicalModify& change, std::uint8_t event,
                                  const ScopeTable* target, std::vector<ProjectItem>& values) {
-    Scope& scope = *binder_.scopes_.emplace_back(std::make_unique<Scope>());
+    Scope& scope = context_.new_scope();
     const auto add = [&](std::string alias, const std::vector<AssignmentTarget>& given) {
         ScopeTable& table = scope.tables.emplace_back();
         table.alias = std::move(alias);
@@ -150,7 +158,7 @@ Scope& RuleBinder::describe_rows(const LogicalModify& change, std::uint8_t event
             const auto assigned =
                 std::ranges::find(given, column.number, &AssignmentTarget::number);
             values.push_back(
-                {binder_.new_output(column.name, column.type),
+                {context_.new_output(column.name, column.type),
                  assigned != given.end() ? assigned->expr->clone()
                  : target ? make_column(std::ranges::find(target->scan->columns, column.number,
                                                           &ScanColumn::number)
@@ -159,8 +167,9 @@ Scope& RuleBinder::describe_rows(const LogicalModify& change, std::uint8_t event
                           : make_constant(Value::null(column.type))});
             table.columns.push_back(
                 {column.name, values.back().column.id, column.type, scope.tables.size() - 1});
-            if (binder_.named_)
-                binder_.remember_source(values.back().column.id, change.table->oid, column.number);
+            if (context_.names.is_reporting())
+                context_.uses.remember_source(values.back().column.id, change.table->oid,
+                                              column.number);
         }
     };
     if (event != Event::kInsert) add("old", {});
@@ -172,35 +181,35 @@ Scope& RuleBinder::describe_rows(const LogicalModify& change, std::uint8_t event
 }
 
 Result<ExprPtr> RuleBinder::bind_condition(const RuleDescriptor& rule, const Scope& rows) {
-    Scope& scope = *binder_.scopes_.emplace_back(std::make_unique<Scope>());
+    Scope& scope = context_.new_scope();
     scope.tables = rows.tables;
     for (const ScopeTable& table : rows.tables)
         for (const ScopeColumn& column : table.columns)
             scope.visible.push_back({column.name, make_column(column.id, column.type)});
     const auto syntax = TRY(Parser().parse_expression(rule.condition_sql));
-    return binder_.coercer_.coerce_to_boolean(
-        TRY(binder_.bind_expr(*syntax, scope, ExprPlace::kWhere)), "WHERE");
+    return context_.coercer.coerce_to_boolean(
+        TRY(bind_expr(context_, *syntax, scope, ExprPlace::kWhere)), "WHERE");
 }
 
 Result<BoundStatement> RuleBinder::bind_action(const ast::Statement& action, Rows& rows) {
     rows.action = &action;
     const ScopedValue<const Rows*> firing(firing_, &rows);
-    const ScopedValue<const ast::WithClause*> top(binder_.top_with_, nullptr);
+    const auto top = context_.ctes.forget_top();
     BoundStatement bound;
     if (const auto* select = action.try_as<ast::SelectStatement>()) {
-        bound.plan = binder_.join_pair(JoinKind::kInner, rows.plan->clone(),
-                                       TRY(binder_.bind_select(*select, rows.scope, true)).plan);
+        bound.plan = join_pair(JoinKind::kInner, rows.plan->clone(),
+                               TRY(bind_select(context_, *select, rows.scope, true)).plan);
     } else if (const auto* notify = action.try_as<ast::NotifyStatement>()) {
         std::vector<ExprPtr> arguments;
         for (std::string_view text : {notify->channel, notify->payload})
             arguments.push_back(make_constant(Value::text(text)));
         auto once = std::make_unique<LogicalProject>();
-        ExprPtr call = TRY(binder_.call_builtin("pg_notify", std::move(arguments), -1));
-        once->items.push_back({binder_.new_output("pg_notify", call->type), std::move(call)});
+        ExprPtr call = TRY(call_builtin(context_, "pg_notify", std::move(arguments), -1));
+        once->items.push_back({context_.new_output("pg_notify", call->type), std::move(call)});
         once->children.push_back(std::make_unique<LogicalEmpty>());
         bound.plan = std::move(once);
     } else {
-        return binder_.bind_change(action);
+        return bind_change(context_, action);
     }
     return bound;
 }
@@ -236,8 +245,8 @@ Status RuleBinder::fire_rule(const RuleDescriptor& rule, LogicalModify& change,
     auto values = std::make_unique<LogicalProject>();
     const Scope& scope = describe_rows(change, rule.event, target, values->items);
     values->children.push_back(TRY(source_of(change, target)));
-    const ScopedValue as_owner(binder_.check_as_, change.table->owner);
-    const ScopedValue<Variables*> unseen(binder_.environment_.variables, nullptr);
+    const auto as_owner = context_.uses.read_as(change.table->owner);
+    const ScopedValue<Variables*> unseen(context_.environment.variables, nullptr);
     ExprPtr condition = rule.condition_sql.empty() ? nullptr : TRY(bind_condition(rule, scope));
     if (condition && rule.instead) {
         LogicalFilter own;
@@ -276,7 +285,7 @@ Status RuleBinder::fire(LogicalModify& change, std::uint8_t event, const ScopeTa
     const RelationPtr table = change.table;
     if (table->rules.empty()) return {};
     const bool is_replica =
-        TRY(binder_.environment_.eval.setting("session_replication_role", true)) == "replica";
+        TRY(context_.environment.eval.setting("session_replication_role", true)) == "replica";
     const bool resolves = !target && static_cast<const LogicalInsert&>(change).conflict.action !=
                                          ConflictClause::Action::kNone;
     for (const RuleDescriptor& rule : table->rules) {
@@ -299,7 +308,7 @@ Status RuleBinder::fire(LogicalModify& change, std::uint8_t event, const ScopeTa
             .hint(fmt::format(
                 "You need an unconditional ON {} DO INSTEAD rule with a RETURNING clause.",
                 command_of(statement_.kind)));
-    if (is_replaced_) binder_.note_written(change);
+    if (is_replaced_) note_written(context_, change);
     for (ExprPtr& condition : std::exchange(taken_over_, {})) {
         ExprPtr is_left = make_expr(ExprKind::kBooleanTest, {type_oid::kBool}, {});
         is_left->payload = BooleanTestKind::kNotTrue;
@@ -341,12 +350,12 @@ Result<RuleDescriptor> RuleBinder::complete(RuleDescriptor rule, const RelationP
     environment.variables = nullptr;
     environment.ignores_policies = true;
     ParameterTypes parameters({}, false);
-    Binder binder(environment, parameters);
-    std::vector<Binder::Named> named;
-    binder.named_ = &named;
+    BindContext context(environment, parameters);
+    std::vector<NameLookup::Named> named;
+    context.names.report_to(named);
     const ast::NotifyStatement none{};
-    RuleBinder self(binder, none);
-    binder.rules_ = &self;
+    RuleBinder self(context, none);
+    context.rules = &self;
     LogicalInsert change;
     change.table = table;
     auto values = std::make_unique<LogicalProject>();
@@ -356,7 +365,7 @@ Result<RuleDescriptor> RuleBinder::complete(RuleDescriptor rule, const RelationP
     std::set<ObjectUse> uses;
     const auto qualify = [&](std::string& sql) {
         std::map<int, Oid, std::greater<>> schemas;
-        for (const Binder::Named& name : std::exchange(named, {})) {
+        for (const NameLookup::Named& name : std::exchange(named, {})) {
             uses.insert({name.object, 0});
             if (name.location >= 0) schemas[name.location] = name.schema;
         }
@@ -388,9 +397,9 @@ Result<RuleDescriptor> RuleBinder::complete(RuleDescriptor rule, const RelationP
             return error(SqlState::kFeatureNotSupported,
                          "RETURNING lists are not supported in {} rules",
                          rule.instead ? "conditional" : "non-INSTEAD");
-        TRY(check_returning(bound.fields, binder.row_columns(*table)));
+        TRY(check_returning(bound.fields, row_columns(context, *table)));
     }
-    for (const RelationAccess& access : binder.accesses_) {
+    for (const RelationAccess& access : context.uses.accesses()) {
         if (access.role != kInvalidOid) continue;
         if (access.relation != table->oid || access.needed != 0) uses.insert({access.relation, 0});
         for (const auto* columns : {&access.selected, &access.inserted, &access.updated})

@@ -4,11 +4,14 @@
 
 namespace aerolith {
 
+class Scope;
+struct ScopeTable;
+
 /// The rules that one INSERT, UPDATE or DELETE fires (PostgreSQL manual, 41.4; docs/rules.md). Each
 /// action is a statement of its own, joined to the rows that the first one names, as NEW and OLD.
 class RuleBinder {
   public:
-    RuleBinder(Binder& binder, const ast::Statement& statement);
+    RuleBinder(BindContext& context, const ast::Statement& statement);
 
     /// Of a new rule: fails unless it makes sense. Gives it with the schemas of its names, and with what
     /// it depends on.
@@ -57,7 +60,7 @@ class RuleBinder {
     Result<LogicalPtr> return_from(BoundStatement action, const LogicalModify& change,
                                    const ScopeTable* target);
 
-    Binder& binder_;
+    BindContext& context_;
     const ast::Statement& statement_;
     const Rows* outer_ = nullptr;
     const Rows* firing_ = nullptr;

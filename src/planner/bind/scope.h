@@ -5,12 +5,10 @@
 #include <vector>
 
 #include "parser/ast/select.h"
+#include "planner/bind/expr_place.h"
 #include "planner/logical/operators.h"
 
 namespace aerolith {
-
-/// What a recursive reference must not stand in.
-enum class RecursionContext : std::uint8_t { kAllowed, kSubquery, kOuterJoin, kIntersect, kExcept };
 
 struct ScopeColumn {
     std::string name;
@@ -79,6 +77,8 @@ class Scope {
     std::vector<ast::LockingClause> locking;  // FOR UPDATE and its kin, those of queries around too
     /// Aggregates over columns of this query only, written in queries inside it.
     mutable std::vector<AggregateItem> inner_aggregates;
+    /// Where the query stands that is being bound inside this one.
+    mutable ExprPlace subquery_place = ExprPlace::kFromSubquery;
 
     /// Subqueries of its select list and of GROUP BY, which a later clause may name again.
     struct Subquery {

@@ -1,11 +1,13 @@
 #include "planner/bind/settings_update.h"
 
 #include "parser/ast/dml.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/statement.h"
 
 namespace aerolith {
 
-Result<std::optional<BoundStatement>> bind_settings_update(const ast::Statement& statement,
-                                                           Binder& binder) {
+Result<std::optional<BoundStatement>> bind_settings_update(BindContext& context,
+                                                           const ast::Statement& statement) {
     const auto* update = statement.try_as<ast::UpdateStatement>();
     if (!update) return std::optional<BoundStatement>();
     const ast::RelationName& table = update->relation->name;
@@ -44,7 +46,7 @@ Result<std::optional<BoundStatement>> bind_settings_update(const ast::Statement&
     query.targets = targets;
     query.from = from;
     query.where = update->where;
-    return std::optional(TRY(binder.bind(query)));
+    return std::optional(TRY(bind_whole(context, query)));
 }
 
 }  // namespace aerolith

@@ -6,8 +6,8 @@ namespace aerolith {
 
 /// UPDATE pg_settings SET setting = ..., which is a query that calls set_config() for each of its rows
 /// and changes none. Nothing: the statement is about another table.
-Result<std::optional<BoundStatement>> bind_settings_update(const ast::Statement& statement,
-                                                           Binder& binder);
+Result<std::optional<BoundStatement>> bind_settings_update(BindContext& context,
+                                                           const ast::Statement& statement);
 
 /// The same as PostgreSQL's catalog says it, in rules.
 struct SettingsRule {

@@ -422,4 +422,19 @@ bool deeper_than(const LogicalOp& plan, std::size_t levels) {
     return false;
 }
 
+bool has_expressions(const IndexDescriptor& index) {
+    return !index.predicate_sql.empty() ||
+           std::ranges::any_of(index.columns,
+                               [](const IndexColumn& column) { return column.number == 0; });
+}
+
+bool is_key_column(const RelationDescriptor& table, std::int16_t number) {
+    return std::ranges::any_of(table.indexes, [&](const IndexDescriptor& index) {
+        return index.unique && !has_expressions(index) &&
+               std::ranges::any_of(index.columns, [&](const IndexColumn& column) {
+                   return column.number == number;
+               });
+    });
+}
+
 }  // namespace aerolith

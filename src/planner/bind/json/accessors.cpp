@@ -1,5 +1,7 @@
+#include "planner/bind/expr/columns.h"
 #include "planner/bind/json/json_binder.h"
 #include "types/json/json_tree.h"
+#include "types/own/own_types.h"
 
 // The simplified accessor of SQL:2023: j.a[0] is JSON_QUERY(j, 'lax $.a[0]' WITH CONDITIONAL WRAPPER).
 namespace aerolith {
@@ -53,7 +55,7 @@ Result<ExprPtr> JsonBinder::bind_dotted(const ast::ColumnRef& name,
     for (std::size_t parts = std::min<std::size_t>(name.parts.size() - 1, 3); parts > 0; --parts) {
         ast::ColumnRef column = name;
         column.parts = name.parts.first(parts);
-        Result<ExprPtr> document = binder_.bind_column_ref(column, scope_);
+        Result<ExprPtr> document = bind_column_ref(context_, column, scope_);
         if (!document.ok() && document.error().state() == SqlState::kAmbiguousColumn)
             return document;
         if (!document.ok() || !is_json(base_type((*document)->type).oid)) continue;

@@ -1,4 +1,7 @@
+#include "planner/bind/context/bind_context.h"
 #include "planner/bind/json/json_binder.h"
+#include "types/own/own_types.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -45,7 +48,7 @@ Status check_json_operand(const ast::JsonCall& syntax, const Expr& call) {
 
 Result<Type> JsonBinder::bind_returning(const ast::JsonReturning& returning, Oid otherwise) {
     if (!returning.type) return Type{otherwise};
-    const Type type = TRY(binder_.bind_type_name(*returning.type));
+    const Type type = TRY(context_.names.bind_type_name(*returning.type));
     if (type_info(type.oid).kind == 'p')
         return Error(SqlState::kFeatureNotSupported,
                      "returning pseudo-types is not supported in SQL/JSON functions");

@@ -1,15 +1,17 @@
 #pragma once
 
 #include "functions/json/query_options.h"
-#include "planner/bind/binder.h"
+#include "parser/ast/json.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
 
 namespace aerolith {
 
 /// Binds one construct of SQL/JSON to calls of the functions that do what it says.
 class JsonBinder {
   public:
-    JsonBinder(Binder& binder, const Scope& scope, ExprPlace place)
-        : binder_(binder), coercer_(binder.coercer()), scope_(scope), place_(place) {}
+    JsonBinder(BindContext& context, const Scope& scope, ExprPlace place)
+        : context_(context), coercer_(context.coercer), scope_(scope), place_(place) {}
 
     Result<ExprPtr> bind(const ast::JsonCall& call);
     Result<ExprPtr> bind(const ast::JsonQuery& query);
@@ -35,7 +37,7 @@ class JsonBinder {
     struct Table;
 
     Result<ExprPtr> bind_expr(const ast::Expr& expr) {
-        return binder_.bind_expr(expr, scope_, place_);
+        return aerolith::bind_expr(context_, expr, scope_, place_);
     }
     // constructors.cpp
     Result<Type> bind_returning(const ast::JsonReturning& returning, Oid otherwise);
@@ -48,7 +50,7 @@ class JsonBinder {
     // table.cpp
     Status add_path(const ast::JsonTablePath& path, std::int32_t parent, Table& table);
 
-    Binder& binder_;
+    BindContext& context_;
     const Coercer& coercer_;
     const Scope& scope_;
     ExprPlace place_;

@@ -1,9 +1,11 @@
 #include "functions/json/path/language.h"
 #include "functions/json/path/mutability.h"
+#include "functions/json/query_options.h"
 #include "functions/json/to_json.h"
 #include "functions/misc/domain_value.h"
 #include "functions/registry.h"
 #include "planner/bind/json/json_binder.h"
+#include "types/own/own_types.h"
 #include "types/type_info.h"
 
 // JSON_EXISTS, JSON_VALUE and JSON_QUERY become calls of the functions of schema aerolith that do

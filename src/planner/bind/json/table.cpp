@@ -1,4 +1,7 @@
+#include "functions/json/query_options.h"
 #include "functions/registry.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/from/from.h"
 #include "planner/bind/json/json_binder.h"
 
 // JSON_TABLE: one function yields the items of all its paths (functions/json/path/rows.cpp), and the
@@ -13,8 +16,8 @@ struct JsonBinder::Table {
 
 Status JsonBinder::add_path(const ast::JsonTablePath& path, std::int32_t parent, Table& table) {
     const auto number = static_cast<std::int32_t>(table.rows.columns.size() / 2);
-    const OutputColumn item = binder_.new_output("item", {type_oid::kJsonb}),
-                       ordinal = binder_.new_output("ordinality", {type_oid::kInt4});
+    const OutputColumn item = context_.new_output("item", {type_oid::kJsonb}),
+                       ordinal = context_.new_output("ordinality", {type_oid::kInt4});
     table.rows.columns.insert(table.rows.columns.end(), {item, ordinal});
     table.rows.arguments.push_back(TRY(bind_path(*path.path)));
     table.rows.arguments.push_back(make_constant(Value::int4(parent)));
@@ -29,7 +32,7 @@ Status JsonBinder::add_path(const ast::JsonTablePath& path, std::int32_t parent,
         query.returning.format = {};  // it has only chosen the function
         if (query.path) value = TRY(bind_query(query, std::move(input)));
         table.columns.push_back(
-            {binder_.new_output(column->column, value->type), std::move(value)});
+            {context_.new_output(column->column, value->type), std::move(value)});
     }
     for (const ast::JsonTablePath* nested : path.nested) TRY(add_path(*nested, number, table));
     return {};
@@ -44,7 +47,7 @@ Result<LogicalPtr> JsonBinder::bind(const ast::JsonTable& syntax, Scope& scope) 
     table.rows.arguments.push_back(std::move(input.document));
     table.rows.arguments.push_back(make_constant(Value::text(options.text())));
     for (std::size_t i = 0; i < input.passed.size(); ++i) {
-        table.passed.push_back(binder_.new_output(input.names[i], input.passed[i]->type));
+        table.passed.push_back(context_.new_output(input.names[i], input.passed[i]->type));
         table.rows.arguments.push_back(std::move(input.passed[i]));
     }
     TRY(add_path(*syntax.rows, -1, table));
@@ -59,10 +62,10 @@ Result<LogicalPtr> JsonBinder::bind(const ast::JsonTable& syntax, Scope& scope) 
     entry.alias = rows->alias = syntax.alias.name.empty() ? "json_table" : syntax.alias.name;
     for (const auto& [column, value] : table.columns)
         entry.columns.push_back({column.name, column.id, column.type});
-    TRY(binder_.add_table(std::move(entry), syntax.alias, scope));
-    binder_.record_table(syntax, scope);
-    if (binder_.record_) {
-        TableRecord& record = binder_.record_->tables[&syntax];
+    TRY(add_table(std::move(entry), syntax.alias, scope));
+    context_.recorder.record_table(syntax, scope);
+    if (QueryRecord* query = context_.recorder.current()) {
+        TableRecord& record = query->tables[&syntax];
         record.functions.push_back(table.rows.clone());
         for (const ProjectItem& column : table.columns)
             record.values.push_back(column.expr->clone());

@@ -1,6 +1,10 @@
 #include "planner/bind/views/simple_view.h"
 
+#include "catalog/system_columns.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/table_exprs.h"
 #include "runtime/stack_depth.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -19,7 +23,7 @@ std::string_view obstacle_in_clauses(const ast::SelectStatement& query) {
     return query.from[0]->as<ast::RelationRef>().sample ? "containing TABLESAMPLE" : "";
 }
 
-Result<std::string_view> obstacle_in_values(const SimpleView& view, Binder& binder) {
+Result<std::string_view> obstacle_in_values(const SimpleView& view, BindContext& context) {
     std::vector<ScanColumn> row;
     for (const ColumnDescriptor& column : view.base->columns)
         row.push_back({column.number, static_cast<ColumnId>(column.number),
@@ -29,7 +33,7 @@ Result<std::string_view> obstacle_in_values(const SimpleView& view, Binder& bind
                        static_cast<ColumnId>(row.size() + 1),
                        std::string(column.name),
                        {column.type}});
-    binder.reserve_columns(static_cast<ColumnId>(row.size() + 1));
+    context.reserve_columns(static_cast<ColumnId>(row.size() + 1));
     std::erase_if(row, [&](const ScanColumn& column) {
         return column.number > 0 ? view.base->column(column.number).dropped
                                  : view.aliased.find_column(column.name) != nullptr;
@@ -41,7 +45,7 @@ Result<std::string_view> obstacle_in_values(const SimpleView& view, Binder& bind
     bool has_windows = false, has_sets = false;
     for (const ast::Expr* syntax : values) {
         const ExprPtr value =
-            TRY(binder.bind_table_expression(*syntax, &view.aliased, row, ExprPlace::kSelect));
+            TRY(bind_table_expression(context, *syntax, &view.aliased, row, ExprPlace::kSelect));
         if (contains_kind(*value, ExprKind::kAggregate))
             return std::string_view("that return aggregate functions");
         has_windows |= contains_kind(*value, ExprKind::kWindow);
@@ -63,9 +67,9 @@ Result<SimpleView> SimpleView::of(const RelationDescriptor& descriptor,
     environment.role = kInvalidOid;
     environment.ignores_policies = true;
     ParameterTypes none;
-    Binder binder(environment, none);
+    BindContext context(environment, none);
     const auto& from = view.query().from[0]->as<ast::RelationRef>();
-    view.base = TRY(binder.find_relation(from.name, true));
+    view.base = TRY(context.names.find_relation(from.name, true));
     if (!view.base ||
         (view.base->kind != RelationKind::kTable && view.base->kind != RelationKind::kView))
         return SimpleView{kNotOneRelation};
@@ -80,17 +84,17 @@ Result<SimpleView> SimpleView::of(const RelationDescriptor& descriptor,
             name && !name->star ? view.aliased.find_column(name->parts.back()) : nullptr;
         view.sources.push_back(column ? column->number : std::int16_t{0});
     }
-    view.obstacle = TRY(obstacle_in_values(view, binder));
+    view.obstacle = TRY(obstacle_in_values(view, context));
     return view;
 }
 
 Result<ExprPtr> SimpleView::bind(const ast::Expr& expr, std::vector<ScanColumn> row,
-                                 Binder& binder) const {
+                                 BindContext& context) const {
     std::erase_if(row, [&](const ScanColumn& column) {
         return column.number <= 0 || aliased.column(column.number).dropped;
     });
     for (ScanColumn& column : row) column.name = aliased.column(column.number).name;
-    Result<ExprPtr> bound = binder.bind_table_expression(expr, &aliased, row, ExprPlace::kSelect);
+    Result<ExprPtr> bound = bind_table_expression(context, expr, &aliased, row, ExprPlace::kSelect);
     if (!bound.ok() && bound.error().state() == SqlState::kUndefinedColumn)
         return not_supported("reading system columns in a change through a view");
     return bound;

@@ -24,7 +24,8 @@ struct SimpleView {
         return sources[static_cast<std::size_t>(column) - 1];
     }
     /// One of the query's expressions over a row of `base`.
-    Result<ExprPtr> bind(const ast::Expr& expr, std::vector<ScanColumn> row, Binder& binder) const;
+    Result<ExprPtr> bind(const ast::Expr& expr, std::vector<ScanColumn> row,
+                         BindContext& context) const;
 };
 
 /// Whose rights count for what a view reads; invalid: the current user's.

@@ -1,7 +1,13 @@
 #include "planner/bind/views/view_change.h"
 
+#include "catalog/system_columns.h"
 #include "common/scoped_value.h"
+#include "planner/bind/change/target.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/from/relations.h"
 #include "planner/bind/rule_binder.h"
+#include "planner/bind/views/simple_view.h"
 
 namespace aerolith {
 namespace {
@@ -62,9 +68,9 @@ Result<RelationPtr> ViewChange::as_target(const RelationPtr& relation, std::uint
     return RelationPtr(view);
 }
 
-ViewChange::ViewChange(Binder& binder, LogicalModify& change, const ScopeTable* target,
+ViewChange::ViewChange(BindContext& context, LogicalModify& change, const ScopeTable* target,
                        const ast::OnConflict* conflict)
-    : binder_(binder),
+    : context_(context),
       change_(change),
       event_(!target                               ? TriggerDescriptor::kInsert
              : change.kind == LogicalKind::kUpdate ? TriggerDescriptor::kUpdate
@@ -77,58 +83,56 @@ ViewChange::ViewChange(Binder& binder, LogicalModify& change, const ScopeTable* 
 }
 
 Status ViewChange::rewrite() {
-    const ScopedValue reader(binder_.check_as_, binder_.check_as_);
-    const ScopedValue ctes(binder_.ctes_, {});
-    const ScopedValue frames(binder_.with_frames_, {});
-    const ScopedValue depth(binder_.view_depth_, binder_.view_depth_ + 1);
+    const auto reader = context_.uses.keep_reader();
+    const InsideDefinition inside(context_);
     for (;;) {
-        TRY(binder_.rules_->fire(change_, event_, target_ ? &*target_ : nullptr));
-        if (binder_.rules_->is_replaced()) return {};
+        TRY(context_.rules->fire(change_, event_, target_ ? &*target_ : nullptr));
+        if (context_.rules->is_replaced()) return {};
         if (change_.table->kind != RelationKind::kView || (change_.table->instead_of() & event_))
             break;
         TRY(descend());
     }
-    TRY(binder_.complete_change(change_, target_ ? &*target_ : nullptr,
-                                conflict_ ? &*conflict_ : nullptr));
+    TRY(complete_change(context_, change_, target_ ? &*target_ : nullptr,
+                        conflict_ ? &*conflict_ : nullptr));
     return target_ && change_.table->kind == RelationKind::kView ? read_for_triggers() : Status();
 }
 
 Status ViewChange::descend() {
-    view_ = binder_.environment_.catalog.relation(change_.table->oid);
-    TRY(binder_.check_views_allowed(*view_));
-    simple_ = TRY(SimpleView::of(*view_, binder_.environment_));
-    binder_.note_written(change_);
-    const bool reads = !binder_.access(view_->oid, binder_.check_as_).selected.empty();
-    binder_.check_as_ = reader_of(*view_);
-    binder_.use_table(simple_.base, TableAccess::kWrite);
-    binder_.access(simple_.base->oid, binder_.check_as_).needed |= words_for(event_).privilege;
-    change_.table = TRY(as_target(simple_.base, event_, binder_.environment_));
+    view_ = context_.environment.catalog.relation(change_.table->oid);
+    TRY(check_views_allowed(context_, *view_));
+    simple_ = TRY(SimpleView::of(*view_, context_.environment));
+    note_written(context_, change_);
+    const bool reads = !context_.uses.access(view_->oid).selected.empty();
+    context_.uses.pass_to(reader_of(*view_));
+    context_.uses.use_table(simple_.base, TableAccess::kWrite);
+    context_.uses.access(simple_.base->oid).needed |= words_for(event_).privilege;
+    change_.table = TRY(as_target(simple_.base, event_, context_.environment));
     change_.alias = change_.table->name;
     change_.only = simple_.query().from[0]->as<ast::RelationRef>().only;
 
     const std::vector<ScanColumn> row =
-        std::exchange(change_.row, binder_.row_columns(*simple_.base));
+        std::exchange(change_.row, row_columns(context_, *simple_.base));
     if (event_ == TriggerDescriptor::kInsert)
         TRY(move_values(static_cast<LogicalInsert&>(change_)));
     if (event_ == TriggerDescriptor::kUpdate)
         TRY(move_assignments(static_cast<LogicalUpdate&>(change_).assignments));
     for (std::int16_t& column : change_.given) column = simple_.source_of(column);
     // The view's own reading takes no right unless the statement reads.
-    std::set<std::int16_t> selected = binder_.access(simple_.base->oid, binder_.check_as_).selected;
+    std::set<std::int16_t> selected = context_.uses.access(simple_.base->oid).selected;
     if (target_) TRY(move_scan());
     if (event_ != TriggerDescriptor::kDelete) TRY(replace_row(row, change_.row));
     if (reads) {
         for (const ObjectUse& use : view_->depends_on)
             if (use.relation == simple_.base->oid && use.column > 0) selected.insert(use.column);
     }
-    binder_.access(simple_.base->oid, binder_.check_as_).selected = selected;
+    context_.uses.access(simple_.base->oid).selected = selected;
 
     const std::string_view option = view_->option("check_option");
     checks_all_ |= option == "cascaded";
     if (event_ == TriggerDescriptor::kDelete || !simple_.query().where ||
         (!checks_all_ && option.empty()))
         return {};
-    ExprPtr condition = TRY(simple_.bind(*simple_.query().where, change_.row, binder_));
+    ExprPtr condition = TRY(simple_.bind(*simple_.query().where, change_.row, context_));
     change_.checks.insert(change_.checks.begin(),
                           {RowCheck::Kind::kViewOption, view_->name, std::move(condition)});
     return {};
@@ -171,14 +175,14 @@ Status ViewChange::move_values(LogicalInsert& insert) {
         const auto given = std::ranges::find(values, column.number, &AssignmentTarget::number);
         ExprPtr value = given != values.end()
                             ? std::move(given->expr)
-                            : TRY(binder_.bind_default(insert.table->column(column.number)));
+                            : TRY(bind_default(context_, insert.table->column(column.number)));
         insert.values.push_back({column.number, std::move(value)});
     }
     TRY(move_arbiters());
     TRY(move_assignments(insert.conflict.assignments));
     if (insert.conflict.excluded.empty()) return {};
     const auto excluded =
-        std::exchange(insert.conflict.excluded, binder_.row_columns(*simple_.base));
+        std::exchange(insert.conflict.excluded, row_columns(context_, *simple_.base));
     return replace_row(excluded, insert.conflict.excluded);
 }
 
@@ -205,13 +209,14 @@ LogicalPtr& ViewChange::place_of_scan() const {
 
 Status ViewChange::move_scan() {
     Scope scope;
-    LogicalPtr rows = binder_.scan_table(simple_.base, change_.alias, scope);
+    LogicalPtr rows = scan_table(context_, simple_.base, change_.alias, scope);
     ScopeTable& base = scope.tables.front();
-    if (TRY(binder_.is_secured(*simple_.base))) TRY(binder_.secure_scan(rows, base, true));
+    if (TRY(context_.policies.is_secured(*simple_.base)))
+        TRY(context_.policies.secure_scan(rows, base, true));
     if (const ast::Expr* where = simple_.query().where) {
         auto filter = std::make_unique<LogicalFilter>();
         filter->is_barrier = true;
-        split_conjunction(TRY(simple_.bind(*where, base.scan->columns, binder_)),
+        split_conjunction(TRY(simple_.bind(*where, base.scan->columns, context_)),
                           filter->conditions);
         filter->children.push_back(std::move(rows));
         rows = std::move(filter);
@@ -230,7 +235,7 @@ Status ViewChange::replace_row(const std::vector<ScanColumn>& from,
         if (column == from.end() || !status.ok()) return;
         Result<ExprPtr> value = simple_.bind(
             *simple_.query().targets[static_cast<std::size_t>(column->number) - 1].expr, to,
-            binder_);
+            context_);
         if (value.ok())
             read = std::move(*value);
         else
@@ -241,7 +246,7 @@ Status ViewChange::replace_row(const std::vector<ScanColumn>& from,
 
 /// Triggers get the rows that the view's query has.
 Status ViewChange::read_for_triggers() {
-    place_of_scan() = TRY(binder_.rules_->read_whole(*target_->scan));
+    place_of_scan() = TRY(context_.rules->read_whole(*target_->scan));
     return {};
 }
 

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "parser/ast/dml.h"
+#include "planner/bind/context/bind_context.h"
 #include "planner/bind/views/simple_view.h"
 
 namespace aerolith {
@@ -13,7 +15,7 @@ class ViewChange {
                                          const BindEnvironment& environment);
 
     /// `target`: the scan of the rows to change; null: INSERT. `conflict`: its ON CONFLICT, or null.
-    ViewChange(Binder& binder, LogicalModify& change, const ScopeTable* target,
+    ViewChange(BindContext& context, LogicalModify& change, const ScopeTable* target,
                const ast::OnConflict* conflict);
     Status rewrite();
 
@@ -29,7 +31,7 @@ class ViewChange {
     Status read_for_triggers();
     LogicalPtr& place_of_scan() const;
 
-    Binder& binder_;
+    BindContext& context_;
     LogicalModify& change_;
     const std::uint8_t event_;
     std::optional<ScopeTable> target_;

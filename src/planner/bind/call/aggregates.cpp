@@ -1,0 +1,203 @@
+#include "planner/bind/call/aggregates.h"
+
+#include "planner/bind/call/arguments.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/query/sort_items.h"
+#include "planner/bind/resolve.h"
+
+namespace aerolith {
+namespace {
+
+bool allows_aggregates(ExprPlace place) {
+    return place == ExprPlace::kSelect || place == ExprPlace::kHaving ||
+           place == ExprPlace::kOrderBy || place == ExprPlace::kWindowDefinition;
+}
+
+/// Where a window function is called in an expression; -2: nowhere.
+int window_location(const Expr& expr) {
+    int location = -2;
+    walk(expr, [&](const Expr& node) {
+        if (node.kind == ExprKind::kWindow && location == -2) location = node.location;
+    });
+    return location;
+}
+
+/// The innermost query, from `scope` outwards, that one of the columns is of; null: none.
+const Scope* innermost_owner(const std::set<ColumnId>& columns, const Scope& scope) {
+    for (const Scope* query = &scope; query; query = query->parent) {
+        for (ColumnId id : columns) {
+            if (query->owns(id)) return query;
+        }
+    }
+    return nullptr;
+}
+
+/// An aggregate of `query` must not take another one of it as an argument.
+Status check_nesting(const Scope& query, const std::set<ColumnId>& arguments) {
+    for (const AggregateItem& item : query.inner_aggregates) {
+        if (!arguments.contains(item.column.id)) continue;
+        return error(SqlState::kGroupingError, "aggregate function calls cannot be nested")
+            .at(item.call->location);
+    }
+    return {};
+}
+
+/// An aggregate called at `place`, or what stands for one that belongs to a query around.
+Result<ExprPtr> place_aggregate(BindContext& context, ExprPtr aggregate, const Scope& scope,
+                                ExprPlace place) {
+    std::set<ColumnId> columns;
+    collect_columns(*aggregate, columns);
+    const int location = aggregate->location;
+    const Scope* home = innermost_owner(columns, scope);
+    if (!home) home = &scope;
+    if (home != &scope) place = home->subquery_place;
+    if (!allows_aggregates(place)) {
+        return error(SqlState::kGroupingError, "{} are not allowed in {}",
+                     aggregate->kind == ExprKind::kGrouping ? "grouping operations"
+                                                            : "aggregate functions",
+                     place_name(place))
+            .at(location);
+    }
+    TRY(check_nesting(*home, columns));
+    if (home == &scope) return aggregate;
+    OutputColumn column = context.new_output("", aggregate->type);
+    if (QueryRecord* record = context.recorder.current())
+        record->outer_aggregates.emplace(column.id, aggregate->clone());
+    home->inner_aggregates.push_back({column, std::move(aggregate)});
+    return make_column(column.id, column.type, location);
+}
+
+Result<ExprPtr> make_aggregate(BindContext& context, const ast::FunctionCall& call, Oid result,
+                               AggregateCall aggregate, std::vector<ExprPtr> arguments,
+                               const Scope& scope, ExprPlace place) {
+    if (call.filter) {
+        aggregate.filter = TRY(context.coercer.coerce_to_boolean(
+            TRY(bind_expr(context, *call.filter, scope, ExprPlace::kFilter)), "FILTER"));
+    }
+    ExprPtr bound = make_expr(ExprKind::kAggregate, {result}, std::move(arguments), call.location);
+    bound->payload = std::move(aggregate);
+    return place_aggregate(context, std::move(bound), scope, place);
+}
+
+}  // namespace
+
+Result<ExprPtr> bind_aggregate(BindContext& context, const ast::FunctionCall& call,
+                               ResolvedCall& resolved, std::vector<ExprPtr> arguments,
+                               const Scope& scope, ExprPlace place) {
+    if (resolved.aggregate->spec->ordered_set) {
+        return error(SqlState::kWrongObjectType,
+                     "WITHIN GROUP is required for ordered-set aggregate {}", call.name.base())
+            .at(call.location);
+    }
+    if (arguments.empty() && !call.star) {
+        return error(SqlState::kWrongObjectType,
+                     "{}(*) must be used to call a parameterless aggregate function",
+                     call.name.base())
+            .at(call.location);
+    }
+    AggregateCall aggregate;
+    aggregate.function = resolved.aggregate;
+    aggregate.distinct = call.distinct;
+    aggregate.star = call.star;
+    arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
+    for (const ExprPtr& argument : arguments) {
+        int inner = -2;
+        walk(*argument, [&](const Expr& node) {
+            if (node.kind == ExprKind::kAggregate && inner == -2) inner = node.location;
+        });
+        if (inner != -2) {
+            return error(SqlState::kGroupingError, "aggregate function calls cannot be nested")
+                .at(inner);
+        }
+        int window = window_location(*argument);
+        if (window != -2)
+            return error(SqlState::kGroupingError,
+                         "aggregate function calls cannot contain window function calls")
+                .at(window);
+    }
+    TRY(refuse_set_calls_in(arguments, "aggregate"));
+    for (const ast::SortItem& item : call.order_by) {
+        ExprPtr expr = TRY(context.coercer.resolve_unknown(
+            TRY(bind_expr(context, *item.expr, scope, ExprPlace::kOther))));
+        TRY(refuse_set_calls_in({&expr, 1}, "aggregate"));
+        // An argument may have been relabelled: varchar as text.
+        const auto argument = std::ranges::find_if(arguments, [&](const ExprPtr& given) {
+            return same_expr(*given, *expr) ||
+                   (given->kind == ExprKind::kRelabel && same_expr(*given->children[0], *expr));
+        });
+        if (call.distinct && argument != arguments.end()) expr = (*argument)->clone();
+        if (call.distinct && argument == arguments.end()) {
+            return error(SqlState::kInvalidColumnReference,
+                         "in an aggregate with DISTINCT, ORDER BY expressions must appear in "
+                         "argument list")
+                .at(item.expr->location);
+        }
+        TRY(check_ordered_type(*expr, item.expr->location));
+        aggregate.order.push_back(make_sort_key(item, std::move(expr)));
+    }
+    for (const ExprPtr& argument : arguments)
+        if (call.distinct) TRY(check_comparable_type(argument->type.oid, argument->location));
+    return make_aggregate(context, call, resolved.result, std::move(aggregate),
+                          std::move(arguments), scope, place);
+}
+
+Result<ExprPtr> bind_ordered_set(BindContext& context, const ast::FunctionCall& call,
+                                 std::vector<ExprPtr> arguments, const Scope& scope,
+                                 ExprPlace place) {
+    std::string_view schema = call.name.qualified() ? call.name.parts[0] : std::string_view{};
+    std::string_view name = call.name.base();
+    std::size_t direct = arguments.size();
+    for (const ast::SortItem& item : call.order_by)
+        arguments.push_back(TRY(bind_expr(context, *item.expr, scope, place)));
+    ResolvedCall resolved = TRY(
+        resolve_function(schema, name, arguments, call.variadic, context.coercer, call.location));
+    if (resolved.kind != CallKind::kAggregate) {
+        return error(SqlState::kWrongObjectType,
+                     "WITHIN GROUP specified, but {} is not an aggregate function", name)
+            .at(call.location);
+    }
+    if (!resolved.aggregate->spec->ordered_set) {
+        return error(SqlState::kWrongObjectType,
+                     "{} is not an ordered-set aggregate, so it cannot have WITHIN GROUP", name)
+            .at(call.location);
+    }
+    if (call.over)
+        return error(SqlState::kFeatureNotSupported,
+                     "OVER is not supported for ordered-set aggregate {}", name)
+            .at(call.location);
+    AggregateCall aggregate;
+    aggregate.function = resolved.aggregate;
+    arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
+    for (const ExprPtr& argument : arguments) {
+        if (contains_kind(*argument, ExprKind::kAggregate)) {
+            return error(SqlState::kGroupingError, "aggregate function calls cannot be nested")
+                .at(call.location);
+        }
+    }
+    for (std::size_t i = 0; i < call.order_by.size(); ++i) {
+        TRY(check_ordered_type(*arguments[direct + i], call.order_by[i].expr->location));
+        aggregate.order.push_back(make_sort_key(call.order_by[i], arguments[direct + i]->clone()));
+    }
+    TRY(refuse_set_calls_in(arguments, "aggregate"));
+    return make_aggregate(context, call, resolved.result, std::move(aggregate),
+                          std::move(arguments), scope, place);
+}
+
+Result<ExprPtr> bind_grouping(BindContext& context, const ast::GroupingExpr& syntax,
+                              const Scope& scope, ExprPlace place) {
+    if (syntax.arguments.size() > 31)
+        return error(SqlState::kTooManyArguments, "GROUPING must have fewer than 32 arguments")
+            .at(syntax.location);
+    std::vector<ExprPtr> arguments;
+    for (const ast::Expr* argument : syntax.arguments) {
+        arguments.push_back(TRY(bind_expr(context, *argument, scope, place)));
+        arguments.back()->location = argument->location;
+    }
+    return place_aggregate(
+        context,
+        make_expr(ExprKind::kGrouping, {type_oid::kInt4}, std::move(arguments), syntax.location),
+        scope, place);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,187 @@
+#include "planner/bind/call/arguments.h"
+
+#include "functions/registry.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/resolve.h"
+#include "types/own/own_types.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+/// "x integer = 1" of a signature's parameter list: what stands behind the `=` of parameter
+/// `position`.
+std::string_view default_text(std::string_view signature, std::size_t position) {
+    std::size_t open = signature.find('('), close = signature.rfind(')');
+    std::string_view list = signature.substr(open + 1, close - open - 1);
+    for (; position > 0; --position) list.remove_prefix(list.find(',') + 1);
+    list = list.substr(0, list.find(','));
+    std::string_view text = list.substr(list.find('=') + 1);
+    while (text.starts_with(' ') || text.starts_with('\'')) text.remove_prefix(1);
+    while (text.ends_with(' ') || text.ends_with('\'')) text.remove_suffix(1);
+    return text;
+}
+
+Result<ExprPtr> bind_stored_default(BindContext& context, const FunctionParameter& parameter) {
+    Parser parser;
+    const std::shared_ptr<const ast::Expr> syntax =
+        TRY(parser.parse_expression(parameter.default_sql));
+    ExprPtr value = TRY(bind_table_expression(context, *syntax, nullptr, {}, ExprPlace::kDefault));
+    return find_type(parameter.type)->kind == 'p'
+               ? std::move(value)
+               : context.coercer.coerce(std::move(value), {parameter.type},
+                                        CastContext::kAssignment);
+}
+
+/// Arguments left out take the defaults of the signature.
+Status add_default_arguments(BindContext& context, const ResolvedCall& resolved,
+                             std::vector<ExprPtr>& arguments) {
+    const Signature* signature = resolved.scalar ? &resolved.scalar->signature
+                                 : resolved.set  ? &resolved.set->signature
+                                                 : nullptr;
+    if (!signature || signature->defaults == 0 || resolved.variadic_from >= 0 ||
+        context.recorder.is_on())
+        return {};
+    if (const Routine* routine =
+            resolved.scalar ? resolved.scalar->routine : resolved.set->routine) {
+        std::size_t position = 0;
+        for (const FunctionParameter& parameter : routine->descriptor.parameters) {
+            if ((!parameter.is_input() && !routine->is_procedure()) ||
+                position++ < arguments.size())
+                continue;
+            arguments.push_back(TRY(bind_stored_default(context, parameter)));
+        }
+        return {};
+    }
+    std::string_view text =
+        resolved.scalar ? resolved.scalar->spec->signature : resolved.set->spec->signature;
+    while (arguments.size() < signature->arguments.size()) {
+        std::size_t position = arguments.size();
+        ExprPtr value = make_constant(
+            Value::of<std::string_view>({type_oid::kUnknown}, default_text(text, position)));
+        arguments.push_back(TRY(context.coercer.coerce(
+            std::move(value), {signature->arguments[position]}, CastContext::kImplicit)));
+    }
+    return {};
+}
+
+}  // namespace
+
+Status order_named_arguments(BindContext& context, const ast::FunctionCall& call,
+                             std::vector<ExprPtr>& arguments) {
+    std::size_t positional = 0;
+    for (const ast::FunctionArgument& argument : call.arguments) {
+        if (argument.name.empty() && &argument != &call.arguments[positional++])
+            return Error(SqlState::kSyntaxError, "positional argument cannot follow named argument")
+                .at(argument.value->location);
+        for (const ast::FunctionArgument& other : call.arguments) {
+            if (&other < &argument && !argument.name.empty() && other.name == argument.name) {
+                return error(SqlState::kSyntaxError, "argument name \"{}\" used more than once",
+                             argument.name)
+                    .at(argument.location);
+            }
+        }
+    }
+    if (positional == arguments.size()) return {};
+    // Whether the names are one function's; then the arguments stand where it has them.
+    auto order_as =
+        [&](const std::vector<std::string_view>& names, const Signature& function,
+            const std::function<Result<ExprPtr>(std::size_t)>& default_of) -> Result<bool> {
+        std::vector<const ExprPtr*> places(names.size(), nullptr);
+        bool fits = positional <= names.size();
+        for (std::size_t i = 0; i < call.arguments.size() && fits; ++i) {
+            auto at = i < positional
+                          ? i
+                          : static_cast<std::size_t>(
+                                std::ranges::find(names, call.arguments[i].name) - names.begin());
+            fits = at < names.size() && !places[at] &&
+                   context.coercer.can_coerce(base_type(arguments[i]->type).oid,
+                                              function.arguments[at], CastContext::kImplicit);
+            if (fits) places[at] = &arguments[i];
+        }
+        std::vector<ExprPtr> ordered;
+        for (std::size_t i = 0; i < places.size() && fits; ++i) {
+            fits = places[i] || i + function.defaults >= names.size();
+            if (!fits) break;
+            ordered.push_back(places[i] ? (*places[i])->clone() : TRY(default_of(i)));
+        }
+        if (fits) arguments = std::move(ordered);
+        return fits;
+    };
+    auto order_for = [&](const auto& function) -> Result<bool> {
+        std::vector<std::string_view> names;
+        std::string_view rest = Registry::instance().argument_names(function.spec->oid);
+        while (!rest.empty()) {
+            names.push_back(rest.substr(0, rest.find(',')));
+            rest.remove_prefix(std::min(rest.size(), names.back().size() + 1));
+        }
+        if (names.size() != function.signature.arguments.size()) return false;
+        return order_as(names, function.signature, [&](std::size_t i) -> Result<ExprPtr> {
+            return make_constant(Value::of<std::string_view>(
+                {type_oid::kUnknown}, default_text(function.spec->signature, i)));
+        });
+    };
+    const Registry& registry = Registry::instance();
+    for (const ScalarFunction* function : registry.scalars(call.name.base()))
+        if (TRY(order_for(*function))) return {};
+    for (const SetFunction* function : registry.sets(call.name.base()))
+        if (TRY(order_for(*function))) return {};
+    const RoutineScope routines{context.environment.catalog, context.environment.search_path};
+    const std::string_view schema = call.name.qualified() ? call.name.parts[0] : std::string_view{};
+    for (const RoutinePtr& routine : routines.named(schema, call.name.base())) {
+        std::vector<const FunctionParameter*> inputs;
+        std::vector<std::string_view> names;
+        for (const FunctionParameter& parameter : routine->descriptor.parameters) {
+            if (!parameter.is_input() && !routine->is_procedure()) continue;
+            inputs.push_back(&parameter);
+            names.push_back(parameter.name);
+        }
+        if (TRY(order_as(names, routine->scalar.signature,
+                         [&](std::size_t i) { return bind_stored_default(context, *inputs[i]); })))
+            return {};
+    }
+    std::string signature;
+    for (std::size_t i = 0; i < arguments.size(); ++i) {
+        Oid type = arguments[i]->type.oid;
+        signature += fmt::format("{}{}{}{}", i ? ", " : "", call.arguments[i].name,
+                                 call.arguments[i].name.empty() ? "" : " => ",
+                                 type == type_oid::kUnknown ? "unknown" : format_type({type}));
+    }
+    return error(SqlState::kUndefinedFunction, "function {}({}) does not exist", call.name.base(),
+                 signature)
+        .hint(
+            "No function matches the given name and argument types. You might need to add explicit "
+            "type casts.")
+        .at(call.location);
+}
+
+Result<std::vector<ExprPtr>> convert_arguments(BindContext& context, ResolvedCall& resolved,
+                                               std::vector<ExprPtr> arguments) {
+    std::vector<ExprPtr> converted, gathered;
+    for (std::size_t i = 0; i < arguments.size(); ++i) {
+        ExprPtr argument = std::move(arguments[i]);
+        Oid wanted = resolved.argument_types[i];
+        // pg_typeof('a') is to say that it is unknown.
+        const bool stays = wanted == type_oid::kAny && argument->is_constant() && resolved.scalar &&
+                           resolved.scalar->signature.variadic_element == kInvalidOid;
+        argument = stays ? std::move(argument)
+                   : wanted == type_oid::kAny
+                       ? TRY(context.coercer.resolve_unknown_literal(std::move(argument)))
+                       : TRY(context.coercer.coerce_argument(std::move(argument), wanted));
+        bool variadic =
+            resolved.variadic_from >= 0 && i >= static_cast<std::size_t>(resolved.variadic_from);
+        (variadic ? gathered : converted).push_back(std::move(argument));
+    }
+    if (resolved.variadic_from >= 0) {
+        Oid array = type_info(resolved.variadic_element).array;
+        if (array == kInvalidOid)
+            return error(SqlState::kUndefinedObject, "could not find array type for data type {}",
+                         format_type({resolved.variadic_element}));
+        converted.push_back(make_expr(ExprKind::kArray, {array}, std::move(gathered)));
+    }
+    TRY(add_default_arguments(context, resolved, converted));
+    return converted;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,228 @@
+#include "planner/bind/call/calls.h"
+
+#include "planner/bind/call/aggregates.h"
+#include "planner/bind/call/arguments.h"
+#include "planner/bind/call/inline_call.h"
+#include "planner/bind/call/windows.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/parts.h"
+#include "planner/bind/expr/rows.h"
+#include "planner/bind/resolve.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+bool allows_sets(ExprPlace place) {
+    return place == ExprPlace::kSelect || place == ExprPlace::kOrderBy ||
+           place == ExprPlace::kGroupBy || place == ExprPlace::kWindowDefinition ||
+           place == ExprPlace::kInsertValues || place == ExprPlace::kOther;
+}
+
+Status check_set_place(const ast::FunctionCall& call, ExprPlace place) {
+    if (place == ExprPlace::kFunctionInFrom) {
+        return error(SqlState::kFeatureNotSupported,
+                     "set-returning functions must appear at top level of FROM")
+            .at(call.location);
+    }
+    if (!allows_sets(place)) {
+        std::string_view name_of_place =
+            place == ExprPlace::kWindowFrame ? "window definitions" : place_name(place);
+        return error(SqlState::kFeatureNotSupported,
+                     "set-returning functions are not allowed in {}", name_of_place)
+            .at(call.location);
+    }
+    return {};
+}
+
+Status refuse_aggregate_clauses(const ast::FunctionCall& call) {
+    if (!call.distinct && !call.filter && call.order_by.empty()) return {};
+    return error(SqlState::kWrongObjectType, "{} specified, but {} is not an aggregate function",
+                 call.distinct ? "DISTINCT"
+                 : call.filter ? "FILTER"
+                               : "ORDER BY",
+                 call.name.base())
+        .at(call.location);
+}
+
+std::string types_of(const std::vector<ExprPtr>& arguments) {
+    std::string types;
+    for (const ExprPtr& argument : arguments)
+        types += (types.empty() ? "" : ", ") + format_type({argument->type.oid});
+    return types;
+}
+
+/// field(row) is row.field, and type(value) a cast, where no function of that name takes the
+/// argument. Null: it is neither, and the argument is still there.
+Result<ExprPtr> bind_field_or_cast(BindContext& context, const ast::FunctionCall& call,
+                                   std::vector<ExprPtr>& arguments) {
+    const std::string_view name = call.name.base();
+    const TypeInfo* type = find_type_by_name(name);
+    const std::vector<RowField> fields = context.row_types.fields_of_row(*arguments.front());
+    if (std::ranges::count(fields, name, &RowField::name) > 0 &&
+        !resolve_call(context, call.name, arguments, false, call.location).ok())
+        return select_field(context, std::move(arguments.front()), name, call.location);
+    if (type && type->kind == 'b' && fields.empty()) {
+        Result<ResolvedCall> as_function =
+            resolve_call(context, call.name, arguments, false, call.location);
+        bool literal = arguments.front()->type.oid == type_oid::kUnknown;
+        if (literal ||
+            (!as_function.ok() && context.coercer.can_coerce(arguments.front()->type.oid, type->oid,
+                                                             CastContext::kExplicit))) {
+            return context.coercer.coerce(std::move(arguments.front()), {type->oid},
+                                          CastContext::kExplicit, call.location);
+        }
+    }
+    return ExprPtr{};
+}
+
+/// Of a scalar or set-returning function. `known_routines`: see inline_call.
+Result<ExprPtr> make_call(BindContext& context, const ast::FunctionCall& call,
+                          ResolvedCall& resolved, std::vector<ExprPtr> arguments,
+                          std::size_t known_routines) {
+    arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
+    bool any = resolved.scalar && resolved.scalar->signature.variadic_element == type_oid::kAny;
+    if (any && call.variadic && type_info(arguments.back()->type.oid).element == kInvalidOid) {
+        return error(SqlState::kDatatypeMismatch, "VARIADIC argument must be an array")
+            .at(arguments.back()->location);
+    }
+    if (resolved.kind == CallKind::kSet) {
+        ExprPtr bound = make_expr(ExprKind::kSetFunction, {resolved.result}, std::move(arguments),
+                                  call.location);
+        bound->payload = resolved.set;
+        context.set_calls.note(call.location);
+        return bound;
+    }
+    if (const Routine* routine = resolved.scalar->routine) {
+        if (ExprPtr inlined =
+                inline_call(context, *routine, known_routines, arguments, call.location))
+            return inlined;
+    }
+    ExprPtr bound =
+        make_expr(ExprKind::kFunction, {resolved.result}, std::move(arguments), call.location);
+    bound->payload = FunctionCall{
+        resolved.scalar, nullptr, false, false, call.variadic || resolved.variadic_from >= 0,
+        call.sql_syntax};
+    return bound;
+}
+
+}  // namespace
+
+Result<ResolvedCall> resolve_call(BindContext& context, const ast::ObjectName& name,
+                                  std::span<const ExprPtr> arguments, bool variadic_call,
+                                  int location) {
+    const RoutineScope routines{context.environment.catalog, context.environment.search_path};
+    const std::string_view schema = name.qualified() ? name.parts[0] : std::string_view{};
+    ResolvedCall resolved = TRY(resolve_function(schema, name.base(), arguments, variadic_call,
+                                                 context.coercer, location, &routines));
+    const Routine* routine = resolved.scalar ? resolved.scalar->routine
+                             : resolved.set  ? resolved.set->routine
+                                             : nullptr;
+    if (resolved.aggregate)
+        routine = context.environment.catalog.routines().find(resolved.aggregate->spec->oid).get();
+    if (!routine) return resolved;
+    TRY(context.uses.use_routine(*routine));
+    context.names.note_name(routine->descriptor, name.qualified(), name.location);
+    return resolved;
+}
+
+Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& call,
+                              const Scope& scope, ExprPlace place) {
+    if (call.name.parts.size() > 2)
+        return not_supported("a function name of three parts", call.location);
+    std::string_view name = call.name.base();
+    if (name == "aerolith_assign_part") return bind_part_assignment(context, call, scope, place);
+    if (const auto kept = context.parameters.without_void(call.arguments);
+        kept.size() < call.arguments.size()) {
+        ast::FunctionCall shorter = call;
+        shorter.arguments = kept;
+        return bind_function(context, shorter, scope, place);
+    }
+    std::vector<ExprPtr> arguments;
+    for (const ast::FunctionArgument& argument : call.arguments) {
+        ExprPtr row = TRY(bind_row_star(context, *argument.value, scope, place, true));
+        if (!row) row = TRY(bind_expr(context, *argument.value, scope, place));
+        arguments.push_back(std::move(row));
+    }
+    TRY(order_named_arguments(context, call, arguments));
+    bool plain = !call.over && !call.within_group && !call.star && !call.distinct && !call.filter &&
+                 call.order_by.empty();
+    if (plain && arguments.size() == 1 && !call.name.qualified()) {
+        if (ExprPtr other = TRY(bind_field_or_cast(context, call, arguments))) return other;
+    }
+    if (call.star && TRY(resolve_call(context, call.name, arguments, false, call.location)).kind !=
+                         CallKind::kAggregate)
+        return error(SqlState::kWrongObjectType,
+                     "{0}(*) specified, but {0} is not an aggregate function", name)
+            .at(call.location);
+    if (name == "overlaps" && arguments.size() == 4) {
+        // A length instead of an end.
+        for (std::size_t i : {std::size_t{1}, std::size_t{3}}) {
+            if (arguments[i]->type.oid != type_oid::kInterval) continue;
+            arguments[i] =
+                TRY(make_operator("+", arguments[i - 1]->clone(), std::move(arguments[i]),
+                                  context.coercer, call.location));
+        }
+    }
+    if (call.within_group)
+        return bind_ordered_set(context, call, std::move(arguments), scope, place);
+    const std::size_t known_routines = context.uses.routines().size();
+    ResolvedCall resolved =
+        TRY(resolve_call(context, call.name, arguments, call.variadic, call.location));
+    if (call.over || resolved.kind == CallKind::kWindow)
+        return bind_window_call(context, call, resolved, std::move(arguments), scope, place);
+    if (resolved.scalar && resolved.scalar->routine && resolved.scalar->routine->is_procedure()) {
+        return error(SqlState::kWrongObjectType, "{}({}) is a procedure", name, types_of(arguments))
+            .hint("To call a procedure, use CALL.")
+            .at(call.location);
+    }
+    if (resolved.kind == CallKind::kAggregate)
+        return bind_aggregate(context, call, resolved, std::move(arguments), scope, place);
+    TRY(refuse_aggregate_clauses(call));
+    if (resolved.kind == CallKind::kSet) TRY(check_set_place(call, place));
+    return make_call(context, call, resolved, std::move(arguments), known_routines);
+}
+
+Result<BoundCall> bind_call(BindContext& context, const ast::FunctionCall& call) {
+    const Scope scope;
+    std::vector<ExprPtr> arguments;
+    for (const ast::FunctionArgument& argument : call.arguments)
+        arguments.push_back(
+            TRY(bind_expr(context, *argument.value, scope, ExprPlace::kParameterValue)));
+    TRY(order_named_arguments(context, call, arguments));
+    Result<ResolvedCall> found =
+        resolve_call(context, call.name, arguments, call.variadic, call.location);
+    if (!found.ok()) {
+        Error failure = found.take_error();
+        std::string& message = failure.diagnostic().message;
+        if (message.starts_with("function ")) message.replace(0, 8, "procedure");
+        if (failure.diagnostic().hint.starts_with("No function"))
+            failure.diagnostic().hint.replace(3, 8, "procedure");
+        return failure;
+    }
+    ResolvedCall resolved = std::move(*found);
+    const Routine* routine = resolved.scalar ? resolved.scalar->routine : nullptr;
+    if (!routine || !routine->is_procedure()) {
+        return error(SqlState::kWrongObjectType, "{}({}) is not a procedure", call.name.base(),
+                     types_of(arguments))
+            .hint("To call a function, use SELECT.")
+            .at(call.location);
+    }
+    BoundCall bound{routine->shared_from_this(), {}};
+    bound.arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
+    return bound;
+}
+
+Result<ExprPtr> call_builtin(BindContext& context, std::string_view name,
+                             std::vector<ExprPtr> arguments, int location) {
+    ResolvedCall resolved =
+        TRY(resolve_function("pg_catalog", name, arguments, false, context.coercer, location));
+    arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
+    ExprPtr bound =
+        make_expr(ExprKind::kFunction, {resolved.result}, std::move(arguments), location);
+    bound->payload = FunctionCall{resolved.scalar, nullptr, false, false, false};
+    return bound;
+}
+
+}  // namespace aerolith

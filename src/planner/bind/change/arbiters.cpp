@@ -1,0 +1,108 @@
+#include "planner/bind/change/arbiters.h"
+
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/table_exprs.h"
+
+namespace aerolith {
+namespace {
+
+/// Unique indexes over exactly the columns and expressions named; a partial one when its predicate
+/// is given, too.
+Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, LogicalInsert& insert) {
+    const RelationDescriptor& table = *insert.table;
+    std::set<std::int16_t> wanted;
+    std::vector<ExprPtr> exprs, conditions;
+    for (const ast::IndexElement& element : syntax.arbiter) {
+        if (element.expr) {
+            exprs.push_back(TRY(bind_table_expression(context, *element.expr, &table, insert.row,
+                                                      ExprPlace::kIndex)));
+            continue;
+        }
+        const ColumnDescriptor* column = table.find_column(element.column);
+        if (!column)
+            return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", element.column)
+                .at(element.location);
+        wanted.insert(column->number);
+    }
+    if (syntax.arbiter_where) {
+        ExprPtr condition = TRY(bind_table_expression(context, *syntax.arbiter_where, &table,
+                                                      insert.row, ExprPlace::kIndexPredicate));
+        split_conjunction(TRY(context.coercer.coerce_to_boolean(std::move(condition), "WHERE")),
+                          conditions);
+    }
+    auto among = [](const std::vector<ExprPtr>& list, const Expr& expr) {
+        return std::ranges::any_of(list,
+                                   [&](const ExprPtr& known) { return same_expr(*known, expr); });
+    };
+    for (const IndexDescriptor& index : table.indexes) {
+        if (!index.unique || !index.valid || table.excludes(index)) continue;
+        IndexExpressions bound = TRY(bind_index(context, table, index, insert.row));
+        std::set<std::int16_t> has;
+        bool fits = true;
+        for (std::size_t i = 0; i < index.columns.size(); ++i) {
+            if (index.columns[i].number != 0)
+                has.insert(index.columns[i].number);
+            else
+                fits = fits && among(exprs, *bound.columns[i]);
+        }
+        for (const ExprPtr& part : bound.predicate) fits = fits && among(conditions, *part);
+        std::erase(bound.columns, nullptr);
+        for (const ExprPtr& expr : exprs) fits = fits && among(bound.columns, *expr);
+        if (fits && has == wanted) insert.conflict.arbiters.push_back(index.oid);
+    }
+    return {};
+}
+
+}  // namespace
+
+Status bind_arbiters(BindContext& context, const ast::OnConflict& syntax, LogicalInsert& insert) {
+    const RelationDescriptor& table = *insert.table;
+
+    if (!syntax.constraint.empty()) {
+        const ConstraintDescriptor* constraint = table.find_constraint(syntax.constraint);
+        if (!constraint) {
+            return error(SqlState::kUndefinedObject,
+                         "constraint \"{}\" for table \"{}\" does not exist", syntax.constraint,
+                         table.name)
+                .at(syntax.location);
+        }
+        if (constraint->index == kInvalidOid)
+            return error(SqlState::kWrongObjectType,
+                         "constraint in ON CONFLICT clause has no associated index");
+        if (constraint->kind == 'x' && syntax.do_update) {
+            return error(SqlState::kWrongObjectType,
+                         "ON CONFLICT DO UPDATE not supported with exclusion constraints");
+        }
+        if (constraint->deferrable) {
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "ON CONFLICT does not support deferrable unique constraints/exclusion "
+                         "constraints as arbiters");
+        }
+        insert.conflict.arbiters.push_back(constraint->index);
+    } else if (!syntax.arbiter.empty()) {
+        TRY(infer_arbiters(context, syntax, insert));
+        if (insert.conflict.arbiters.empty()) {
+            return error(SqlState::kInvalidColumnReference,
+                         "there is no unique or exclusion constraint matching the ON CONFLICT "
+                         "specification");
+        }
+    } else if (syntax.do_update) {
+        return error(SqlState::kSyntaxError,
+                     "ON CONFLICT DO UPDATE requires inference specification or constraint name")
+            .hint("For example, ON CONFLICT (column_name).")
+            .at(syntax.location);
+    }
+    for (const ConstraintDescriptor& constraint : table.constraints)
+        if (!constraint.operators.empty() &&
+            (insert.conflict.arbiters.empty() || insert.conflict.arbiters[0] == constraint.index))
+            return not_supported(
+                       "ON CONFLICT for an exclusion constraint with other operators than =")
+                .hint("Name the columns of a unique key.");
+    // Whether there is a conflict tells what is in these columns.
+    for (Oid arbiter : insert.conflict.arbiters)
+        for (const IndexColumn& column : table.find_index(arbiter)->columns)
+            if (column.number > 0) context.uses.access(table.oid).selected.insert(column.number);
+    return {};
+}
+
+}  // namespace aerolith

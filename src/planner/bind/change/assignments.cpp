@@ -1,0 +1,131 @@
+#include "planner/bind/change/assignments.h"
+
+#include "planner/bind/change/target_columns.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/parts.h"
+#include "planner/bind/expr/sub_links.h"
+#include "planner/bind/expr/table_exprs.h"
+
+namespace aerolith {
+namespace {
+
+/// The column as it was: what is changed stands first, whatever the statement.
+ExprPtr current_value(const ColumnDescriptor& column, const Scope& scope) {
+    const auto& columns = scope.tables.front().columns;
+    const auto found = std::ranges::find(columns, column.name, &ScopeColumn::name);
+    ASSERT(found != columns.end());
+    return make_column(found->id, found->type);
+}
+
+/// One column of SET (a, b) = (SELECT ...).
+Result<ExprPtr> bind_query_field(BindContext& context, const ast::MultiAssign& multi,
+                                 const ast::SubLink& link, const ColumnDescriptor& column,
+                                 const Scope& scope) {
+    std::vector<Type> types;
+    Result<ExprPtr> row =
+        bind_row_of_query(context, *link.query, static_cast<std::size_t>(multi.count), scope,
+                          ExprPlace::kUpdateSource, link.location, types);
+    if (!row.ok() && row.error().message().starts_with("subquery has too")) {
+        return error(SqlState::kSyntaxError, "number of columns does not match number of values")
+            .at(link.location);
+    }
+    auto position = static_cast<std::size_t>(multi.column) - 1;
+    std::vector<ExprPtr> child;
+    child.push_back(TRY(std::move(row)));
+    ExprPtr field = make_expr(ExprKind::kField, types[position], std::move(child), link.location);
+    field->payload = FieldRef{position};
+    return assign_to_column(context, std::move(field), column);
+}
+
+}  // namespace
+
+Result<std::vector<AssignmentTarget>> bind_assignments(BindContext& context,
+                                                       ast::List<ast::Assignment> assignments,
+                                                       const RelationDescriptor& table,
+                                                       const Scope& scope) {
+    std::vector<AssignmentTarget> bound;
+    std::set<std::int16_t> partly;  // columns of which only elements are written
+    /// What other assignments have already made of the column, else as it was.
+    const auto take_current = [&](const ColumnDescriptor& column) {
+        const auto before = std::ranges::find(bound, column.number, &AssignmentTarget::number);
+        if (before == bound.end()) return current_value(column, scope);
+        ExprPtr made = std::move(before->expr);
+        bound.erase(before);
+        return made;
+    };
+    for (const ast::Assignment& assignment : assignments) {
+        const ColumnDescriptor* column = table.find_column(assignment.target.column);
+        if (!column)
+            return undefined_target_column(table, assignment.target.column,
+                                           assignment.target.location);
+        const ast::List<ast::IndirectionStep> steps = assignment.target.steps;
+        const PartTarget target{column->name, assignment.target.location,
+                                steps.empty() ? nullptr : &steps.back()};
+        if (!steps.empty()) TRY(type_of_part(context, column->type, steps, target));
+        for (const AssignmentTarget& other : bound) {
+            if (other.number == column->number &&
+                (steps.empty() || !partly.contains(other.number))) {
+                return error(SqlState::kSyntaxError, "multiple assignments to same column \"{}\"",
+                             column->name);
+            }
+        }
+        const ast::Expr* source = assignment.value;
+        if (const auto* multi = source->try_as<ast::MultiAssign>()) {
+            const auto* row = multi->source->try_as<ast::RowExpr>();
+            const auto* link = multi->source->try_as<ast::SubLink>();
+            if (!row && (!link || link->sub_kind != ast::SubLinkKind::kScalar)) {
+                return Error(SqlState::kFeatureNotSupported,
+                             "source for a multiple-column UPDATE item must be a sub-SELECT or "
+                             "ROW() expression")
+                    .at(multi->source->location);
+            }
+            if (link && !steps.empty())
+                return not_supported("assignment of a query's column to this part of another",
+                                     assignment.target.location);
+            if (link) {
+                bound.push_back({column->number,
+                                 TRY(bind_query_field(context, *multi, *link, *column, scope))});
+                continue;
+            }
+            if (static_cast<int>(row->fields.size()) != multi->count) {
+                return error(SqlState::kSyntaxError,
+                             "number of columns does not match number of values")
+                    .at(multi->source->location);
+            }
+            source = row->fields[static_cast<std::size_t>(multi->column) - 1];
+        }
+        if (is_default(*source) && !steps.empty())
+            return Error(SqlState::kFeatureNotSupported, "cannot set an array element to DEFAULT")
+                .at(assignment.target.location);
+        if (is_default(*source)) {
+            bound.push_back({column->number, TRY(bind_default(context, *column))});
+            continue;
+        }
+        if (column->generated) {
+            return error(SqlState::kGeneratedAlways, "column \"{}\" can only be updated to DEFAULT",
+                         column->name)
+                .detail(fmt::format("Column \"{}\" is a generated column.", column->name));
+        }
+        if (column->identity == 'a') {
+            return error(SqlState::kGeneratedAlways, "column \"{}\" can only be updated to DEFAULT",
+                         column->name)
+                .detail(
+                    fmt::format("Column \"{}\" is an identity column defined as GENERATED ALWAYS.",
+                                column->name));
+        }
+        ExprPtr value = TRY(bind_expr(context, *source, scope, ExprPlace::kUpdateSource));
+        if (!steps.empty()) {
+            partly.insert(column->number);
+            ExprPtr whole = TRY(assign_part(context, take_current(*column), column->type, steps,
+                                            std::move(value), target, scope));
+            bound.push_back({column->number, std::move(whole)});
+            continue;
+        }
+        bound.push_back(
+            {column->number, TRY(assign_to_column(context, std::move(value), *column))});
+    }
+    return bound;
+}
+
+}  // namespace aerolith

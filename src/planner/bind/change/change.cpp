@@ -1,0 +1,52 @@
+#include "planner/bind/change/change.h"
+
+#include "common/scoped_value.h"
+#include "planner/bind/change/family_binder.h"
+#include "planner/bind/change/insert.h"
+#include "planner/bind/change/merge.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/rule_binder.h"
+
+namespace aerolith {
+namespace {
+
+Result<BoundStatement> bind_unruled_change(BindContext& context, const ast::Statement& statement) {
+    if (const auto* insert = statement.try_as<ast::InsertStatement>())
+        return bind_insert(context, *insert);
+    if (const auto* merge = statement.try_as<ast::MergeStatement>())
+        return bind_merge(context, *merge);
+    return FamilyBinder(context).bind_change(statement);
+}
+
+}  // namespace
+
+Result<BoundStatement> bind_change(BindContext& context, const ast::Statement& statement) {
+    const ast::WithClause* with = nullptr;
+    switch (statement.kind) {
+        case ast::StatementKind::kInsert:
+            with = statement.as<ast::InsertStatement>().with;
+            break;
+        case ast::StatementKind::kUpdate:
+            with = statement.as<ast::UpdateStatement>().with;
+            break;
+        case ast::StatementKind::kDelete:
+            with = statement.as<ast::DeleteStatement>().with;
+            break;
+        default:
+            with = statement.as<ast::MergeStatement>().with;
+            if (!with || !with->recursive) break;
+            return Error(SqlState::kSyntaxError,
+                         "WITH RECURSIVE is not supported for MERGE statement");
+    }
+    context.ctes.offer_top(with);
+    CommonTables::Clause clause(context.ctes);
+    TRY(clause.bind(with, nullptr));
+    RuleBinder rules(context, statement);
+    const ScopedValue of_this(context.rules, &rules);
+    BoundStatement bound =
+        TRY(rules.finish(TRY(bind_unruled_change(context, statement)), with != nullptr));
+    bound.plan = clause.around(std::move(bound.plan));
+    return bound;
+}
+
+}  // namespace aerolith

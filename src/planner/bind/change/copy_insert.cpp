@@ -1,0 +1,76 @@
+#include "planner/bind/change/copy_insert.h"
+
+#include "planner/bind/change/family_binder.h"
+#include "planner/bind/change/row_checks.h"
+#include "planner/bind/change/target.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/table_exprs.h"
+
+namespace aerolith {
+namespace {
+
+/// COPY ... WHERE: over the rows as they would be stored, defaults included.
+Status keep_copied(BindContext& context, const ast::Expr& where, LogicalInsert& insert) {
+    auto rows = std::make_unique<LogicalProject>();
+    std::vector<ScanColumn> columns;
+    for (AssignmentTarget& value : insert.values) {
+        const OutputColumn column =
+            context.new_output(insert.table->column(value.number).name, value.expr->type);
+        columns.push_back({value.number, column.id, column.name, column.type});
+        rows->items.push_back({column, std::move(value.expr)});
+        value.expr = make_column(column.id, column.type);
+    }
+    rows->children = std::move(insert.children);
+    auto filter = std::make_unique<LogicalFilter>();
+    split_conjunction(TRY(bind_table_expression(context, where, insert.table.get(), columns,
+                                                ExprPlace::kCopyWhere)),
+                      filter->conditions);
+    filter->children.push_back(std::move(rows));
+    insert.children.clear();
+    insert.children.push_back(std::move(filter));
+    return {};
+}
+
+}  // namespace
+
+Result<LogicalPtr> bind_copy_insert(BindContext& context, RelationPtr table,
+                                    const std::vector<std::int16_t>& columns,
+                                    std::vector<OutputColumn>& inputs, std::vector<TableUse>& uses,
+                                    const ast::Expr* where) {
+    auto insert = std::make_unique<LogicalInsert>();
+    insert->table = table;
+    insert->alias = table->name;
+    context.uses.use_table(table, TableAccess::kWrite);
+    uses = context.uses.tables();
+    context.uses.access(table->oid).needed |= privilege::kInsert;
+    context.uses.access(table->oid).inserted.insert(columns.begin(), columns.end());
+    // The child is a row source of its own, filled by the COPY stream; it stands as VALUES without
+    // rows.
+    auto source = std::make_unique<LogicalValues>();
+    for (std::int16_t number : columns)
+        source->columns.push_back(
+            context.new_output(table->column(number).name, table->column(number).type));
+    inputs = source->columns;
+    for (const ColumnDescriptor& column : table->columns) {
+        if (column.dropped) continue;
+        ExprPtr value;
+        for (std::size_t i = 0; i < columns.size(); ++i) {
+            if (columns[i] == column.number)
+                value = with_domain_checks(make_column(inputs[i].id, inputs[i].type));
+        }
+        if (!value) value = TRY(bind_default(context, column));
+        insert->values.push_back({column.number, std::move(value)});
+    }
+    insert->row = row_columns(context, *table);
+    TRY(bind_checks(context, *insert));
+    TRY(FamilyBinder(context).route_rows(*insert));
+    insert->children.push_back(std::move(source));
+    if (where) TRY(keep_copied(context, *where, *insert));
+    if (TRY(context.policies.is_secured(*table)))
+        return Error(SqlState::kFeatureNotSupported,
+                     "COPY FROM not supported with row-level security")
+            .hint("Use INSERT statements instead.");
+    return insert;
+}
+
+}  // namespace aerolith

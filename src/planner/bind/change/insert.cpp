@@ -1,0 +1,289 @@
+#include "planner/bind/change/insert.h"
+
+#include "planner/bind/change/assignments.h"
+#include "planner/bind/change/family_binder.h"
+#include "planner/bind/change/target.h"
+#include "planner/bind/change/target_columns.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/parts.h"
+#include "planner/bind/expr/rows.h"
+#include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/query/project_sets.h"
+#include "planner/bind/query/query.h"
+#include "planner/bind/rule_binder.h"
+#include "planner/bind/views/view_change.h"
+
+namespace aerolith {
+namespace {
+
+void add_row_to_scope(const std::vector<ScanColumn>& row, std::string alias, bool unqualified,
+                      Scope& scope) {
+    ScopeTable entry;
+    entry.alias = std::move(alias);
+    for (const ScanColumn& column : row) {
+        entry.columns.push_back({column.name, column.id, column.type, scope.tables.size()});
+        if (unqualified)
+            scope.visible.push_back({column.name, make_column(column.id, column.type)});
+    }
+    scope.tables.push_back(std::move(entry));
+}
+
+Error generated_given(const ColumnDescriptor& column) {
+    return error(SqlState::kGeneratedAlways, "cannot insert a non-DEFAULT value into column \"{}\"",
+                 column.name)
+        .detail(fmt::format("Column \"{}\" is a generated column.", column.name));
+}
+
+Error identity_given(const ColumnDescriptor& column) {
+    return error(SqlState::kGeneratedAlways, "cannot insert a non-DEFAULT value into column \"{}\"",
+                 column.name)
+        .detail(fmt::format("Column \"{}\" is an identity column defined as GENERATED ALWAYS.",
+                            column.name))
+        .hint("Use OVERRIDING SYSTEM VALUE to override.");
+}
+
+bool is_plain_values(const ast::SelectStatement& source) {
+    return !source.values.empty() && source.order_by.empty() && !source.limit && !source.offset &&
+           !source.with;
+}
+
+Status check_width(std::size_t width, int location, std::size_t columns,
+                   ast::List<ast::AssignmentTarget> named) {
+    if (width > columns) {
+        return error(SqlState::kSyntaxError, "INSERT has more expressions than target columns")
+            .at(location);
+    }
+    if (width < columns && !named.empty()) {
+        return error(SqlState::kSyntaxError, "INSERT has more target columns than expressions")
+            .at(named[width].location);
+    }
+    return {};
+}
+
+/// The rows to insert and, for each target column, its value over them (null: DEFAULT for every
+/// row).
+Result<LogicalPtr> insert_source(BindContext& context, const ast::InsertStatement& statement,
+                                 const RelationDescriptor& table,
+                                 const std::vector<std::int16_t>& columns,
+                                 std::vector<ExprPtr>& values) {
+    const ast::SelectStatement& source = *statement.source;
+    std::vector<ColumnDescriptor> targets =
+        TRY(insert_targets(context, table, columns, statement.columns));
+    if (!is_plain_values(source)) {
+        SelectOutput output =
+            TRY(bind_select(context, source, context.rules->outer_scope(), false));
+        int location =
+            output.columns.size() > columns.size() && source.targets.size() > columns.size()
+                ? source.targets[columns.size()].location
+                : -1;
+        TRY(check_width(output.columns.size(), location, columns.size(), statement.columns));
+        for (std::size_t i = 0; i < output.columns.size(); ++i) {
+            const OutputColumn& column = output.columns[i];
+            const ColumnDescriptor& target = targets[i];
+            ExprPtr value =
+                make_column(column.id, column.type,
+                            i < source.targets.size() ? source.targets[i].location : -1);
+            if (column.type.oid == type_oid::kUnknown) {
+                // A literal in the select list takes the target's type where it stands.
+                LogicalOp* top = output.plan.get();
+                while (top->kind != LogicalKind::kProject && !top->children.empty())
+                    top = top->children.front().get();
+                if (top->kind != LogicalKind::kProject)
+                    return not_supported("an untyped literal in this INSERT ... SELECT",
+                                         value->location);
+                for (ProjectItem& item : static_cast<LogicalProject&>(*top).items) {
+                    if (item.column.id != column.id) continue;
+                    item.expr = TRY(assign_to_column(context, std::move(item.expr), target));
+                    item.column.type = item.expr->type;
+                    value->type = item.expr->type;
+                }
+            }
+            values.push_back(TRY(assign_to_column(context, std::move(value), target)));
+        }
+        return std::move(output.plan);
+    }
+    auto rows = std::make_unique<LogicalValues>();
+
+    const Scope empty(context.rules->outer_scope());
+    // A single row is a select list, whose functions may return sets.
+    const ExprPlace place =
+        source.values.size() == 1 ? ExprPlace::kInsertValues : ExprPlace::kValues;
+    const SetCalls calls = context.set_calls;
+    const InsertedColumns to{std::move(targets), statement.columns, statement.overriding};
+    for (ast::ExprList row : source.values) {
+        rows->rows.push_back(TRY(bind_inserted_row(context, row, to, empty, place)));
+        if (rows->rows.back().size() != rows->rows.front().size())
+            return error(SqlState::kSyntaxError, "VALUES lists must all be the same length")
+                .at(row[0]->location);
+    }
+    for (std::size_t i = 0; i < rows->rows.front().size(); ++i) {
+        const ColumnDescriptor& column = to.targets[i];
+        rows->columns.push_back(context.new_output(column.name, column.type));
+        values.push_back(make_column(rows->columns.back().id, column.type));
+    }
+    if (context.set_calls.any_since(calls)) return plan_set_row(context, *rows);
+    return rows;
+}
+
+Status bind_on_conflict(BindContext& context, const ast::OnConflict& syntax,
+                        LogicalInsert& insert) {
+    const RelationDescriptor& table = *insert.table;
+    insert.conflict.action =
+        syntax.do_update ? ConflictClause::Action::kUpdate : ConflictClause::Action::kNothing;
+    if (!syntax.do_update) return {};
+    insert.conflict.excluded = row_columns(context, table);
+    for (const ScanColumn& column : insert.conflict.excluded)
+        context.uses.remember_source(column.id, table.oid, column.number);
+    Scope both;
+    add_row_to_scope(insert.row, insert.alias, true, both);
+    if (insert.alias == table.name) both.tables.back().schema = context.names.schema_name(table);
+    add_row_to_scope(insert.conflict.excluded, "excluded", true, both);
+    insert.conflict.assignments = TRY(bind_assignments(context, syntax.assignments, table, both));
+
+    if (syntax.where) {
+        insert.conflict.where = TRY(context.coercer.coerce_to_boolean(
+            TRY(bind_expr(context, *syntax.where, both, ExprPlace::kWhere)), "WHERE"));
+    }
+    return {};
+}
+
+}  // namespace
+
+Result<std::vector<std::int16_t>> insert_columns(const RelationDescriptor& table,
+                                                 ast::List<ast::AssignmentTarget> columns) {
+    std::vector<std::int16_t> numbers;
+    if (columns.empty()) {
+        for (const ColumnDescriptor& column : table.columns) {
+            if (!column.dropped) numbers.push_back(column.number);
+        }
+        return numbers;
+    }
+    for (const ast::AssignmentTarget& target : columns) {
+        const ColumnDescriptor* column = table.find_column(target.column);
+        if (!column) return undefined_target_column(table, target.column, target.location);
+        const auto before = std::ranges::find(numbers, column->number);
+        // Parts of one column may be given one by one.
+        const bool may_repeat =
+            before != numbers.end() && !target.steps.empty() &&
+            !columns[static_cast<std::size_t>(before - numbers.begin())].steps.empty();
+        if (before != numbers.end() && !may_repeat) {
+            return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
+                         target.column)
+                .at(target.location);
+        }
+        numbers.push_back(column->number);
+    }
+    return numbers;
+}
+
+Result<std::vector<ColumnDescriptor>> insert_targets(BindContext& context,
+                                                     const RelationDescriptor& table,
+                                                     const std::vector<std::int16_t>& numbers,
+                                                     ast::List<ast::AssignmentTarget> named) {
+    std::vector<ColumnDescriptor> targets;
+    for (std::size_t i = 0; i < numbers.size(); ++i) {
+        targets.push_back(table.column(numbers[i]));
+        if (named.empty() || named[i].steps.empty()) continue;
+        const PartTarget part{targets.back().name, named[i].location, &named[i].steps.back()};
+        targets.back().type = TRY(type_of_part(context, targets.back().type, named[i].steps, part));
+    }
+    return targets;
+}
+
+Result<std::vector<ExprPtr>> bind_inserted_row(BindContext& context, ast::ExprList written,
+                                               const InsertedColumns& to, const Scope& scope,
+                                               ExprPlace place) {
+    // Beside each other: what is written for a column, and its value if that is row.*.
+    std::vector<const ast::Expr*> row;
+    std::vector<ExprPtr> fields;
+    for (const ast::Expr* expr : written) {
+        if (ExprPtr star = TRY(bind_row_star(context, *expr, scope, place)))
+            std::ranges::move(star->children, std::back_inserter(fields));
+        else
+            fields.emplace_back();
+        row.resize(fields.size(), expr);
+    }
+    const std::size_t columns = to.targets.size();
+    TRY(check_width(row.size(), row.size() > columns ? row[columns]->location : -1, columns,
+                    to.named));
+    std::vector<ExprPtr> values;
+    for (std::size_t i = 0; i < row.size(); ++i) {
+        const ColumnDescriptor& column = to.targets[i];
+        if (is_default(*row[i]) && !to.named.empty() && !to.named[i].steps.empty())
+            return Error(SqlState::kFeatureNotSupported, "cannot set a subfield to DEFAULT")
+                .at(row[i]->location);
+        if (is_default(*row[i])) {
+            values.push_back(TRY(bind_default(context, column)));
+            continue;
+        }
+        if (column.identity == 'a' && to.overriding == ast::Overriding::kNone)
+            return identity_given(column);
+        if (column.generated) return generated_given(column);
+        if (column.identity && to.overriding == ast::Overriding::kUser) {
+            values.push_back(TRY(bind_default(context, column)));
+            continue;
+        }
+        if (!fields[i]) fields[i] = TRY(bind_expr(context, *row[i], scope, place));
+        values.push_back(TRY(assign_to_column(context, std::move(fields[i]), column)));
+    }
+    return values;
+}
+
+Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatement& statement) {
+    auto insert = std::make_unique<LogicalInsert>();
+    insert->table = TRY(find_target(context, statement.relation, TriggerDescriptor::kInsert));
+    const RelationDescriptor& table = *insert->table;
+    insert->alias = statement.alias.empty() ? table.name : std::string(statement.alias);
+    std::vector<std::int16_t> columns = TRY(insert_columns(table, statement.columns));
+    context.uses.access(table.oid).needed |= privilege::kInsert;
+
+    std::vector<ExprPtr> given;
+    LogicalPtr source = std::make_unique<LogicalEmpty>();
+    if (statement.source) source = TRY(insert_source(context, statement, table, columns, given));
+    insert->given.assign(columns.begin(), columns.begin() + std::ssize(given));
+    for (const ColumnDescriptor& column : table.columns) {
+        if (column.dropped) continue;
+        ExprPtr value;
+        for (std::size_t i = 0; i < given.size(); ++i) {
+            if (columns[i] != column.number) continue;
+            if (!statement.columns.empty() && !statement.columns[i].steps.empty()) {
+                const ast::AssignmentTarget& part = statement.columns[i];
+                const PartTarget target{column.name, part.location, &part.steps.back()};
+                if (!value) value = make_constant(Value::null(column.type));
+                value = TRY(assign_part(context, std::move(value), column.type, part.steps,
+                                        std::move(given[i]), target, Scope()));
+                continue;
+            }
+            // Rows of VALUES have their defaults already.
+            const bool from_values = is_plain_values(*statement.source);
+            if (from_values || !column.identity || statement.overriding != ast::Overriding::kUser)
+                value = std::move(given[i]);
+            if (column.generated && !from_values) return generated_given(column);
+            if (column.identity == 'a' && statement.overriding == ast::Overriding::kNone &&
+                !from_values) {
+                return identity_given(column);
+            }
+        }
+        if (!value) value = TRY(bind_default(context, column));
+        insert->values.push_back({column.number, std::move(value)});
+    }
+    insert->row = row_columns(context, table);
+    insert->children.push_back(context.rules->for_outer_rows(std::move(source)));
+    BoundStatement bound;
+    Scope scope;
+    add_row_to_scope(insert->row, insert->alias, true, scope);
+    scope.tables.back().source = table.oid;
+    if (table.kind == RelationKind::kTable) scope.tables.back().system = &insert->system;
+    if (statement.alias.empty()) scope.tables.back().schema = context.names.schema_name(table);
+    for (const ScanColumn& column : insert->row)
+        context.uses.remember_source(column.id, table.oid, column.number);
+    if (statement.on_conflict) TRY(bind_on_conflict(context, *statement.on_conflict, *insert));
+    TRY(bind_returning(context, statement.returning, *insert, scope, bound));
+    TRY(ViewChange(context, *insert, nullptr, statement.on_conflict).rewrite());
+    if (!context.rules->is_replaced()) TRY(FamilyBinder(context).route_rows(*insert));
+    bound.plan = std::move(insert);
+    return bound;
+}
+
+}  // namespace aerolith

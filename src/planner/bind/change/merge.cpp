@@ -1,0 +1,191 @@
+#include "planner/bind/change/merge.h"
+
+#include "catalog/foreign_tables.h"
+#include "planner/bind/change/assignments.h"
+#include "planner/bind/change/family_binder.h"
+#include "planner/bind/change/insert.h"
+#include "planner/bind/change/row_checks.h"
+#include "planner/bind/change/target.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/from/from.h"
+#include "planner/bind/from/joins.h"
+#include "planner/bind/from/relations.h"
+#include "planner/bind/query/locking.h"
+
+namespace aerolith {
+namespace {
+
+Status check_reachable(ast::List<ast::MergeWhen> clauses) {
+    bool is_decided[] = {false, false};
+    for (const ast::MergeWhen& when : clauses) {
+        if (is_decided[when.matched]) {
+            return Error(SqlState::kSyntaxError,
+                         "unreachable WHEN clause specified after unconditional WHEN clause");
+        }
+        is_decided[when.matched] = !when.condition;
+    }
+    return {};
+}
+
+/// A join without an alias has no name, whatever its tables are called.
+bool goes_by(const ast::TableRef& source, const Scope& scope, std::string_view name) {
+    const bool has_name = source.kind != ast::TableRefKind::kJoin || !source.alias.name.empty();
+    return has_name && scope.tables.back().alias == name;
+}
+
+/// The names of both, for what is said of rows that match.
+const Scope& scope_of_both(BindContext& context, const Scope& target, const Scope& source) {
+    Scope& both = context.new_scope();
+    for (const Scope* side : {&target, &source}) {
+        both.tables.insert(both.tables.end(), side->tables.begin(), side->tables.end());
+        for (const Scope::Visible& column : side->visible) both.visible.push_back(column.clone());
+    }
+    return both;
+}
+
+bool inserts(const LogicalMerge& merge) {
+    return std::ranges::any_of(merge.actions, [](const MergeAction& action) {
+        return action.kind == MergeAction::Kind::kInsert;
+    });
+}
+
+Status check_merge_target(BindContext& context, const ast::RelationName& name) {
+    const RelationPtr relation = TRY(context.names.find_relation(name, true));
+    if (!relation || relation->kind == RelationKind::kTable) return {};
+    if (relation->kind == RelationKind::kForeignTable)
+        return no_handler(*relation, context.environment.catalog);
+    return error(SqlState::kFeatureNotSupported, "cannot execute MERGE on relation \"{}\"",
+                 relation->name)
+        .detail(fmt::format("This operation is not supported for {}.",
+                            relation->kind == RelationKind::kView       ? "views"
+                            : relation->kind == RelationKind::kSequence ? "sequences"
+                                                                        : "materialized views"));
+}
+
+Result<std::vector<AssignmentTarget>> bind_merge_insert(BindContext& context,
+                                                        const ast::MergeWhen& when,
+                                                        const RelationDescriptor& table,
+                                                        const Scope& scope) {
+    const std::vector<std::int16_t> numbers = TRY(insert_columns(table, when.columns));
+    std::vector<ExprPtr> given;
+    const SetCalls calls = context.set_calls;
+    if (!when.values.empty()) {
+        for (const ast::AssignmentTarget& target : when.columns)
+            if (!target.steps.empty())
+                return not_supported("assignment to a part of a column in MERGE", target.location);
+        given = TRY(bind_inserted_row(context, when.values,
+                                      {TRY(insert_targets(context, table, numbers, when.columns)),
+                                       when.columns, when.overriding},
+                                      scope, ExprPlace::kInsertValues));
+    }
+    if (context.set_calls.any_since(calls)) {
+        return Error(SqlState::kFeatureNotSupported,
+                     "set-valued function called in context that cannot accept a set")
+            .at(context.set_calls.last_location());
+    }
+    RelationAccess& used = context.uses.access(table.oid);
+    used.needed |= privilege::kInsert;
+    used.inserted.insert(numbers.begin(),
+                         numbers.begin() + static_cast<std::ptrdiff_t>(given.size()));
+    std::vector<AssignmentTarget> values;
+    for (const ColumnDescriptor& column : table.columns) {
+        if (column.dropped) continue;
+        const auto at =
+            static_cast<std::size_t>(std::ranges::find(numbers, column.number) - numbers.begin());
+        values.push_back({column.number, at < given.size() ? std::move(given[at])
+                                                           : TRY(bind_default(context, column))});
+    }
+    return values;
+}
+
+Result<MergeAction> bind_merge_when(BindContext& context, const ast::MergeWhen& when,
+                                    const RelationDescriptor& table, const Scope& scope) {
+    MergeAction action;
+    action.matched = when.matched;
+    if (when.condition) {
+        action.condition = TRY(context.coercer.coerce_to_boolean(
+            TRY(bind_expr(context, *when.condition, scope, ExprPlace::kMergeWhen)), "WHEN"));
+    }
+    switch (when.action) {
+        case ast::MergeWhen::Action::kNothing:
+            context.uses.access(table.oid).needed |= privilege::kSelect;
+            break;
+        case ast::MergeWhen::Action::kInsert:
+            action.kind = MergeAction::Kind::kInsert;
+            action.values = TRY(bind_merge_insert(context, when, table, scope));
+            break;
+        case ast::MergeWhen::Action::kUpdate:
+            action.kind = MergeAction::Kind::kUpdate;
+            action.values = TRY(bind_assignments(context, when.assignments, table, scope));
+            context.uses.access(table.oid).needed |= privilege::kUpdate;
+            for (const AssignmentTarget& value : action.values)
+                context.uses.access(table.oid).updated.insert(value.number);
+            break;
+        case ast::MergeWhen::Action::kDelete:
+            action.kind = MergeAction::Kind::kDelete;
+            context.uses.access(table.oid).needed |= privilege::kDelete;
+            break;
+    }
+    return action;
+}
+
+}  // namespace
+
+Result<BoundStatement> bind_merge(BindContext& context, const ast::MergeStatement& statement) {
+    TRY(check_reachable(statement.when));
+    TRY(check_merge_target(context, statement.relation->name));
+    auto merge = std::make_unique<LogicalMerge>();
+    merge->table = TRY(find_target(context, statement.relation->name));
+    const RelationDescriptor& table = *merge->table;
+    if (!table.rules.empty())
+        return error(SqlState::kFeatureNotSupported, "cannot execute MERGE on relation \"{}\"",
+                     table.name)
+            .detail("MERGE is not supported for relations with rules.");
+    const bool has_members =
+        !statement.relation->only && !context.environment.catalog.children(table.oid).empty();
+    FamilyBinder family(context);
+    Scope& target = context.new_scope();
+    LogicalPtr target_rows =
+        TRY(has_members ? family.scan_target(merge->table, *statement.relation, target)
+                        : bind_relation_ref(context, *statement.relation, target, table.oid));
+    merge->alias = target.tables.front().alias;
+    merge->mark = has_members ? target.tables[0].family->marks[0]
+                              : mark_target(context, target.tables[0], RowLockStrength::kUpdate);
+
+    Scope& source = context.new_scope();
+    source.beside = &target;
+    LogicalPtr source_rows = TRY(bind_table_ref(context, *statement.source, source));
+    if (goes_by(*statement.source, source, merge->alias)) {
+        return error(SqlState::kDuplicateAlias, "name \"{}\" specified more than once",
+                     merge->alias)
+            .detail("The name is used both as MERGE target table and data source.");
+    }
+    const Scope& both = scope_of_both(context, target, source);
+    ExprPtr condition = TRY(context.coercer.coerce_to_boolean(
+        TRY(bind_expr(context, *statement.condition, both, ExprPlace::kJoinOn)), "JOIN/ON"));
+    for (const ast::MergeWhen& when : statement.when)
+        merge->actions.push_back(
+            TRY(bind_merge_when(context, when, table, when.matched ? both : source)));
+    merge->row = row_columns(context, table);
+    TRY(bind_checks(context, *merge));
+    TRY(family.route_rows(*merge));
+    if (has_members)
+        TRY(family.add_members(*merge, target.tables.front()));
+    else
+        complete_mark(merge->mark, target.tables.front());
+
+    LogicalPtr joined = join_pair(inserts(*merge) ? JoinKind::kLeft : JoinKind::kInner,
+                                  std::move(source_rows), std::move(target_rows));
+    split_conjunction(std::move(condition), static_cast<LogicalJoin&>(*joined).conditions);
+    for (const ExprPtr& each : static_cast<LogicalJoin&>(*joined).conditions)
+        merge->recheck.push_back(each->clone());
+    TRY(context.policies.secure_change(*merge, &target.tables.front()));
+    merge->children.push_back(std::move(joined));
+    BoundStatement bound;
+    bound.plan = std::move(merge);
+    return bound;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,76 @@
+#include "planner/bind/change/row_checks.h"
+
+#include "catalog/partitions.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/table_exprs.h"
+
+namespace aerolith {
+namespace {
+
+Status bind_generated(BindContext& context, LogicalModify& modify) {
+    for (const ColumnDescriptor& column : modify.table->columns) {
+        if (column.dropped || !column.generated) continue;
+        Parser parser;
+        std::shared_ptr<const ast::Expr> syntax = TRY(parser.parse_expression(column.default_sql));
+        ExprPtr value = TRY(bind_table_expression(context, *syntax, modify.table.get(), modify.row,
+                                                  ExprPlace::kGenerated));
+        value = TRY(assign_to_column(context, std::move(value), column));
+        walk(*value, [](const Expr& node) { const_cast<Expr&>(node).location = -1; });
+        modify.generated.push_back({column.number, std::move(value)});
+    }
+    return {};
+}
+
+}  // namespace
+
+void bind_foreign_keys(BindContext& context, LogicalModify& modify) {
+    const Catalog& catalog = context.environment.catalog;
+    auto add = [&](const RelationPtr& table, std::size_t position, const RelationPtr& referenced,
+                   std::vector<ForeignKeyUse>& to) {
+        to.push_back({table, position, referenced, context.names.schema_name(*table),
+                      context.names.schema_name(*referenced)});
+    };
+    const std::vector<ConstraintDescriptor>& own = modify.table->constraints;
+    for (std::size_t i = 0; i < own.size() && modify.kind != LogicalKind::kDelete; ++i) {
+        if (own[i].kind != 'f') {
+            if (own[i].is_checked_late()) add(modify.table, i, modify.table, modify.references);
+            continue;
+        }
+        if (RelationPtr referenced = catalog.relation(own[i].referenced_table))
+            add(modify.table, i, referenced, modify.references);
+    }
+    for (const auto& [oid, table] : catalog.relations()) {
+        for (std::size_t i = 0; i < table->constraints.size(); ++i) {
+            const ConstraintDescriptor& constraint = table->constraints[i];
+            if (constraint.kind == 'f' && !constraint.parent &&
+                is_part_of(*modify.table, constraint.referenced_table, catalog))
+                add(table, i, catalog.relation(constraint.referenced_table), modify.referenced_by);
+        }
+    }
+}
+
+Status bind_checks(BindContext& context, LogicalModify& modify) {
+    const auto unnoted = context.uses.pause_notes();
+    const auto of_views = std::ssize(modify.checks);
+    TRY(bind_generated(context, modify));
+    bind_foreign_keys(context, modify);
+    for (const ConstraintDescriptor& constraint : modify.table->constraints) {
+        if (constraint.kind != 'c') continue;
+        Parser parser;
+        std::shared_ptr<const ast::Expr> syntax =
+            TRY(parser.parse_expression(constraint.check_sql));
+        modify.checks.push_back({RowCheck::Kind::kConstraint, constraint.name,
+                                 TRY(bind_table_expression(context, *syntax, modify.table.get(),
+                                                           modify.row, ExprPlace::kCheck))});
+    }
+    // PostgreSQL checks constraints in the order of their names.
+    std::ranges::sort(modify.checks.begin() + of_views, modify.checks.end(), {}, &RowCheck::name);
+    if (modify.table->partition_key) return {};  // its route checks that
+    if (ExprPtr within = TRY(
+            bind_stored(context, partition_condition(*modify.table, context.environment.catalog),
+                        *modify.table, modify.row)))
+        modify.checks.push_back({RowCheck::Kind::kPartition, {}, std::move(within)});
+    return {};
+}
+
+}  // namespace aerolith

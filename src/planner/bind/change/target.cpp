@@ -1,0 +1,122 @@
+#include "planner/bind/change/target.h"
+
+#include "catalog/foreign_tables.h"
+#include "planner/bind/change/arbiters.h"
+#include "planner/bind/change/row_checks.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/column_names.h"
+#include "planner/bind/expr/columns.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/query/locking.h"
+#include "planner/bind/query/recheck.h"
+#include "planner/bind/views/view_change.h"
+
+namespace aerolith {
+
+Result<RelationPtr> find_target(BindContext& context, const ast::RelationName& name,
+                                std::uint8_t event) {
+    std::string_view schema = name.schema;
+    RelationPtr table = TRY(context.names.find_relation(name, true));
+    if (!table && (schema.empty() || VirtualTables::find(schema, name.name))) {
+        for (std::string_view system : {"pg_catalog", "information_schema", "aerolith"}) {
+            if ((schema.empty() && system == "pg_catalog") || schema == system) {
+                if (VirtualTables::find(system, name.name)) {
+                    return error(SqlState::kInsufficientPrivilege, "permission denied for table {}",
+                                 name.name)
+                        .at(name.location);
+                }
+            }
+        }
+    }
+    if (!table) table = TRY(context.names.find_relation(name));
+
+    if (table->kind == RelationKind::kMaterializedView) {
+        return error(SqlState::kWrongObjectType, "cannot change materialized view \"{}\"",
+                     table->name);
+    }
+    if (table->kind == RelationKind::kForeignTable)
+        return no_handler(*table, context.environment.catalog);
+    if (table->kind == RelationKind::kSequence) {
+        return error(SqlState::kWrongObjectType, "cannot change sequence \"{}\"", table->name)
+            .at(name.location);
+    }
+    context.uses.use_table(table, TableAccess::kWrite);
+    return ViewChange::as_target(table, event, context.environment);
+}
+
+std::vector<ScanColumn> row_columns(BindContext& context, const RelationDescriptor& table) {
+    std::vector<ScanColumn> row;
+    for (const ColumnDescriptor& column : table.columns) {
+        if (!column.dropped)
+            row.push_back({column.number, context.new_column(), column.name, column.type});
+    }
+    return row;
+}
+
+Status bind_returning(BindContext& context, ast::List<ast::Target> targets, LogicalModify& modify,
+                      Scope& scope, BoundStatement& bound) {
+    if (targets.empty()) return {};
+    std::vector<ProjectItem> items;
+    for (const ast::Target& target : targets) {
+        if (const auto* ref = target.expr->try_as<ast::ColumnRef>(); ref && ref->star) {
+            TRY(expand_star(context, *ref, scope, items));
+            continue;
+        }
+        ExprPtr expr = TRY(context.coercer.resolve_unknown(
+            TRY(bind_expr(context, *target.expr, scope, ExprPlace::kReturning))));
+        std::string name =
+            target.alias.empty() ? column_name_of(*target.expr) : std::string(target.alias);
+        items.push_back({context.new_output(name, expr->type), std::move(expr)});
+    }
+    modify.returning.present = true;
+    modify.returning.items = std::move(items);
+    std::vector<OutputColumn> columns;
+    for (const ProjectItem& item : modify.returning.items) {
+        columns.push_back(item.column);
+        if (item.expr->kind == ExprKind::kColumn)
+            context.uses.copy_source(item.expr->column(), item.column.id);
+    }
+    bound.fields = context.uses.fields_of(columns);
+    bound.returns_rows = true;
+    return {};
+}
+
+void note_written(BindContext& context, const LogicalModify& change) {
+    RelationAccess& used = context.uses.access(change.table->oid);
+    const bool inserts = change.kind == LogicalKind::kInsert;
+    (inserts ? used.inserted : used.updated).insert(change.given.begin(), change.given.end());
+    if (!inserts) return;
+    for (const AssignmentTarget& target :
+         static_cast<const LogicalInsert&>(change).conflict.assignments)
+        used.updated.insert(target.number);
+}
+
+Status complete_change(BindContext& context, LogicalModify& change, const ScopeTable* target,
+                       const ast::OnConflict* conflict) {
+    note_written(context, change);
+    if (conflict) TRY(bind_arbiters(context, *conflict, static_cast<LogicalInsert&>(change)));
+    if (change.kind == LogicalKind::kDelete) {
+        auto& erase = static_cast<LogicalDelete&>(change);
+        erase.mark = mark_target(context, *target, RowLockStrength::kUpdate);
+        erase.row = erase.mark.columns;
+        std::erase_if(erase.row, [](const ScanColumn& column) { return column.number < 0; });
+        erase.recheck = conditions_to_recheck(change.child());
+        bind_foreign_keys(context, change);
+        return context.policies.secure_change(change, target);
+    }
+    if (change.kind == LogicalKind::kUpdate) {
+        auto& update = static_cast<LogicalUpdate&>(change);
+        // Who changes a key takes the stronger lock, as in PostgreSQL.
+        const bool changes_key = std::ranges::any_of(change.given, [&](std::int16_t column) {
+            return is_key_column(*change.table, column);
+        });
+        update.mark =
+            mark_target(context, *target,
+                        changes_key ? RowLockStrength::kUpdate : RowLockStrength::kNoKeyUpdate);
+        update.recheck = conditions_to_recheck(change.child());
+    }
+    TRY(bind_checks(context, change));
+    return context.policies.secure_change(change, target);
+}
+
+}  // namespace aerolith

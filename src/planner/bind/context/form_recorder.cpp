@@ -1,0 +1,69 @@
+#include "planner/bind/context/form_recorder.h"
+
+#include "planner/bind/context/statement_uses.h"
+#include "planner/bind/query/select_level.h"
+
+namespace aerolith {
+namespace {
+
+ExprPtr annotated(ExprKind kind, ExprPtr expr, std::string_view text) {
+    Type type = expr->type;
+    std::vector<ExprPtr> child;
+    child.push_back(std::move(expr));
+    ExprPtr with = make_expr(kind, type, std::move(child));
+    with->payload = Value::text(text);
+    return with;
+}
+
+}  // namespace
+
+FormRecorder::Query::Query(FormRecorder& recorder, const ast::SelectStatement& select)
+    : recorder_(recorder),
+      record_(recorder.is_on() ? std::make_shared<QueryRecord>() : nullptr),
+      current_(recorder.state_.current, record_.get()) {
+    if (record_) record_->syntax = &select;
+}
+
+void FormRecorder::Query::close(SelectOutput& output) {
+    if (!record_) return;
+    record_->columns = output.columns;
+    output.record = recorder_.last_ = record_;
+}
+
+void FormRecorder::record_table(const ast::TableRef& ref, const Scope& scope,
+                                std::shared_ptr<const QueryRecord> query) {
+    if (!current()) return;
+    const ScopeTable& entry = scope.tables.back();
+    TableRecord& record = current()->tables[&ref];
+    record.relation = entry.source;
+    record.query = std::move(query);
+    for (const ScopeColumn& column : entry.columns) {
+        const bool known = entry.source != kInvalidOid;
+        record.columns.push_back(
+            {column.id, column.name, known ? uses_.attribute_of(column.id) : std::int16_t{0}});
+    }
+}
+
+void FormRecorder::record_level(const SelectLevel& level) {
+    QueryRecord* record = current();
+    if (!record) return;
+    for (const ProjectItem& item : level.targets)
+        record->targets.push_back({item.column, item.expr->clone()});
+    record->visible_targets = level.visible_targets;
+    if (level.having) record->having = level.having->clone();
+    for (const ProjectItem& group : level.groups) record->groups.push_back(group.expr->clone());
+    record->grouping_sets = level.grouping_sets;
+    for (const SortKey& key : level.order) record->order.push_back(key.clone());
+    for (const ExprPtr& key : level.distinct_on) record->distinct_on.push_back(key->clone());
+}
+
+ExprPtr FormRecorder::verbatim(ExprPtr expr, std::string_view text) const {
+    if (!is_on()) return expr;
+    return annotated(ExprKind::kVerbatim, std::move(expr), text);
+}
+
+ExprPtr record_collation(ExprPtr operand, std::string_view collation) {
+    return annotated(ExprKind::kCollate, std::move(operand), collation);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/scoped_value.h"
+#include "parser/ast/table_ref.h"
+#include "planner/bind/bind_environment.h"
+
+namespace aerolith {
+
+struct TypeInfo;
+
+/// Finds the relations and types that names stand for, by their schemas or by the search path.
+class NameLookup {
+  public:
+    explicit NameLookup(const BindEnvironment& environment) : environment_(environment) {}
+
+    Result<RelationPtr> find_relation(const ast::RelationName& name, bool missing_ok = false) const;
+    Result<Type> bind_type_name(const ast::TypeName& name) const;
+    std::string schema_name(const RelationDescriptor& relation) const;
+
+    /// See InsideDefinition.
+    [[nodiscard]] ScopedValue<int> enter_definition() { return {depth_, depth_ + 1}; }
+    int definition_depth() const { return depth_; }
+
+    /// A relation, function or type of the catalog that was named, without a schema if `location`
+    /// is one.
+    struct Named {
+        Oid object, schema;
+        int location;
+    };
+    /// From now on somebody wants to know them.
+    void report_to(std::vector<Named>& named) { named_ = &named; }
+    bool is_reporting() const { return named_ != nullptr; }
+    void note_name(const ObjectHead& object, bool is_qualified, int location) const {
+        if (named_) named_->push_back({object.oid, object.schema, is_qualified ? -1 : location});
+    }
+
+  private:
+    const TypeInfo* find_own_type(const ast::ObjectName& name) const;
+
+    const BindEnvironment& environment_;
+    int depth_ = 0;
+    std::vector<Named>* named_ = nullptr;
+};
+
+}  // namespace aerolith

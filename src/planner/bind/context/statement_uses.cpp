@@ -1,0 +1,93 @@
+#include "planner/bind/context/statement_uses.h"
+
+#include "catalog/authority.h"
+
+namespace aerolith {
+
+void StatementUses::use_table(const RelationPtr& table, TableAccess access) {
+    for (TableUse& use : tables_) {
+        if (use.table->oid != table->oid) continue;
+        use.access = std::max(use.access, access);
+        return;
+    }
+    tables_.push_back({table, access});
+    note_collations_of(*table);
+}
+
+RelationAccess& StatementUses::access_as(Oid relation, Oid role) {
+    for (RelationAccess& access : accesses_) {
+        if (access.relation == relation && access.role == role) return access;
+    }
+    RelationAccess& added = accesses_.emplace_back();
+    added.relation = relation;
+    added.role = role;
+    return added;
+}
+
+void StatementUses::copy_source(ColumnId from, ColumnId to) {
+    if (auto source = sources_.find(from); source != sources_.end()) sources_[to] = source->second;
+}
+
+std::int16_t StatementUses::attribute_of(ColumnId id) const {
+    const auto source = sources_.find(id);
+    return source == sources_.end() ? std::int16_t{0} : source->second.attribute;
+}
+
+std::vector<ResultField> StatementUses::fields_of(const std::vector<OutputColumn>& columns) const {
+    std::vector<ResultField> fields;
+    for (const OutputColumn& column : columns) {
+        ResultField field{column.name, column.type, column.id};
+        if (auto source = sources_.find(column.id); source != sources_.end()) {
+            field.table = source->second.table;
+            field.attribute = source->second.attribute;
+        }
+        fields.push_back(std::move(field));
+    }
+    return fields;
+}
+
+void StatementUses::note_columns(const Expr& expr) {
+    if (!notes_columns_) return;
+    walk(expr, [&](const Expr& node) {
+        if (node.kind != ExprKind::kColumn) return;
+        auto source = sources_.find(node.column());
+        if (source != sources_.end())
+            access_as(source->second.table, source->second.role)
+                .selected.insert(source->second.attribute);
+    });
+}
+
+Status StatementUses::use_routine(const Routine& routine) {
+    const FunctionDescriptor& function = routine.descriptor;
+    const Authority authority(environment_.catalog, environment_.database_oid);
+    const Oid role = reader();
+    const Acl acl = effective_acl(function.acl, AclKind::kFunction, function.owner);
+    if (role != kInvalidOid &&
+        !(authority.granted(role, acl, AclKind::kFunction) & privilege::kExecute)) {
+        return error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
+                     function.aggregate       ? "aggregate"
+                     : routine.is_procedure() ? "procedure"
+                                              : "function",
+                     function.name);
+    }
+    if (std::ranges::none_of(routines_, [&](const auto& known) { return known.get() == &routine; }))
+        routines_.push_back(routine.shared_from_this());
+    return {};
+}
+
+void StatementUses::note_inlined(const Routine& routine, std::size_t known,
+                                 const StatementUses& body) {
+    for (const RoutinePtr& called : body.routines_) {
+        if (std::ranges::find(routines_, called) == routines_.end()) routines_.push_back(called);
+    }
+    // If this was its first call, nothing is left that calls it.
+    if (known < routines_.size() && routines_[known].get() == &routine)
+        routines_.erase(routines_.begin() + static_cast<std::ptrdiff_t>(known));
+}
+
+void StatementUses::note_collations_of(const RelationDescriptor& table) {
+    for (const ColumnDescriptor& column : table.columns)
+        has_collations_ |= !column.collation.empty();
+}
+
+}  // namespace aerolith

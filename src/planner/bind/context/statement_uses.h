@@ -1,0 +1,75 @@
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "common/scoped_value.h"
+#include "planner/bind/bind_environment.h"
+#include "planner/bind/bound_statement.h"
+
+namespace aerolith {
+
+/// What a statement uses, and in whose name: tables to lock, privileges to check, functions to keep.
+class StatementUses {
+  public:
+    explicit StatementUses(const BindEnvironment& environment) : environment_(environment) {}
+
+    /// Whose rights count for what is bound now.
+    Oid reader() const { return check_as_ != kInvalidOid ? check_as_ : environment_.role; }
+    /// Those of another role count, inside a view or a rule; invalid: the current user's again.
+    [[nodiscard]] ScopedValue<Oid> read_as(Oid role) { return {check_as_, role}; }
+    /// For who passes from one view to the next: the reader is as before when the result is gone.
+    [[nodiscard]] ScopedValue<Oid> keep_reader() { return ScopedValue(check_as_); }
+    void pass_to(Oid role) { check_as_ = role; }
+
+    void use_table(const RelationPtr& table, TableAccess access);
+    /// What the reader does with it. The reference is good until the next call.
+    RelationAccess& access(Oid relation) { return access_as(relation, check_as_); }
+    const std::vector<TableUse>& tables() const { return tables_; }
+    /// In the order they are named.
+    const std::vector<RelationAccess>& accesses() const { return accesses_; }
+
+    void remember_source(ColumnId id, Oid table, std::int16_t attribute) {
+        sources_[id] = {table, attribute, check_as_};
+    }
+    /// `to` is `from` under another id.
+    void copy_source(ColumnId from, ColumnId to);
+    /// Its number in the relation that it is a column of; 0: it is of none.
+    std::int16_t attribute_of(ColumnId id) const;
+    std::vector<ResultField> fields_of(const std::vector<OutputColumn>& columns) const;
+    /// The columns in `expr` are read.
+    void note_columns(const Expr& expr);
+    /// For expressions of the table's own: nobody needs a privilege for what they read.
+    [[nodiscard]] ScopedValue<bool> pause_notes() { return {notes_columns_, false}; }
+
+    /// 42501 unless the reader may call it.
+    Status use_routine(const Routine& routine);
+    /// A call of `routine` was replaced by its body, which `body` has bound. `known`: how many
+    /// routines there were before the call was resolved.
+    void note_inlined(const Routine& routine, std::size_t known, const StatementUses& body);
+    const std::vector<RoutinePtr>& routines() const { return routines_; }
+
+    /// Somewhere in what was bound: see collations.h.
+    bool has_collations() const { return has_collations_; }
+    void note_collation() { has_collations_ = true; }
+    void note_collations_of(const RelationDescriptor& table);
+
+  private:
+    struct Source {
+        Oid table;
+        std::int16_t attribute;
+        Oid role;
+    };
+    RelationAccess& access_as(Oid relation, Oid role);
+
+    const BindEnvironment& environment_;
+    Oid check_as_ = kInvalidOid;
+    std::vector<TableUse> tables_;
+    std::vector<RelationAccess> accesses_;
+    std::map<ColumnId, Source> sources_;
+    std::vector<RoutinePtr> routines_;
+    bool notes_columns_ = true;
+    bool has_collations_ = false;
+};
+
+}  // namespace aerolith

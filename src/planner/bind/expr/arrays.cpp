@@ -1,0 +1,158 @@
+#include "planner/bind/expr/arrays.h"
+
+#include "planner/bind/call/calls.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/resolve.h"
+#include "types/array/stacked_arrays.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+/// name[i]: a byte of a name, counted from 0.
+Result<ExprPtr> bind_name_byte(BindContext& context, ExprPtr name,
+                               ast::List<ast::IndirectionStep> steps, const Scope& scope,
+                               ExprPlace place) {
+    if (steps.size() != 1 || steps[0].kind != ast::IndirectionStep::Kind::kIndex) {
+        return Error(SqlState::kFeatureNotSupported,
+                     "slices of fixed-length arrays not implemented")
+            .at(steps[0].location);
+    }
+    Type int4{type_oid::kInt4}, text{type_oid::kText};
+    ExprPtr index = TRY(context.coercer.coerce(
+        TRY(bind_expr(context, *steps[0].upper, scope, place)), int4, CastContext::kAssignment));
+    std::vector<ExprPtr> arguments;
+    arguments.push_back(TRY(context.coercer.coerce(std::move(name), text, CastContext::kImplicit)));
+    arguments.push_back(TRY(make_operator("+", std::move(index), make_constant(Value::int4(1)),
+                                          context.coercer, steps[0].location)));
+    arguments.push_back(make_constant(Value::int4(1)));
+    ExprPtr letter = TRY(call_builtin(context, "substr", std::move(arguments), steps[0].location));
+    return context.coercer.coerce(std::move(letter), {type_oid::kChar}, CastContext::kExplicit);
+}
+
+Result<ExprPtr> bind_json_path(BindContext& context, ExprPtr json,
+                               ast::List<ast::IndirectionStep> steps, const Scope& scope,
+                               ExprPlace place) {
+    ExprPtr keys = TRY(json_subscripts(context, steps, scope, place));
+    return make_operator("#>", std::move(json), std::move(keys), context.coercer,
+                         steps[0].location);
+}
+
+}  // namespace
+
+Result<ExprPtr> bind_array(BindContext& context, const ast::ArrayExpr& array, const Scope& scope,
+                           ExprPlace place, Oid wanted) {
+    std::vector<ExprPtr> elements;
+    std::vector<const Expr*> all;
+    bool nested = false;
+    for (const ast::Expr* element : array.elements) {
+        const auto* inner = element->try_as<ast::ArrayExpr>();
+        nested = nested || inner;
+        elements.push_back(inner ? TRY(bind_array(context, *inner, scope, place, wanted))
+                                 : TRY(bind_expr(context, *element, scope, place)));
+        all.push_back(elements.back().get());
+        const TypeInfo& type = type_info(elements.back()->type.oid);
+        nested = nested || (type.element != kInvalidOid && type.name.starts_with('_'));
+    }
+    if (nested) {
+        // Inner arrays are dimensions of one array, whose type they all have.
+        Oid type = TRY(context.coercer.common_type(all, "ARRAY"));
+        for (ExprPtr& element : elements)
+            element = TRY(context.coercer.coerce_to_common(std::move(element), type, "ARRAY"));
+        return make_expr(ExprKind::kArray, {type}, std::move(elements), array.location);
+    }
+    Oid type = wanted;
+    if (type == kInvalidOid) {
+        if (elements.empty()) {
+            return error(SqlState::kIndeterminateDatatype, "cannot determine type of empty array")
+                .hint("Explicitly cast to the desired type, for example ARRAY[]::integer[].")
+                .at(array.location);
+        }
+        type = TRY(context.coercer.common_type(all, "ARRAY"));
+    }
+    Oid array_type = type_info(type).array;
+    if (array_type == kInvalidOid) {
+        return error(SqlState::kUndefinedObject, "could not find array type for data type {}",
+                     format_type({type}))
+            .at(array.location);
+    }
+    for (ExprPtr& element : elements) {
+        element =
+            wanted == kInvalidOid
+                ? TRY(context.coercer.coerce_to_common(std::move(element), type, "ARRAY"))
+                : TRY(context.coercer.coerce(std::move(element), {type}, CastContext::kExplicit));
+    }
+    return make_expr(ExprKind::kArray, {array_type}, std::move(elements), array.location);
+}
+
+Result<ExprPtr> json_subscripts(BindContext& context, ast::List<ast::IndirectionStep> steps,
+                                const Scope& scope, ExprPlace place) {
+    const Type text{type_oid::kText}, path_type{type_info(type_oid::kText).array};
+    std::vector<ExprPtr> path;
+    for (const ast::IndirectionStep& step : steps) {
+        if (step.kind == ast::IndirectionStep::Kind::kField ||
+            step.kind == ast::IndirectionStep::Kind::kStar)
+            return not_supported("assignment to a member of jsonb by a dot", step.location);
+        if (step.kind == ast::IndirectionStep::Kind::kSlice) {
+            const ast::Expr* bound = step.upper ? step.upper : step.lower;
+            return error(SqlState::kDatatypeMismatch, "jsonb subscript does not support slices")
+                .at(bound ? bound->location : -1);
+        }
+        ExprPtr key = TRY(
+            context.coercer.resolve_unknown(TRY(bind_expr(context, *step.upper, scope, place))));
+        const bool is_number =
+            context.coercer.can_coerce(key->type.oid, type_oid::kInt4, CastContext::kImplicit);
+        if (!is_number &&
+            !context.coercer.can_coerce(key->type.oid, text.oid, CastContext::kImplicit)) {
+            return error(SqlState::kDatatypeMismatch, "subscript type {} is not supported",
+                         format_type({key->type.oid}))
+                .hint("jsonb subscript must be coercible to either integer or text.")
+                .at(key->location);
+        }
+        path.push_back(TRY(context.coercer.coerce(std::move(key), text, CastContext::kExplicit)));
+    }
+    return make_expr(ExprKind::kArray, path_type, std::move(path), steps[0].location);
+}
+
+Result<ExprPtr> bind_subscripts(BindContext& context, ExprPtr operand,
+                                ast::List<ast::IndirectionStep> steps, const Scope& scope,
+                                ExprPlace place, int location) {
+    const Type array_type = operand->type;
+    const TypeInfo& info = type_info(array_type.oid);
+    if (array_type.oid == type_oid::kJsonb)
+        return bind_json_path(context, std::move(operand), steps, scope, place);
+    if (array_type.oid == type_oid::kName)
+        return bind_name_byte(context, std::move(operand), steps, scope, place);
+    if (info.category != 'A') {
+        return error(SqlState::kDatatypeMismatch,
+                     "cannot subscript type {} because it does not support subscripting",
+                     format_type({array_type.oid}))
+            .at(location);
+    }
+    const bool slice = std::ranges::find(steps, ast::IndirectionStep::Kind::kSlice,
+                                         &ast::IndirectionStep::kind) != steps.end();
+    if (std::ssize(steps) > kMaxArrayDimensions) return too_many_dimensions(steps.size());
+    std::vector<ExprPtr> children;
+    children.push_back(std::move(operand));
+    auto subscript = [&](const ast::Expr* bound) -> Result<ExprPtr> {
+        if (!bound) return make_constant(Value::null({type_oid::kVoid}));
+        return context.coercer.coerce(TRY(bind_expr(context, *bound, scope, place)),
+                                      {type_oid::kInt4}, CastContext::kAssignment);
+    };
+    for (const ast::IndirectionStep& step : steps) {
+        if (slice) {
+            bool index_only = step.kind == ast::IndirectionStep::Kind::kIndex;
+            children.push_back(index_only ? make_constant(Value::int4(1))
+                                          : TRY(subscript(step.lower)));
+        }
+        children.push_back(TRY(subscript(step.upper)));
+    }
+    ExprPtr bound =
+        make_expr(ExprKind::kSubscript, slice ? array_type : Type{info.element, array_type.typmod},
+                  std::move(children), location);
+    bound->payload = slice;
+    return bound;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,24 @@
+#pragma once
+
+#include "parser/ast/expressions.h"
+#include "planner/bind/expr_place.h"
+#include "planner/logical/expr.h"
+
+/// ARRAY[...], and the subscripts of arrays, jsonb and names.
+namespace aerolith {
+
+class BindContext;
+class Scope;
+
+/// `wanted`: the elements' type, where a cast says it; else invalid.
+Result<ExprPtr> bind_array(BindContext& context, const ast::ArrayExpr& array, const Scope& scope,
+                           ExprPlace place, Oid wanted);
+/// Subscripts of a jsonb as an array of texts. They are a path: other than for `->`, a scalar has no
+/// elements.
+Result<ExprPtr> json_subscripts(BindContext& context, ast::List<ast::IndirectionStep> steps,
+                                const Scope& scope, ExprPlace place);
+Result<ExprPtr> bind_subscripts(BindContext& context, ExprPtr operand,
+                                ast::List<ast::IndirectionStep> steps, const Scope& scope,
+                                ExprPlace place, int location);
+
+}  // namespace aerolith

@@ -1,0 +1,253 @@
+#include "planner/bind/expr/columns.h"
+
+#include "catalog/system_columns.h"
+#include "planner/bind/call/calls.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/column_hints.h"
+#include "planner/bind/expr/rows.h"
+#include "planner/bind/resolve.h"
+
+namespace aerolith {
+namespace {
+
+/// t.f for f(t).
+Result<ExprPtr> bind_computed_column(BindContext& context, const ast::ColumnRef& ref,
+                                     const Scope& scope) {
+    const RoutineScope routines{context.environment.catalog, context.environment.search_path};
+    if (routines.named("", ref.parts.back()).empty())
+        return Error(SqlState::kUndefinedFunction, "no such function");
+    ast::ColumnRef row = ref;
+    row.parts = ref.parts.first(ref.parts.size() - 1);
+    row.star = true;
+    ast::FunctionArgument argument;
+    argument.value = &row;
+    ast::FunctionCall call;
+    call.location = ref.location;
+    call.name.parts = ref.parts.last(1);
+    call.arguments = {&argument, 1};
+    return bind_function(context, call, scope, ExprPlace::kWhere);
+}
+
+Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& ref,
+                                  const Scope& scope) {
+    if (ref.star && !ref.parts.empty())
+        return bind_row_star(context, ref, scope, ExprPlace::kOther, true);
+    if (ref.star)
+        return error(SqlState::kSyntaxError, "row expansion via \"*\" is not supported here")
+            .at(ref.location);
+    std::string_view column = ref.parts.back();
+    if (ref.parts.size() == 1) {
+        Scope::Found found = TRY(scope.find_column(column, ref.location));
+        if (const SystemColumn* system = find_system_column(column)) {
+            Scope::FoundTable table = TRY(scope.find_system_columns(column, ref.location));
+            if (table.table && (!found.expr || table.levels_up < found.levels_up))
+                return bind_system_column(context, *table.table, *system, ref.location);
+        }
+        if (found.expr) {
+            context.uses.note_columns(*found.expr);
+            return std::move(found.expr);
+        }
+        Scope::FoundTable table = TRY(scope.find_table("", column, ref.location));
+        if (table.table) {
+            // A table's name is its row; a function in FROM with one column is that column.
+            if (table.table->of_function && table.table->columns.size() == 1) {
+                const ScopeColumn& only = table.table->columns.front();
+                return make_column(only.id, only.type, ref.location);
+            }
+            return whole_row(context, *table.table, ref.location, true);
+        }
+        return no_such_column("", column, scope, ref.location);
+    }
+    if (ref.parts.size() > 3) {
+        std::string full;
+        for (std::string_view part : ref.parts)
+            full += (full.empty() ? "" : ".") + std::string(part);
+        return error(SqlState::kFeatureNotSupported,
+                     "cross-database references are not implemented: {}", full)
+            .at(ref.location);
+    }
+    std::string_view alias = ref.parts[ref.parts.size() - 2];
+    std::string_view schema =
+        ref.parts.size() >= 3 ? ref.parts[ref.parts.size() - 3] : std::string_view{};
+    Scope::FoundTable found = TRY(scope.find_table(schema, alias, ref.location));
+    if (!found.table) {
+        for (const Scope* level = &scope; level; level = level->parent) {
+            for (const Scope* beside = level->beside; beside; beside = beside->beside) {
+                for (const ScopeTable& table : beside->tables) {
+                    if (table.alias == alias) return not_reachable(alias, ref.location);
+                }
+            }
+            for (const ScopeTable& table : level->tables) {
+                if (!table.visible && table.alias == alias)
+                    return not_reachable(alias, ref.location);
+                if (table.relation && table.relation->name == alias && table.alias != alias) {
+                    return error(SqlState::kUndefinedTable,
+                                 "invalid reference to FROM-clause entry for table \"{}\"", alias)
+                        .hint(fmt::format("Perhaps you meant to reference the table alias \"{}\".",
+                                          table.alias))
+                        .at(ref.location);
+                }
+            }
+        }
+        return error(SqlState::kUndefinedTable, "missing FROM-clause entry for table \"{}\"", alias)
+            .at(ref.location);
+    }
+    const ScopeColumn* match = nullptr;
+    for (const ScopeColumn& candidate : found.table->columns) {
+        if (candidate.name != column) continue;
+        if (match)
+            return error(SqlState::kAmbiguousColumn, "column reference \"{}\" is ambiguous", column)
+                .at(ref.location);
+        match = &candidate;
+    }
+    const SystemColumn* system = match ? nullptr : find_system_column(column);
+    if (system && found.table->source != kInvalidOid)
+        return bind_system_column(context, *found.table, *system, ref.location);
+    if (!match) {
+        Result<ExprPtr> computed = bind_computed_column(context, ref, scope);
+        if (computed.ok() || computed.error().state() == SqlState::kInsufficientPrivilege)
+            return computed;
+        return no_such_column(alias, column, scope, ref.location);
+    }
+    ExprPtr bound = make_column(match->id, match->type, ref.location);
+    context.uses.note_columns(*bound);
+    return bound;
+}
+
+}  // namespace
+
+Result<ExprPtr> bind_column_ref(BindContext& context, const ast::ColumnRef& ref,
+                                const Scope& scope) {
+    Variables* variables = context.environment.variables;
+    if (!variables || ref.star) return bind_query_column(context, ref, scope);
+    const std::optional<Variables::Variable> variable = TRY(variables->find(ref.parts));
+    if (!variable) return bind_query_column(context, ref, scope);
+    if (variables->conflict() == Variables::Conflict::kVariable)
+        return variable_value(*variable, ref.location, !ref.star);
+    Result<ExprPtr> column = bind_query_column(context, ref, scope);
+    if (column.ok()) {
+        if (variables->conflict() == Variables::Conflict::kColumn) return column;
+        std::string name;
+        for (std::string_view part : ref.parts)
+            name += (name.empty() ? "" : ".") + std::string(part);
+        return error(SqlState::kAmbiguousColumn, "column reference \"{}\" is ambiguous", name)
+            .detail("It could refer to either a PL/pgSQL variable or a table column.")
+            .at(ref.location);
+    }
+    const SqlState state = column.error().state();
+    if (state != SqlState::kUndefinedColumn && state != SqlState::kUndefinedTable) return column;
+    return variable_value(*variable, ref.location, !ref.star);
+}
+
+Result<ExprPtr> bind_merge_column(BindContext& context, const ast::ColumnRef& ref,
+                                  const Scope& scope) {
+    ExprPtr column = TRY(bind_column_ref(context, ref, scope));
+    for (const ScopeTable& table : scope.tables) {
+        for (std::size_t i = 0; table.system && i < table.system->size(); ++i) {
+            const ScanColumn& known = (*table.system)[i];
+            if (column->kind != ExprKind::kColumn || known.id != column->column() ||
+                known.number >= 0 || known.number == kTableOidColumn)
+                continue;
+            return error(SqlState::kInvalidColumnReference,
+                         "cannot use system column \"{}\" in MERGE WHEN condition", known.name)
+                .at(ref.location);
+        }
+    }
+    return column;
+}
+
+Result<ExprPtr> bind_system_column(BindContext& context, const ScopeTable& table,
+                                   const SystemColumn& column, int location) {
+    if (!table.system) {
+        if (column.number == kPlaceColumn)
+            return not_supported("ctid of what is not a table of one's own", location);
+        const auto value = column.number == kTableOidColumn
+                               ? static_cast<std::int32_t>(table.source)
+                           : column.number == kWriterColumn ? 1
+                                                            : 0;
+        return make_constant(Value::of<std::int32_t>({column.type}, value), location);
+    }
+    auto read = std::ranges::find(*table.system, column.number, &ScanColumn::number);
+    if (read == table.system->end()) {
+        read = table.system->insert(
+            read, {column.number, context.new_column(), std::string(column.name), {column.type}});
+        context.uses.remember_source(read->id, table.source, column.number);
+    }
+    if (QueryRecord* record = context.recorder.current())
+        record->system_columns[read->id] = {read->name, table.system->front().id};
+    return make_column(read->id, read->type, location);
+}
+
+Status expand_star(BindContext& context, const ast::ColumnRef& ref, const Scope& scope,
+                   std::vector<ProjectItem>& items) {
+    auto add = [&](const std::string& name, ExprPtr expr) {
+        ProjectItem item{{context.new_column(), name, expr->type}, std::move(expr)};
+        items.push_back(std::move(item));
+    };
+    if (ref.parts.empty()) {
+        if (scope.tables.empty())
+            return error(SqlState::kSyntaxError, "SELECT * with no tables specified is not valid")
+                .at(ref.location);
+        for (const Scope::Visible& column : scope.visible) {
+            if (!column.in_star) continue;
+            context.uses.note_columns(*column.expr);
+            add(column.name, column.expr->clone());
+        }
+        return {};
+    }
+    std::string_view alias = ref.parts.back();
+    std::string_view schema =
+        ref.parts.size() >= 2 ? ref.parts[ref.parts.size() - 2] : std::string_view{};
+    Scope::FoundTable found = TRY(scope.find_table(schema, alias, ref.location));
+    if (!found.table) {
+        if (ExprPtr record = TRY(bind_record_variable(context, ref.parts, ref.location))) {
+            const RowCall& row = record->get<RowCall>();
+            for (std::size_t i = 0; i < row.names.size(); ++i)
+                add(row.names[i], std::move(record->children[i]));
+            return {};
+        }
+        return error(SqlState::kUndefinedTable, "missing FROM-clause entry for table \"{}\"", alias)
+            .at(ref.location);
+    }
+    for (const ScopeColumn& column : found.table->columns) {
+        if (!column.in_star) continue;
+        ExprPtr expr = make_column(column.id, column.type, ref.location);
+        context.uses.note_columns(*expr);
+        add(column.name, std::move(expr));
+    }
+    return {};
+}
+
+Result<ExprPtr> bind_record_variable(BindContext& context, ast::List<std::string_view> name,
+                                     int location) {
+    if (!context.environment.variables) return ExprPtr{};
+    const std::optional<Variables::Variable> variable =
+        TRY(context.environment.variables->find(name));
+    if (!variable || !variable->is_record) return ExprPtr{};
+    return variable_value(*variable, location, false);
+}
+
+ExprPtr variable_value(const Variables::Variable& variable, int location, bool is_value) {
+    std::vector<ExprPtr> fields;
+    RowCall row;
+    auto add = [&](const Variables::Place& place) {
+        auto field = std::make_unique<Expr>(ExprKind::kParameter, place.type, location);
+        field->payload = ParameterRef{place.parameter};
+        fields.push_back(std::move(field));
+    };
+    for (const Variables::Place& place : variable.places) {
+        add(place);
+        row.names.push_back(place.name);
+    }
+    if (!variable.is_record) return std::move(fields.front());
+    if (is_value && variable.existence) {
+        row.existence = static_cast<std::ptrdiff_t>(fields.size());
+        add(*variable.existence);
+    }
+    row.alias = variable.name;
+    ExprPtr record = make_expr(ExprKind::kRow, {variable.row_type}, std::move(fields), location);
+    record->payload = std::move(row);
+    return record;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,338 @@
+#include "planner/bind/expr/expr.h"
+
+#include "planner/bind/call/aggregates.h"
+#include "planner/bind/call/calls.h"
+#include "planner/bind/collations.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/arrays.h"
+#include "planner/bind/expr/columns.h"
+#include "planner/bind/expr/operators.h"
+#include "planner/bind/expr/parts.h"
+#include "planner/bind/expr/rows.h"
+#include "planner/bind/expr/sub_links.h"
+#include "planner/bind/json/json_binder.h"
+#include "planner/bind/query/current_of.h"
+#include "planner/bind/resolve.h"
+#include "runtime/stack_depth.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+Result<ExprPtr> bind_constant(BindContext& context, const ast::Constant& constant) {
+    switch (constant.type) {
+        case ast::Constant::Type::kNull:
+            return make_constant(Value::null({type_oid::kUnknown}), constant.location);
+        case ast::Constant::Type::kBoolean:
+            return make_constant(Value::boolean(constant.integer != 0), constant.location);
+        case ast::Constant::Type::kInteger:
+            return make_constant(Value::int4(constant.integer), constant.location);
+        case ast::Constant::Type::kString:
+            return make_constant(Value::of<std::string_view>({type_oid::kUnknown}, constant.text),
+                                 constant.location);
+        case ast::Constant::Type::kNumeric: {
+            const TypeInfo& int8 = type_info(type_oid::kInt8);
+            std::string bytes;
+            auto wide = int8.parse(constant.text, -1, context.environment.eval.format(), bytes);
+            bool integral =
+                constant.text.find_first_not_of("-0123456789") == std::string_view::npos;
+            if (integral && wide.ok()) {
+                // Digits beyond the integers may be one with their sign: -2147483648
+                const auto number = wide->as<std::int64_t>();
+                const bool is_small = number == static_cast<std::int32_t>(number);
+                return make_constant(
+                    is_small ? Value::int4(static_cast<std::int32_t>(number)) : Value::int8(number),
+                    constant.location);
+            }
+            bytes.clear();
+            auto parsed = type_info(type_oid::kNumeric)
+                              .parse(constant.text, -1, context.environment.eval.format(), bytes);
+            if (!parsed.ok()) return parsed.take_error().at(constant.location);
+            return make_constant(Value::of<std::string_view>({type_oid::kNumeric}, bytes),
+                                 constant.location);
+        }
+        case ast::Constant::Type::kBitString: {
+            std::string bytes;
+            auto parsed = type_info(type_oid::kBit)
+                              .parse(constant.text, -1, context.environment.eval.format(), bytes);
+            if (!parsed.ok()) return parsed.take_error().at(constant.location);
+            return make_constant(Value::of<std::string_view>({type_oid::kBit}, bytes),
+                                 constant.location);
+        }
+    }
+    UNREACHABLE();
+}
+
+Result<ExprPtr> bind_parameter(BindContext& context, const ast::Param& expr) {
+    int number = expr.number;
+    if (number < 1)
+        return error(SqlState::kUndefinedParameter, "there is no parameter ${}", number)
+            .at(expr.location);
+    auto index = static_cast<std::uint32_t>(number - 1);
+    Oid type = TRY(context.parameters.type_of(index, expr.location));
+    auto parameter = std::make_unique<Expr>(ExprKind::kParameter, Type{type}, expr.location);
+    parameter->payload = ParameterRef{index};
+    if (context.parameters.are_of_client()) return with_domain_checks(std::move(parameter));
+    return parameter;
+}
+
+Result<ExprPtr> bind_null_test(BindContext& context, const ast::NullTest& test, const Scope& scope,
+                               ExprPlace place) {
+    std::vector<ExprPtr> child;
+    child.push_back(TRY(context.coercer.resolve_unknown_literal(
+        TRY(bind_expr(context, *test.operand, scope, place)))));
+    if (child.front()->kind == ExprKind::kRow)
+        return bind_row_null_test(std::move(child.front()), test.negated, test.location);
+    return make_expr(test.negated ? ExprKind::kIsNotNull : ExprKind::kIsNull, {type_oid::kBool},
+                     std::move(child), test.location);
+}
+
+Result<ExprPtr> bind_boolean_test(BindContext& context, const ast::BooleanTest& test,
+                                  const Scope& scope, ExprPlace place) {
+    const SetCalls calls = context.set_calls;
+    static constexpr std::string_view kNames[] = {"IS TRUE",      "IS NOT TRUE", "IS FALSE",
+                                                  "IS NOT FALSE", "IS UNKNOWN",  "IS NOT UNKNOWN"};
+    std::vector<ExprPtr> child;
+    child.push_back(
+        TRY(context.coercer.coerce_to_boolean(TRY(bind_expr(context, *test.operand, scope, place)),
+                                              kNames[static_cast<int>(test.test)])));
+    TRY(context.set_calls.refuse_truths_since(calls, kNames[static_cast<int>(test.test)]));
+    ExprPtr bound =
+        make_expr(ExprKind::kBooleanTest, {type_oid::kBool}, std::move(child), test.location);
+    bound->payload = static_cast<BooleanTestKind>(test.test);
+    return bound;
+}
+
+Result<ExprPtr> bind_case(BindContext& context, const ast::CaseExpr& expr, const Scope& scope,
+                          ExprPlace place) {
+    std::vector<ExprPtr> children, results;
+    const SetCalls calls = context.set_calls;
+    for (const ast::CaseWhen& when : expr.whens) {
+        ExprPtr condition;
+        SetCalls before = context.set_calls;
+        if (expr.operand) {
+            ExprPtr operand = TRY(bind_expr(context, *expr.operand, scope, place));
+            before = context.set_calls;
+            condition = TRY(make_operator("=", std::move(operand),
+                                          TRY(bind_expr(context, *when.condition, scope, place)),
+                                          context.coercer, when.location));
+        } else {
+            condition = TRY(context.coercer.coerce_to_boolean(
+                TRY(bind_expr(context, *when.condition, scope, place)), "CASE/WHEN"));
+        }
+        TRY(context.set_calls.refuse_truths_since(before, "CASE/WHEN"));
+        children.push_back(std::move(condition));
+        results.push_back(TRY(bind_expr(context, *when.result, scope, place)));
+    }
+    if (expr.otherwise)
+        results.push_back(TRY(bind_expr(context, *expr.otherwise, scope, place)));
+    else
+        results.push_back(make_constant(Value::null({type_oid::kUnknown})));
+    TRY(context.set_calls.refuse_since(calls, "CASE"));
+    // PostgreSQL looks at ELSE first.
+    std::vector<const Expr*> order{results.back().get()};
+    for (std::size_t i = 0; i + 1 < results.size(); ++i) order.push_back(results[i].get());
+    Oid type = TRY(context.coercer.common_type(order, "CASE"));
+    std::int32_t typmod = results.front()->type.oid == type ? results.front()->type.typmod : -1;
+    for (ExprPtr& result : results) {
+        if (!result->is_null_constant() && result->type != Type{type, typmod}) typmod = -1;
+        result = TRY(context.coercer.coerce_to_common(std::move(result), type, "CASE"));
+    }
+    std::vector<ExprPtr> all;
+    for (std::size_t i = 0; i < children.size(); ++i) {
+        all.push_back(std::move(children[i]));
+        all.push_back(std::move(results[i]));
+    }
+    all.push_back(std::move(results.back()));
+    ExprPtr bound = make_expr(ExprKind::kCase, {type, typmod}, std::move(all), expr.location);
+    bound->payload = expr.operand != nullptr;
+    return bound;
+}
+
+Result<ExprPtr> bind_common(BindContext& context, ExprKind kind, ast::ExprList arguments,
+                            std::string_view name, const Scope& scope, ExprPlace place,
+                            int location) {
+    std::vector<ExprPtr> children;
+    std::vector<const Expr*> all;
+    const SetCalls calls = context.set_calls;
+    for (const ast::Expr* argument : arguments) {
+        children.push_back(TRY(bind_expr(context, *argument, scope, place)));
+        all.push_back(children.back().get());
+    }
+    if (kind == ExprKind::kCoalesce) TRY(context.set_calls.refuse_since(calls, name));
+    Oid type = TRY(context.coercer.common_type(all, name));
+    std::int32_t typmod = children.front()->type.typmod;
+    for (ExprPtr& child : children) {
+        if (!child->is_null_constant() && child->type != Type{type, typmod}) typmod = -1;
+        child = TRY(context.coercer.coerce_to_common(std::move(child), type, name));
+    }
+    return make_expr(kind, {type, typmod}, std::move(children), location);
+}
+
+Result<ExprPtr> bind_min_max(BindContext& context, const ast::MinMaxExpr& minmax,
+                             const Scope& scope, ExprPlace place) {
+    ExprPtr bound =
+        TRY(bind_common(context, ExprKind::kMinMax, minmax.arguments,
+                        minmax.greatest ? "GREATEST" : "LEAST", scope, place, minmax.location));
+    if (!type_info(bound->type.oid).compare)
+        return error(SqlState::kUndefinedFunction,
+                     "could not identify a comparison function for type {}",
+                     format_type({bound->type.oid}))
+            .at(minmax.location);
+    bound->payload = minmax.greatest;
+    return bound;
+}
+
+Result<ExprPtr> bind_cast(BindContext& context, const ast::TypeCast& cast, const Scope& scope,
+                          ExprPlace place) {
+    Type to = TRY(context.names.bind_type_name(*cast.type));
+    ExprPtr operand;
+    if (const auto* array = cast.operand->try_as<ast::ArrayExpr>();
+        array && type_info(to.oid).category == 'A') {
+        operand = TRY(bind_array(context, *array, scope, place, type_info(to.oid).element));
+        if (to.oid == type_oid::kOidVector || to.oid == type_oid::kInt2Vector) {
+            const Oid elements = type_info(type_info(to.oid).element).array;
+            std::vector<ExprPtr> vector;
+            vector.push_back(TRY(context.coercer.coerce(std::move(operand), {elements},
+                                                        CastContext::kExplicit, cast.location)));
+            return call_builtin(context, "aerolith_vector", std::move(vector), cast.location);
+        }
+    } else {
+        operand = TRY(bind_expr(context, *cast.operand, scope, place));
+    }
+    return context.coercer.coerce(std::move(operand), to, CastContext::kExplicit, cast.location);
+}
+
+Result<ExprPtr> bind_collate(BindContext& context, const ast::CollateExpr& collate,
+                             const Scope& scope, ExprPlace place) {
+    ExprPtr operand = TRY(
+        context.coercer.resolve_unknown(TRY(bind_expr(context, *collate.operand, scope, place))));
+    const Collation& collation =
+        *TRY(collation_named(collate.collation, operand->type, collate.location));
+    if (context.recorder.is_on()) return record_collation(std::move(operand), collation.name);
+    if (!collation.locale.empty()) context.uses.note_collation();
+    return context.uses.has_collations() ? with_collation(std::move(operand), collation)
+                                         : std::move(operand);
+}
+
+Result<ExprPtr> bind_sql_value(BindContext& context, const ast::SqlValueFunction& function) {
+    using Kind = ast::SqlValueKind;
+    struct Form {
+        std::string_view function;
+        Type cast;
+    };
+    Form form;
+    switch (function.value) {
+        case Kind::kCurrentDate:
+            form = {"now", {type_oid::kDate}};
+            break;
+        case Kind::kCurrentTime:
+            form = {"now", {type_oid::kTimetz, function.precision}};
+            break;
+        case Kind::kCurrentTimestamp:
+            form = {"now", {type_oid::kTimestamptz, function.precision}};
+            break;
+        case Kind::kLocalTime:
+            form = {"now", {type_oid::kTime, function.precision}};
+            break;
+        case Kind::kLocalTimestamp:
+            form = {"now", {type_oid::kTimestamp, function.precision}};
+            break;
+        case Kind::kCurrentRole:
+        case Kind::kCurrentUser:
+        case Kind::kUser:
+            form = {"current_user", {type_oid::kName}};
+            break;
+        case Kind::kSessionUser:
+            form = {"session_user", {type_oid::kName}};
+            break;
+        case Kind::kCurrentCatalog:
+            form = {"current_database", {type_oid::kName}};
+            break;
+        case Kind::kCurrentSchema:
+            form = {"current_schema", {type_oid::kName}};
+            break;
+    }
+    if (!find_type(form.cast.oid))
+        return not_supported("the type time with time zone", function.location);
+    ExprPtr call = TRY(call_builtin(context, form.function, {}, function.location));
+    ExprPtr value = TRY(context.coercer.coerce(std::move(call), form.cast, CastContext::kExplicit,
+                                               function.location));
+    static constexpr std::string_view kNames[] = {
+        "CURRENT_DATE",   "CURRENT_TIME",    "CURRENT_TIMESTAMP", "LOCALTIME",
+        "LOCALTIMESTAMP", "CURRENT_ROLE",    "CURRENT_USER",      "USER",
+        "SESSION_USER",   "CURRENT_CATALOG", "CURRENT_SCHEMA"};
+    std::string text(kNames[static_cast<int>(function.value)]);
+    if (function.precision >= 0) text += fmt::format("({})", function.precision);
+    return context.recorder.verbatim(std::move(value), text);
+}
+
+}  // namespace
+
+Result<ExprPtr> bind_expr(BindContext& context, const ast::Expr& expr, const Scope& scope,
+                          ExprPlace place) {
+    TRY(check_stack_depth());
+    switch (expr.kind) {
+        case ast::ExprKind::kColumnRef:
+            if (place == ExprPlace::kDefault) {
+                return Error(SqlState::kFeatureNotSupported,
+                             "cannot use column reference in DEFAULT expression")
+                    .at(expr.location);
+            }
+            return place == ExprPlace::kMergeWhen
+                       ? bind_merge_column(context, expr.as<ast::ColumnRef>(), scope)
+                       : bind_indirection(context, expr, {}, scope, place, expr.location);
+        case ast::ExprKind::kConstant:
+            return bind_constant(context, expr.as<ast::Constant>());
+        case ast::ExprKind::kParam:
+            return bind_parameter(context, expr.as<ast::Param>());
+        case ast::ExprKind::kTypeCast:
+            return bind_cast(context, expr.as<ast::TypeCast>(), scope, place);
+        case ast::ExprKind::kOperator:
+            return bind_operator(context, expr.as<ast::Operator>(), scope, place);
+        case ast::ExprKind::kBool:
+            return bind_bool(context, expr.as<ast::BoolExpr>(), scope, place);
+        case ast::ExprKind::kNullTest:
+            return bind_null_test(context, expr.as<ast::NullTest>(), scope, place);
+        case ast::ExprKind::kBooleanTest:
+            return bind_boolean_test(context, expr.as<ast::BooleanTest>(), scope, place);
+        case ast::ExprKind::kCase:
+            return bind_case(context, expr.as<ast::CaseExpr>(), scope, place);
+        case ast::ExprKind::kCoalesce:
+            return bind_common(context, ExprKind::kCoalesce, expr.as<ast::CoalesceExpr>().arguments,
+                               "COALESCE", scope, place, expr.location);
+        case ast::ExprKind::kMinMax:
+            return bind_min_max(context, expr.as<ast::MinMaxExpr>(), scope, place);
+        case ast::ExprKind::kFunctionCall:
+            return bind_function(context, expr.as<ast::FunctionCall>(), scope, place);
+        case ast::ExprKind::kSqlValueFunction:
+            return bind_sql_value(context, expr.as<ast::SqlValueFunction>());
+        case ast::ExprKind::kSubLink:
+            return bind_sub_link(context, expr.as<ast::SubLink>(), scope, place);
+        case ast::ExprKind::kArray:
+            return bind_array(context, expr.as<ast::ArrayExpr>(), scope, place, kInvalidOid);
+        case ast::ExprKind::kIndirection:
+            return bind_indirection(context, *expr.as<ast::Indirection>().operand,
+                                    expr.as<ast::Indirection>().steps, scope, place, expr.location);
+        case ast::ExprKind::kCollate:
+            return bind_collate(context, expr.as<ast::CollateExpr>(), scope, place);
+        case ast::ExprKind::kJsonQuery:
+            return JsonBinder(context, scope, place).bind(expr.as<ast::JsonQuery>());
+        case ast::ExprKind::kJsonCall:
+            return JsonBinder(context, scope, place).bind(expr.as<ast::JsonCall>());
+        case ast::ExprKind::kSetToDefault:
+            return error(SqlState::kSyntaxError, "DEFAULT is not allowed in this context")
+                .at(expr.location);
+        case ast::ExprKind::kRow:
+            return bind_row(context, expr.as<ast::RowExpr>(), scope, place);
+        case ast::ExprKind::kGrouping:
+            return bind_grouping(context, expr.as<ast::GroupingExpr>(), scope, place);
+        case ast::ExprKind::kMultiAssign:
+            return not_supported("assignment of a row to several columns", expr.location);
+        case ast::ExprKind::kCurrentOf:
+            return bind_current_of(context, expr.as<ast::CurrentOf>(), scope);
+    }
+    UNREACHABLE();
+}
+
+}  // namespace aerolith

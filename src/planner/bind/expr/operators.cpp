@@ -1,0 +1,266 @@
+#include "planner/bind/expr/operators.h"
+
+#include "planner/bind/call/inline_call.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/rows.h"
+#include "planner/bind/expr/sub_links.h"
+#include "planner/bind/resolve.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+/// (a, b) < (c, d) as one operator between two rows.
+Result<ExprPtr> record_row_comparison(BindContext& context, std::string_view name,
+                                      const ast::RowExpr& left, const ast::RowExpr& right,
+                                      const Scope& scope, ExprPlace place) {
+    std::vector<ExprPtr> lefts, rights, rows;
+    const OperatorSpec* op = nullptr;
+    for (std::size_t i = 0; i < left.fields.size(); ++i) {
+        ExprPtr a = TRY(bind_expr(context, *left.fields[i], scope, place));
+        ExprPtr b = TRY(bind_expr(context, *right.fields[i], scope, place));
+        ExprPtr pair = TRY(make_operator(name, std::move(a), std::move(b), context.coercer, -1));
+        op = pair->call().op;
+        lefts.push_back(std::move(pair->children[0]));
+        rights.push_back(std::move(pair->children[1]));
+    }
+    rows.push_back(make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(lefts)));
+    rows.push_back(make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(rights)));
+    ExprPtr comparison = make_expr(ExprKind::kFunction, {type_oid::kBool}, std::move(rows));
+    comparison->payload = FunctionCall{nullptr, op};
+    return comparison;
+}
+
+Result<ExprPtr> bind_row_comparison(BindContext& context, std::string_view name,
+                                    const ast::RowExpr& left, const ast::RowExpr& right,
+                                    const Scope& scope, ExprPlace place, int location) {
+    bool ordered = name != "=" && name != "<>";
+    if (context.recorder.is_on() && ordered)
+        return record_row_comparison(context, name, left, right, scope, place);
+    const SetCalls calls = context.set_calls;
+    std::vector<ExprPtr> first = TRY(bind_row_fields(context, left.fields, scope, place)),
+                         second = TRY(bind_row_fields(context, right.fields, scope, place));
+    if (context.set_calls.any_since(calls)) return set_in_row_comparison(location);
+    return compare_rows(context, name, std::move(first), std::move(second), location);
+}
+
+Result<ExprPtr> bind_between(BindContext& context, const ast::Operator& op, const Scope& scope,
+                             ExprPlace place) {
+    auto bound = [&](std::string_view name, const ast::Expr& limit) -> Result<ExprPtr> {
+        ExprPtr operand = TRY(bind_expr(context, *op.left, scope, place));
+        return make_operator(name, std::move(operand), TRY(bind_expr(context, limit, scope, place)),
+                             context.coercer, op.location);
+    };
+    using Kind = ast::OperatorKind;
+    bool negated = op.op_kind == Kind::kNotBetween || op.op_kind == Kind::kNotBetweenSymmetric;
+    bool symmetric =
+        op.op_kind == Kind::kBetweenSymmetric || op.op_kind == Kind::kNotBetweenSymmetric;
+    auto range = [&](const ast::Expr& low, const ast::Expr& high) -> Result<ExprPtr> {
+        std::vector<ExprPtr> both;
+        both.push_back(TRY(bound(negated ? "<" : ">=", low)));
+        both.push_back(TRY(bound(negated ? ">" : "<=", high)));
+        return make_expr(negated ? ExprKind::kOr : ExprKind::kAnd, {type_oid::kBool},
+                         std::move(both), op.location);
+    };
+    const SetCalls calls = context.set_calls;
+    ExprPtr test = TRY(range(*op.list[0], *op.list[1]));
+    TRY(context.set_calls.refuse_truths_since(calls, negated ? "OR" : "AND"));
+    if (!symmetric) return test;
+    std::vector<ExprPtr> two;
+    two.push_back(std::move(test));
+    two.push_back(TRY(range(*op.list[1], *op.list[0])));
+    return make_expr(negated ? ExprKind::kAnd : ExprKind::kOr, {type_oid::kBool}, std::move(two),
+                     op.location);
+}
+
+Result<ExprPtr> bind_any_all(BindContext& context, ExprPtr scalar, ExprPtr array,
+                             std::string_view name, bool all, int location) {
+    if (array->type.oid == type_oid::kUnknown) {
+        // An untyped literal is an array of what the operator takes.
+        const Oid wanted = TRY(resolve_operator(name, scalar->type.oid, type_oid::kUnknown,
+                                                context.coercer, location, OperatorUse::kWritten))
+                               .argument_types.back();
+        const Oid element = wanted == type_oid::kRecord ? scalar->type.oid : wanted;
+        Oid array_type = type_info(element).array;
+        if (array_type != kInvalidOid)
+            array =
+                TRY(context.coercer.coerce(std::move(array), {array_type}, CastContext::kImplicit));
+    }
+    Oid element = find_type(array->type.oid) ? type_info(array->type.oid).element : kInvalidOid;
+    if (element == kInvalidOid || type_info(array->type.oid).category != 'A') {
+        return error(SqlState::kWrongObjectType, "op ANY/ALL (array) requires array on right side")
+            .at(location);
+    }
+    ResolvedScalar resolved = TRY(resolve_operator(name, scalar->type.oid, element, context.coercer,
+                                                   location, OperatorUse::kWritten));
+    if (resolved.result != type_oid::kBool) {
+        return error(SqlState::kWrongObjectType,
+                     "op ANY/ALL (array) requires operator to yield boolean")
+            .at(location);
+    }
+    std::vector<ExprPtr> children;
+    children.push_back(
+        TRY(context.coercer.coerce_argument(std::move(scalar), resolved.argument_types[0])));
+    if (resolved.argument_types[1] != element) {
+        Oid wanted = type_info(resolved.argument_types[1]).array;
+        if (wanted == kInvalidOid) return not_supported("this operator over arrays", location);
+        array = TRY(context.coercer.coerce(std::move(array), {wanted}, CastContext::kImplicit));
+    }
+    children.push_back(std::move(array));
+    ExprPtr bound = make_expr(ExprKind::kAnyAll, {type_oid::kBool}, std::move(children), location);
+    bound->payload = AnyAllCall{resolved.function, resolved.op, all};
+    return bound;
+}
+
+Result<ExprPtr> bind_in_list(BindContext& context, const ast::Operator& op, const Scope& scope,
+                             ExprPlace place) {
+    std::string_view name = op.name.base();
+    bool negated = name == "<>";
+    if (op.left->is<ast::RowExpr>()) {
+        std::vector<ExprPtr> parts;
+        for (const ast::Expr* item : op.list) {
+            if (!item->is<ast::RowExpr>())
+                return error(SqlState::kSyntaxError, "unequal number of entries in row expressions")
+                    .at(item->location);
+            parts.push_back(
+                TRY(bind_row_comparison(context, name, op.left->as<ast::RowExpr>(),
+                                        item->as<ast::RowExpr>(), scope, place, op.location)));
+        }
+        if (parts.size() == 1) return std::move(parts.front());
+        return make_expr(negated ? ExprKind::kAnd : ExprKind::kOr, {type_oid::kBool},
+                         std::move(parts), op.location);
+    }
+    // Elements without columns become one array when they share a type with the operand, as in
+    // PostgreSQL.
+    ExprPtr operand = TRY(bind_expr(context, *op.left, scope, place));
+    std::vector<ExprPtr> simple, others;
+    for (const ast::Expr* item : op.list) {
+        ExprPtr bound = TRY(bind_expr(context, *item, scope, place));
+        bool reads_row =
+            contains_kind(*bound, ExprKind::kColumn) || contains_kind(*bound, ExprKind::kSubquery);
+        (reads_row ? others : simple).push_back(std::move(bound));
+    }
+    std::vector<ExprPtr> parts;
+    if (simple.size() > 1) {
+        std::vector<const Expr*> all{operand.get()};
+        for (const ExprPtr& item : simple) all.push_back(item.get());
+        Result<Oid> common = context.coercer.common_type(all, "IN");
+        Oid array_type = common.ok() && find_type(*common) ? type_info(*common).array : kInvalidOid;
+        if (array_type != kInvalidOid) {
+            for (ExprPtr& item : simple)
+                item = TRY(context.coercer.coerce_to_common(std::move(item), *common, "IN"));
+            ExprPtr array =
+                make_expr(ExprKind::kArray, {array_type}, std::move(simple), op.location);
+            parts.push_back(TRY(bind_any_all(context, operand->clone(), std::move(array), name,
+                                             negated, op.location)));
+            simple.clear();
+        }
+    }
+    for (std::vector<ExprPtr>* rest : {&simple, &others}) {
+        for (ExprPtr& item : *rest) {
+            parts.push_back(TRY(make_operator(name, operand->clone(), std::move(item),
+                                              context.coercer, op.location)));
+        }
+    }
+    if (parts.size() == 1) return std::move(parts.front());
+    return make_expr(negated ? ExprKind::kAnd : ExprKind::kOr, {type_oid::kBool}, std::move(parts),
+                     op.location);
+}
+
+}  // namespace
+
+Result<ExprPtr> bind_bool(BindContext& context, const ast::BoolExpr& expr, const Scope& scope,
+                          ExprPlace place) {
+    static constexpr std::string_view kNames[] = {"AND", "OR", "NOT"};
+    static constexpr ExprKind kKinds[] = {ExprKind::kAnd, ExprKind::kOr, ExprKind::kNot};
+    auto op = static_cast<int>(expr.op);
+    std::vector<ExprPtr> children;
+    const SetCalls calls = context.set_calls;
+    for (const ast::Expr* argument : expr.arguments) {
+        children.push_back(TRY(context.coercer.coerce_to_boolean(
+            TRY(bind_expr(context, *argument, scope, place)), kNames[op])));
+    }
+    TRY(context.set_calls.refuse_truths_since(calls, kNames[op]));
+    return make_expr(kKinds[op], {type_oid::kBool}, std::move(children), expr.location);
+}
+
+Result<ExprPtr> bind_operator(BindContext& context, const ast::Operator& op, const Scope& scope,
+                              ExprPlace place) {
+    using Kind = ast::OperatorKind;
+    std::string_view name = op.name.base();
+    const std::string full_name = operator_text(op.name);
+    switch (op.op_kind) {
+        case Kind::kIn:
+            return bind_in_list(context, op, scope, place);
+        case Kind::kBetween:
+        case Kind::kNotBetween:
+        case Kind::kBetweenSymmetric:
+        case Kind::kNotBetweenSymmetric:
+            return bind_between(context, op, scope, place);
+        case Kind::kAny:
+        case Kind::kAll: {
+            ExprPtr scalar = TRY(bind_expr(context, *op.left, scope, place));
+            ExprPtr array = TRY(bind_expr(context, *op.right, scope, place));
+            return bind_any_all(context, std::move(scalar), std::move(array), full_name,
+                                op.op_kind == Kind::kAll, op.location);
+        }
+        default:
+            break;
+    }
+    if (op.left && op.left->is<ast::RowExpr>() && op.right->is<ast::RowExpr>() &&
+        op.op_kind == Kind::kPlain) {
+        return bind_row_comparison(context, name, op.left->as<ast::RowExpr>(),
+                                   op.right->as<ast::RowExpr>(), scope, place, op.location);
+    }
+    if (op.left && op.left->is<ast::RowExpr>() && op.right->is<ast::SubLink>() &&
+        op.op_kind == Kind::kPlain &&
+        op.right->as<ast::SubLink>().sub_kind == ast::SubLinkKind::kScalar) {
+        return bind_row_sub_link_comparison(context, name, op.left->as<ast::RowExpr>(),
+                                            op.right->as<ast::SubLink>(), scope, place,
+                                            op.location);
+    }
+    ExprPtr left;
+    if (op.left) left = TRY(bind_expr(context, *op.left, scope, place));
+    ExprPtr right = TRY(bind_expr(context, *op.right, scope, place));
+    if (op.op_kind == Kind::kNullIf) {
+        ExprPtr equality = TRY(
+            make_operator("=", std::move(left), std::move(right), context.coercer, op.location));
+        // The result is the first argument as the comparison sees it, so 'a' beside text is text.
+        ExprPtr first = equality->children.front()->clone();
+        std::vector<ExprPtr> children;
+        Type type = first->type;
+        children.push_back(std::move(equality));
+        children.push_back(std::move(first));
+        return make_expr(ExprKind::kNullIf, type, std::move(children), op.location);
+    }
+    if (op.op_kind == Kind::kDistinct || op.op_kind == Kind::kNotDistinct) {
+        if (right->is_null_constant() || left->is_null_constant()) {
+            std::vector<ExprPtr> child;
+            child.push_back(TRY(context.coercer.resolve_unknown(
+                right->is_null_constant() ? std::move(left) : std::move(right))));
+            return make_expr(
+                op.op_kind == Kind::kDistinct ? ExprKind::kIsNotNull : ExprKind::kIsNull,
+                {type_oid::kBool}, std::move(child), op.location);
+        }
+        std::vector<ExprPtr> child;
+        child.push_back(TRY(
+            make_operator("=", std::move(left), std::move(right), context.coercer, op.location)));
+        ExprPtr distinct =
+            make_expr(ExprKind::kDistinct, {type_oid::kBool}, std::move(child), op.location);
+        if (op.op_kind == Kind::kDistinct) return distinct;
+        std::vector<ExprPtr> negated;
+        negated.push_back(std::move(distinct));
+        return make_expr(ExprKind::kNot, {type_oid::kBool}, std::move(negated), op.location);
+    }
+    const std::size_t known_routines = context.uses.routines().size();
+    ExprPtr call = TRY(make_operator(full_name, std::move(left), std::move(right), context.coercer,
+                                     op.location, OperatorUse::kWritten));
+    const Routine* routine = call->call().function->routine;
+    ExprPtr inlined =
+        routine ? inline_call(context, *routine, known_routines, call->children, op.location)
+                : nullptr;
+    return inlined ? std::move(inlined) : std::move(call);
+}
+
+}  // namespace aerolith

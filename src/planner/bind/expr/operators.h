@@ -1,0 +1,18 @@
+#pragma once
+
+#include "parser/ast/expressions.h"
+#include "planner/bind/expr_place.h"
+#include "planner/logical/expr.h"
+
+/// Operators, and what is written with them: AND, IN, BETWEEN, ANY, IS DISTINCT FROM.
+namespace aerolith {
+
+class BindContext;
+class Scope;
+
+Result<ExprPtr> bind_bool(BindContext& context, const ast::BoolExpr& expr, const Scope& scope,
+                          ExprPlace place);
+Result<ExprPtr> bind_operator(BindContext& context, const ast::Operator& op, const Scope& scope,
+                              ExprPlace place);
+
+}  // namespace aerolith

@@ -1,0 +1,234 @@
+#include "planner/bind/expr/parts.h"
+
+#include "functions/array/slice_bounds.h"
+#include "functions/json/query_options.h"
+#include "functions/registry.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/arrays.h"
+#include "planner/bind/expr/columns.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/rows.h"
+#include "planner/bind/json/json_binder.h"
+#include "types/own/own_types.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+using Kind = ast::IndirectionStep::Kind;
+
+constexpr Oid kArrayAssign = 15904, kArrayAssignSlice = 15905;
+
+bool is_subscript(const ast::IndirectionStep& step) {
+    return step.kind == Kind::kIndex || step.kind == Kind::kSlice;
+}
+
+std::size_t leading_subscripts(ast::List<ast::IndirectionStep> steps) {
+    return static_cast<std::size_t>(std::ranges::find_if_not(steps, is_subscript) - steps.begin());
+}
+
+bool has_slice(ast::List<ast::IndirectionStep> steps) {
+    return std::ranges::find(steps, Kind::kSlice, &ast::IndirectionStep::kind) != steps.end();
+}
+
+Error no_subscripts(Type type, int location) {
+    return error(SqlState::kDatatypeMismatch,
+                 "cannot subscript type {} because it does not support subscripting",
+                 format_type(type))
+        .at(location);
+}
+
+Result<ExprPtr> bind_steps(BindContext& context, ExprPtr value,
+                           ast::List<ast::IndirectionStep> steps, const Scope& scope,
+                           ExprPlace place, int location) {
+    while (!steps.empty()) {
+        if (const Type base = base_type(value->type); base.oid != value->type.oid)
+            value = TRY(context.coercer.coerce(std::move(value), base, CastContext::kImplicit));
+        if (steps[0].kind == Kind::kStar)
+            return error(SqlState::kFeatureNotSupported,
+                         "row expansion via \"*\" is not supported here")
+                .at(steps[0].location);
+        const std::size_t count = leading_subscripts(steps);
+        if (count == 0 && JsonBinder::is_json(value->type.oid))
+            return JsonBinder(context, scope, place).bind_accessors(std::move(value), steps);
+        value =
+            count == 0
+                ? TRY(select_field(context, std::move(value), steps[0].field, steps[0].location))
+                : TRY(bind_subscripts(context, std::move(value), steps.first(count), scope, place,
+                                      location));
+        steps = steps.subspan(std::max<std::size_t>(count, 1));
+    }
+    return value;
+}
+
+/// What is assigned to a part, as the part's type.
+Result<ExprPtr> convert_part(BindContext& context, ExprPtr value, Type type,
+                             const PartTarget& target) {
+    if (!context.coercer.can_coerce(value->type.oid, type.oid, CastContext::kAssignment)) {
+        const std::string types =
+            fmt::format("type {} but expression is of type {}", format_type({type.oid}),
+                        format_type({value->type.oid}));
+        return (is_subscript(*target.last)
+                    ? error(SqlState::kDatatypeMismatch,
+                            "subscripted assignment to \"{}\" requires {}", target.column, types)
+                    : error(SqlState::kDatatypeMismatch, "subfield \"{}\" is of {}",
+                            target.last->field, types))
+            .hint("You will need to rewrite or cast the expression.")
+            .at(value->location);
+    }
+    return context.coercer.coerce(std::move(value), type, CastContext::kAssignment);
+}
+
+/// What a column of type jsonb becomes when a part of it is assigned.
+Result<ExprPtr> assign_json_part(BindContext& context, ExprPtr whole,
+                                 ast::List<ast::IndirectionStep> steps, ExprPtr value,
+                                 const PartTarget& target, const Scope& scope) {
+    const Type json{type_oid::kJsonb};
+    std::vector<ExprPtr> arguments;
+    arguments.push_back(std::move(whole));
+    arguments.push_back(TRY(convert_part(context, std::move(value), json, target)));
+    arguments.push_back(TRY(json_subscripts(context, steps, scope, ExprPlace::kUpdateSource)));
+    ExprPtr call = make_expr(ExprKind::kFunction, json, std::move(arguments), steps[0].location);
+    call->payload = FunctionCall{.function = Registry::instance().scalar(json_function::kAssign)};
+    return call;
+}
+
+/// The row with all its fields, one of them changed.
+Result<ExprPtr> assign_field(BindContext& context, ExprPtr whole, Type type,
+                             ast::List<ast::IndirectionStep> steps, ExprPtr value,
+                             const PartTarget& target, const Scope& scope) {
+    TRY(type_of_part(context, type, steps.first(1), target));
+    std::vector<ExprPtr> fields;
+    RowCall row;
+    const std::vector<RowField> known = context.row_types.fields_of_type(type.oid);
+    for (std::size_t i = 0; i < known.size(); ++i) {
+        ExprPtr field = field_of(whole->clone(), i, known[i].type, target.location);
+        if (known[i].name == steps[0].field) {
+            const PartTarget inner{steps[0].field, target.location, target.last};
+            field = TRY(assign_part(context, std::move(field), known[i].type, steps.subspan(1),
+                                    std::move(value), inner, scope));
+        }
+        fields.push_back(std::move(field));
+        row.names.push_back(known[i].name);
+    }
+    ExprPtr changed = make_expr(ExprKind::kRow, type, std::move(fields), target.location);
+    changed->payload = std::move(row);
+    return changed;
+}
+
+}  // namespace
+
+Result<ExprPtr> bind_indirection(BindContext& context, const ast::Expr& operand,
+                                 ast::List<ast::IndirectionStep> steps, const Scope& scope,
+                                 ExprPlace place, int location) {
+    const bool has_own_rules = place == ExprPlace::kDefault || place == ExprPlace::kMergeWhen;
+    const auto* name = has_own_rules ? nullptr : operand.try_as<ast::ColumnRef>();
+    Result<ExprPtr> value =
+        name ? bind_column_ref(context, *name, scope) : bind_expr(context, operand, scope, place);
+    if (name && !value.ok())
+        return JsonBinder(context, scope, place).bind_dotted(*name, steps, value.take_error());
+    return bind_steps(context, TRY(std::move(value)), steps, scope, place, location);
+}
+
+Result<Type> type_of_part(BindContext& context, Type type, ast::List<ast::IndirectionStep> steps,
+                          PartTarget target) {
+    while (!steps.empty()) {
+        type = base_type(type);
+        const std::size_t count = leading_subscripts(steps);
+        if (count == 0) {
+            const std::vector<RowField> fields = context.row_types.fields_of_type(type.oid);
+            const auto field = std::ranges::find(fields, steps[0].field, &RowField::name);
+            if (field != fields.end()) {
+                type = field->type;
+                target.column = steps[0].field;
+                steps = steps.subspan(1);
+                continue;
+            }
+            const std::string_view why = fields.empty() ? "its type {} is not a composite type"
+                                                        : "there is no such column in data type {}";
+            return error(fields.empty() ? SqlState::kDatatypeMismatch : SqlState::kUndefinedColumn,
+                         "cannot assign to field \"{}\" of column \"{}\" because {}",
+                         steps[0].field, target.column,
+                         fmt::format(fmt::runtime(why), format_type({type.oid})))
+                .at(target.location);
+        }
+        if (type.oid == type_oid::kJsonb) return type;
+        const TypeInfo& info = type_info(type.oid);
+        if (info.category != 'A') return no_subscripts({type.oid}, target.location);
+        if (!has_slice(steps.first(count))) type = {info.element, type.typmod};
+        steps = steps.subspan(count);
+    }
+    return type;
+}
+
+Result<ExprPtr> assign_part(BindContext& context, ExprPtr whole, Type type,
+                            ast::List<ast::IndirectionStep> steps, ExprPtr value,
+                            const PartTarget& target, const Scope& scope) {
+    if (steps.empty()) return convert_part(context, std::move(value), type, target);
+    if (const Type base = base_type(type); base.oid != type.oid) {
+        whole = TRY(context.coercer.coerce(std::move(whole), base, CastContext::kImplicit));
+        ExprPtr changed = TRY(
+            assign_part(context, std::move(whole), base, steps, std::move(value), target, scope));
+        return context.coercer.coerce(std::move(changed), type, CastContext::kAssignment);
+    }
+    const std::size_t count = leading_subscripts(steps);
+    if (count == 0)
+        return assign_field(context, std::move(whole), type, steps, std::move(value), target,
+                            scope);
+    if (type.oid == type_oid::kJsonb)
+        return assign_json_part(context, std::move(whole), steps, std::move(value), target, scope);
+    const TypeInfo& info = type_info(type.oid);
+    if (info.category != 'A') return no_subscripts({type.oid}, target.location);
+    const ast::List<ast::IndirectionStep> subscripts = steps.first(count),
+                                          rest = steps.subspan(count);
+    const bool slice = has_slice(subscripts);
+    const Type part = slice ? type : Type{info.element, type.typmod};
+    if (rest.empty()) {
+        value = TRY(convert_part(context, std::move(value), part, target));
+    } else {
+        ExprPtr element = TRY(bind_subscripts(context, whole->clone(), subscripts, scope,
+                                              ExprPlace::kUpdateSource, target.location));
+        value = TRY(
+            assign_part(context, std::move(element), part, rest, std::move(value), target, scope));
+    }
+    auto bounds = [&](const ast::Expr* ast::IndirectionStep::*bound) -> Result<ExprPtr> {
+        std::vector<ExprPtr> all;
+        for (const ast::IndirectionStep& step : subscripts) {
+            const Type int4{type_oid::kInt4};
+            const bool starts_at_one =
+                bound == &ast::IndirectionStep::lower && step.kind == Kind::kIndex;
+            all.push_back(
+                starts_at_one ? make_constant(Value::int4(1))
+                : !(step.*bound)
+                    ? make_constant(Value::int4(kOmittedBound))
+                    : TRY(context.coercer.coerce(
+                          TRY(bind_expr(context, *(step.*bound), scope, ExprPlace::kUpdateSource)),
+                          int4, CastContext::kAssignment)));
+        }
+        return make_expr(ExprKind::kArray, {type_oid::kInt4Array}, std::move(all));
+    };
+    std::vector<ExprPtr> arguments;
+    arguments.push_back(std::move(whole));
+    arguments.push_back(std::move(value));
+    if (slice) arguments.push_back(TRY(bounds(&ast::IndirectionStep::lower)));
+    arguments.push_back(TRY(bounds(&ast::IndirectionStep::upper)));
+    ExprPtr changed = make_expr(ExprKind::kFunction, type, std::move(arguments), target.location);
+    changed->payload = FunctionCall{
+        .function = Registry::instance().scalar(slice ? kArrayAssignSlice : kArrayAssign)};
+    return changed;
+}
+
+Result<ExprPtr> bind_part_assignment(BindContext& context, const ast::FunctionCall& call,
+                                     const Scope& scope, ExprPlace place) {
+    const auto& part = call.arguments[0].value->as<ast::Indirection>();
+    ExprPtr whole = TRY(bind_expr(context, *part.operand, scope, place));
+    ExprPtr value = TRY(bind_expr(context, *call.arguments[1].value, scope, place));
+    const auto* name = part.operand->try_as<ast::ColumnRef>();
+    const PartTarget target{name ? name->parts.back() : std::string_view(), part.location,
+                            &part.steps.back()};
+    const Type type = whole->type;
+    return assign_part(context, std::move(whole), type, part.steps, std::move(value), target,
+                       scope);
+}
+
+}  // namespace aerolith

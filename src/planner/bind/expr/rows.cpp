@@ -1,0 +1,278 @@
+#include "planner/bind/expr/rows.h"
+
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/columns.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/query/locking.h"
+#include "planner/bind/resolve.h"
+#include "types/own/own_types.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+/// A column of the table's key: NULL only where an outer join found no row.
+std::optional<std::size_t> key_position(const ScopeTable& table) {
+    const IndexDescriptor* key = table.relation ? table.relation->primary_key() : nullptr;
+    if (!key || !table.scan) return {};
+    for (const ScanColumn& column : table.scan->columns) {
+        if (column.number != key->columns.front().number) continue;
+        for (std::size_t i = 0; i < table.columns.size(); ++i) {
+            if (table.columns[i].id == column.id) return i;
+        }
+    }
+    return {};
+}
+
+/// A column that is never NULL in a row of the table: the place of a stored one, else a mark that
+/// goes through the join with the row.
+ExprPtr existence_of(BindContext& context, const ScopeTable& table) {
+    if (table.scan) return make_column(row_key_of(context, *table.scan), {type_oid::kBytea});
+    if (table.family)
+        return make_column(table.family->columns.back().id, {type_oid::kOid});  // tableoid
+    const Type boolean{type_oid::kBool};
+    if (ColumnId mark = table.existence_mark()) return make_column(mark, boolean);
+    auto marked = std::make_unique<LogicalProject>();
+    for (const ScopeColumn& column : table.columns)
+        marked->items.push_back(
+            {{column.id, column.name, column.type}, make_column(column.id, column.type)});
+    marked->items.push_back({context.new_output("", boolean), make_constant(Value::boolean(true))});
+    marked->children.push_back(std::move(*table.place));
+    *table.place = std::move(marked);
+    return make_column(table.existence_mark(), boolean);
+}
+
+}  // namespace
+
+Result<std::vector<ExprPtr>> bind_row_fields(BindContext& context, ast::ExprList row,
+                                             const Scope& scope, ExprPlace place) {
+    std::vector<ExprPtr> fields;
+    for (const ast::Expr* field : row) {
+        ExprPtr star = TRY(bind_row_star(context, *field, scope, place));
+        if (!star) {
+            fields.push_back(TRY(bind_expr(context, *field, scope, place)));
+            continue;
+        }
+        for (ExprPtr& inner : star->children) fields.push_back(std::move(inner));
+    }
+    return fields;
+}
+
+Result<ExprPtr> bind_row(BindContext& context, const ast::RowExpr& row, const Scope& scope,
+                         ExprPlace place) {
+    std::vector<ExprPtr> fields;
+    RowCall call;
+    for (const ast::Expr* field : row.fields) {
+        ExprPtr star = TRY(bind_row_star(context, *field, scope, place));
+        if (star) {
+            for (ExprPtr& inner : star->children) fields.push_back(std::move(inner));
+            continue;
+        }
+        ExprPtr value = TRY(bind_expr(context, *field, scope, place));
+        call.literals.resize(fields.size());
+        call.literals.push_back(value->type.oid == type_oid::kUnknown && value->is_constant());
+        fields.push_back(TRY(context.coercer.resolve_unknown_literal(std::move(value))));
+    }
+    for (std::size_t i = 0; i < fields.size(); ++i) call.names.push_back(fmt::format("f{}", i + 1));
+    ExprPtr bound = make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields), row.location);
+    bound->payload = std::move(call);
+    return bound;
+}
+
+ExprPtr whole_row(BindContext& context, const ScopeTable& table, int location, bool is_value) {
+    std::vector<ExprPtr> fields;
+    RowCall call;
+    for (const ScopeColumn& column : table.columns) {
+        fields.push_back(make_column(column.id, column.type, location));
+        call.names.push_back(column.name);
+    }
+    call.alias = table.alias;
+    const RelationPtr relation =
+        is_value ? context.environment.catalog.relation(table.source) : nullptr;
+    const Type type{relation && relation->row_type != kInvalidOid ? relation->row_type
+                    : is_value                                    ? table.row_type
+                                                                  : type_oid::kRecord};
+    // Aliases of columns do not rename the fields of a type.
+    if (const std::vector<RowField> own = context.row_types.fields_of_type(type.oid);
+        own.size() == call.names.size() && !context.recorder.is_on())
+        std::ranges::transform(own, call.names.begin(), &RowField::name);
+    ExprPtr row = make_expr(ExprKind::kRow, type, std::move(fields), location);
+    context.uses.note_columns(*row);
+    if (is_value && table.nullable && !context.recorder.is_on() &&
+        (table.relation || table.place)) {
+        const std::optional<std::size_t> key = key_position(table);
+        call.existence = static_cast<std::ptrdiff_t>(key.value_or(call.names.size()));
+        if (!key) row->children.push_back(existence_of(context, table));
+    }
+    row->payload = std::move(call);
+    return row;
+}
+
+Result<ExprPtr> bind_row_star(BindContext& context, const ast::Expr& expr, const Scope& scope,
+                              ExprPlace place, bool is_value) {
+    if (const auto* ref = expr.try_as<ast::ColumnRef>(); ref && ref->star && !ref->parts.empty()) {
+        std::string_view alias = ref->parts.back();
+        std::string_view schema =
+            ref->parts.size() >= 2 ? ref->parts[ref->parts.size() - 2] : std::string_view{};
+        Scope::FoundTable found = TRY(scope.find_table(schema, alias, ref->location));
+        if (!found.table) {
+            if (ExprPtr record = TRY(bind_record_variable(context, ref->parts, ref->location)))
+                return record;
+        }
+        if (!found.table)
+            return error(SqlState::kUndefinedTable, "missing FROM-clause entry for table \"{}\"",
+                         alias)
+                .at(ref->location);
+        return whole_row(context, *found.table, ref->location, is_value);
+    }
+    const auto* indirection = expr.try_as<ast::Indirection>();
+    if (!indirection || indirection->steps.size() != 1 ||
+        indirection->steps[0].kind != ast::IndirectionStep::Kind::kStar)
+        return ExprPtr{};
+    ExprPtr row = TRY(bind_expr(context, *indirection->operand, scope, place));
+    if (row->kind == ExprKind::kRow) {
+        if (is_value) return row;
+        auto& call = row->get<RowCall>();
+        row->children.resize(call.names.size());
+        call.existence = -1;
+        return row;
+    }
+    if (const std::vector<RowField> known = context.row_types.fields_of_row(*row); !known.empty()) {
+        std::vector<ExprPtr> fields;
+        RowCall call;
+        for (std::size_t i = 0; i < known.size(); ++i) {
+            fields.push_back(field_of(row->clone(), i, known[i].type, expr.location));
+            call.names.push_back(known[i].name);
+        }
+        ExprPtr all =
+            make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields), expr.location);
+        all->payload = std::move(call);
+        return all;
+    }
+    if (row->type.oid == type_oid::kRecord)
+        return Error(SqlState::kFeatureNotSupported, "record type has not been registered")
+            .at(expr.location);
+    return error(SqlState::kWrongObjectType, "type {} is not composite",
+                 format_type({row->type.oid}))
+        .at(expr.location);
+}
+
+ExprPtr field_of(ExprPtr record, std::size_t position, Type type, int location) {
+    std::vector<ExprPtr> child;
+    child.push_back(std::move(record));
+    ExprPtr field = make_expr(ExprKind::kField, type, std::move(child), location);
+    field->payload = FieldRef{position};
+    return field;
+}
+
+Result<ExprPtr> select_field(BindContext& context, ExprPtr row, std::string_view field,
+                             int location) {
+    if (row->kind == ExprKind::kRow) {
+        const RowCall& call = row->get<RowCall>();
+        for (std::size_t i = 0; i < call.names.size(); ++i) {
+            if (call.names[i] == field) return std::move(row->children[i]);
+        }
+        if (!call.alias.empty())
+            return error(SqlState::kUndefinedColumn, "column {}.{} does not exist", call.alias,
+                         field)
+                .at(row->location);
+    }
+    const std::vector<RowField> known = context.row_types.fields_of_row(*row);
+    if (const auto found = std::ranges::find(known, field, &RowField::name); found != known.end())
+        return field_of(std::move(row), static_cast<std::size_t>(found - known.begin()),
+                        found->type, location);
+    if (!known.empty() && row->type.oid != type_oid::kRecord)
+        return error(SqlState::kUndefinedColumn, "column \"{}\" not found in data type {}", field,
+                     format_type({row->type.oid}))
+            .at(location);
+    if (row->type.oid == type_oid::kRecord) {
+        return error(SqlState::kUndefinedColumn,
+                     "could not identify column \"{}\" in record data type", field)
+            .at(location);
+    }
+    return error(SqlState::kWrongObjectType,
+                 "column notation .{} applied to type {}, which is not a composite type", field,
+                 format_type({row->type.oid}))
+        .at(location);
+}
+
+Result<ExprPtr> bind_row_null_test(ExprPtr row, bool negated, int location) {
+    std::vector<ExprPtr> parts;
+    // A field that is a row is NULL only as a whole, which a test of its own would not ask.
+    if (std::ranges::any_of(row->children, [](const ExprPtr& field) {
+            return field->type.oid == type_oid::kRecord ||
+                   type_info(base_type(field->type).oid).kind == 'c';
+        })) {
+        parts.push_back(std::move(row));
+        return make_expr(negated ? ExprKind::kIsNotNull : ExprKind::kIsNull, {type_oid::kBool},
+                         std::move(parts), location);
+    }
+    for (std::size_t i = 0; i < row->get<RowCall>().names.size(); ++i) {
+        std::vector<ExprPtr> child;
+        child.push_back(std::move(row->children[i]));
+        parts.push_back(make_expr(negated ? ExprKind::kIsNotNull : ExprKind::kIsNull,
+                                  {type_oid::kBool}, std::move(child), location));
+    }
+    if (parts.empty()) return make_constant(Value::boolean(true), location);
+    if (parts.size() == 1) return std::move(parts.front());
+    return make_expr(ExprKind::kAnd, {type_oid::kBool}, std::move(parts), location);
+}
+
+Result<ExprPtr> compare_rows(BindContext& context, std::string_view name, std::vector<ExprPtr> left,
+                             std::vector<ExprPtr> right, int location) {
+    if (left.size() != right.size())
+        return error(SqlState::kSyntaxError, "unequal number of entries in row expressions")
+            .at(location);
+    if (left.empty())
+        return error(SqlState::kFeatureNotSupported, "cannot compare rows of zero length")
+            .at(location);
+    auto compare = [&](std::string_view op, std::size_t i) {
+        return make_operator(op, left[i]->clone(), right[i]->clone(), context.coercer, location);
+    };
+    if (name == "=" || name == "<>") {
+        std::vector<ExprPtr> parts;
+        for (std::size_t i = 0; i < left.size(); ++i) parts.push_back(TRY(compare(name, i)));
+        if (parts.size() == 1) return std::move(parts.front());
+        return make_expr(name == "=" ? ExprKind::kAnd : ExprKind::kOr, {type_oid::kBool},
+                         std::move(parts), location);
+    }
+    std::string strictly(name);
+    std::erase(strictly, '=');
+    if (name != "<" && name != "<=" && name != ">" && name != ">=" && strictly != "~<~" &&
+        strictly != "~>~") {
+        return error(SqlState::kFeatureNotSupported,
+                     "could not determine interpretation of row comparison operator {}", name)
+            .hint("Row comparison operators must be associated with btree operator families.")
+            .at(location);
+    }
+    // Decided by the first pair that is not equal; a NULL before it leaves the whole unknown.
+    std::vector<ExprPtr> steps;
+    for (std::size_t i = 0; i + 1 < left.size(); ++i) {
+        steps.push_back(TRY(compare("<>", i)));
+        steps.push_back(TRY(compare(strictly, i)));
+    }
+    ExprPtr result = TRY(compare(name, left.size() - 1));
+    while (!steps.empty()) {
+        ExprPtr strict = std::move(steps.back());
+        steps.pop_back();
+        ExprPtr differs = std::move(steps.back());
+        steps.pop_back();
+        std::vector<ExprPtr> unknown, branches;
+        unknown.push_back(differs->clone());
+        branches.push_back(
+            make_expr(ExprKind::kIsNull, {type_oid::kBool}, std::move(unknown), location));
+        branches.push_back(make_constant(Value::null({type_oid::kBool})));
+        branches.push_back(std::move(differs));
+        branches.push_back(std::move(strict));
+        branches.push_back(std::move(result));
+        result = make_expr(ExprKind::kCase, {type_oid::kBool}, std::move(branches), location);
+    }
+    if (left.size() == 1 || name.starts_with('~')) return result;
+    // What the first pair says alone, in a form that an index serves.
+    std::vector<ExprPtr> both;
+    both.push_back(TRY(compare(name.starts_with('<') ? "<=" : ">=", 0)));
+    both.push_back(std::move(result));
+    return make_expr(ExprKind::kAnd, {type_oid::kBool}, std::move(both), location);
+}
+
+}  // namespace aerolith

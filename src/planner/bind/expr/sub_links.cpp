@@ -1,0 +1,191 @@
+#include "planner/bind/expr/sub_links.h"
+
+#include "common/scoped_value.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/rows.h"
+#include "planner/bind/query/query.h"
+#include "planner/bind/resolve.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+/// A query in an expression of the query that `scope` is of.
+Result<SelectOutput> bind_inner_select(BindContext& context, const ast::SelectStatement& query,
+                                       const Scope& scope, ExprPlace place) {
+    // With the same columns it is the same expression.
+    const bool groups = place == ExprPlace::kGroupBy;
+    for (Scope::Subquery& known : scope.subqueries) {
+        const bool may_repeat = groups || place == ExprPlace::kOrderBy ||
+                                (place == ExprPlace::kHaving && known.is_grouped);
+        if (known.text_hash != query.text_hash || !may_repeat) continue;
+        return SelectOutput{known.plan->clone(), known.columns, known.record};
+    }
+    const auto recursion = context.ctes.restrict_recursion(RecursionContext::kSubquery);
+    const ScopedValue within(scope.subquery_place, place);
+    Result<SelectOutput> bound = bind_select(context, query, &scope, true);
+    if (bound.ok() && scope.keeps_subqueries && query.text_hash != 0 &&
+        (groups || place == ExprPlace::kSelect))
+        scope.subqueries.push_back(
+            {query.text_hash, false, bound->plan->clone(), bound->columns, bound->record});
+    return bound;
+}
+
+/// How errors call it; empty: it may have them.
+std::string_view place_without_subqueries(ExprPlace place) {
+    switch (place) {
+        case ExprPlace::kCheck:
+            return "check constraint";
+        case ExprPlace::kDefault:
+            return "DEFAULT expression";
+        case ExprPlace::kIndex:
+            return "index expression";
+        case ExprPlace::kIndexPredicate:
+            return "index predicate";
+        case ExprPlace::kTriggerWhen:
+            return "trigger WHEN condition";
+        case ExprPlace::kCopyWhere:
+            return "COPY FROM WHERE condition";
+        case ExprPlace::kGenerated:
+            return "column generation expression";
+        default:
+            return {};
+    }
+}
+
+/// What IN, ANY and ALL ask of each row of their query.
+Result<ExprPtr> bind_quantified(BindContext& context, const ast::SubLink& link,
+                                const std::vector<OutputColumn>& columns, const Scope& scope,
+                                ExprPlace place) {
+    std::string_view name = link.operator_name.empty() ? "=" : link.operator_name.base();
+    std::vector<const ast::Expr*> tests;
+    if (const auto* row = link.test->try_as<ast::RowExpr>())
+        tests.assign(row->fields.begin(), row->fields.end());
+    else
+        tests.push_back(link.test);
+    if (tests.size() < columns.size())
+        return error(SqlState::kSyntaxError, "subquery has too many columns").at(link.location);
+    if (tests.size() > columns.size())
+        return error(SqlState::kSyntaxError, "subquery has too few columns").at(link.location);
+    if (tests.size() > 1 && name != "=" && name != "<>")
+        return not_supported("ordering comparison of rows with a subquery", link.location);
+    std::vector<ExprPtr> parts;
+    const SetCalls calls = context.set_calls;
+    for (std::size_t i = 0; i < tests.size(); ++i) {
+        const OutputColumn& column = columns[i];
+        ExprPtr right = make_column(column.id, column.type, link.location);
+        ExprPtr left = TRY(bind_expr(context, *tests[i], scope, place));
+        parts.push_back(
+            TRY(make_operator(link.operator_name.empty() ? "=" : operator_text(link.operator_name),
+                              std::move(left), std::move(right), context.coercer, link.location)));
+    }
+    if (context.set_calls.any_since(calls)) return set_in_row_comparison(link.location);
+    ExprPtr comparison = parts.size() == 1
+                             ? std::move(parts.front())
+                             : make_expr(name == "<>" ? ExprKind::kOr : ExprKind::kAnd,
+                                         {type_oid::kBool}, std::move(parts), link.location);
+    if (comparison->type.oid != type_oid::kBool) {
+        return error(SqlState::kWrongObjectType,
+                     "operator {} must return type boolean, not type {}", name,
+                     format_type(comparison->type))
+            .at(link.location);
+    }
+    return comparison;
+}
+
+}  // namespace
+
+Result<ExprPtr> bind_sub_link(BindContext& context, const ast::SubLink& link, const Scope& scope,
+                              ExprPlace place) {
+    if (const std::string_view where = place_without_subqueries(place); !where.empty())
+        return error(SqlState::kFeatureNotSupported, "cannot use subquery in {}", where)
+            .at(link.location);
+    SelectOutput output = TRY(bind_inner_select(context, *link.query, scope, place));
+    SubqueryCall call;
+    call.kind = static_cast<SubqueryKind>(link.sub_kind == ast::SubLinkKind::kExists   ? 1
+                                          : link.sub_kind == ast::SubLinkKind::kAny    ? 2
+                                          : link.sub_kind == ast::SubLinkKind::kAll    ? 3
+                                          : link.sub_kind == ast::SubLinkKind::kScalar ? 0
+                                                                                       : 4);
+    for (const OutputColumn& column : output.columns) call.columns.push_back(column.id);
+    // The columns of an EXISTS are never computed.
+    while (call.kind == SubqueryKind::kExists && output.plan->kind == LogicalKind::kProject)
+        output.plan = LogicalPtr(std::move(output.plan->children[0]));
+    Type type{type_oid::kBool};
+    if (call.kind == SubqueryKind::kScalar || call.kind == SubqueryKind::kArray) {
+        if (output.columns.size() != 1)
+            return error(SqlState::kSyntaxError, "subquery must return only one column")
+                .at(link.location);
+        type = output.columns.front().type;
+        if (call.kind == SubqueryKind::kArray) {
+            const TypeInfo& info = type_info(type.oid);
+            const Oid array =
+                info.array == kInvalidOid && info.category == 'A' ? info.oid : info.array;
+            if (array == kInvalidOid) {
+                return error(SqlState::kUndefinedObject,
+                             "could not find array type for data type {}", format_type({type.oid}))
+                    .at(link.location);
+            }
+            type = {array};
+        }
+    } else if (call.kind != SubqueryKind::kExists) {
+        call.comparison = TRY(bind_quantified(context, link, output.columns, scope, place));
+    }
+    call.plan = std::shared_ptr<LogicalOp>(std::move(output.plan));
+    call.record = output.record;
+    auto expr = std::make_unique<Expr>(ExprKind::kSubquery, type, link.location);
+    expr->payload = std::move(call);
+    return expr;
+}
+
+Result<ExprPtr> bind_row_of_query(BindContext& context, const ast::SelectStatement& query,
+                                  std::size_t columns, const Scope& scope, ExprPlace place,
+                                  int location, std::vector<Type>& types) {
+    if (context.recorder.is_on())
+        return not_supported("a row compared with a subquery in a view", location);
+    SelectOutput output = TRY(bind_inner_select(context, query, scope, place));
+    if (output.columns.size() > columns)
+        return error(SqlState::kSyntaxError, "subquery has too many columns").at(location);
+    if (output.columns.size() < columns)
+        return error(SqlState::kSyntaxError, "subquery has too few columns").at(location);
+    std::vector<ExprPtr> fields;
+    RowCall call;
+    for (const OutputColumn& column : output.columns) {
+        fields.push_back(make_column(column.id, column.type));
+        call.names.push_back(column.name);
+        types.push_back(column.type);
+    }
+    ExprPtr row = make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields));
+    row->payload = std::move(call);
+    auto project = std::make_unique<LogicalProject>();
+    OutputColumn column = context.new_output("row", row->type);
+    project->items.push_back({column, std::move(row)});
+    project->children.push_back(std::move(output.plan));
+    SubqueryCall subquery;
+    subquery.columns.push_back(column.id);
+    subquery.plan = std::shared_ptr<LogicalOp>(std::move(project));
+    auto expr = std::make_unique<Expr>(ExprKind::kSubquery, Type{type_oid::kRecord}, location);
+    expr->payload = std::move(subquery);
+    return expr;
+}
+
+Result<ExprPtr> bind_row_sub_link_comparison(BindContext& context, std::string_view name,
+                                             const ast::RowExpr& left, const ast::SubLink& right,
+                                             const Scope& scope, ExprPlace place, int location) {
+    std::vector<ExprPtr> first, second;
+    for (const ast::Expr* field : left.fields)
+        first.push_back(TRY(bind_expr(context, *field, scope, place)));
+    std::vector<Type> types;
+    ExprPtr row =
+        TRY(bind_row_of_query(context, *right.query, first.size(), scope, place, location, types));
+    for (std::size_t i = 0; i < types.size(); ++i) {
+        std::vector<ExprPtr> child;
+        child.push_back(row->clone());
+        second.push_back(make_expr(ExprKind::kField, types[i], std::move(child), right.location));
+        second.back()->payload = FieldRef{i};
+    }
+    return compare_rows(context, name, std::move(first), std::move(second), location);
+}
+
+}  // namespace aerolith

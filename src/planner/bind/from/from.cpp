@@ -1,0 +1,157 @@
+#include "planner/bind/from/from.h"
+
+#include "catalog/system_columns.h"
+#include "planner/bind/call/calls.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/columns.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/from/function_ref.h"
+#include "planner/bind/from/joins.h"
+#include "planner/bind/from/relations.h"
+#include "planner/bind/json/json_binder.h"
+#include "planner/bind/query/locking.h"
+#include "planner/bind/query/query.h"
+#include "runtime/stack_depth.h"
+
+namespace aerolith {
+namespace {
+
+Result<LogicalPtr> bind_subquery_ref(BindContext& context, const ast::SubqueryRef& ref,
+                                     Scope& scope) {
+    if (ref.alias.name.empty()) {
+        bool values = !ref.query->values.empty();
+        return error(SqlState::kSyntaxError, "{} in FROM must have an alias",
+                     values ? "VALUES" : "subquery")
+            .hint(values ? "For example, FROM (VALUES ...) [AS] foo."
+                         : "For example, FROM (SELECT ...) [AS] foo.")
+            .at(ref.location);
+    }
+    const Scope* outer = &scope;
+    if (!ref.lateral) {
+        Scope& apart = context.new_scope(scope.parent);
+        apart.beside = &scope;
+        outer = &apart;
+    }
+    SelectOutput output =
+        TRY(bind_select(context, *ref.query, outer, true, locks_on(ref.alias.name, scope)));
+    if (ref.is_one_column && output.columns.size() != 1)
+        return Error(SqlState::kSyntaxError, "subquery must return only one column")
+            .at(ref.location);
+    ScopeTable entry;
+    entry.alias = ref.alias.name;
+    for (const OutputColumn& column : output.columns)
+        entry.columns.push_back({column.name, column.id, column.type, 0});
+    TRY(add_table(std::move(entry), ref.alias, scope));
+    context.recorder.record_table(ref, scope, output.record);
+    return std::move(output.plan);
+}
+
+/// TABLESAMPLE of the table that was added last. Both methods decide row by row: rows lie in no pages.
+Result<LogicalPtr> bind_sample(BindContext& context, const ast::RelationRef& ref, LogicalPtr scan,
+                               Scope& scope) {
+    const ast::TableSample& sample = *ref.sample;
+    const ScopeTable& table = scope.tables.back();
+    if (!table.system)
+        return Error(SqlState::kFeatureNotSupported,
+                     "TABLESAMPLE clause can only be applied to tables and materialized views")
+            .at(ref.location);
+    const std::string_view method = sample.method.base();
+    if (method != "system" && method != "bernoulli")
+        return error(SqlState::kUndefinedObject, "tablesample method {} does not exist", method)
+            .at(sample.method.location);
+    if (sample.arguments.size() != 1)
+        return error(SqlState::kInvalidTablesampleArgument,
+                     "tablesample method {} requires 1 argument, not {}", method,
+                     sample.arguments.size())
+            .at(sample.method.location);
+    std::vector<ExprPtr> arguments;
+    for (const auto& [syntax, type] : {std::pair(sample.arguments[0], type_oid::kFloat4),
+                                       std::pair(sample.repeatable, type_oid::kFloat8)}) {
+        if (!syntax) continue;
+        ExprPtr value =
+            TRY(bind_expr(context, *syntax, Scope(scope.parent), ExprPlace::kFunctionInFrom));
+        arguments.push_back(
+            TRY(context.coercer.coerce(std::move(value), {type}, CastContext::kAssignment)));
+        if (QueryRecord* record = context.recorder.current())
+            record->tables[&ref].values.push_back(arguments.back()->clone());
+    }
+    if (context.recorder.is_on()) return scan;
+    arguments.push_back(
+        TRY(sample.repeatable
+                ? bind_system_column(context, table, system_column(kPlaceColumn), sample.location)
+                : call_builtin(context, "random", {}, sample.location)));
+    auto filter = std::make_unique<LogicalFilter>();
+    filter->conditions.push_back(
+        TRY(call_builtin(context, "aerolith_is_sampled", std::move(arguments), sample.location)));
+    filter->children.push_back(std::move(scan));
+    return filter;
+}
+
+}  // namespace
+
+Result<LogicalPtr> bind_from(BindContext& context, ast::List<const ast::TableRef*> from,
+                             Scope& scope) {
+    LogicalPtr plan;
+    for (const ast::TableRef* ref : from) {
+        LogicalPtr item = TRY(bind_table_ref(context, *ref, scope));
+        plan =
+            plan ? join_pair(JoinKind::kInner, std::move(plan), std::move(item)) : std::move(item);
+    }
+    return plan ? std::move(plan) : std::make_unique<LogicalEmpty>();
+}
+
+Result<LogicalPtr> bind_table_ref(BindContext& context, const ast::TableRef& ref, Scope& scope) {
+    TRY(check_stack_depth());
+    LogicalPtr plan;
+    switch (ref.kind) {
+        case ast::TableRefKind::kRelation:
+            plan = TRY(bind_relation_ref(context, ref.as<ast::RelationRef>(), scope));
+            context.recorder.record_table(ref, scope);
+            if (ref.as<ast::RelationRef>().sample)
+                plan =
+                    TRY(bind_sample(context, ref.as<ast::RelationRef>(), std::move(plan), scope));
+            break;
+        case ast::TableRefKind::kSubquery:
+            plan = TRY(bind_subquery_ref(context, ref.as<ast::SubqueryRef>(), scope));
+            break;
+        case ast::TableRefKind::kFunction:
+            plan = TRY(bind_function_ref(context, ref.as<ast::FunctionRef>(), scope));
+            break;
+        case ast::TableRefKind::kJsonTable:
+            plan = TRY(JsonBinder(context, scope, ExprPlace::kFunctionInFrom)
+                           .bind(ref.as<ast::JsonTable>(), scope));
+            break;
+        case ast::TableRefKind::kJoin:
+            return bind_join(context, ref.as<ast::JoinRef>(), scope);
+    }
+    scope.tables.back().plan = plan.get();
+    return plan;
+}
+
+Status add_table(ScopeTable table, const ast::Alias& alias, Scope& scope) {
+    for (std::size_t i = scope.first_rival; i < scope.tables.size(); ++i) {
+        const ScopeTable& other = scope.tables[i];
+        if (other.visible && !table.alias.empty() && other.alias == table.alias &&
+            other.schema == table.schema) {
+            return error(SqlState::kDuplicateAlias, "table name \"{}\" specified more than once",
+                         table.alias);
+        }
+    }
+    if (alias.columns.size() > table.columns.size()) {
+        return error(SqlState::kInvalidColumnReference,
+                     "{} \"{}\" has {} columns available but {} columns specified",
+                     table.of_join ? "join expression" : "table", table.alias, table.columns.size(),
+                     alias.columns.size());
+    }
+    for (std::size_t i = 0; i < alias.columns.size(); ++i)
+        table.columns[i].name = alias.columns[i].name;
+    std::size_t position = scope.tables.size();
+    for (ScopeColumn& column : table.columns) {
+        column.table = position;
+        scope.visible.push_back({column.name, make_column(column.id, column.type), column.in_star});
+    }
+    scope.tables.push_back(std::move(table));
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,232 @@
+#include "planner/bind/from/function_ref.h"
+
+#include "functions/registry.h"
+#include "planner/bind/call/arguments.h"
+#include "planner/bind/call/calls.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/column_names.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/rows.h"
+#include "planner/bind/from/from.h"
+#include "planner/bind/resolve.h"
+#include "types/own/own_types.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+const Routine* routine_of(const SetFunctionItem& item) {
+    if (item.function) return item.function->routine;
+    return item.scalar && item.scalar->kind == ExprKind::kFunction
+               ? item.scalar->call().function->routine
+               : nullptr;
+}
+
+/// The same function as one that yields a row of columns; null: there is none.
+const SetFunction* as_rows(const ScalarFunction& function) {
+    if (function.routine) return &function.routine->set;
+    for (const SetFunction* rows : Registry::instance().sets(function.signature.name))
+        if (rows->spec->takes_definitions) return rows;
+    return nullptr;
+}
+
+/// The only OUT parameter's, whose name the column has; empty: none.
+std::string output_name(const Routine* routine) {
+    if (!routine) return {};
+    const std::vector<FunctionParameter> outputs = routine->descriptor.outputs();
+    return outputs.size() == 1 ? outputs[0].name : std::string();
+}
+
+/// unnest(a, b, ...) is unnest(a), unnest(b), ... side by side.
+Result<std::vector<SetFunctionItem>> bind_many_unnest(BindContext& context,
+                                                      const ast::FunctionCall& call, Scope& scope) {
+    std::vector<SetFunctionItem> items;
+    for (const ast::FunctionArgument& argument : call.arguments) {
+        std::vector<ExprPtr> one;
+        one.push_back(TRY(bind_expr(context, *argument.value, scope, ExprPlace::kFunctionInFrom)));
+        ResolvedCall resolved = TRY(
+            resolve_function("pg_catalog", "unnest", one, false, context.coercer, call.location));
+        SetFunctionItem item;
+        item.function = resolved.set;
+        item.arguments = TRY(convert_arguments(context, resolved, std::move(one)));
+        item.columns.push_back(context.new_output("unnest", {resolved.result}));
+        items.push_back(std::move(item));
+    }
+    return items;
+}
+
+/// AS t(a int, b text), which a function needs that says no more of its `result` than "record".
+Status define_columns(BindContext& context, SetFunctionItem& item, Oid result,
+                      ast::List<ast::ColumnDefinitionItem> definitions, int location) {
+    auto refuse = [&](std::string_view why) {
+        return error(SqlState::kSyntaxError, "a column definition list is {}", why)
+            .at(definitions.empty() ? location : definitions[0].location);
+    };
+    const bool has_outputs = item.function && !item.function->spec->columns.empty();
+    if (definitions.empty()) {
+        if (result != type_oid::kRecord || has_outputs) return {};
+        return refuse("required for functions returning \"record\"");
+    }
+    if (context.row_types.has_columns(result))
+        return refuse("redundant for a function returning a named composite type");
+    if (result != type_oid::kRecord)
+        return refuse("only allowed for functions returning \"record\"");
+    if (has_outputs) return refuse("redundant for a function with OUT parameters");
+    if (!item.function || !(item.function->routine || item.function->spec->takes_definitions))
+        return not_supported("a column definition list for this function", definitions[0].location);
+    for (const ast::ColumnDefinitionItem& definition : definitions) {
+        if (std::ranges::count(definitions, definition.name, &ast::ColumnDefinitionItem::name) > 1)
+            return error(SqlState::kDuplicateColumn, "column name \"{}\" specified more than once",
+                         definition.name);
+        item.columns.push_back(context.new_output(
+            definition.name, TRY(context.names.bind_type_name(*definition.type))));
+    }
+    item.is_defined = true;
+    return {};
+}
+
+Result<SetFunctionItem> bind_from_function(BindContext& context, const ast::Expr& call,
+                                           ast::List<ast::ColumnDefinitionItem> definitions,
+                                           Scope& scope) {
+    SetFunctionItem item;
+    const auto* function = call.try_as<ast::FunctionCall>();
+    if (function && !function->over && !function->filter) {
+        if (const auto kept = context.parameters.without_void(function->arguments);
+            kept.size() < function->arguments.size()) {
+            ast::FunctionCall shorter = *function;
+            shorter.arguments = kept;
+            return bind_from_function(context, shorter, definitions, scope);
+        }
+        std::vector<ExprPtr> arguments;
+        for (const ast::FunctionArgument& argument : function->arguments)
+            arguments.push_back(
+                TRY(bind_expr(context, *argument.value, scope, ExprPlace::kFunctionInFrom)));
+        TRY(order_named_arguments(context, *function, arguments));
+        ResolvedCall resolved = TRY(
+            resolve_call(context, function->name, arguments, function->variadic, call.location));
+        // A row of several columns is read as one in FROM, also where there is only one.
+        const Routine* routine = resolved.scalar ? resolved.scalar->routine : nullptr;
+        if (!routine && resolved.set) routine = resolved.set->routine;
+        if (const SetFunction* rows = resolved.scalar ? as_rows(*resolved.scalar) : nullptr;
+            rows && (resolved.result == type_oid::kRecord ||
+                     (routine && context.row_types.has_columns(resolved.result))))
+            item.function = rows;
+        if (resolved.kind == CallKind::kSet) item.function = resolved.set;
+        // What is wrong with a procedure here is what is wrong with it in any expression.
+        if (item.function && !(routine && routine->is_procedure())) {
+            item.arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
+            resolved.set = item.function;
+            TRY(define_columns(context, item, resolved.result, definitions, call.location));
+            if (item.is_defined) return item;
+            const std::vector<RowField> fields =
+                context.row_types.fields_of_type(base_type({resolved.result}).oid);
+            if (routine && resolved.set->spec->columns.empty() && !fields.empty()) {
+                for (const RowField& field : fields)
+                    item.columns.push_back(context.new_output(field.name, field.type));
+                return item;
+            }
+            if (resolved.set->spec->columns.empty()) {
+                const std::string output = output_name(resolved.set->routine);
+                item.columns.push_back(context.new_output(
+                    output.empty() ? function->name.base() : std::string_view(output),
+                    {resolved.result}));
+            }
+            for (const auto& [name, type] : resolved.set->spec->columns) {
+                item.columns.push_back(context.new_output(
+                    name, set_column_type(type, resolved.set->signature, item.arguments)));
+            }
+            return item;
+        }
+    }
+
+    item.scalar = TRY(context.coercer.resolve_unknown(
+        TRY(bind_expr(context, call, scope, ExprPlace::kFunctionInFrom))));
+    if (!definitions.empty())
+        TRY(define_columns(context, item, item.scalar->type.oid, definitions, call.location));
+    const std::string output = output_name(routine_of(item));
+    item.columns.push_back(
+        context.new_output(output.empty() ? column_name_of(call) : output, item.scalar->type));
+    return item;
+}
+
+}  // namespace
+
+Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRef& ref,
+                                     Scope& scope) {
+    const auto defined = ref.columns.empty() ? ref.functions[0].columns : ref.columns;
+    if (ref.with_ordinality && !ref.columns.empty()) {
+        return Error(SqlState::kSyntaxError,
+                     "WITH ORDINALITY cannot be used with a column definition list")
+            .hint("Put the column definition list inside ROWS FROM().")
+            .at(ref.columns[0].location);
+    }
+    auto op = std::make_unique<LogicalSetFunction>();
+    ScopeTable entry;
+    entry.of_function = true;
+    for (const ast::TableFunction& function : ref.functions) {
+        // Functions in FROM see the items to their left without LATERAL being written.
+        const auto* call = function.call->try_as<ast::FunctionCall>();
+        if (call && call->name.base() == "unnest" && call->arguments.size() > 1) {
+            for (SetFunctionItem& item : TRY(bind_many_unnest(context, *call, scope)))
+                op->items.push_back(std::move(item));
+            continue;
+        }
+        op->items.push_back(TRY(bind_from_function(
+            context, *function.call, ref.columns.empty() ? function.columns : ref.columns, scope)));
+    }
+    bool one = op->items.size() == 1;
+    entry.alias = !ref.alias.name.empty() ? std::string(ref.alias.name)
+                                          : column_name_of(*ref.functions[0].call);
+    op->alias = entry.alias;
+    if (const SetFunctionItem& item = op->items[0];
+        one && !ref.with_ordinality && !item.is_defined && ref.alias.columns.empty()) {
+        const Oid result = item.function && item.function->routine ? item.function->signature.result
+                                                                   : item.columns[0].type.oid;
+        if (type_info(result).kind == 'c') entry.row_type = result;
+    }
+    std::vector<ProjectItem> columns;
+    bool has_rows = false;  // of one value each, whose fields are the columns
+    for (SetFunctionItem& item : op->items) {
+        for (OutputColumn& column : item.columns) {
+            const bool is_whole = !item.is_defined && !(item.function && item.function->routine);
+            const std::vector<RowField> fields = context.row_types.fields_of_type(
+                is_whole ? base_type(column.type).oid : kInvalidOid);
+            has_rows = has_rows || !fields.empty();
+            for (std::size_t i = 0; i < fields.size(); ++i) {
+                columns.push_back({context.new_output(fields[i].name, fields[i].type),
+                                   field_of(make_column(column.id, column.type), i, fields[i].type,
+                                            ref.location)});
+                entry.columns.push_back(
+                    {fields[i].name, columns.back().column.id, fields[i].type, 0});
+            }
+            if (!fields.empty()) continue;
+            columns.push_back({column, make_column(column.id, column.type)});
+            // A function of one column is named after its alias.
+            bool renamed =
+                one && item.columns.size() == 1 && !ref.alias.name.empty() && defined.empty() &&
+                output_name(routine_of(item)).empty() &&
+                (!item.function || item.function->spec->columns.empty()) &&
+                (!item.function || !context.row_types.has_columns(item.function->signature.result));
+            if (renamed) column.name = entry.alias;
+            entry.columns.push_back({column.name, column.id, column.type, 0});
+        }
+    }
+    if (ref.with_ordinality) {
+        op->ordinality = context.new_output("ordinality", {type_oid::kInt8});
+        entry.columns.push_back({"ordinality", op->ordinality->id, {type_oid::kInt8}, 0});
+        columns.push_back({*op->ordinality, make_column(op->ordinality->id, {type_oid::kInt8})});
+    }
+    TRY(add_table(std::move(entry), ref.alias, scope));
+    context.recorder.record_table(ref, scope);
+    if (QueryRecord* record = context.recorder.current()) {
+        for (const SetFunctionItem& item : op->items)
+            record->tables[&ref].functions.push_back(item.clone());
+    }
+    if (!has_rows) return op;
+    auto project = std::make_unique<LogicalProject>();
+    project->items = std::move(columns);
+    project->children.push_back(std::move(op));
+    return project;
+}
+
+}  // namespace aerolith

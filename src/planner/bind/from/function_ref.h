@@ -1,0 +1,15 @@
+#pragma once
+
+#include "parser/ast/table_ref.h"
+#include "planner/logical/expr.h"
+
+/// Functions in FROM.
+namespace aerolith {
+
+class BindContext;
+class Scope;
+
+Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRef& ref,
+                                     Scope& scope);
+
+}  // namespace aerolith

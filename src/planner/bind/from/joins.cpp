@@ -1,0 +1,209 @@
+#include "planner/bind/from/joins.h"
+
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/from/from.h"
+#include "planner/bind/resolve.h"
+
+namespace aerolith {
+namespace {
+
+/// Where the two sides of a join stand among the visible columns of the scope.
+struct JoinSides {
+    std::size_t left_begin, right_begin, end;
+};
+
+std::size_t find_visible(const Scope& scope, std::size_t begin, std::size_t end,
+                         std::string_view name, std::size_t& count) {
+    std::size_t found = end;
+    count = 0;
+    for (std::size_t i = begin; i < end; ++i) {
+        if (scope.visible[i].name != name) continue;
+        found = i;
+        ++count;
+    }
+    return found;
+}
+
+/// USING (...) AS alias: a table of the merged columns alone.
+Status add_using_alias(BindContext& context, const ast::JoinRef& ref,
+                       const std::vector<Scope::Visible>& merged, Scope& scope) {
+    if (context.recorder.is_on())
+        return not_supported("a join's USING alias in a view", ref.location);
+    ScopeTable entry;
+    entry.alias = ref.using_alias;
+    for (const Scope::Visible& column : merged) {
+        if (column.expr->kind != ExprKind::kColumn)
+            return not_supported("an alias of USING over a full join", ref.location);
+        entry.columns.push_back({column.name, column.expr->column(), column.expr->type, 0});
+    }
+    std::size_t visible = scope.visible.size();
+    TRY(add_table(std::move(entry), {}, scope));
+    scope.visible.resize(visible);
+    return {};
+}
+
+/// What a column of USING is above the join.
+Result<ExprPtr> merged_value(BindContext& context, JoinKind kind, ExprPtr left, ExprPtr right,
+                             std::string_view name) {
+    if (kind != JoinKind::kFull)
+        return kind == JoinKind::kRight ? std::move(right) : std::move(left);
+    const Expr* both[] = {left.get(), right.get()};
+    Oid type = TRY(context.coercer.common_type(both, "JOIN/USING"));
+    std::vector<ExprPtr> pair;
+    pair.push_back(TRY(context.coercer.coerce_to_common(std::move(left), type, "JOIN/USING")));
+    pair.push_back(TRY(context.coercer.coerce_to_common(std::move(right), type, "JOIN/USING")));
+    return context.recorder.verbatim(make_expr(ExprKind::kCoalesce, {type}, std::move(pair)), name);
+}
+
+/// USING and NATURAL: each pair of columns is compared, and then visible as one, before the others.
+Status merge_columns(BindContext& context, const ast::JoinRef& ref, JoinSides sides,
+                     LogicalJoin& join, Scope& scope) {
+    std::vector<ast::Identifier> names(ref.using_columns.begin(), ref.using_columns.end());
+    if (ref.natural) {
+        for (std::size_t i = sides.left_begin; i < sides.right_begin; ++i) {
+            std::size_t count = 0;
+            find_visible(scope, sides.right_begin, sides.end, scope.visible[i].name, count);
+            if (count > 0) names.push_back({scope.visible[i].name, ref.location});
+        }
+    }
+    if (names.empty()) return {};
+    std::vector<Scope::Visible> merged;
+    std::set<std::size_t> hidden;
+    for (const ast::Identifier& name : names) {
+        std::size_t left_count = 0, right_count = 0;
+        std::size_t l =
+            find_visible(scope, sides.left_begin, sides.right_begin, name.name, left_count);
+        std::size_t r = find_visible(scope, sides.right_begin, sides.end, name.name, right_count);
+        for (auto [count, side] :
+             {std::pair(left_count, "left"), std::pair(right_count, "right")}) {
+            if (count == 0) {
+                return error(SqlState::kUndefinedColumn,
+                             "column \"{}\" specified in USING clause does not exist in {} table",
+                             name.name, side)
+                    .at(name.location);
+            }
+            if (count > 1) {
+                return error(SqlState::kAmbiguousColumn,
+                             "common column name \"{}\" appears more than once in {} table",
+                             name.name, side)
+                    .at(name.location);
+            }
+        }
+        ExprPtr a = scope.visible[l].expr->clone(), b = scope.visible[r].expr->clone();
+        context.uses.note_columns(*a);
+        context.uses.note_columns(*b);
+        join.conditions.push_back(
+            TRY(make_operator("=", a->clone(), b->clone(), context.coercer, name.location)));
+        ExprPtr value =
+            TRY(merged_value(context, join.join, std::move(a), std::move(b), name.name));
+        if (QueryRecord* record = context.recorder.current())
+            record->tables[&ref].merged.emplace_back(name.name);
+        merged.push_back({std::string(name.name), std::move(value)});
+        hidden.insert(l);
+        hidden.insert(r);
+    }
+    if (!ref.using_alias.empty()) TRY(add_using_alias(context, ref, merged, scope));
+    for (std::size_t i = sides.left_begin; i < sides.end; ++i) {
+        if (!hidden.contains(i)) merged.push_back(std::move(scope.visible[i]));
+    }
+    scope.visible.resize(sides.left_begin);
+    for (Scope::Visible& column : merged) scope.visible.push_back(std::move(column));
+    return {};
+}
+
+/// ON sees the two sides of its join only.
+Result<ExprPtr> bind_on(BindContext& context, const ast::JoinRef& ref, std::size_t left_tables,
+                        std::size_t left_begin, const Scope& scope) {
+    Scope sides(scope.parent);
+    sides.beside = &scope;
+    sides.tables.assign(scope.tables.begin() + static_cast<std::ptrdiff_t>(left_tables),
+                        scope.tables.end());
+    for (std::size_t i = left_begin; i < scope.visible.size(); ++i)
+        sides.visible.push_back(scope.visible[i].clone());
+    ExprPtr condition = TRY(context.coercer.coerce_to_boolean(
+        TRY(bind_expr(context, *ref.on, sides, ExprPlace::kJoinOn)), "JOIN/ON"));
+    if (QueryRecord* record = context.recorder.current())
+        record->tables[&ref].on = condition->clone();
+    return condition;
+}
+
+/// The alias takes the place of all tables in the join.
+Status add_join_alias(BindContext& context, const ast::JoinRef& ref, std::size_t left_tables,
+                      std::size_t left_begin, Scope& scope) {
+    ScopeTable entry;
+    entry.alias = ref.alias.name;
+    entry.of_join = true;
+    for (std::size_t i = left_begin; i < scope.visible.size(); ++i) {
+        const Expr& expr = *scope.visible[i].expr;
+        if (expr.kind != ExprKind::kColumn)
+            return not_supported("an alias over a full join with USING", ref.location);
+        entry.columns.push_back(
+            {scope.visible[i].name, expr.column(), expr.type, 0, scope.visible[i].in_star});
+    }
+    for (std::size_t i = left_tables; i < scope.tables.size(); ++i) scope.tables[i].visible = false;
+    scope.visible.resize(left_begin);
+    TRY(add_table(std::move(entry), ref.alias, scope));
+    context.recorder.record_table(ref, scope);
+    return {};
+}
+
+}  // namespace
+
+LogicalPtr join_pair(JoinKind kind, LogicalPtr left, LogicalPtr right) {
+    auto join = std::make_unique<LogicalJoin>();
+    join->join = kind;
+    std::set<ColumnId> free = free_columns(*right);
+    for (ColumnId id : output_columns(*left)) join->lateral = join->lateral || free.contains(id);
+    join->children.push_back(std::move(left));
+    join->children.push_back(std::move(right));
+    return join;
+}
+
+Result<LogicalPtr> bind_join(BindContext& context, const ast::JoinRef& ref, Scope& scope) {
+    std::size_t left_tables = scope.tables.size();
+    std::size_t left_begin = scope.visible.size();
+    static constexpr JoinKind kKinds[] = {JoinKind::kInner, JoinKind::kLeft, JoinKind::kRight,
+                                          JoinKind::kFull};
+    JoinKind kind = kKinds[static_cast<int>(ref.join)];
+    auto bind_side = [&](const ast::TableRef& side, bool nullable) {
+        const auto recursion = context.ctes.restrict_recursion(
+            nullable ? RecursionContext::kOuterJoin : RecursionContext::kAllowed);
+        return bind_table_ref(context, side, scope);
+    };
+    std::size_t first_rival = scope.first_rival;
+    if (!ref.alias.name.empty()) scope.first_rival = left_tables;
+    LogicalPtr left =
+        TRY(bind_side(*ref.left, kind == JoinKind::kRight || kind == JoinKind::kFull));
+    std::size_t right_begin = scope.visible.size(), right_tables = scope.tables.size();
+    LogicalPtr right =
+        TRY(bind_side(*ref.right, kind == JoinKind::kLeft || kind == JoinKind::kFull));
+    scope.first_rival = first_rival;
+    std::size_t end = scope.visible.size();
+    LogicalPtr joined = join_pair(kind, std::move(left), std::move(right));
+    auto& join = static_cast<LogicalJoin&>(*joined);
+    for (std::size_t i = left_tables; i < scope.tables.size(); ++i) {
+        for (LogicalPtr& side : join.children) {
+            if (scope.tables[i].plan == side.get()) scope.tables[i].place = &side;
+        }
+    }
+    if (join.lateral && (kind == JoinKind::kRight || kind == JoinKind::kFull)) {
+        return error(SqlState::kInvalidColumnReference,
+                     "invalid reference to FROM-clause entry in a lateral join")
+            .detail("The combining JOIN type must be INNER or LEFT for a LATERAL reference.")
+            .at(ref.location);
+    }
+    TRY(merge_columns(context, ref, {left_begin, right_begin, end}, join, scope));
+    if (ref.on)
+        split_conjunction(TRY(bind_on(context, ref, left_tables, left_begin, scope)),
+                          join.conditions);
+    for (std::size_t i = left_tables; i < scope.tables.size(); ++i) {
+        const bool is_left = i < right_tables;
+        if (kind == JoinKind::kFull || kind == (is_left ? JoinKind::kRight : JoinKind::kLeft))
+            scope.tables[i].nullable = true;
+    }
+    if (!ref.alias.name.empty()) TRY(add_join_alias(context, ref, left_tables, left_begin, scope));
+    return joined;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,160 @@
+#include "planner/bind/from/row_security.h"
+
+#include "catalog/authority.h"
+#include "catalog/row_security.h"
+#include "common/scoped_value.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/table_exprs.h"
+
+namespace aerolith {
+namespace {
+
+using CheckKind = RowCheck::Kind;
+
+std::vector<ExprPtr>* recheck_of(LogicalModify& modify) {
+    switch (modify.kind) {
+        case LogicalKind::kUpdate:
+            return &static_cast<LogicalUpdate&>(modify).recheck;
+        case LogicalKind::kDelete:
+            return &static_cast<LogicalDelete&>(modify).recheck;
+        default:
+            return &static_cast<LogicalMerge&>(modify).recheck;
+    }
+}
+
+}  // namespace
+
+Result<bool> RowSecurity::is_secured(const RelationDescriptor& table) const {
+    if (!table.row_security || is_ignored_ || context_.uses.reader() == kInvalidOid) return false;
+    const Authority authority(context_.environment.catalog, context_.environment.database_oid);
+    if (!has_row_security(table, context_.uses.reader(), authority)) return false;
+    if (TRY(context_.environment.eval.setting("row_security", true)) == "on") return true;
+    Error refused =
+        error(SqlState::kInsufficientPrivilege,
+              "query would be affected by row-level security policy for table \"{}\"", table.name);
+    if (!authority.acts_as(context_.uses.reader(), table.owner)) return refused;
+    return std::move(refused).hint(
+        "To disable the policy for the table's owner, use ALTER TABLE NO FORCE ROW LEVEL "
+        "SECURITY.");
+}
+
+/// A policy's condition over a row of the table. Who runs the statement needs no right to the
+/// columns that it reads there.
+Result<ExprPtr> RowSecurity::bind_policy(std::string_view sql, const RelationDescriptor& table,
+                                         const std::vector<ScanColumn>& row) {
+    if (std::ranges::find(secured_, table.oid) != secured_.end())
+        return error(SqlState::kInvalidObjectDefinition,
+                     "infinite recursion detected in policy for relation \"{}\"", table.name);
+    std::vector<Oid> within = secured_;
+    within.push_back(table.oid);
+    const ScopedValue secured(secured_, std::move(within));
+    const std::set<std::int16_t> selected = context_.uses.access(table.oid).selected;
+    Parser parser;
+    const std::shared_ptr<const ast::Expr> syntax = TRY(parser.parse_expression(sql));
+    const InsideDefinition inside(context_);
+    ExprPtr condition =
+        TRY(bind_table_expression(context_, *syntax, &table, row, ExprPlace::kPolicy));
+    context_.uses.access(table.oid).selected = selected;
+    walk(*condition, [](const Expr& node) { const_cast<Expr&>(node).location = -1; });
+    return condition;
+}
+
+/// What the policies for a command ask of a row, all of which has to hold: one of the permissive
+/// policies, and each restrictive one. `is_write`: WITH CHECK, where they say it, instead of USING.
+Result<std::vector<RowCheck>> RowSecurity::policy_checks(const RelationDescriptor& table,
+                                                         char command,
+                                                         const std::vector<ScanColumn>& row,
+                                                         bool is_write) {
+    const Policies policies =
+        policies_for(table, command, context_.uses.reader(),
+                     Authority(context_.environment.catalog, context_.environment.database_oid));
+    auto sql_of = [&](const PolicyDescriptor& policy) -> const std::string& {
+        return is_write && !policy.writable_sql.empty() ? policy.writable_sql : policy.visible_sql;
+    };
+    std::vector<ExprPtr> permitted;
+    for (const PolicyDescriptor* policy : policies.permissive)
+        if (!sql_of(*policy).empty())
+            permitted.push_back(TRY(bind_policy(sql_of(*policy), table, row)));
+    std::vector<RowCheck> checks;
+    if (permitted.empty()) {
+        checks.push_back({CheckKind::kPolicy, "", make_constant(Value::boolean(false))});
+        return checks;
+    }
+    ExprPtr any = permitted.size() == 1
+                      ? std::move(permitted.front())
+                      : make_expr(ExprKind::kOr, {type_oid::kBool}, std::move(permitted));
+    checks.push_back({CheckKind::kPolicy, "", std::move(any)});
+    for (const PolicyDescriptor* policy : policies.restrictive)
+        if (!sql_of(*policy).empty())
+            checks.push_back(
+                {CheckKind::kPolicy, policy->name, TRY(bind_policy(sql_of(*policy), table, row))});
+    return checks;
+}
+
+Status RowSecurity::hide_rows(const ScopeTable& table, char command) {
+    if (!table.barrier) return {};
+    std::vector<ExprPtr>& conditions = table.barrier->conditions;
+    for (RowCheck& check :
+         TRY(policy_checks(*table.relation, command, table.stored_columns(), false))) {
+        auto is_known = [&](const ExprPtr& other) { return same_expr(*other, *check.condition); };
+        if (std::ranges::none_of(conditions, is_known))
+            conditions.push_back(std::move(check.condition));
+    }
+    return {};
+}
+
+Status RowSecurity::secure_scan(LogicalPtr& scan, ScopeTable& table, bool is_target) {
+    auto barrier = std::make_unique<LogicalFilter>();
+    barrier->is_barrier = true;
+    barrier->children.push_back(std::move(scan));
+    table.barrier = barrier.get();
+    scan = std::move(barrier);
+    // Whether a change reads its target as well turns out later.
+    return is_target ? Status() : hide_rows(table, 'r');
+}
+
+Status RowSecurity::secure_change(LogicalModify& modify, const ScopeTable* target) {
+    if (!TRY(is_secured(*modify.table))) return {};
+    const RelationAccess& used = context_.uses.access(modify.table->oid);
+    const bool reads = (used.needed & privilege::kSelect) || !used.selected.empty();
+    auto add = [&](char command, std::uint8_t operation, CheckKind kind, bool is_write) -> Status {
+        for (RowCheck& check : TRY(policy_checks(*modify.table, command, modify.row, is_write))) {
+            check.kind = kind;
+            check.operations = operation;
+            auto is_known = [&](const RowCheck& other) {
+                return other.kind == kind && other.operations == operation &&
+                       same_expr(*other.condition, *check.condition);
+            };
+            if (std::ranges::none_of(modify.checks, is_known))
+                modify.checks.push_back(std::move(check));
+        }
+        return {};
+    };
+    const bool is_insert = modify.kind == LogicalKind::kInsert;
+    const bool is_merge = modify.kind == LogicalKind::kMerge;
+    const bool resolves = is_insert && static_cast<LogicalInsert&>(modify).conflict.action ==
+                                           ConflictClause::Action::kUpdate;
+    constexpr std::uint8_t kInsert = TriggerDescriptor::kInsert,
+                           kUpdate = TriggerDescriptor::kUpdate,
+                           kDelete = TriggerDescriptor::kDelete;
+    if (is_insert || is_merge) TRY(add('a', kInsert, CheckKind::kPolicy, true));
+    if (is_insert && reads) TRY(add('r', kInsert, CheckKind::kPolicy, false));
+    // Rows that are found by a key or a join are not left out in silence, as an UPDATE's are.
+    if (resolves || is_merge) TRY(add('w', kUpdate, CheckKind::kPolicyOfOldRow, false));
+    if (resolves && reads) TRY(add('r', kUpdate, CheckKind::kPolicyOfOldRow, false));
+    if (is_merge) TRY(add('d', kDelete, CheckKind::kPolicyOfOldRow, false));
+    if (resolves || is_merge || modify.kind == LogicalKind::kUpdate) {
+        TRY(add('w', kUpdate, CheckKind::kPolicy, true));
+        if (reads) TRY(add('r', kUpdate, CheckKind::kPolicy, false));
+    }
+    if (!target) return {};
+    if (reads) TRY(hide_rows(*target, 'r'));
+    if (!is_merge) TRY(hide_rows(*target, modify.kind == LogicalKind::kUpdate ? 'w' : 'd'));
+    // First: the statement's own conditions must not see a newer version that is hidden.
+    std::vector<ExprPtr>& recheck = *recheck_of(modify);
+    for (const ExprPtr& condition : target->barrier->conditions)
+        recheck.insert(recheck.begin(), condition->clone());
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <vector>
+
+#include "planner/bind/scope.h"
+
+namespace aerolith {
+
+class BindContext;
+
+/// Row-level security: which policies a statement has to keep (PostgreSQL's rowsecurity.c). Rows that
+/// it must not see are left out by a barrier above the scan; writing one that it must not write is an
+/// error.
+class RowSecurity {
+  public:
+    RowSecurity(BindContext& context, bool is_ignored)
+        : context_(context), is_ignored_(is_ignored) {}
+
+    void ignore() { is_ignored_ = true; }
+    /// Whether it decides which rows of the table the reader sees.
+    Result<bool> is_secured(const RelationDescriptor& table) const;
+    /// Puts a barrier above the scan of the table.
+    Status secure_scan(LogicalPtr& scan, ScopeTable& table, bool is_target);
+    /// Adds the policies for `command` to the table's barrier, if it has one.
+    Status hide_rows(const ScopeTable& table, char command);
+    /// Of a change whose other parts are bound. `target`: where its rows come from; null: INSERT.
+    Status secure_change(LogicalModify& modify, const ScopeTable* target);
+
+  private:
+    Result<ExprPtr> bind_policy(std::string_view sql, const RelationDescriptor& table,
+                                const std::vector<ScanColumn>& row);
+    Result<std::vector<RowCheck>> policy_checks(const RelationDescriptor& table, char command,
+                                                const std::vector<ScanColumn>& row, bool is_write);
+
+    BindContext& context_;
+    bool is_ignored_;
+    std::vector<Oid> secured_;  // tables whose policies are being bound, the innermost last
+};
+
+}  // namespace aerolith

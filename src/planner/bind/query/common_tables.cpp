@@ -1,0 +1,242 @@
+#include "planner/bind/query/common_tables.h"
+
+#include "common/scoped_value.h"
+#include "planner/bind/change/change.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/query/query.h"
+#include "planner/bind/query/recursive.h"
+
+namespace aerolith {
+namespace {
+
+Error name_repeated(const ast::CommonTableExpr& syntax) {
+    return error(SqlState::kDuplicateAlias, "WITH query name \"{}\" specified more than once",
+                 syntax.name)
+        .at(syntax.location);
+}
+
+}  // namespace
+
+Status CommonTables::bind_with(const ast::WithClause& with, const Scope* outer,
+                               std::vector<LogicalPtr>& definitions) {
+    WithFrame frame{with, outer, known_.visible.size(), {}, definitions};
+    for (const ast::CommonTableExpr& syntax : with.expressions) {
+        for (const CteBinding* other : frame.bindings) {
+            if (other->name == syntax.name) return name_repeated(syntax);
+        }
+        auto binding = std::make_unique<CteBinding>();
+        binding->name = syntax.name;
+        binding->syntax = &syntax;
+        binding->query_depth = query_depth_;
+        frame.bindings.push_back(binding.get());
+        storage_.push_back(std::move(binding));
+    }
+    // The queries of WITH RECURSIVE see each other wherever they stand; else only those before.
+    if (with.recursive)
+        known_.visible.insert(known_.visible.end(), frame.bindings.begin(), frame.bindings.end());
+    known_.frames.push_back(&frame);
+    Status status;
+    for (CteBinding* binding : frame.bindings) {
+        if (binding->state == CteBinding::State::kPending)
+            status = bind_common_table(frame, *binding);
+        if (!status.ok()) break;
+        if (!with.recursive) known_.visible.push_back(binding);
+    }
+    known_.frames.pop_back();
+    for (const CteBinding* binding : frame.bindings) {
+        if (QueryRecord* record = context_.recorder.current())
+            record->ctes.push_back(binding->record);
+    }
+    return status;
+}
+
+/// A query of WITH RECURSIVE that is named before its turn is bound there and then, in the
+/// surroundings of its clause.
+Status CommonTables::bind_pending_cte(CteBinding& binding, int location) {
+    for (std::size_t i = known_.frames.size(); i-- > 0;) {
+        WithFrame& frame = *known_.frames[i];
+        if (std::ranges::find(frame.bindings, &binding) == frame.bindings.end()) continue;
+        std::vector<CteBinding*> visible(
+            known_.visible.begin(),
+            known_.visible.begin() + static_cast<std::ptrdiff_t>(frame.hidden));
+        visible.insert(visible.end(), frame.bindings.begin(), frame.bindings.end());
+        const ScopedValue of_clause(known_.visible, std::move(visible));
+        const ScopedValue recursion(recursion_, RecursionContext::kAllowed);
+        return bind_common_table(frame, binding);
+    }
+    return error(SqlState::kInvalidRecursion,
+                 "recursive query \"{}\" does not have the form non-recursive-term UNION [ALL] "
+                 "recursive-term",
+                 binding.name)
+        .at(location);
+}
+
+Status CommonTables::bind_common_table(WithFrame& frame, CteBinding& binding) {
+    const ast::CommonTableExpr& syntax = *binding.syntax;
+    SelectOutput output = TRY(bind_cte_query(frame, binding));
+    if ((syntax.search || syntax.cycle) && binding.self_references == 0)
+        return Error(SqlState::kSyntaxError, "WITH query is not recursive").at(syntax.location);
+    if (syntax.columns.size() > output.columns.size() - binding.added_columns) {
+        return error(SqlState::kInvalidColumnReference,
+                     "WITH query \"{}\" has {} columns available but {} columns specified",
+                     syntax.name, output.columns.size() - binding.added_columns,
+                     syntax.columns.size())
+            .at(syntax.location);
+    }
+    binding.id = new_id();
+    binding.columns = output.columns;
+    binding.record = output.record;
+    for (std::size_t i = 0; i < syntax.columns.size(); ++i)
+        binding.columns[i].name = syntax.columns[i].name;
+    binding.state = CteBinding::State::kDone;
+    auto definition = std::make_unique<LogicalCte>();
+    definition->cte = binding.id;
+    definition->name = binding.name;
+    definition->materialized = syntax.materialize == ast::CteMaterialize::kAlways;
+    for (const OutputColumn& column : output.columns) definition->columns.push_back(column.id);
+    definition->children.push_back(std::move(output.plan));
+    frame.definitions.push_back(std::move(definition));
+    return {};
+}
+
+Result<SelectOutput> CommonTables::bind_cte_query(const WithFrame& frame, CteBinding& binding) {
+    const ast::CommonTableExpr& syntax = *binding.syntax;
+    if (syntax.query->kind == ast::StatementKind::kSelect) {
+        const auto& select = syntax.query->as<ast::SelectStatement>();
+        if (!frame.syntax.recursive) return bind_select(context_, select, frame.outer, true);
+        const ScopedValue recursion(recursion_, RecursionContext::kAllowed);
+        return bind_recursive_query(context_, select, frame.outer, binding);
+    }
+    if (syntax.query->kind == ast::StatementKind::kMerge) {
+        return error(SqlState::kFeatureNotSupported, "MERGE not supported in WITH query")
+            .at(syntax.location);
+    }
+    if (&frame.syntax != top_with_) {
+        return error(SqlState::kFeatureNotSupported,
+                     "WITH clause containing a data-modifying statement must be at the top level")
+            .at(syntax.location);
+    }
+    binding.state = CteBinding::State::kInitialTerm;
+    BoundStatement bound = TRY(bind_change(context_, *syntax.query));
+    if (binding.self_references > 0) {
+        return error(SqlState::kInvalidRecursion,
+                     "recursive query \"{}\" must not contain data-modifying statements",
+                     binding.name)
+            .at(syntax.location);
+    }
+    SelectOutput output;
+    for (const ResultField& field : bound.fields)
+        output.columns.push_back({field.id, field.name, field.type});
+    output.plan = std::move(bound.plan);
+    binding.returns_rows = bound.returns_rows;
+    return output;
+}
+
+Status CommonTables::check_recursive_reference(CteBinding& binding, int location) const {
+    if (binding.syntax->query->kind != ast::StatementKind::kSelect) {
+        return error(SqlState::kInvalidRecursion,
+                     "recursive query \"{}\" must not contain data-modifying statements",
+                     binding.name)
+            .at(binding.syntax->location);
+    }
+    const auto& query = binding.syntax->query->as<ast::SelectStatement>();
+    if (query.set_operation != ast::SetOperation::kUnion) {
+        return error(SqlState::kInvalidRecursion,
+                     "recursive query \"{}\" does not have the form non-recursive-term UNION [ALL] "
+                     "recursive-term",
+                     binding.name)
+            .at(binding.syntax->location);
+    }
+    for (const WithFrame* frame : known_.frames) {
+        // Another query of the same clause is being bound on behalf of this one.
+        for (const CteBinding* other : frame->bindings) {
+            bool between = other != &binding && other->state != CteBinding::State::kDone &&
+                           other->state != CteBinding::State::kPending;
+            if (!between || std::ranges::find(frame->bindings, &binding) == frame->bindings.end())
+                continue;
+            return error(SqlState::kFeatureNotSupported,
+                         "mutual recursion between WITH items is not implemented")
+                .at(std::min(binding.syntax->location, other->syntax->location));
+        }
+    }
+    std::string_view place;
+    switch (recursion_) {
+        case RecursionContext::kSubquery:
+            place = "a subquery";
+            break;
+        case RecursionContext::kOuterJoin:
+            place = "an outer join";
+            break;
+        case RecursionContext::kIntersect:
+            place = "INTERSECT";
+            break;
+        case RecursionContext::kExcept:
+            place = "EXCEPT";
+            break;
+        case RecursionContext::kAllowed:
+            break;
+    }
+    if (binding.state == CteBinding::State::kInitialTerm) place = "its non-recursive term";
+    if (binding.state == CteBinding::State::kInnerWith) place = "a subquery";
+    if (!place.empty()) {
+        return error(SqlState::kInvalidRecursion,
+                     "recursive reference to query \"{}\" must not appear within {}", binding.name,
+                     place)
+            .at(location);
+    }
+    if (++binding.self_references > 1) {
+        return error(SqlState::kInvalidRecursion,
+                     "recursive reference to query \"{}\" must not appear more than once",
+                     binding.name)
+            .at(location);
+    }
+    return {};
+}
+
+CteBinding* CommonTables::find(std::string_view name) const {
+    for (std::size_t i = known_.visible.size(); i-- > 0;) {
+        if (known_.visible[i]->name == name) return known_.visible[i];
+    }
+    return nullptr;
+}
+
+Result<LogicalPtr> CommonTables::scan(CteBinding& binding, const ast::RelationRef& ref,
+                                      Scope& scope) {
+    if (binding.state == CteBinding::State::kPending) TRY(bind_pending_cte(binding, ref.location));
+    bool recursive = binding.state != CteBinding::State::kDone;
+    if (recursive) TRY(check_recursive_reference(binding, ref.location));
+    if (!binding.returns_rows) {
+        return error(SqlState::kFeatureNotSupported,
+                     "WITH query \"{}\" does not have a RETURNING clause", binding.name)
+            .at(ref.location);
+    }
+    auto scan = std::make_unique<LogicalCteScan>();
+    scan->cte = binding.id;
+    scan->alias = ref.alias.name.empty() ? ref.name.name : ref.alias.name;
+    ScopeTable entry;
+    entry.alias = scan->alias;
+    entry.recursive_reference = recursive;
+    entry.of_with = true;
+    for (const OutputColumn& column : binding.columns) {
+        scan->columns.push_back(context_.new_output(column.name, column.type));
+        entry.columns.push_back({column.name, scan->columns.back().id, column.type, 0});
+        context_.uses.copy_source(column.id, scan->columns.back().id);
+    }
+    if (recursive || query_depth_ > binding.query_depth) {
+        for (ScopeColumn& column : std::span(entry.columns).last(binding.added_columns))
+            column.in_star = false;
+    }
+    scope.tables.push_back(std::move(entry));
+    return scan;
+}
+
+LogicalPtr CommonTables::Clause::around(LogicalPtr body) {
+    while (!definitions_.empty()) {
+        definitions_.back()->children.push_back(std::move(body));
+        body = std::move(definitions_.back());
+        definitions_.pop_back();
+    }
+    return body;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,59 @@
+#include "planner/bind/query/current_of.h"
+
+#include "catalog/system_columns.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/columns.h"
+#include "planner/bind/query/locking.h"
+#include "planner/bind/query/select_level.h"
+#include "planner/bind/resolve.h"
+
+namespace aerolith {
+
+void add_row_places(BindContext& context, const ast::SelectStatement& select, SelectLevel& level) {
+    const bool combines_rows = select.distinct || !select.group_by.empty() || select.having ||
+                               level.plan->kind == LogicalKind::kAggregate ||
+                               std::ranges::any_of(level.targets, [](const ProjectItem& item) {
+                                   return contains_kind(*item.expr, ExprKind::kWindow);
+                               });
+    if (combines_rows) return;
+    for (const ScopeTable& table : level.scope.tables) {
+        const bool counts = level.scope.locking.empty()
+                                ? level.scope.tables.size() == 1
+                                : !locks_on(table.alias, level.scope).empty();
+        if (!counts || !table.scan || !table.system) continue;
+        Result<ExprPtr> place = bind_system_column(context, table, system_column(kPlaceColumn), -1);
+        if (!place.ok()) continue;
+        level.targets.insert(
+            level.targets.begin() + static_cast<std::ptrdiff_t>(level.visible_targets++),
+            ProjectItem{context.new_output("ctid", {type_oid::kTid}), std::move(*place)});
+        context.top.positioned.push_back(table.source);
+    }
+}
+
+Result<ExprPtr> bind_current_of(BindContext& context, const ast::CurrentOf& current,
+                                const Scope& scope) {
+    const ScopeTable& target = scope.tables.front();
+    if (!target.system || !target.relation || !target.relation->has_rows())
+        return Error(SqlState::kFeatureNotSupported,
+                     "WHERE CURRENT OF on a view is not implemented");
+    std::vector<ExprPtr> arguments;
+    arguments.push_back(make_constant(Value::text(current.cursor)));
+    if (context.environment.variables) {
+        const auto variable = TRY(context.environment.variables->find({&current.cursor, 1}));
+        if (variable && !variable->is_record)
+            arguments[0] =
+                TRY(context.coercer.coerce(variable_value(*variable, current.location, true),
+                                           {type_oid::kText}, CastContext::kExplicit));
+    }
+    arguments.push_back(make_constant(
+        Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(target.source))));
+    const ResolvedCall call =
+        TRY(resolve_function("aerolith", "current_of", arguments, false, context.coercer, -1));
+    ExprPtr place = make_expr(ExprKind::kFunction, {call.result}, std::move(arguments));
+    place->payload = FunctionCall{call.scalar};
+    return make_operator(
+        "pg_catalog.=", TRY(bind_system_column(context, target, system_column(kPlaceColumn), -1)),
+        std::move(place), context.coercer, current.location);
+}
+
+}  // namespace aerolith

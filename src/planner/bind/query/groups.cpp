@@ -1,0 +1,296 @@
+#include "planner/bind/query/groups.h"
+
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/query/grouping_sets.h"
+#include "planner/bind/query/project_sets.h"
+#include "planner/bind/query/select_level.h"
+#include "planner/bind/query/sort_items.h"
+
+namespace aerolith {
+namespace {
+
+/// GROUPING(...) becomes a column of the grouping; zero when there is one set only.
+Status replace_grouping(BindContext& context, ExprPtr& expr, SelectLevel& level) {
+    SelectLevel::Grouping grouping;
+    for (const ExprPtr& argument : expr->children) {
+        auto match = std::ranges::find_if(level.groups, [&](const ProjectItem& group) {
+            return same_expr(*group.expr, *argument);
+        });
+        if (match == level.groups.end()) {
+            return error(SqlState::kGroupingError,
+                         "arguments to GROUPING must be grouping expressions of the associated "
+                         "query level")
+                .at(argument->location);
+        }
+        grouping.groups.push_back(static_cast<std::size_t>(match - level.groups.begin()));
+    }
+    if (level.grouping_sets.empty()) {
+        expr = make_constant(Value::int4(0), expr->location);
+        return {};
+    }
+    for (const SelectLevel::Grouping& other : level.groupings) {
+        if (other.groups == grouping.groups) grouping.column = other.column;
+    }
+    if (grouping.column.id == 0) {
+        grouping.column = context.new_output("", expr->type);
+        level.groupings.push_back(grouping);
+    }
+    expr = make_column(grouping.column.id, grouping.column.type, expr->location);
+    return {};
+}
+
+std::string qualified_name(const Scope& scope, ColumnId id) {
+    for (const ScopeTable& table : scope.tables) {
+        for (const ScopeColumn& column : table.columns) {
+            if (column.id == id)
+                return table.alias.empty() ? column.name : table.alias + "." + column.name;
+        }
+        if (table.owns(id)) return table.alias + ".*";
+    }
+    return "?column?";
+}
+
+const ScopeTable* table_of(const Scope& scope, ColumnId id) {
+    auto owner =
+        std::ranges::find_if(scope.tables, [&](const ScopeTable& table) { return table.owns(id); });
+    return owner == scope.tables.end() ? nullptr : &*owner;
+}
+
+bool is_grouped(const std::vector<ProjectItem>& groups, ColumnId id) {
+    for (const ProjectItem& group : groups) {
+        if (group.column.id == id) return true;
+    }
+    return false;
+}
+
+/// Whether the groups contain the table's primary key, which then determines all its columns.
+bool key_is_grouped(const ScopeTable& table, const std::function<bool(ColumnId)>& is_group) {
+    const IndexDescriptor* key = table.relation ? table.relation->primary_key() : nullptr;
+    if (!key || !key->unique) return false;
+    for (const IndexColumn& part : key->columns) {
+        bool found = false;
+        for (const ScanColumn& column : table.stored_columns()) {
+            found = found || (column.number == part.number && is_group(column.id));
+        }
+        if (!found) return false;
+    }
+    return true;
+}
+
+/// The same whatever the row and the parameters.
+bool is_fixed(const Expr& expr) {
+    bool fixed = volatility_of(expr) == Volatility::kImmutable;
+    walk(expr, [&](const Expr& node) {
+        fixed = fixed && node.kind != ExprKind::kColumn && node.kind != ExprKind::kParameter &&
+                node.kind != ExprKind::kAggregate && node.kind != ExprKind::kSetFunction &&
+                node.kind != ExprKind::kGrouping;
+    });
+    return fixed;
+}
+
+Status replace_grouped(BindContext& context, ExprPtr& expr, SelectLevel& level) {
+    // A constant is itself where a set leaves out the key that it equals.
+    const bool stays = level.has_grouping_sets && is_fixed(*expr);
+    for (const ProjectItem& group : level.groups) {
+        if (stays || !same_expr(*group.expr, *expr)) continue;
+        expr = make_column(group.column.id, group.column.type, expr->location);
+        return {};
+    }
+    auto check_column = [&](ColumnId id, int location, bool in_subquery) -> Status {
+        const ScopeTable* table = table_of(level.scope, id);
+        if (!table || is_grouped(level.groups, id)) return {};
+        auto is_in_all_sets = [&](ColumnId key) {
+            const auto group =
+                std::ranges::find(level.groups, key, [](auto& item) { return item.column.id; });
+            return group != level.groups.end() &&
+                   std::ranges::all_of(level.grouping_sets, [&](const auto& set) {
+                       return std::ranges::count(
+                                  set, static_cast<std::size_t>(group - level.groups.begin())) > 0;
+                   });
+        };
+        if (key_is_grouped(*table, is_in_all_sets)) {
+            for (const ScopeColumn& column : table->columns) {
+                if (column.id != id) continue;
+                for (auto& set : level.grouping_sets) set.push_back(level.groups.size());
+                level.groups.push_back({{id, "", column.type}, make_column(id, column.type)});
+            }
+            return {};
+        }
+        std::string name = qualified_name(level.scope, id);
+        if (in_subquery)
+            return error(SqlState::kGroupingError,
+                         "subquery uses ungrouped column \"{}\" from outer query", name)
+                .at(location);
+        return error(SqlState::kGroupingError,
+                     "column \"{}\" must appear in the GROUP BY clause or be used in an aggregate "
+                     "function",
+                     name)
+            .at(location);
+    };
+    if (expr->kind == ExprKind::kColumn) return check_column(expr->column(), expr->location, false);
+    if (expr->kind == ExprKind::kGrouping) return replace_grouping(context, expr, level);
+    if (expr->kind == ExprKind::kAggregate) {
+        for (const AggregateItem& item : level.aggregates) {
+            if (!same_expr(*item.call, *expr)) continue;
+            expr = make_column(item.column.id, item.column.type, expr->location);
+            return {};
+        }
+        OutputColumn column = context.new_output("", expr->type);
+        int location = expr->location;
+        if (level.first_aggregate == -1) level.first_aggregate = location;
+        level.aggregates.push_back({column, std::move(expr)});
+        expr = make_column(column.id, column.type, location);
+        return {};
+    }
+    if (expr->kind == ExprKind::kSubquery) {
+        auto& call = expr->get<SubqueryCall>();
+        for (ColumnId id : free_columns(*call.plan)) TRY(check_column(id, expr->location, true));
+        if (call.comparison) TRY(replace_grouped(context, call.comparison, level));
+        return {};
+    }
+    for (ExprPtr& child : expr->children) {
+        if (child) TRY(replace_grouped(context, child, level));
+    }
+    if (expr->kind == ExprKind::kWindow) {
+        auto& call = expr->get<WindowCall>();
+        if (call.filter) TRY(replace_grouped(context, call.filter, level));
+        Status status;
+        WindowSpecification::each(*call.window, [&](ExprPtr& inner) {
+            if (status.ok()) status = replace_grouped(context, inner, level);
+        });
+        TRY(std::move(status));
+    }
+    return {};
+}
+
+/// Items of the select list that are keys of grouping sets themselves.
+void replace_grouped_targets(SelectLevel& level) {
+    for (std::size_t i = 0; i < level.group_targets.size(); ++i) {
+        if (level.group_targets[i] == SIZE_MAX) continue;
+        const OutputColumn& column = level.groups[i].column;
+        ExprPtr& target = level.targets[level.group_targets[i]].expr;
+        target = make_column(column.id, column.type, target->location);
+    }
+}
+
+}  // namespace
+
+Status bind_groups(BindContext& context, const ast::SelectStatement& select, SelectLevel& level) {
+    level.has_group_by = !select.group_by.empty();
+    using Kind = ast::GroupItem::Kind;
+    for (const ast::GroupItem& item : select.group_by) {
+        if (item.kind == Kind::kExpr || item.kind == Kind::kEmpty) continue;
+        level.has_grouping_sets = true;
+        return bind_grouping_sets(context, select, level);
+    }
+    for (const ast::GroupItem& item : select.group_by) TRY(expand_group_item(context, item, level));
+    return {};
+}
+
+Result<std::size_t> bind_group_expr(BindContext& context, const ast::Expr& syntax,
+                                    SelectLevel& level) {
+    ExprPtr expr;
+    std::size_t target = SIZE_MAX;
+    if (const auto* constant = syntax.try_as<ast::Constant>()) {
+        if (constant->type != ast::Constant::Type::kInteger)
+            return error(SqlState::kSyntaxError, "non-integer constant in GROUP BY")
+                .at(syntax.location);
+        if (constant->integer < 1 ||
+            static_cast<std::size_t>(constant->integer) > level.visible_targets) {
+            return error(SqlState::kInvalidColumnReference,
+                         "GROUP BY position {} is not in select list", constant->integer)
+                .at(syntax.location);
+        }
+        target = static_cast<std::size_t>(constant->integer) - 1;
+        expr = level.targets[target].expr->clone();
+    } else if (const auto* ref = syntax.try_as<ast::ColumnRef>();
+               ref && ref->parts.size() == 1 && !ref->star) {
+        // An input column wins over an output name.
+        Scope::Found found = TRY(level.scope.find_column(ref->parts[0], syntax.location));
+        if (found.expr && found.levels_up == 0) expr = std::move(found.expr);
+        if (expr) context.uses.note_columns(*expr);
+        for (std::size_t i = 0; i < level.visible_targets && !expr; ++i) {
+            if (level.targets[i].column.name != ref->parts[0]) continue;
+            target = i;
+            expr = level.targets[i].expr->clone();
+        }
+    }
+    if (!expr)
+        expr = TRY(context.coercer.resolve_unknown(
+            TRY(bind_expr(context, syntax, level.scope, ExprPlace::kGroupBy))));
+    if (contains_kind(*expr, ExprKind::kAggregate)) {
+        return error(SqlState::kGroupingError, "aggregate functions are not allowed in GROUP BY")
+            .at(syntax.location);
+    }
+    if (contains_kind(*expr, ExprKind::kWindow)) {
+        return error(SqlState::kWindowingError, "window functions are not allowed in GROUP BY")
+            .at(syntax.location);
+    }
+    TRY(check_comparable_type(expr->type.oid, syntax.location));
+    for (std::size_t i = 0; i < level.visible_targets && target == SIZE_MAX; ++i) {
+        if (same_expr(*level.targets[i].expr, *expr)) target = i;
+    }
+    if (!level.has_grouping_sets) target = SIZE_MAX;
+    bool is_first = true;
+    for (std::size_t i = 0; i < level.groups.size(); ++i) {
+        if (!same_expr(*level.groups[i].expr, *expr)) continue;
+        if (level.group_targets[i] == target) return i;
+        is_first = false;
+    }
+    level.group_targets.push_back(target);
+    // A grouped column keeps its id, so that references to it stay as they are, in subqueries too.
+    const bool is_own = expr->kind == ExprKind::kColumn && level.scope.owns(expr->column());
+    OutputColumn column = is_own && is_first ? OutputColumn{expr->column(), "", expr->type}
+                                             : context.new_output("", expr->type);
+    level.groups.push_back({column, std::move(expr)});
+    return level.groups.size() - 1;
+}
+
+Status plan_aggregates(BindContext& context, SelectLevel& level) {
+    bool grouped = level.has_group_by || !level.scope.inner_aggregates.empty();
+    for (AggregateItem& item : std::exchange(level.scope.inner_aggregates, {})) {
+        if (item.call->kind != ExprKind::kGrouping) {
+            level.aggregates.push_back(std::move(item));
+            continue;
+        }
+        TRY(replace_grouping(context, item.call, level));
+        if (item.call->is_constant()) {
+            level.groups.push_back({item.column, std::move(item.call)});
+            continue;
+        }
+        SelectLevel::Grouping grouping = *std::ranges::find(
+            level.groupings, item.call->column(), [](auto& known) { return known.column.id; });
+        grouping.column = item.column;
+        level.groupings.push_back(std::move(grouping));
+    }
+    TRY(level.each_output([&](ExprPtr& expr) -> Status {
+        grouped = grouped || contains_kind(*expr, ExprKind::kAggregate) ||
+                  contains_kind(*expr, ExprKind::kGrouping);
+        return {};
+    }));
+    if (!grouped) return {};
+    replace_grouped_targets(level);
+    TRY(level.each_output([&](ExprPtr& expr) { return replace_grouped(context, expr, level); }));
+    std::vector<ExprPtr*> keys;
+    for (ProjectItem& group : level.groups) keys.push_back(&group.expr);
+    plan_set_calls(context, keys, {}, level.plan);
+    if (!level.grouping_sets.empty()) {
+        level.plan = plan_grouping_sets(context, level);
+    } else {
+        auto aggregate = std::make_unique<LogicalAggregate>();
+        aggregate->children.push_back(std::move(level.plan));
+        aggregate->groups = std::move(level.groups);
+        aggregate->aggregates = std::move(level.aggregates);
+        level.plan = std::move(aggregate);
+    }
+    if (level.having) {
+        auto filter = std::make_unique<LogicalFilter>();
+        split_conjunction(std::move(level.having), filter->conditions);
+        filter->children.push_back(std::move(level.plan));
+        level.plan = std::move(filter);
+    }
+    return {};
+}
+
+}  // namespace aerolith

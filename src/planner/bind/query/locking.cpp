@@ -1,0 +1,151 @@
+#include "planner/bind/query/locking.h"
+
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/query/recheck.h"
+#include "planner/bind/query/select_level.h"
+
+namespace aerolith {
+namespace {
+
+std::string_view clause_name(const ast::LockingClause& clause) {
+    static constexpr std::string_view kNames[] = {"FOR KEY SHARE", "FOR SHARE", "FOR NO KEY UPDATE",
+                                                  "FOR UPDATE"};
+    return kNames[static_cast<int>(clause.strength)];
+}
+
+/// Why the rows of a table in FROM cannot be locked; empty: they can, or those below it.
+std::string_view form_without_rows(const ScopeTable& table) {
+    if (table.of_join) return "a join";
+    if (table.of_function) return "a function";
+    return table.of_with ? "a WITH query" : std::string_view();
+}
+
+Status lock_table(BindContext& context, const ast::LockingClause& clause, Scope& scope,
+                  std::size_t table, LogicalLockRows& lock) {
+    static constexpr RowLockStrength kStrengths[] = {
+        RowLockStrength::kKeyShare, RowLockStrength::kShare, RowLockStrength::kNoKeyUpdate,
+        RowLockStrength::kUpdate};
+    const ScopeTable& entry = scope.tables[table];
+    if (!entry.scan && !entry.family) return {};
+    if (entry.relation->has_query())
+        return error(SqlState::kWrongObjectType, "cannot lock rows in materialized view \"{}\"",
+                     entry.relation->name);
+    context.uses.access(entry.relation->oid).needed |= privilege::kUpdate;
+    TRY(context.policies.hide_rows(entry, 'w'));
+    const RowLockStrength strength = kStrengths[static_cast<int>(clause.strength)];
+    for (RowMark mark :
+         entry.family ? entry.family->marks : std::vector{mark_target(context, entry, strength)}) {
+        mark.strength = strength;
+        mark.wait = static_cast<LockWait>(clause.wait);
+        context.uses.use_table(mark.table, TableAccess::kLockRows);
+        const auto other = std::ranges::find(lock.marks, mark.row_key, &RowMark::row_key);
+        if (other == lock.marks.end()) {
+            lock.marks.push_back(std::move(mark));
+            continue;
+        }
+        // Several clauses on one table: the strongest lock, the least patient wait.
+        other->strength = std::max(other->strength, mark.strength);
+        other->wait = std::max(other->wait, mark.wait);
+    }
+    return {};
+}
+
+}  // namespace
+
+std::vector<ast::LockingClause> locks_on(std::string_view alias, const Scope& scope) {
+    std::vector<ast::LockingClause> locks;
+    for (ast::LockingClause clause : scope.locking) {
+        const bool named = std::ranges::any_of(
+            clause.relations, [&](const ast::RelationName& name) { return name.name == alias; });
+        if (!named && !clause.relations.empty()) continue;
+        clause.relations = {};
+        locks.push_back(clause);
+    }
+    return locks;
+}
+
+Error not_lockable(const ast::LockingClause& locking, std::string_view clause) {
+    return error(SqlState::kFeatureNotSupported, "{} is not allowed with {}", clause_name(locking),
+                 clause);
+}
+
+Status check_locking(const ast::SelectStatement& select, const SelectLevel& level) {
+    if (level.scope.locking.empty()) return {};
+    auto calls = [&](ExprKind kind) {
+        return std::ranges::any_of(level.targets, [&](const ProjectItem& item) {
+            return contains_kind(*item.expr, kind);
+        });
+    };
+    std::string_view clause;
+    if (select.distinct)
+        clause = "DISTINCT clause";
+    else if (!select.group_by.empty())
+        clause = "GROUP BY clause";
+    else if (select.having)
+        clause = "HAVING clause";
+    else if (calls(ExprKind::kAggregate) || !level.scope.inner_aggregates.empty())
+        clause = "aggregate functions";
+    else if (calls(ExprKind::kWindow))
+        clause = "window functions";
+    else if (calls(ExprKind::kSetFunction))
+        clause = "set-returning functions in the target list";
+    else
+        return {};
+    return not_lockable(level.scope.locking.front(), clause);
+}
+
+Status bind_locking(BindContext& context, Scope& scope, LogicalPtr& plan) {
+    auto lock = std::make_unique<LogicalLockRows>();
+    for (const ast::LockingClause& clause : scope.locking) {
+        for (std::size_t i = 0; i < scope.tables.size() && clause.relations.empty(); ++i)
+            TRY(lock_table(context, clause, scope, i, *lock));
+        for (const ast::RelationName& relation : clause.relations) {
+            auto found = std::ranges::find_if(scope.tables, [&](const ScopeTable& table) {
+                return table.visible && table.alias == relation.name;
+            });
+            if (found == scope.tables.end())
+                return error(SqlState::kUndefinedTable,
+                             "relation \"{}\" in {} clause not found in FROM clause", relation.name,
+                             clause_name(clause))
+                    .at(relation.location);
+            if (std::string_view form = form_without_rows(*found); !form.empty())
+                return error(SqlState::kFeatureNotSupported, "{} cannot be applied to {}",
+                             clause_name(clause), form)
+                    .at(relation.location);
+            TRY(lock_table(context, clause, scope,
+                           static_cast<std::size_t>(found - scope.tables.begin()), *lock));
+        }
+    }
+    if (lock->marks.empty()) return {};
+    lock->recheck = conditions_to_recheck(*plan);
+    lock->children.push_back(std::move(plan));
+    plan = std::move(lock);
+    return {};
+}
+
+RowMark mark_target(BindContext& context, const ScopeTable& entry, RowLockStrength strength) {
+    RowMark mark;
+    mark.table = entry.relation;
+    mark.alias = entry.alias;
+    mark.strength = strength;
+    complete_mark(mark, entry);
+    mark.row_key = row_key_of(context, *entry.scan);
+    return mark;
+}
+
+void complete_mark(RowMark& mark, const ScopeTable& table) {
+    mark.columns.clear();
+    for (const ScanColumn& column : table.scan->columns) {
+        if (column.number != kRowKeyColumn) mark.columns.push_back(column);
+    }
+}
+
+ColumnId row_key_of(BindContext& context, LogicalScan& scan) {
+    for (const ScanColumn& column : scan.columns) {
+        if (column.number == kRowKeyColumn) return column.id;
+    }
+    scan.columns.push_back({kRowKeyColumn, context.new_column(), "", {type_oid::kBytea}});
+    return scan.columns.back().id;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,240 @@
+#include "planner/bind/query/plain_select.h"
+
+#include "planner/bind/call/windows.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/column_names.h"
+#include "planner/bind/expr/columns.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/rows.h"
+#include "planner/bind/from/from.h"
+#include "planner/bind/query/current_of.h"
+#include "planner/bind/query/groups.h"
+#include "planner/bind/query/locking.h"
+#include "planner/bind/query/order_limit.h"
+#include "planner/bind/query/project_sets.h"
+#include "planner/bind/query/select_level.h"
+#include "planner/bind/query/sort_items.h"
+
+namespace aerolith {
+namespace {
+
+/// DISTINCT ON sorts by all its keys, so that rows alike in them come together.
+void add_missing_keys(const std::vector<ExprPtr>& keys, std::vector<SortKey>& order) {
+    for (const ExprPtr& key : keys) {
+        bool found = false;
+        for (const SortKey& given : order) found = found || same_expr(*key, *given.expr);
+        if (!found) order.push_back({key->clone(), false, false});
+    }
+}
+/// However GROUP BY has named them: by their text, their label or their number.
+void note_grouped_subqueries(const std::vector<ProjectItem>& groups, const Scope& scope) {
+    for (const ProjectItem& group : groups) {
+        walk(*group.expr, [&](const Expr& node) {
+            const auto* call = std::get_if<SubqueryCall>(&node.payload);
+            if (!call || call->columns.empty()) return;
+            for (Scope::Subquery& known : scope.subqueries)
+                known.is_grouped |=
+                    !known.columns.empty() && known.columns[0].id == call->columns[0];
+        });
+    }
+}
+
+Status bind_as_of(BindContext& context, const ast::Expr& time, const Scope* outer) {
+    if (outer || context.names.definition_depth() > 0)
+        return not_supported("AS OF SYSTEM TIME in a subquery", time.location);
+    context.top.as_of = TRY(
+        context.coercer.resolve_unknown(TRY(bind_expr(context, time, Scope(), ExprPlace::kOther))));
+    return {};
+}
+
+Status bind_targets(BindContext& context, ast::List<ast::Target> targets, SelectLevel& level,
+                    bool resolve_unknown) {
+    for (const ast::Target& target : targets) {
+        if (const auto* ref = target.expr->try_as<ast::ColumnRef>(); ref && ref->star) {
+            TRY(expand_star(context, *ref, level.scope, level.targets));
+            continue;
+        }
+        if (ExprPtr row =
+                TRY(bind_row_star(context, *target.expr, level.scope, ExprPlace::kSelect))) {
+            for (std::size_t i = 0; i < row->children.size(); ++i) {
+                Type type = row->children[i]->type;
+                level.targets.push_back({context.new_output(row->get<RowCall>().names[i], type),
+                                         std::move(row->children[i])});
+            }
+            continue;
+        }
+        ExprPtr expr = TRY(bind_expr(context, *target.expr, level.scope, ExprPlace::kSelect));
+        if (resolve_unknown) expr = TRY(context.coercer.resolve_unknown(std::move(expr)));
+        std::string name =
+            target.alias.empty() ? column_name_of(*target.expr) : std::string(target.alias);
+        level.targets.push_back({context.new_output(name, expr->type), std::move(expr)});
+        context.row_types.remember_fields(level.targets.back());
+    }
+    level.visible_targets = level.targets.size();
+    return {};
+}
+
+/// In the order in which PostgreSQL finds their faults.
+Status bind_clauses(BindContext& context, const ast::SelectStatement& select, SelectLevel& level,
+                    bool resolve_unknown) {
+    level.plan = TRY(bind_from(context, select.from, level.scope));
+    if (select.as_of) TRY(bind_as_of(context, *select.as_of, level.scope.parent));
+    level.scope.windows = select.windows;
+    level.scope.keeps_subqueries =
+        !select.group_by.empty() || select.distinct || !select.distinct_on.empty();
+    TRY(bind_targets(context, select.targets, level, resolve_unknown));
+    if (select.where) {
+        ExprPtr condition = TRY(context.coercer.coerce_to_boolean(
+            TRY(bind_expr(context, *select.where, level.scope, ExprPlace::kWhere)), "WHERE"));
+        if (QueryRecord* record = context.recorder.current()) record->where = condition->clone();
+        auto filter = std::make_unique<LogicalFilter>();
+        split_conjunction(std::move(condition), filter->conditions);
+        put_on_top(std::move(filter), level.plan);
+    }
+    TRY(bind_groups(context, select, level));
+    note_grouped_subqueries(level.groups, level.scope);
+    if (select.having) {
+        level.having = TRY(context.coercer.coerce_to_boolean(
+            TRY(bind_expr(context, *select.having, level.scope, ExprPlace::kHaving)), "HAVING"));
+        level.has_group_by = true;
+    }
+    level.order = TRY(bind_order_by(context, select.order_by, level));
+    for (const ast::Expr* key : select.distinct_on) {
+        level.distinct_on.push_back(
+            TRY(bind_order_item(context, *key, level, ExprPlace::kOrderBy, "SELECT DISTINCT ON")));
+    }
+    TRY(check_named_windows(context, select, level.scope));
+    if (select.distinct && select.distinct_on.empty() &&
+        level.targets.size() > level.visible_targets) {
+        return error(SqlState::kInvalidColumnReference,
+                     "for SELECT DISTINCT, ORDER BY expressions must appear in select list")
+            .at(level.targets.back().expr->location);
+    }
+    return check_locking(select, level);
+}
+
+Status refuse_recursive_aggregates(const SelectLevel& level) {
+    if (level.first_aggregate == -1 ||
+        std::ranges::none_of(level.scope.tables, &ScopeTable::recursive_reference))
+        return {};
+    return error(SqlState::kInvalidRecursion,
+                 "aggregate functions are not allowed in a recursive query's recursive term")
+        .at(level.first_aggregate);
+}
+
+std::vector<OutputColumn> visible_columns(BindContext& context, const SelectLevel& level) {
+    std::vector<OutputColumn> columns;
+    for (const ProjectItem& item : std::span(level.targets).first(level.visible_targets)) {
+        columns.push_back(item.column);
+        if (item.expr->kind == ExprKind::kColumn)
+            context.uses.copy_source(item.expr->column(), item.column.id);
+    }
+    return columns;
+}
+
+/// Rows are locked in the order they are returned, and only those returned: so they are sorted and
+/// counted before the select list is computed.
+Status plan_locked_rows(BindContext& context, const ast::SelectStatement& select,
+                        SelectLevel& level) {
+    for (SortKey& key : level.order) {
+        for (const ProjectItem& item : level.targets) {
+            if (key.expr->kind != ExprKind::kColumn || key.expr->column() != item.column.id)
+                continue;
+            key.expr = item.expr->clone();
+            break;
+        }
+    }
+    std::vector<SortKey> ties = keys_of_ties(select, level.order);
+    plan_sort(std::exchange(level.order, {}), level.plan);
+    TRY(bind_locking(context, level.scope, level.plan));
+    TRY(apply_limit(context, select, level.plan, std::move(ties), level.scope));
+    level.targets.resize(level.visible_targets);
+    return {};
+}
+
+/// Computes the select list, and the hidden targets with it.
+Status plan_targets(BindContext& context, const ast::SelectStatement& select, SelectLevel& level) {
+    plan_set_functions(context, level);
+    if (select.distinct && select.distinct_on.empty()) {
+        for (const ProjectItem& item : std::span(level.targets).first(level.visible_targets))
+            TRY(check_comparable_type(item.expr->type.oid, item.expr->location));
+    }
+    for (const ExprPtr& key : level.distinct_on)
+        TRY(check_comparable_type(key->type.oid, key->location));
+    auto project = std::make_unique<LogicalProject>();
+    project->items = std::move(level.targets);
+    put_on_top(std::move(project), level.plan);
+    return {};
+}
+
+/// With its ORDER BY, whose first keys must be those of DISTINCT ON, in any order.
+Status plan_distinct_on(SelectLevel& level) {
+    for (std::size_t i = 0; i < std::min(level.order.size(), level.distinct_on.size()); ++i) {
+        const auto is_same = [&](const ExprPtr& key) {
+            return same_expr(*key, *level.order[i].expr);
+        };
+        if (std::ranges::any_of(level.distinct_on, is_same)) continue;
+        return error(SqlState::kInvalidColumnReference,
+                     "SELECT DISTINCT ON expressions must match initial ORDER BY expressions")
+            .at(level.distinct_on[0]->location);
+    }
+    if (!level.order.empty()) add_missing_keys(level.distinct_on, level.order);
+    plan_sort(std::move(level.order), level.plan);
+    auto distinct = std::make_unique<LogicalDistinct>();
+    distinct->keys = std::move(level.distinct_on);
+    distinct->first_of_sorted = true;
+    put_on_top(std::move(distinct), level.plan);
+    return {};
+}
+
+void plan_distinct(const std::vector<OutputColumn>& columns, LogicalPtr& plan) {
+    auto distinct = std::make_unique<LogicalDistinct>();
+    for (const OutputColumn& column : columns)
+        distinct->keys.push_back(make_column(column.id, column.type));
+    put_on_top(std::move(distinct), plan);
+}
+
+void keep_only(const std::vector<OutputColumn>& columns, LogicalPtr& plan) {
+    auto narrow = std::make_unique<LogicalProject>();
+    for (const OutputColumn& column : columns)
+        narrow->items.push_back({column, make_column(column.id, column.type)});
+    put_on_top(std::move(narrow), plan);
+}
+
+}  // namespace
+
+Result<SelectOutput> bind_plain_select(BindContext& context, const ast::SelectStatement& select,
+                                       const Scope* outer, std::vector<ast::LockingClause> locks,
+                                       bool resolve_unknown) {
+    SelectLevel level(context.new_scope(outer));
+    locks.insert(locks.end(), select.locking.begin(), select.locking.end());
+    level.scope.locking = std::move(locks);
+    TRY(bind_clauses(context, select, level, resolve_unknown));
+    context.recorder.record_level(level);
+    TRY(plan_aggregates(context, level));
+    TRY(refuse_recursive_aggregates(level));
+    if (&select == context.top.of_cursor) add_row_places(context, select, level);
+    std::vector<OutputColumn> columns = visible_columns(context, level);
+
+    const bool locking = !level.scope.locking.empty();
+    if (locking) TRY(plan_locked_rows(context, select, level));
+    plan_windows(context, level);
+    const bool has_hidden = level.targets.size() > level.visible_targets;
+    std::vector<ProjectItem> postponed = postpone_set_calls(context, level);
+    TRY(plan_targets(context, select, level));
+    if (locking) return SelectOutput{std::move(level.plan), std::move(columns)};
+
+    std::vector<SortKey> ties = keys_of_ties(select, level.order);
+    if (select.distinct && !select.distinct_on.empty()) {
+        TRY(plan_distinct_on(level));
+        if (!postponed.empty()) project_sets(context, std::move(postponed), level.plan);
+    } else {
+        if (select.distinct) plan_distinct(columns, level.plan);
+        plan_sort(std::move(level.order), level.plan);
+    }
+    TRY(apply_limit(context, select, level.plan, std::move(ties), level.scope));
+    if (has_hidden) keep_only(columns, level.plan);
+    return SelectOutput{std::move(level.plan), std::move(columns)};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,20 @@
+#pragma once
+
+#include "parser/ast/select.h"
+#include "planner/bind/query/select_output.h"
+
+/// UNION, INTERSECT and EXCEPT.
+namespace aerolith {
+
+class BindContext;
+class Scope;
+
+Result<SelectOutput> bind_set_operation(BindContext& context, const ast::SelectStatement& select,
+                                        const Scope* outer);
+/// A literal in the select list of one side takes the type of the other where it stands.
+Status convert_unknown_column(BindContext& context, LogicalOp& plan, OutputColumn& column, Oid type,
+                              std::string_view construct);
+Result<SelectOutput> combine_set_operation(BindContext& context, const ast::SelectStatement& select,
+                                           SelectOutput left, SelectOutput right);
+
+}  // namespace aerolith

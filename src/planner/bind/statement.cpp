@@ -1,0 +1,41 @@
+#include "planner/bind/statement.h"
+
+#include "planner/bind/change/change.h"
+#include "planner/bind/collations.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/query/query.h"
+#include "planner/bind/settings_update.h"
+
+namespace aerolith {
+
+Result<BoundStatement> bind_whole(BindContext& context, const ast::Statement& statement) {
+    if (auto query = TRY(bind_settings_update(context, statement))) return std::move(*query);
+    BoundStatement bound;
+    if (const auto* select = statement.try_as<ast::SelectStatement>()) {
+        const auto afresh = context.ctes.forget_top();
+        context.ctes.offer_top(select->with);
+        if (context.environment.is_for_cursor) context.top.of_cursor = select;
+        SelectOutput output = TRY(bind_select(context, *select, nullptr, true));
+        bound.plan = std::move(output.plan);
+        output.columns.resize(output.columns.size() - context.top.positioned.size());
+        bound.positioned = context.top.positioned;
+        bound.fields = context.uses.fields_of(output.columns);
+        bound.returns_rows = true;
+    } else {
+        bound = TRY(bind_change(context, statement));
+    }
+    if (context.uses.has_collations() && !context.recorder.is_on()) {
+        Collations collations;
+        TRY(collations.apply(*bound.plan));
+        for (ResultField& field : bound.fields) field.collation = collations.name_of(field.id);
+    }
+    bound.kind = statement.kind;
+    bound.tables = context.uses.tables();
+    bound.accesses = context.uses.accesses();
+    bound.routines = context.uses.routines();
+    bound.as_of = std::move(context.top.as_of);
+    bound.next_column = context.next_column();
+    return bound;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "planner/bind/bound_statement.h"
+
+/// A whole query or data change: where binding begins.
+namespace aerolith {
+
+class BindContext;
+
+Result<BoundStatement> bind_whole(BindContext& context, const ast::Statement& statement);
+
+}  // namespace aerolith
