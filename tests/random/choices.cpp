@@ -14,6 +14,13 @@ std::uint32_t Choices::below(std::uint32_t end) {
     return choice;
 }
 
+std::string fill_shape(const std::string& shape, const std::function<std::string(char)>& part) {
+    std::string text;
+    for (std::size_t at = 0; at < shape.size(); ++at)
+        text += shape[at] == '%' ? part(shape[++at]) : shape.substr(at, 1);
+    return text;
+}
+
 Choices::Record shrink(Choices::Record record,
                        const std::function<bool(const Choices::Record&)>& fails) {
     auto try_instead = [&](Choices::Record simpler) {

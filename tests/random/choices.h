@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <functional>
 #include <random>
+#include <string>
 #include <vector>
 
 namespace aerolith::testing {
@@ -32,6 +33,9 @@ class Choices {
     bool at_random_ = false;
     Record record_, taken_;
 };
+
+/// The text with what `part` gives in the place of each % and the letter after it.
+std::string fill_shape(const std::string& shape, const std::function<std::string(char)>& part);
 
 /// The smallest record found for which `fails` still holds. REQUIRES: it holds for the one given.
 Choices::Record shrink(Choices::Record record,

@@ -49,10 +49,7 @@ class ProgramSource {
 
   private:
     std::string filled(const std::string& shape) {
-        std::string text;
-        for (std::size_t at = 0; at < shape.size(); ++at)
-            text += shape[at] == '%' ? part(shape[++at]) : shape.substr(at, 1);
-        return text;
+        return fill_shape(shape, [this](char kind) { return part(kind); });
     }
     /// The first shape has no parts that could go on for ever.
     std::string one(const Words& shapes) {

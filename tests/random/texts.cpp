@@ -32,10 +32,7 @@ class TextSource {
 
   private:
     std::string filled(const std::string& shape) {
-        std::string text;
-        for (std::size_t at = 0; at < shape.size(); ++at)
-            text += shape[at] == '%' ? part(shape[++at]) : shape.substr(at, 1);
-        return text;
+        return fill_shape(shape, [this](char kind) { return part(kind); });
     }
     std::string one(const Words& shapes) { return filled(choices_.one_of(shapes)); }
     std::string several(const Words& shapes) {
