@@ -8,8 +8,8 @@
 #include "functions/type_functions.h"
 #include "parser/parser.h"
 #include "planner/bind/binder.h"
-#include "session/backend/backend.h"
 #include "planner/bind/resolve.h"
+#include "session/backend/backend.h"
 #include "session/catalog_functions/stored_text.h"
 #include "types/type_info.h"
 

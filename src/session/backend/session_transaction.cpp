@@ -149,7 +149,8 @@ Status SessionTransaction::restart() {
     TransactionOptions options = transaction_->options();
     options.isolation = IsolationLevel::kReadCommitted;
     TRY(transaction_->set_options(options));
-    TRY(transaction_->begin_statement());
+    // The one that the statement began with is not protected any more.
+    backend_.frame().snapshot = TRY(transaction_->begin_statement());
     has_queried = true;
     return {};
 }

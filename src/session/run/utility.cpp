@@ -1,5 +1,6 @@
 #include "session/run/utility.h"
 
+#include "common/scoped_value.h"
 #include "parser/ast/unsupported.h"
 #include "runtime/fiber.h"
 #include "session/event_triggers/event_triggers.h"
@@ -29,7 +30,8 @@ Result<std::string> define(const ast::Statement& statement, UtilityHandler handl
     const std::uint64_t first = transactions.count();
     for (;;) {
         const TablesInUse::Reshaping reshaping(backend.tables_in_use());
-        TRY(backend.transaction().begin_statement());
+        const ScopedValue<std::optional<Snapshot>> snapshot(
+            backend.frame().snapshot, TRY(backend.transaction().begin_statement()));
         const bool had_changes = backend.catalog_state().has_own_changes();
         const SavepointId before = backend.transaction().mark_statement();
         Result<std::string> tag = handler(statement, backend);
