@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -40,8 +41,9 @@ struct CommitRequest {
 /// one commit whose reads have changed (recent_commits.h). Thread-safe. Spans are settled.
 class ReadJudge {
   public:
-    /// As begin_serializable(), for one that only reads and is never refused: others are, for its sake.
-    virtual Result<Timestamp> begin_deferrable() = 0;
+    /// As begin_serializable(), for one that only reads and is never refused. `outwait_writers` returns
+    /// when those have ended that may write and run now; one that it has missed may be refused instead.
+    virtual Result<Timestamp> begin_deferrable(const std::function<Status()>& outwait_writers) = 0;
     /// The end of one that has written nothing.
     virtual Status commit_reads(Timestamp snapshot, const ReadSpans& reads) = 0;
     /// Fails if its commit will, as far as that is cheap to tell. Else: whether what it read has changed.

@@ -133,12 +133,14 @@ Status CommitPipeline::commit_reads(Timestamp snapshot, const ReadSpans& reads) 
     return {};
 }
 
-Result<Timestamp> CommitPipeline::begin_deferrable() {
+Result<Timestamp> CommitPipeline::begin_deferrable(const std::function<Status()>& outwait_writers) {
     for (;;) {
         const Timestamp snapshot = TRY(begin_serializable());
-        if (commit_reads(snapshot, *RecentCommits::all_keys()).ok()) return snapshot;
-        // A pivot is on its way into the log: the next snapshot shows it.
+        Status waited = outwait_writers();
+        if (waited.ok() && commit_reads(snapshot, *RecentCommits::all_keys()).ok()) return snapshot;
         end_serializable(snapshot);
+        TRY(std::move(waited));
+        // One of them was a pivot, and may be on its way into the log: the next snapshot shows it.
         TRY(replica_.propose_and_wait(encode_entry(TimestampAdvance{snapshot})));
     }
 }

@@ -52,7 +52,7 @@ class CommitPipeline final : public CommitManager, ReadJudge {
     std::uint64_t commits() const override { return commits_.load(std::memory_order_relaxed); }
 
   private:
-    Result<Timestamp> begin_deferrable() override;
+    Result<Timestamp> begin_deferrable(const std::function<Status()>& outwait_writers) override;
     Status commit_reads(Timestamp snapshot, const ReadSpans& reads) override;
     Result<bool> foresee(Timestamp snapshot, const ReadSpans& reads,
                          const WrittenKeys* writes) override;

@@ -58,10 +58,19 @@ Result<Snapshot> Transaction::start_statement(bool recent, std::optional<Timesta
 
 Result<Timestamp> Transaction::newest_snapshot(bool recent) {
     CommitManager& commits = manager_.commits_;
-    if (options_.isolation == IsolationLevel::kSerializable)
-        return commits.read_judge() && is_deferrable()
-                   ? commits.read_judge()->begin_deferrable()
-                   : commits.begin_serializable(session_.locks_, session_.cancel_);
+    if (options_.isolation == IsolationLevel::kSerializable) {
+        const auto lock_writers = [&](RelationLockMode mode, WaitPolicy policy) -> Status {
+            TRY(lock_object(LockClass::kObject, kSerializableWriters, 0, mode, policy));
+            return {};
+        };
+        ReadJudge* judge = commits.read_judge();
+        if (judge && is_deferrable())
+            return judge->begin_deferrable(
+                [&] { return lock_writers(RelationLockMode::kShare, WaitPolicy::kOutwait); });
+        if (judge && !options_.read_only)
+            TRY(lock_writers(RelationLockMode::kRowExclusive, WaitPolicy::kBlock));
+        return commits.begin_serializable(session_.locks_, session_.cancel_);
+    }
     const std::optional<Timestamp> here = recent ? commits.recent() : std::nullopt;
     return here ? *here : commits.snapshot(session_.cancel_);
 }

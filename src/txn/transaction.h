@@ -69,6 +69,9 @@ class RowsAhead;
 struct SegmentPiece;
 struct SegmentRequest;
 
+/// The class of an object that serializable transactions lock which may write: DEFERRABLE waits for them.
+inline constexpr std::uint32_t kSerializableWriters = 0;
+
 /// One transaction of one session. Used by one fiber at a time; parallel readers may share get()
 /// and scan() while nothing writes. Destroying it rolls back.
 class Transaction {

@@ -66,6 +66,11 @@ Result<Timestamp> system_time(const Expr& as_of, Backend& backend) {
 Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend) {
     StatementRun run(nullptr, backend);
     run.prepared_ = &prepared;
+    // It waits for others, who must not have to wait for its locks.
+    if (Transaction& transaction = backend.transaction();
+        transaction.options().deferrable && transaction.read_only() &&
+        transaction.isolation() == IsolationLevel::kSerializable && !transaction.fixed_snapshot())
+        TRY(transaction.begin_statement());
     TRY(run.plan_and_hold_tables());
     if (!prepared.internal) TRY(check_access(prepared.accesses, backend));
     if (prepared.plan->constant_error) return prepared.plan->constant_error->clone();

@@ -77,6 +77,7 @@ Status produce_pg_locks(SystemViewContext& context, const VirtualTable::Emit& em
     const std::vector<LockInfo> locks = session.storage().transactions().locks();
     for (const LockInfo& lock : locks) {
         holders.insert(holder_of(lock));
+        if (lock.lock_class == LockClass::kObject && lock.high == kSerializableWriters) continue;
         if (lock.lock_class != LockClass::kRow)
             TRY(rows.relation_or_object(lock, session.database()));
         else if (lock.granted)

@@ -12,9 +12,13 @@ using namespace std::chrono_literals;
 
 constexpr auto kStuckAfter = 20s;
 
-/// Who waits for whom.
-constexpr std::string_view kBlockers =
-    "SELECT pid, b FROM pg_stat_activity, unnest(pg_blocking_pids(pid)) AS b WHERE pid IS NOT NULL";
+/// Who waits for whom. PostgreSQL tells apart who waits for a safe snapshot.
+std::string blockers_query(const Server& server) {
+    return fmt::format(
+        "SELECT pid, b FROM pg_stat_activity, unnest(pg_blocking_pids(pid){}) AS b WHERE pid IS "
+        "NOT NULL",
+        server.kind() == "postgresql" ? " || pg_safe_snapshot_blocking_pids(pid)" : "");
+}
 
 std::string printed(const Answer& answer) {
     if (!answer.ok()) return fmt::format("ERROR {} {}", answer.sqlstate, answer.message);
@@ -124,7 +128,7 @@ void PermutationRun::settle() {
 }
 
 bool PermutationRun::is_blocked(int process_id) {
-    Answer answer = observer_->execute(std::string(kBlockers));
+    Answer answer = observer_->execute(blockers_query(server_));
     if (!answer.ok()) throw std::runtime_error("cannot see who waits: " + answer.summary());
     std::multimap<int, int> blockers;
     for (const auto& row : answer.rows) {
