@@ -5,16 +5,25 @@
 #include "txn/leader/fields.h"
 
 namespace aerolith {
+namespace {
+
+std::size_t bytes_of(const Notification& notification) {
+    return sizeof(notification) + notification.channel.size() + notification.payload.size();
+}
+
+}  // namespace
 
 void Mailbox::add(const Notification& notification) {
     std::lock_guard lock(mutex_);
     waiting_.push_back(notification);
+    all_bytes_ += bytes_of(notification);
     if (!filled_.exchange(true) && listener_) listener_();
 }
 
 std::vector<Notification> Mailbox::take() {
     std::lock_guard lock(mutex_);
     filled_.store(false);
+    for (const Notification& one : waiting_) all_bytes_ -= bytes_of(one);
     return std::exchange(waiting_, {});
 }
 
@@ -23,15 +32,19 @@ void Mailbox::set_listener(std::function<void()> listener) {
     listener_ = std::move(listener);
 }
 
-void Mailbox::forget(const std::string& channel) {
+void Mailbox::forget_if(const std::function<bool(const Notification&)>& is_unwanted) {
     std::lock_guard lock(mutex_);
-    std::erase_if(waiting_, [&](const Notification& one) { return one.channel == channel; });
+    for (const Notification& one : waiting_)
+        if (is_unwanted(one)) all_bytes_ -= bytes_of(one);
+    std::erase_if(waiting_, is_unwanted);
+}
+
+void Mailbox::forget(const std::string& channel) {
+    forget_if([&](const Notification& one) { return one.channel == channel; });
 }
 
 void Mailbox::forget_all_but(const std::set<std::string>& channels) {
-    std::lock_guard lock(mutex_);
-    std::erase_if(waiting_,
-                  [&](const Notification& one) { return !channels.contains(one.channel); });
+    forget_if([&](const Notification& one) { return !channels.contains(one.channel); });
 }
 
 bool NotificationHub::listen(Oid database, const std::string& channel,

@@ -24,6 +24,10 @@ struct Notification {
 /// Notifications of one session that its client has not been told yet. Thread-safe.
 class Mailbox {
   public:
+    ~Mailbox() { take(); }
+    /// What those of all sessions hold, as a share of what they may.
+    static double usage() { return static_cast<double>(all_bytes_.load()) / kMostBytes; }
+
     void add(const Notification& notification);
     std::vector<Notification> take();
     /// What has come over the channel, or over any, is not wanted any more.
@@ -34,6 +38,11 @@ class Mailbox {
     void set_listener(std::function<void()> listener);
 
   private:
+    static constexpr double kMostBytes = 1 << 30;
+    static inline std::atomic<std::size_t> all_bytes_{0};
+
+    void forget_if(const std::function<bool(const Notification&)>& is_unwanted);
+
     std::mutex mutex_;
     std::atomic<bool> filled_{false};
     std::vector<Notification> waiting_;

@@ -267,6 +267,8 @@ constexpr FunctionSpec kCatalogFunctions[] = {
     volatile_(
         internal(315, "pg_jit_available() -> boolean", ask_catalog_strictly<"pg_jit_available">)),
     stable(internal(2854, "pg_my_temp_schema() -> oid", ask_catalog_strictly<"pg_my_temp_schema">)),
+    volatile_(internal(3296, "pg_notification_queue_usage() -> double precision",
+                       ask_catalog_strictly<"pg_notification_queue_usage">)),
     volatile_(on_null(internal(3036, "pg_notify(text, text) -> void", ask_catalog<"pg_notify">))),
     stable(internal(2083, "pg_opclass_is_visible(oid) -> boolean",
                     ask_catalog_strictly<"pg_opclass_is_visible">)),

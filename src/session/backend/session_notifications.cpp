@@ -10,6 +10,9 @@ Status SessionNotifications::send(std::string_view channel, std::string_view pay
         return Error(SqlState::kInvalidParameterValue, "channel name too long");
     if (payload.size() >= kPayloadLimit)
         return Error(SqlState::kInvalidParameterValue, "payload string too long");
+    if (Mailbox::usage() >= 1)
+        return Error(SqlState::kProgramLimitExceeded, "too many notifications in the NOTIFY queue")
+            .hint("A session that listens has to end its transaction, or read what it is sent.");
     pending_.add(PendingNotifications::Kind::kNotify, std::string(channel), std::string(payload));
     return {};
 }

@@ -111,6 +111,10 @@ Result<Value> running_query(Backend& session, const std::vector<Value>&) {
     return Value::text(session.process().activity->query);
 }
 
+Result<Value> notification_usage(Backend&, const std::vector<Value>&) {
+    return Value::of<double>({type_oid::kFloat8}, Mailbox::usage());
+}
+
 /// NULLs are as empty texts.
 Result<Value> notify(Backend& session, const std::vector<Value>& arguments) {
     auto text = [&](std::size_t at) {
@@ -212,6 +216,7 @@ constexpr CatalogFunction kNodeFunctions[] = {
     {"pg_current_xact_id_if_assigned", assigned_transaction_number},
     {"current_query", running_query},
     {"pg_notify", notify},
+    {"pg_notification_queue_usage", notification_usage},
     {"inet_client_port", null_number},
     {"inet_server_port", null_number},
 };
