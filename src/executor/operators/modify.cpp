@@ -12,7 +12,7 @@ ModifyBase::ModifyBase(const PhysicalModify& node, ExecContext& context, RowOrig
       writer_(node.table, context),
       foreign_keys_(node, context),
       triggers_(node.table, node.row, context, node.root),
-      checks_(node, context),
+      checks_(node, context, origin ? &origin->change.checks_ : nullptr),
       origin_(origin),
       returning_(make_evaluators(node.returning, context)) {
     if (origin) as_origin_.emplace(*node.table, *origin->change.modify_.table);

@@ -1,5 +1,6 @@
 #include "executor/operators/row_checks.h"
 
+#include "executor/rows/column_order.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/table_writer.h"
 
@@ -19,8 +20,8 @@ Error outside_partition(const RelationDescriptor& partition, const Chunk& rows, 
         fmt::format("Failing row contains {}.", failing_row(rows, row, eval.format())));
 }
 
-RowChecks::RowChecks(const PhysicalModify& node, ExecContext& context)
-    : modify_(node), context_(context) {
+RowChecks::RowChecks(const PhysicalModify& node, ExecContext& context, const RowChecks* named)
+    : modify_(node), context_(context), named_(named) {
     for (const RowCheck& check : node.checks)
         conditions_.push_back(make_evaluator(*check.condition, context));
 }
@@ -100,6 +101,9 @@ Error RowChecks::failure(const RowCheck& check) const {
 
 Error RowChecks::with_row(Error error, const Chunk& rows, std::size_t row) const {
     const RelationDescriptor& table = *modify_.table;
+    if (named_)
+        return named_->with_row(std::move(error), ColumnOrder(table, *named_->modify_.table)(rows),
+                                row);
     auto shows = [&](std::int16_t column) {
         return context_.eval.may_show(table.oid, std::span(&column, 1));
     };

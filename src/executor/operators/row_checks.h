@@ -13,7 +13,9 @@ Error outside_partition(const RelationDescriptor& partition, const Chunk& rows, 
 /// security, check options of views.
 class RowChecks {
   public:
-    RowChecks(const PhysicalModify& node, ExecContext& context);
+    /// `named`: of the table that the statement names, if its rows are routed here: errors show a row
+    /// as that has it, and by the privileges on that.
+    RowChecks(const PhysicalModify& node, ExecContext& context, const RowChecks* named);
 
     /// Those of one kind, for one of TriggerDescriptor's operations. `rows`: the table's columns.
     Status check(RowCheck::Kind kind, std::uint8_t operation, const Chunk& rows) const;
@@ -28,6 +30,7 @@ class RowChecks {
 
     const PhysicalModify& modify_;
     ExecContext& context_;
+    const RowChecks* const named_;
     std::vector<EvaluatorPtr> conditions_;
 };
 
