@@ -38,6 +38,8 @@ constexpr std::uint8_t kInheritanceFormat = 15;
 constexpr std::uint8_t kRoleSettingsFormat = 16;
 /// Before it there were no partitions, rules, collations, or operators of constraints.
 constexpr std::uint8_t kPartitionsFormat = 17;
+/// Before it no partition was being detached, and no index was marked for CLUSTER.
+constexpr std::uint8_t kMaintenanceFormat = 18;
 
 /// One list of fields serves both directions: `fields(archive, descriptor)` visits them in stored
 /// order.
@@ -219,6 +221,7 @@ void fields(A& a, D& d) {
     a.since(kValidIndexFormat, d.valid);
     a.since(kDetailsFormat, d.method);
     a.since(kPartitionsFormat, d.parent);
+    a.since(kMaintenanceFormat, d.clustered);
 }
 
 template <class A, class D>
@@ -400,6 +403,7 @@ void fields(A& a, D& d) {
     a.since(kInheritanceFormat, d.parents), a.since(kInheritanceFormat, d.server);
     a.since(kPartitionsFormat, d.partition_key), a.since(kPartitionsFormat, d.partition_bound);
     a.since(kPartitionsFormat, d.rules);
+    a.since(kMaintenanceFormat, d.detach_pending);
 }
 
 template <class T>
@@ -444,6 +448,9 @@ bool has_collations(const auto& columns) {
                                [](const auto& column) { return !column.collation.empty(); });
 }
 std::uint8_t format_of(const RelationDescriptor& relation) {
+    if (relation.detach_pending ||
+        std::ranges::any_of(relation.indexes, &IndexDescriptor::clustered))
+        return kMaintenanceFormat;
     if (std::ranges::any_of(relation.constraints,
                             [](const auto& each) { return !each.operators.empty(); }))
         return kPartitionsFormat;

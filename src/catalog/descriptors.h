@@ -152,6 +152,7 @@ struct IndexDescriptor {
     /// Whoever writes rows keeps their entries, and nobody reads them.
     bool valid = true;
     Oid parent = kInvalidOid;  // the index of a partitioned table that it is a partition of
+    bool clustered = false;    // the one that CLUSTER takes when it is told none
     /// Not stored: an old snapshot is in use that does not show its entries.
     bool too_new = false;
 };
@@ -358,6 +359,10 @@ struct RelationDescriptor : ObjectHead {
     /// Of a partitioned table, whose own storage stays empty: its children are its partitions.
     std::optional<PartitionKey> partition_key;
     std::optional<PartitionBound> partition_bound;  // of a partition, which has one parent
+    /// DETACH PARTITION ... CONCURRENTLY has begun: statements on the parent do without it.
+    bool detach_pending = false;
+    /// Not stored: a snapshot from before that is in use, for which it is a partition still.
+    bool attached_for_snapshot = false;
 
     bool has_rows() const {
         return kind == RelationKind::kTable || kind == RelationKind::kMaterializedView;

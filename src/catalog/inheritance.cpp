@@ -5,12 +5,18 @@
 
 namespace aerolith {
 
-std::vector<RelationPtr> descendants_of(Oid table, const Catalog& catalog) {
+bool is_included(const RelationDescriptor& child, Detaching detaching) {
+    return !child.detach_pending || detaching == Detaching::kIncluded ||
+           (detaching == Detaching::kBySnapshot && child.attached_for_snapshot);
+}
+
+std::vector<RelationPtr> descendants_of(Oid table, const Catalog& catalog, Detaching detaching) {
     std::vector<RelationPtr> found;
     std::set<Oid> seen;
     const auto add_children = [&](Oid parent) {
         for (Oid child : catalog.children(parent))
-            if (seen.insert(child).second) found.push_back(catalog.relation(child));
+            if (is_included(*catalog.relation(child), detaching) && seen.insert(child).second)
+                found.push_back(catalog.relation(child));
     };
     add_children(table);
     for (std::size_t i = 0; i < found.size(); ++i) add_children(found[i]->oid);

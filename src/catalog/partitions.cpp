@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 
+#include "catalog/inheritance.h"
 #include "functions/text/text_functions.h"
 
 namespace aerolith {
@@ -113,6 +114,19 @@ const IndexDescriptor* partition_of_index(const RelationDescriptor& partition, O
     return found == partition.indexes.end() ? nullptr : &*found;
 }
 
+std::string name_at_partition(const ConstraintDescriptor& key, const RelationDescriptor& table,
+                              Oid partition, const Catalog& catalog) {
+    std::string stem = table.name;
+    for (std::int16_t column : key.columns) stem += "_" + table.column(column).name;
+    auto older =
+        std::ranges::count_if(descendants_of(key.referenced_table, catalog),
+                              [&](const RelationPtr& other) { return other->oid < partition; });
+    for (int number = 0;; ++number) {
+        std::string name = fmt::format("{}_fkey{}", stem, number ? std::to_string(number) : "");
+        if (!table.find_constraint(name) && older-- == 0) return name;
+    }
+}
+
 std::string key_sql(const IndexColumn& column, const RelationDescriptor& table) {
     return column.number == 0 ? "(" + column.expression_sql + ")"
                               : quoted_name(table.column(column.number).name);
@@ -123,9 +137,9 @@ std::string bound_condition(const PartitionBound& bound, const RelationDescripto
     if (bound.is_default) {
         Terms others;
         for (Oid oid : catalog.children(parent.oid))
-            if (const PartitionBound& other = *catalog.relation(oid)->partition_bound;
-                !other.is_default)
-                others.push_back(bound_condition(other, parent, catalog));
+            if (const RelationPtr other = catalog.relation(oid);
+                !other->partition_bound->is_default && !other->detach_pending)
+                others.push_back(bound_condition(*other->partition_bound, parent, catalog));
         return others.empty() ? "" : "NOT " + joined(std::move(others), " OR ");
     }
     Terms keys;

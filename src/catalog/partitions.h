@@ -13,6 +13,10 @@ bool is_part_of(const RelationDescriptor& part, Oid table, const Catalog& catalo
 RelationPtr default_partition(const RelationDescriptor& table, const Catalog& catalog);
 /// The index of a partition that stands for one of its parent; null: none.
 const IndexDescriptor* partition_of_index(const RelationDescriptor& partition, Oid index);
+/// What errors call a foreign key of `table` to a partitioned table, for one of the partitions there.
+/// PostgreSQL has a constraint for each, and numbers them: t_a_fkey1, t_a_fkey2 ...
+std::string name_at_partition(const ConstraintDescriptor& key, const RelationDescriptor& table,
+                              Oid partition, const Catalog& catalog);
 
 /// "(1, MAXVALUE)"
 std::string values_text(const std::vector<BoundValue>& values, const PartitionKey& key);

@@ -23,9 +23,10 @@ namespace aerolith {
 //  10  tables that inherit; foreign tables, their servers and wrappers
 //  11  settings of roles, hstore
 //  12  partitions, rules, collations; exclusion by any operator, and more methods of indexes
+//  13  partitions that are being detached, indexes for CLUSTER
 
 inline constexpr std::uint32_t kOldestClusterVersion = 1;
-inline constexpr std::uint32_t kNewestClusterVersion = 12;
+inline constexpr std::uint32_t kNewestClusterVersion = 13;
 /// From here on commits say where the keys of their parts lie.
 inline constexpr std::uint32_t kPartKeysVersion = 3;
 /// Leaders whose programs speak it lock several tables in one go.
@@ -47,6 +48,8 @@ inline constexpr std::uint32_t kRoleSettingsVersion = 11;
 /// From here on all can read such tables.
 inline constexpr std::uint32_t kPartitionsVersion = 12, kRulesVersion = 12, kCollationsVersion = 12,
                                kExclusionVersion = 12;
+/// From here on all leave such a partition out.
+inline constexpr std::uint32_t kMaintenanceVersion = 13;
 
 class MvccStore;
 /// As the store's node has applied it. 55000: this program does not speak it.

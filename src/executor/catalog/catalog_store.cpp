@@ -274,11 +274,14 @@ Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view k
 
 Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view bytes) {
     // Statements ask for the versions of the older formats themselves.
-    static_assert(kNewestDescriptorFormat == 17, "a new format takes a new version of the cluster");
+    static_assert(kNewestDescriptorFormat == 18, "a new format takes a new version of the cluster");
     constexpr char kFirstOfObjects = 11, kOfInheritance = 15, kOfRoleSettings = 16,
-                   kOfPartitions = 17;
+                   kOfPartitions = 17, kOfMaintenance = 18;
     const char format = cluster_ && object_class != ObjectClass::kStatistics ? bytes[0] : char{0};
-    if (format >= kOfPartitions)
+    if (format >= kOfMaintenance)
+        TRY(cluster_->membership().check_version(kMaintenanceVersion,
+                                                 "CLUSTER and DETACH PARTITION CONCURRENTLY"));
+    else if (format >= kOfPartitions)
         TRY(cluster_->membership().check_version(
             kPartitionsVersion, "partitions, rules, collations and operators of constraints"));
     else if (format >= kOfRoleSettings)

@@ -19,6 +19,10 @@ RelationPtr with_marks(const RelationDescriptor& newest, const RelationDescripto
         marked = std::make_shared<RelationDescriptor>(newest);
         marked->too_new = true;
     }
+    if (newest.detach_pending && then && !then->detach_pending && !newest.attached_for_snapshot) {
+        if (!marked) marked = std::make_shared<RelationDescriptor>(newest);
+        marked->attached_for_snapshot = true;
+    }
     for (std::size_t i = 0; i < newest.indexes.size(); ++i) {
         const IndexId storage = newest.indexes[i].storage;
         const bool known = newest.indexes[i].too_new || storage == newest.storage;

@@ -120,6 +120,8 @@ void ForeignKeyWatch::add_referenced(const ForeignKeyUse& use, const Chunk& befo
         context_.foreign_key_events.push_back({after ? ForeignKeyEvent::Kind::kReferencedUpdate
                                                      : ForeignKeyEvent::Kind::kReferencedDelete,
                                                use, std::move(old_key), std::move(new_key)});
+        if (use.referenced->oid != node_.table->oid)
+            context_.foreign_key_events.back().partition = node_.table;
     }
 }
 

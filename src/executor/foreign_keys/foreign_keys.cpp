@@ -1,5 +1,6 @@
 #include "executor/foreign_keys/foreign_keys.h"
 
+#include "catalog/partitions.h"
 #include "executor/context.h"
 #include "executor/foreign_keys/exclusion.h"
 #include "executor/foreign_keys/referenced_rows.h"
@@ -85,14 +86,18 @@ struct Check {
             .constraint(constraint.name);
     }
     Error still_referenced() const {
+        const std::string name =
+            event.partition
+                ? name_at_partition(constraint, table, event.partition->oid, queries.catalog())
+                : constraint.name;
         return error(SqlState::kForeignKeyViolation,
                      "update or delete on table \"{}\" violates foreign key constraint \"{}\" on "
                      "table \"{}\"",
-                     referenced.name, constraint.name, table.name)
+                     event.partition ? event.partition->name : referenced.name, name, table.name)
             .detail(fmt::format("Key {}is still referenced from table \"{}\".",
                                 shown_key(referenced, constraint.referenced_columns), table.name))
             .table(use.table_schema, table.name)
-            .constraint(constraint.name);
+            .constraint(name);
     }
 
     Status referencing(bool at_commit) const {

@@ -27,6 +27,7 @@ struct ForeignKeyEvent {
     std::vector<Value> key;      // in the order of the constraint's columns
     std::vector<Value> new_key;  // kReferencedUpdate: what the key became
     std::shared_ptr<const TriggerEvent> trigger = {};
+    RelationPtr partition = {};  // of the table referred to: the one whose row has changed
 };
 
 /// What became of a row that a trigger was asked about.
@@ -39,6 +40,7 @@ struct TriggerOutcome {
 class InternalQueries {
   public:
     virtual ~InternalQueries() = default;
+    virtual const Catalog& catalog() = 0;
     /// Waits for who changes the constraint's tables, and puts in place what they are now. False:
     /// there is no such constraint any more.
     virtual Result<bool> hold(ForeignKeyUse& use) = 0;

@@ -8,11 +8,20 @@ Error OrderedWriter::duplicate(const IndexedRow& row, const std::vector<Value>& 
     std::string names, values;
     std::size_t next = 0;
     const auto& live = table_.format.live_columns();
+    // As the session would write it, if the index is in its catalog.
+    const auto shown_expression = [&](const IndexColumn& column) {
+        const auto number = static_cast<std::int32_t>(&column - index_.columns.data() + 1);
+        const Result<Value> text = table_.context.eval.catalog_function(
+            "pg_get_indexdef", {Value::int4(static_cast<std::int32_t>(index_.oid)),
+                                Value::int4(number), Value::boolean(true)});
+        return text.ok() && !text->is_null() ? std::string(text->as<std::string_view>())
+                                             : column.expression_sql;
+    };
     for (const IndexColumn& column : index_.columns) {
         if (!names.empty()) names += ", ", values += ", ";
         if (column.number == 0) {
             const Value& value = computed[next++];
-            names += column.expression_sql;
+            names += shown_expression(column);
             values += value_text(Vector::constant(value), 0, table_.context.eval.format());
             continue;
         }

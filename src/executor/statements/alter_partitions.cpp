@@ -6,16 +6,10 @@
 #include "executor/statements/parents.h"
 #include "executor/statements/partition_bound.h"
 #include "executor/statements/partition_parts.h"
-#include "executor/statements/referencing.h"
 #include "executor/statements/table_alteration.h"
 
 namespace aerolith {
 namespace {
-
-Status check_is_partitioned(const RelationDescriptor& table) {
-    if (table.partition_key) return {};
-    return error(SqlState::kInvalidObjectDefinition, "table \"{}\" is not partitioned", table.name);
-}
 
 Status check_attachable(const RelationDescriptor& table, const RelationDescriptor& parent,
                         const Catalog& catalog) {
@@ -61,6 +55,14 @@ Status TableAlteration::check_partitioning(const ast::AlterTableCommand& command
     const bool leaves_partitions =
         only && table_->partition_key && !context_.catalog().children(table_->oid).empty();
     const ColumnDescriptor* column = table_->find_column(command.name);
+    if (table_->detach_pending)
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot alter partition \"{}\" with an incomplete detach", table_->name)
+            .hint(kFinalizeHint);
+    if ((command.kind == kAttachPartition || command.kind == kDetachPartition) &&
+        !table_->partition_key)
+        return error(SqlState::kInvalidObjectDefinition, "table \"{}\" is not partitioned",
+                     table_->name);
     if (command.kind == kAddColumn && table_->partition_bound)
         return Error(SqlState::kWrongObjectType, "cannot add column to a partition");
     if ((command.kind == kInherit || command.kind == kNoInherit) &&
@@ -156,7 +158,6 @@ Status TableAlteration::pass_on(const RelationDescriptor& table, RelationLockMod
 
 Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) {
     constexpr auto kMode = RelationLockMode::kAccessExclusive;
-    TRY(check_is_partitioned(*table_));
     if (!command.bound)
         return Error(SqlState::kSyntaxError, "FOR VALUES or DEFAULT is missing")
             .at(command.location);
@@ -188,42 +189,6 @@ Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) 
     TRY(partition.follow_partitioned());
     TRY(partition.settle_rows());
     return pass_on(*table, kMode, context_);
-}
-
-Status TableAlteration::detach_partition(const ast::AlterTableCommand& command) {
-    constexpr auto kMode = RelationLockMode::kAccessExclusive;
-    TRY(check_is_partitioned(*table_));
-    if (command.number != 0)
-        return not_supported("DETACH PARTITION CONCURRENTLY", command.location)
-            .hint("Without CONCURRENTLY the table is locked until the transaction ends.");
-    const RelationPtr table = TRY(lock_table(command.relation, kMode, context_));
-    if (table->parents != std::vector{table_->oid})
-        return error(SqlState::kUndefinedTable,
-                     "relation \"{}\" is not a partition of relation \"{}\"", table->name,
-                     table_->name);
-    for (const ForeignKeyUse& use : references_to_rows(*table_, context_.catalog(), true))
-        TRY(lock_family(use.table->oid, RelationLockMode::kShare, context_));
-    RelationDescriptor changed = *table;
-    changed.parents.clear();
-    changed.partition_bound.reset();
-    for (IndexDescriptor& index : changed.indexes) index.parent = kInvalidOid;
-    for (ConstraintDescriptor& constraint : changed.constraints) constraint.parent = kInvalidOid;
-    std::erase_if(changed.triggers,
-                  [](const TriggerDescriptor& trigger) { return trigger.parent; });
-    TableAlteration partition(table, context_);
-    TRY(partition.save(changed));
-    TRY(partition.settle_orphans(true, ast::DropBehavior::kRestrict));
-    TRY(pass_on(*table, kMode, context_));
-    for (const ForeignKeyUse& use : references_to_rows(*table_, context_.catalog(), true)) {
-        Status kept =
-            verify_foreign_key(use, context_.internal_queries(), context_.eval().format());
-        if (kept.ok()) continue;
-        if (kept.error().state() != SqlState::kForeignKeyViolation) return kept;
-        return error(SqlState::kForeignKeyViolation,
-                     "removing partition \"{}\" violates foreign key constraint \"{}\"",
-                     table->name, use.constraint().name);
-    }
-    return {};
 }
 
 Status attach_index_partition(const ast::AlterTableStatement& statement,

@@ -70,6 +70,11 @@ RelationLockMode lock_of(const ast::AlterTableCommand& command) {
         case ast::AlterTableKind::kSplitInto:
         case ast::AlterTableKind::kMergeInto:
             return RelationLockMode::kAccessShare;
+        case ast::AlterTableKind::kDetachPartition:
+            return command.number == 0 ? RelationLockMode::kAccessExclusive
+                                       : RelationLockMode::kShareUpdateExclusive;
+        case ast::AlterTableKind::kClusterOn:
+        case ast::AlterTableKind::kSetWithoutCluster:
         case ast::AlterTableKind::kAttachPartition:
         case ast::AlterTableKind::kValidateConstraint:
         case ast::AlterTableKind::kSetStatistics:
@@ -222,6 +227,9 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
             return attach_partition(command);
         case ast::AlterTableKind::kDetachPartition:
             return detach_partition(command);
+        case ast::AlterTableKind::kClusterOn:
+        case ast::AlterTableKind::kSetWithoutCluster:
+            return set_clustered(command);
         case ast::AlterTableKind::kSplitAt:
             return split_at(command);
         case ast::AlterTableKind::kSplitInto:
@@ -311,6 +319,11 @@ Status TableAlteration::change_owner(const ast::AlterTableCommand& command) {
 
 namespace {
 
+bool changes_options(const ast::AlterTableCommand& command) {
+    return command.kind == ast::AlterTableKind::kSetOptions ||
+           command.kind == ast::AlterTableKind::kResetOptions;
+}
+
 bool suits_views(const ast::AlterTableCommand& command) {
     using enum ast::AlterTableKind;
     return std::ranges::count(
@@ -327,6 +340,16 @@ Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementC
         TRY(attach_index_partition(statement, context));
         return alter_tag(statement.object_type);
     }
+    if (statement.object_type == ast::ObjectType::kIndex &&
+        std::ranges::all_of(statement.commands, changes_options)) {
+        TRY(set_index_options(statement, context));
+        return alter_tag(statement.object_type);
+    }
+    if (statement.commands.size() > 1 &&
+        std::ranges::count(statement.commands, ast::AlterTableKind::kDetachPartition,
+                           &ast::AlterTableCommand::kind))
+        return Error(SqlState::kSyntaxError,
+                     "DETACH PARTITION cannot be combined with other changes");
     bool only_owner = statement.commands.size() == 1 &&
                       statement.commands[0].kind == ast::AlterTableKind::kChangeOwner;
     const bool for_views = std::ranges::all_of(statement.commands, suits_views),

@@ -59,6 +59,10 @@ Result<RelationPtr> find_dropped(const ast::ObjectReference& object, const DropK
     const SchemaDescriptor* schema = context.catalog().schema(relation->schema);
     if (!authority_of(context).owns(context.current_role(), schema->owner))
         TRY(require_owner(*relation, context));
+    // In the order in which statements on the table lock them.
+    if (relation->partition_bound)
+        TRY(context.transaction().lock_relation(relation->parents[0],
+                                                RelationLockMode::kAccessExclusive));
     TRY(context.transaction().lock_relation(relation->oid, RelationLockMode::kAccessExclusive));
     TRY(context.refresh_catalog());
     // Who was waited for may have given the name away.

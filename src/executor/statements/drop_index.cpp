@@ -93,22 +93,31 @@ Status drop_concurrently(const ast::RelationName& name, bool if_exists, Statemen
         return error(SqlState::kFeatureNotSupported,
                      "cannot drop partitioned index \"{}\" concurrently", place.index->name);
     TRY(set_valid(place, false, context));
-    const Oid table = place.table->oid;
-    const IndexId storage = place.index->storage;
+    const Oid index = place.index->oid;
     TRY(context.next_transaction());
-    TRY(context.transaction().lock_relation(table, RelationLockMode::kAccessExclusive,
-                                            WaitPolicy::kOutwait));
-    place = TRY(lock_table_of(place, kMode, context));
-    if (!place.index) return {};
-    TRY(remove(place, context));
-    TRY(context.next_transaction());
-    TRY(context.transaction().lock_relation(table, RelationLockMode::kShare, WaitPolicy::kOutwait));
-    // What those have written who did not know that it is gone.
-    context.transaction().drop_index_on_commit(storage);
-    return {};
+    return drop_unread_indexes(place.table->oid, {index}, context);
 }
 
 }  // namespace
+
+Status drop_unread_indexes(Oid table, const std::vector<Oid>& indexes, StatementContext& context) {
+    TRY(context.transaction().lock_relation(table, RelationLockMode::kAccessExclusive,
+                                            WaitPolicy::kOutwait));
+    TRY(context.transaction().lock_relation(table, RelationLockMode::kShareUpdateExclusive));
+    TRY(context.refresh_catalog());
+    std::vector<IndexId> storages;
+    for (Oid oid : indexes) {
+        const Catalog::IndexPlace place = context.catalog().index(oid);
+        if (!place.index) continue;
+        storages.push_back(place.index->storage);
+        TRY(remove(place, context));
+    }
+    TRY(context.next_transaction());
+    TRY(context.transaction().lock_relation(table, RelationLockMode::kShare, WaitPolicy::kOutwait));
+    // What those have written who did not know that they are gone.
+    for (IndexId storage : storages) context.transaction().drop_index_on_commit(storage);
+    return {};
+}
 
 Status drop_indexes(const ast::DropStatement& statement, StatementContext& context) {
     if (!statement.concurrently) {

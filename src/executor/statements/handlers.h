@@ -57,6 +57,7 @@ Result<std::string> execute_rename(const ast::Statement& statement, StatementCon
 Result<std::string> execute_create_view(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_refresh(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_reindex(const ast::Statement& statement, StatementContext& context);
+Result<std::string> execute_cluster(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_vacuum(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_checkpoint(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_create_role(const ast::Statement& statement, StatementContext& context);

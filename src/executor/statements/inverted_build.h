@@ -16,7 +16,7 @@ Status build_inverted(const RelationPtr& table, const IndexDescriptor& index,
 Status renew_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context, Job& job);
 
-/// The same for VACUUM and REINDEX, once the table is locked SHARE UPDATE EXCLUSIVE. Nothing is done
+/// The same for VACUUM, once the table is locked SHARE UPDATE EXCLUSIVE. Nothing is done
 /// when `policy` is not to wait for that, or the index is gone or not valid.
 Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContext& context);
 

@@ -11,6 +11,7 @@ struct UtilityEntry {
 constexpr UtilityEntry kUtilities[] = {
     {ast::StatementKind::kCreateTable, execute_create_table},
     {ast::StatementKind::kCreateTableAs, execute_create_table_as},
+    {ast::StatementKind::kCluster, execute_cluster},
     {ast::StatementKind::kCreateIndex, execute_create_index},
     {ast::StatementKind::kCreateSchema, execute_create_schema},
     {ast::StatementKind::kCreateExtension, execute_create_extension},

@@ -6,6 +6,9 @@
 /// What a partitioned table asks of its own definition, and gives to its partitions.
 namespace aerolith {
 
+inline constexpr const char* kFinalizeHint =
+    "Use ALTER TABLE ... DETACH PARTITION ... FINALIZE to complete the pending detach operation.";
+
 /// PARTITION BY. REQUIRES: the table has its columns.
 Status set_partition_key(RelationDescriptor& table, const ast::PartitionBy& syntax,
                          StatementContext& context);

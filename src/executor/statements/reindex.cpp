@@ -1,19 +1,22 @@
-#include "catalog/index_methods.h"
-#include "catalog/inheritance.h"
+#include "catalog/partitions.h"
 #include "executor/statements/authorize.h"
+#include "executor/statements/drop_index.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/index_build.h"
-#include "executor/statements/inverted_build.h"
 #include "executor/statements/names.h"
+#include "executor/statements/row_places.h"
 #include "executor/statements/storage_clauses.h"
 #include "parser/ast/maintenance.h"
 
 namespace aerolith {
 namespace {
 
-/// Index entries are written and read with their rows and never need to be built again, but for
-/// those of an index that CREATE INDEX CONCURRENTLY has left invalid. An inverted index gets
-/// smaller by it.
+IndexDescriptor& index_of(RelationDescriptor& table, Oid oid) {
+    return *std::ranges::find(table.indexes, oid, &IndexDescriptor::oid);
+}
+
+/// Indexes get new entries from the rows: a function that was called IMMUTABLE may have changed. The
+/// rows themselves are the index of their primary key, which so needs nothing.
 class Reindexing {
   public:
     Reindexing(const ast::ReindexStatement& statement, StatementContext& context)
@@ -49,9 +52,7 @@ class Reindexing {
             return error(SqlState::kWrongObjectType, "\"{}\" is not an index", other->name);
         }
         TRY(require_owner(place, context_));
-        if (!concurrently_ || place.index->valid) return build_again(*place.table, *place.index);
-        TRY(context_.next_transaction());
-        return build_index_concurrently(place.table, *place.index, context_);
+        return reindex_family(*place.table, place.index->oid);
     }
 
     Status reindex_table() {
@@ -60,10 +61,7 @@ class Reindexing {
             return error(SqlState::kWrongObjectType, "\"{}\" is not a table or materialized view",
                          table->name);
         TRY(require_owner(*table, context_));
-        if (table->partition_key)
-            for (const RelationPtr& partition : descendants_of(table->oid, context_.catalog()))
-                TRY(reindex(*partition));
-        return reindex(*table);
+        return reindex_family(*table, kInvalidOid);
     }
 
     Status reindex_schema() {
@@ -91,21 +89,64 @@ class Reindexing {
         if (context_.in_transaction_block())
             return error(SqlState::kActiveSqlTransaction,
                          "REINDEX {} cannot run inside a transaction block", what);
-        std::vector<RelationPtr> tables;
-        for (const auto& [oid, relation] : context_.catalog().relations()) {
-            if (schema == kInvalidOid || relation->schema == schema) tables.push_back(relation);
+        if (statement_.target == ast::ReindexKind::kSystem) return {};  // its tables have none
+        std::vector<Oid> tables;
+        for (const auto& [oid, table] : context_.catalog().relations()) {
+            const bool is_of_another =
+                table->temporary &&
+                context_.catalog().schema(table->schema)->name != context_.temporary_schema_name();
+            if ((schema == kInvalidOid || table->schema == schema) && table->has_rows() &&
+                !table->partition_key && !is_of_another)
+                tables.push_back(oid);
         }
-        for (const RelationPtr& table : tables) TRY(reindex(*table));
+        for (Oid table : tables) {
+            TRY(context_.next_transaction());
+            TRY(reindex(table, kInvalidOid));
+        }
         return {};
     }
 
-    Status reindex(const RelationDescriptor& table) {
-        for (const IndexDescriptor& index : table.indexes) {
-            if (concurrently_ && !index.valid)
-                warn_of(table, index);
-            else
-                TRY(build_again(table, index));
+    /// `index`: invalid is all of them, here and below.
+    Status reindex_family(const RelationDescriptor& table, Oid index) {
+        if (!table.partition_key) return reindex(table.oid, index);
+        std::vector<RelationPtr> partitions;
+        for (Oid child : context_.catalog().children(table.oid))
+            partitions.push_back(context_.catalog().relation(child));
+        for (const RelationPtr& partition : partitions) {
+            const IndexDescriptor* own = index ? partition_of_index(*partition, index) : nullptr;
+            if (own || !index) TRY(reindex_family(*partition, own ? own->oid : kInvalidOid));
         }
+        return {};
+    }
+
+    /// Null: it is gone.
+    Result<RelationPtr> lock(Oid table, RelationLockMode mode) {
+        TRY(context_.transaction().lock_relation(table, mode));
+        TRY(context_.refresh_catalog());
+        return context_.catalog().relation(table);
+    }
+
+    Status save(const RelationDescriptor& table) {
+        TRY(context_.store().put(table));
+        return context_.catalog_changed();
+    }
+
+    Status reindex(Oid oid, Oid only) {
+        const RelationPtr table =
+            TRY(lock(oid, concurrently_ ? RelationLockMode::kShareUpdateExclusive
+                                        : RelationLockMode::kShare));
+        if (!table) return {};
+        const bool is_online = concurrently_ && !table->temporary;
+        std::vector<Oid> stale;
+        for (const IndexDescriptor& index : table->indexes) {
+            if ((only && index.oid != only) || index.storage == table->storage) continue;
+            if (is_online && !index.valid && !only)
+                warn_of(*table, index);
+            else
+                stale.push_back(index.oid);
+        }
+        if (is_online) return replace_concurrently(*table, stale);
+        for (Oid index : stale) TRY(build_again(oid, index));
         return {};
     }
 
@@ -119,24 +160,58 @@ class Reindexing {
         context_.notice(std::move(warning));
     }
 
-    Status build_again(const RelationDescriptor& table, const IndexDescriptor& index) {
-        if (table.partition_key) return {};  // its indexes have no entries
-        if (index.valid && kind_of(index) == IndexKind::kInverted)
-            return compact_inverted(table.oid, index.oid, WaitPolicy::kBlock, context_);
-        if (index.valid) return {};
-        TRY(context_.transaction().lock_relation(table.oid, RelationLockMode::kShare));
-        TRY(context_.refresh_catalog());
-        const Catalog::IndexPlace place = context_.catalog().index(index.oid);
-        if (!place.index || place.index->valid) return {};
-        RelationDescriptor changed = *place.table;
-        IndexDescriptor& built =
-            *std::ranges::find(changed.indexes, index.oid, &IndexDescriptor::oid);
+    Status build_again(Oid table, Oid index) {
+        // Who has a plan with the old entries would miss what is written afterwards.
+        RelationDescriptor changed = *TRY(lock(table, RelationLockMode::kAccessExclusive));
+        TRY(require_unused(changed, "REINDEX INDEX", context_));
+        IndexDescriptor& built = index_of(changed, index);
         context_.transaction().drop_index_on_commit(built.storage);
         built.storage = TRY(context_.new_oid());
         built.valid = true;
-        TRY(context_.store().put(changed));
-        TRY(context_.catalog_changed());
-        return build_index(context_.catalog().relation(table.oid), built, context_);
+        TRY(save(changed));
+        return build_index(context_.catalog().relation(table), built, context_);
+    }
+
+    /// Each gets a twin, which is built while others write. Then the two exchange their entries, and
+    /// the twin is dropped. After a failure it stays, not valid, as in PostgreSQL.
+    Status replace_concurrently(const RelationDescriptor& table, const std::vector<Oid>& indexes) {
+        std::vector<Oid> twins;
+        for (Oid index : indexes) {
+            const RelationPtr now = TRY(lock(table.oid, RelationLockMode::kShareUpdateExclusive));
+            if (!now || !now->find_index(index)) continue;
+            const IndexDescriptor twin = TRY(add_twin(*now, *now->find_index(index)));
+            const RelationPtr with_twin = context_.catalog().relation(table.oid);
+            TRY(context_.next_transaction());
+            TRY(build_index_concurrently(with_twin, twin, context_));
+            TRY(exchange_entries(table.oid, index, twin.oid));
+            twins.push_back(twin.oid);
+        }
+        TRY(context_.next_transaction());
+        return drop_unread_indexes(table.oid, twins, context_);
+    }
+
+    Result<IndexDescriptor> add_twin(RelationDescriptor table, IndexDescriptor twin) {
+        twin.oid = TRY(context_.new_oid());
+        twin.storage = TRY(context_.new_oid());
+        twin.name = choose_name(twin.name, "", "ccnew", table.schema, context_);
+        twin.constraint = twin.parent = kInvalidOid;
+        twin.valid = twin.primary = twin.clustered = false;
+        TRY(claim_relation_name(table.schema, twin.name, twin.oid, context_));
+        table.indexes.push_back(twin);
+        TRY(save(table));
+        TRY(place_rows_of(table, context_));
+        return twin;
+    }
+
+    Status exchange_entries(Oid table, Oid index, Oid twin) {
+        const RelationPtr now = TRY(lock(table, RelationLockMode::kShareUpdateExclusive));
+        if (!now || !now->find_index(index) || !now->find_index(twin)) return {};
+        RelationDescriptor changed = *now;
+        std::swap(index_of(changed, index).storage, index_of(changed, twin).storage);
+        index_of(changed, index).valid = true;
+        index_of(changed, twin).valid = false;
+        TRY(save(changed));
+        return context_.next_transaction();
     }
 
     const ast::ReindexStatement& statement_;

@@ -11,6 +11,8 @@ bool places_rows(const ast::AlterTableCommand& command);
 bool concerns_children(const ast::AlterTableCommand& command);
 /// Of ENABLE or DISABLE: see TriggerDescriptor::enabled.
 char firing_mode(const ast::AlterTableCommand& command);
+/// ALTER INDEX ... SET (...) and RESET (...)
+Status set_index_options(const ast::AlterTableStatement& statement, StatementContext& context);
 /// ALTER INDEX ... ATTACH PARTITION
 Status attach_index_partition(const ast::AlterTableStatement& statement, StatementContext& context);
 
@@ -128,7 +130,13 @@ class TableAlteration {
     Status follow_partitioned();
     Status follow_triggers(const ast::AlterTableCommand& command);
     Status attach_partition(const ast::AlterTableCommand& command);
+    // detach_partition.cpp
     Status detach_partition(const ast::AlterTableCommand& command);
+    Status detach_concurrently(const ast::RelationName& name);
+    /// Of the partition: it is a table of its own from now on.
+    Status leave_parent();
+    // cluster.cpp
+    Status set_clustered(const ast::AlterTableCommand& command);
     // rule.cpp
     Status enable_rule(const ast::AlterTableCommand& command);
     // policy.cpp

@@ -105,6 +105,7 @@ Status TableLike::add_index(IndexDescriptor index, TableBuilder& builder) {
     index.oid = TRY(context_.new_oid());
     index.storage = TRY(context_.new_oid());
     index.valid = true;
+    index.clustered = false;
     index.parent = kInvalidOid;
     if (!includes(ast::kLikeComments)) index.comment.clear();
     std::vector<std::string> parts;

@@ -81,6 +81,41 @@ Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementCo
     return {};
 }
 
+Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
+                        const RelationPtr& to, StatementContext& context) {
+    Transaction& transaction = context.transaction();
+    std::unique_ptr<ExecContext> exec = context.make_exec_context();
+    TableWriter writer(to, *exec);
+    writer.begin_load();
+    const NewestRows newest(context);
+    const TableFormat format(from);
+    auto cursor =
+        TRY(transaction.scan(newest.snapshot(), KeySpan::of_prefix(index_prefix(order.storage))));
+    constexpr std::size_t kRowsAtOnce = 64;  // they may be long
+    KeyValueBatch entries;
+    for (;;) {
+        TRY(context.eval().check_interrupts());
+        TRY(cursor->next(entries, kRowsAtOnce));
+        if (entries.empty()) break;
+        std::vector<std::string> keys(entries.size());
+        std::vector<RowBuffer> buffers(entries.size());
+        std::vector<std::string_view> key_views, rows;
+        for (std::size_t i = 0; i < entries.size(); ++i) {
+            keys[i] = TRY(format.row_key_of(entries.key(i), entries.value(i)));
+            if (!TRY(transaction.get(newest.snapshot(), keys[i], buffers[i])))
+                return error(SqlState::kIndexCorrupted, "index \"{}\" has an entry without a row",
+                             order.name)
+                    .hint("REINDEX it.");
+            key_views.push_back(keys[i]);
+            rows.push_back(buffers[i].view());
+        }
+        TRY(writer.insert(TRY(decode_live(format, key_views.data(), rows.data(), rows.size()))));
+    }
+    TRY(writer.end_load());
+    drop_storage(*from, context);
+    return {};
+}
+
 void drop_storage(const RelationDescriptor& table, StatementContext& context) {
     Transaction& transaction = context.transaction();
     transaction.drop_index_on_commit(table.storage);

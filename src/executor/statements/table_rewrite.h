@@ -27,6 +27,9 @@ Status scan_rows(
 /// the new row's live columns from the old ones. The old storage is dropped at commit.
 Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementContext& context,
                      const std::function<Result<Chunk>(const Chunk& rows)>& convert);
+/// The same with the rows as they are, in the order of one of the indexes of `from`, which has them all.
+Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
+                        const RelationPtr& to, StatementContext& context);
 /// What the table, its indexes and a copy that was not finished take goes at commit.
 void drop_storage(const RelationDescriptor& table, StatementContext& context);
 /// Gives a table and its indexes new storage ids.

@@ -1,4 +1,5 @@
 #include "parser/ast/truncate.h"
+#include "catalog/inheritance.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
@@ -34,8 +35,9 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
                     "Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions "
                     "directly.");
         if (statement.relations[i]->only) continue;
+        TRY(lock_descendants(tables[i]->oid, RelationLockMode::kAccessExclusive, context));
         for (RelationPtr& descendant :
-             TRY(lock_descendants(tables[i]->oid, RelationLockMode::kAccessExclusive, context))) {
+             descendants_of(tables[i]->oid, context.catalog(), Detaching::kLeftOut)) {
             const bool is_of_another =
                 descendant->temporary && context.catalog().schema(descendant->schema)->name !=
                                              context.temporary_schema_name();

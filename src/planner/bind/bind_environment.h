@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "catalog/catalog.h"
+#include "catalog/inheritance.h"
 #include "parser/parser.h"
 #include "planner/bind/variables.h"
 
@@ -35,6 +36,8 @@ struct BindEnvironment {
     bool ignores_policies = false;
     /// See BoundStatement::positioned.
     bool is_for_cursor = false;
+    /// No constraint may count on rows that are about to leave.
+    Detaching detaching = Detaching::kBySnapshot;
 };
 
 }  // namespace aerolith

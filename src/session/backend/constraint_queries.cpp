@@ -164,6 +164,10 @@ std::vector<ForeignKeyEvent> ConstraintQueries::take_events() {
     return std::exchange(internal_events_, {});
 }
 
+const Catalog& ConstraintQueries::catalog() {
+    return backend_.catalog();
+}
+
 bool ConstraintQueries::may_show(Oid relation, std::span<const std::int16_t> columns) {
     return backend_.roles().may_show(relation, columns);
 }

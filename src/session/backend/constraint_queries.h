@@ -19,6 +19,7 @@ class ConstraintQueries final : public InternalQueries {
   public:
     explicit ConstraintQueries(Backend& backend) : backend_(backend) {}
 
+    const Catalog& catalog() override;
     Result<std::uint64_t> run_internal(std::string_view sql, std::vector<Value> parameters,
                                        std::vector<Value>* first_row) override;
     Result<bool> finds_and_locks(std::string_view sql, std::vector<Value> parameters) override;

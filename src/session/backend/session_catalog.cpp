@@ -76,7 +76,10 @@ Status SessionCatalog::read_own_changes(bool only_new) {
 Status SessionCatalog::mark_newer_indexes() {
     if (!transaction_) return {};
     const std::optional<Timestamp> snapshot = transaction_->fixed_snapshot();
-    if (!snapshot || snapshot->value >= catalog_->read_at()) return {};
+    if (!snapshot) return {};
+    // What it builds itself is of the newest rows.
+    const bool may_have_built = has_own_changes_ && process_.transactions().visible() > *snapshot;
+    if (snapshot->value >= catalog_->read_at() && !may_have_built) return {};
     catalog_ = for_older_snapshot(catalog_, *TRY(at(*snapshot)));
     return {};
 }

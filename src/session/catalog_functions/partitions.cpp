@@ -22,7 +22,7 @@ std::optional<TreeNode> node_of(Oid oid, const Catalog& catalog) {
                        : table->partition_bound ? table->parents[0]
                                                 : kInvalidOid;
     if (parent == kInvalidOid && !table->partition_key) return std::nullopt;
-    return TreeNode{oid, parent, table};
+    return TreeNode{oid, table->detach_pending ? kInvalidOid : parent, table};
 }
 
 std::vector<TreeNode> ancestors_of(Oid oid, const Catalog& catalog) {
@@ -39,6 +39,7 @@ std::vector<TreeNode> tree_of(Oid oid, const Catalog& catalog) {
         const TreeNode above = nodes[i];
         for (Oid child : catalog.children(above.table->oid)) {
             const RelationPtr table = catalog.relation(child);
+            if (table->detach_pending) continue;
             const IndexDescriptor* index = partition_of_index(*table, above.oid);
             if (index || above.oid == above.table->oid)
                 nodes.push_back({index ? index->oid : child, above.oid, table, above.level + 1});

@@ -101,6 +101,7 @@ Status plan_prepared(Prepared& prepared, Backend& backend) {
     BindEnvironment environment = backend.bind_environment();
     environment.variables = prepared.variables;
     environment.ignores_policies = prepared.internal;
+    if (prepared.internal) environment.detaching = Detaching::kLeftOut;
     environment.is_for_cursor = prepared.is_for_cursor;
     BoundStatement bound = TRY(bind_statement(*prepared.raw->statement, environment,
                                               prepared.parameters, prepared.more_parameters));

@@ -1,6 +1,7 @@
 #include "catalog/inheritance.h"
 #include "executor/expression/evaluator.h"
 #include "executor/statements/authorize.h"
+#include "executor/statements/inner_query.h"
 #include "executor/statements/names.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/maintenance.h"
@@ -42,6 +43,13 @@ Result<std::string> execute_prepare(const ast::Statement& syntax, std::string_vi
     std::vector<RawStatement> parsed = TRY(Parser().parse(statement.query_text));
     PreparedPtr prepared =
         TRY(make_prepared(parsed.front(), statement.query_text, std::move(types), true, session));
+    // As any other statement on them, it keeps its tables from changing until the block ends.
+    if (prepared->is_query && session.transaction_state().is_in_block()) {
+        TRY(session.transaction().begin_statement());
+        session.transaction_state().has_queried = true;
+        for (const TableUse& use : prepared->tables)
+            TRY(session.transaction().lock_relation(use.table->oid, lock_mode(use.access)));
+    }
     prepared->name = statement.name;
     prepared->from_sql = true;
     prepared->declaration = text;

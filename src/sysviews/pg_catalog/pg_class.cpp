@@ -67,7 +67,9 @@ Status emit_relation(RowBuilder& row, CatalogView& session, const RelationDescri
     if (TableStatisticsPtr statistics = catalog.statistics(relation.oid)) {
         row.set("reltuples", static_cast<float>(statistics->rows));
         row.set("relpages",
-                static_cast<std::int64_t>(statistics->bytes / 8192) + (statistics->rows > 0));
+                relation.partition_key
+                    ? -1
+                    : static_cast<std::int64_t>(statistics->bytes / 8192) + (statistics->rows > 0));
     }
     if (relation.sequence) row.set("relpages", 1).set("reltuples", 1.0F);
     const std::vector<std::string> options = table_options(relation, catalog);
@@ -103,6 +105,7 @@ Status produce_pg_inherits(SystemViewContext& context, const VirtualTable::Emit&
             TRY(row.set("inhrelid", oid)
                     .set("inhparent", parent)
                     .set("inhseqno", ++position)
+                    .set("inhdetachpending", table->detach_pending)
                     .emit());
         for (const IndexDescriptor& index : table->indexes)
             if (index.parent != kInvalidOid)

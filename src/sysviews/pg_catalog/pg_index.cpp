@@ -42,6 +42,7 @@ Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
         .set("indisprimary", index.primary);
     row.set("indimmediate", !constraint || !constraint->deferrable)
         .set("indisvalid", index.valid)
+        .set("indisclustered", index.clustered)
         .set("indisready", true)
         .set("indislive", true);
     row.set("indkey", vector_text(numbers)).set("indcollation", vector_text(collations));

@@ -87,7 +87,8 @@ Status check_supported(const ast::Statement& statement, const LogicalModify& cha
 }  // namespace
 
 std::vector<RelationPtr> FamilyBinder::descendants(const RelationDescriptor& parent) const {
-    std::vector<RelationPtr> all = descendants_of(parent.oid, context_.environment.catalog);
+    std::vector<RelationPtr> all =
+        descendants_of(parent.oid, context_.environment.catalog, context_.environment.detaching);
     std::erase_if(all, [&](const RelationPtr& table) {
         return table->partition_key ||
                (table->temporary &&

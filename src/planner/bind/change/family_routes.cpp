@@ -43,6 +43,7 @@ Status FamilyBinder::extend(Route& route, const std::vector<ScanColumn>& row,
     for (const IndexColumn& column : table.partition_key->columns)
         route.key.push_back(TRY(bind_stored(context_, key_sql(column, table), table, row)));
     for (Oid oid : catalog.children(table.oid)) {
+        if (!is_included(*catalog.relation(oid), context_.environment.detaching)) continue;
         Route& next = route.partitions.emplace_back(Route{catalog.relation(oid)});
         if (const PartitionBound& bound = *next.table->partition_bound; !bound.is_default)
             next.condition =
