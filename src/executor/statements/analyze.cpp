@@ -3,7 +3,9 @@
 #include <cmath>
 #include <random>
 
+#include "executor/rows/column_order.h"
 #include "executor/rows/table_format.h"
+#include "executor/statements/parents.h"
 #include "executor/statements/table_rewrite.h"
 #include "planner/physical/division.h"
 #include "runtime/jobs.h"
@@ -121,7 +123,23 @@ ColumnStatistics summarise(ColumnSample sample, std::size_t sampled_rows, double
     return statistics;
 }
 
-Status learn(const RelationPtr& table, StatementContext& context, Job& job) {
+/// Also those of its partitions, with the columns in its own order.
+Status scan_family(const RelationPtr& table, StatementContext& context,
+                   const std::function<void(const Chunk&)>& each) {
+    std::vector<RelationPtr> members{table};
+    if (table->partition_key)
+        members = TRY(lock_descendants(table->oid, RelationLockMode::kAccessShare, context));
+    for (const RelationPtr& member : members) {
+        const ColumnOrder in_order(*member, *table);
+        TRY(scan_rows(member, context, [&](const Chunk& rows, const std::string_view*) {
+            each(in_order(rows));
+            return Status();
+        }));
+    }
+    return {};
+}
+
+Result<TableStatistics> learn(const RelationPtr& table, StatementContext& context, Job* job) {
     TableFormat format(table);
     const std::vector<std::int16_t>& live = format.live_columns();
     std::vector<std::vector<SampledValue>> sample;  // rows
@@ -130,8 +148,8 @@ Status learn(const RelationPtr& table, StatementContext& context, Job& job) {
     double bytes = 0;
     // A fixed seed: the same rows give the same plans.
     std::mt19937_64 random(table->oid);
-    TRY(scan_rows(table, context, [&](const Chunk& rows, const std::string_view*) -> Status {
-        job.advance(rows.size);
+    TRY(scan_family(table, context, [&](const Chunk& rows) {
+        if (job) job->advance(rows.size);
         for (std::size_t row = 0; row < rows.size; ++row) {
             std::size_t place = sample.size();
             if (++seen > most) {
@@ -143,7 +161,6 @@ Status learn(const RelationPtr& table, StatementContext& context, Job& job) {
             for (std::size_t i = 0; i < rows.columns.size(); ++i)
                 sample[place][i] = sampled(rows.columns[i], row);
         }
-        return {};
     }));
     TableStatistics statistics;
     statistics.rows = static_cast<double>(seen);
@@ -169,13 +186,25 @@ Status learn(const RelationPtr& table, StatementContext& context, Job& job) {
         statistics.columns[live[i]] = std::move(summary);
     }
     statistics.bytes = bytes;
-    return context.store().put(table->oid, statistics);
+    return statistics;
 }
 
 }  // namespace
 
 Status analyze_table(const RelationPtr& table, StatementContext& context) {
-    return run_as_job("ANALYZE", table->name, [&](Job& job) { return learn(table, context, job); });
+    return run_as_job("ANALYZE", table->name, [&](Job& job) -> Status {
+        return context.store().put(table->oid, TRY(learn(table, context, &job)));
+    });
+}
+
+Status count_rows(const RelationPtr& table, StatementContext& context) {
+    TableStatistics counted = TRY(learn(table, context, nullptr));
+    const TableStatisticsPtr known = context.catalog().statistics(table->oid);
+    if (known && known->rows == counted.rows) return {};
+    counted.columns.clear();
+    if (known) counted.columns = known->columns;
+    TRY(context.store().put(table->oid, counted));
+    return context.catalog_changed();
 }
 
 }  // namespace aerolith

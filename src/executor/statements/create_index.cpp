@@ -1,3 +1,4 @@
+#include "executor/expression/evaluator.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/index_build.h"
@@ -7,6 +8,28 @@
 #include "executor/statements/table_builder.h"
 
 namespace aerolith {
+namespace {
+
+/// What fails whatever the row fails now, not when the first one comes.
+Status try_constant_conditions(const RelationDescriptor& table, const IndexDescriptor& index,
+                               StatementContext& context) {
+    if (index.predicate_sql.empty()) return {};
+    std::vector<ScanColumn> row;
+    for (const ColumnDescriptor& column : table.columns)
+        if (!column.dropped)
+            row.push_back(
+                {column.number, static_cast<ColumnId>(column.number), column.name, column.type});
+    BindEnvironment environment = context.bind_environment();
+    ParameterTypes parameters({}, false);
+    const IndexExpressions bound =
+        TRY(Binder(environment, parameters).bind_index(table, index, row));
+    for (const ExprPtr& condition : bound.predicate)
+        if (!contains_kind(*condition, ExprKind::kColumn))
+            TRY(evaluate_scalar(*condition, *context.make_exec_context()));
+    return {};
+}
+
+}  // namespace
 
 Result<std::string> execute_create_index(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateIndexStatement>();
@@ -35,6 +58,7 @@ Result<std::string> execute_create_index(const ast::Statement& syntax, Statement
     RelationDescriptor changed = *table;
     TableBuilder builder(changed, context);
     IndexDescriptor index = TRY(builder.make_index(statement));
+    TRY(try_constant_conditions(*table, index, context));
     // Nobody else sees the rows of a temporary table.
     index.valid = !statement.concurrently || table->temporary;
     if (statement.only && table->partition_key)

@@ -1,6 +1,7 @@
 #include "catalog/authority.h"
 #include "catalog/index_methods.h"
 #include "catalog/inheritance.h"
+#include "catalog/virtual_table.h"
 #include "executor/rows/table_format.h"
 #include "executor/statements/analyze.h"
 #include "executor/statements/authorize.h"
@@ -103,6 +104,13 @@ void skip_table(StatementContext& context, SqlState state, std::string message) 
     context.notice(std::move(warning));
 }
 
+/// Its rows are made when they are asked for: nothing is left of old ones.
+bool is_system_table(const ast::RelationName& name, StatementContext& context) {
+    const Result<RelationPtr> own = find_relation(name, context, true);
+    return own.ok() && !*own &&
+           VirtualTables::find(name.schema.empty() ? "pg_catalog" : name.schema, name.name);
+}
+
 bool may_vacuum(const RelationDescriptor& table, StatementContext& context) {
     Authority authority = authority_of(context);
     if (authority.owns(context.current_role(), table.owner)) return true;
@@ -126,48 +134,75 @@ Status compact_inverted_indexes(const std::vector<RelationPtr>& tables, bool wai
     return {};
 }
 
-/// The tables that are this role's and, once locked, still there; warns of the others. Without a
-/// name VACUUM takes no locks: it cleans what there is.
-Result<std::vector<RelationPtr>> lock_permitted(const std::vector<RelationPtr>& tables,
-                                                const ast::VacuumStatement& statement,
-                                                const VacuumOptions& options,
-                                                StatementContext& context) {
-    std::string_view word = statement.is_vacuum ? "vacuum" : "analyze";
-    WaitPolicy policy = options.skip_locked ? WaitPolicy::kSkipLocked : WaitPolicy::kBlock;
-    std::vector<RelationPtr> locked;
-    for (const RelationPtr& table : tables) {
-        if (!may_vacuum(*table, context)) {
-            skip_table(context, SqlState::kWarning,
-                       fmt::format("skipping \"{}\" --- only table or database owner can {} it",
-                                   table->name, word));
-            continue;
-        }
-        if (statement.relations.empty() && !options.analyze) {
-            locked.push_back(table);
-            continue;
-        }
-        LockOutcome outcome = TRY(context.transaction().lock_relation(
-            table->oid, RelationLockMode::kShareUpdateExclusive, policy));
-        const bool is_named = std::ranges::any_of(
-            statement.relations,
-            [&](const ast::VacuumRelation& named) { return named.relation.name == table->name; });
-        if (outcome == LockOutcome::kNotAvailable) {
-            if (is_named || statement.relations.empty())
-                skip_table(
-                    context, SqlState::kLockNotAvailable,
-                    fmt::format("skipping {} of \"{}\" --- lock not available", word, table->name));
-            continue;
-        }
-        if (outcome == LockOutcome::kWaited) TRY(context.refresh_catalog());
-        if (RelationPtr now = context.catalog().relation(table->oid)) {
-            locked.push_back(std::move(now));
-        } else if (is_named) {
-            skip_table(context, SqlState::kUndefinedTable,
-                       fmt::format("skipping {} of \"{}\" --- relation no longer exists", word,
-                                   table->name));
+/// It waits for no table while it has others locked, where it can commit: their users may be waited for.
+Result<LockOutcome> lock_next(const RelationDescriptor& table, bool waits,
+                              StatementContext& context) {
+    constexpr auto kMode = RelationLockMode::kShareUpdateExclusive;
+    // Its partitions may have to be waited for.
+    if (table.partition_key && context.is_whole_transaction()) TRY(context.next_transaction());
+    const LockOutcome outcome =
+        TRY(context.transaction().lock_relation(table.oid, kMode, WaitPolicy::kSkipLocked));
+    if (outcome != LockOutcome::kNotAvailable || !waits) return outcome;
+    if (context.is_whole_transaction()) TRY(context.next_transaction());
+    return context.transaction().lock_relation(table.oid, kMode);
+}
+
+/// The table, if it is this role's and, once locked, still there; else null, after a warning. Without
+/// a name VACUUM takes no locks: it cleans what there is.
+Result<RelationPtr> lock_permitted(const RelationPtr& table, const ast::VacuumStatement& statement,
+                                   const VacuumOptions& options, StatementContext& context) {
+    const std::string_view word = statement.is_vacuum ? "vacuum" : "analyze";
+    if (!may_vacuum(*table, context)) {
+        skip_table(context, SqlState::kWarning,
+                   fmt::format("skipping \"{}\" --- only table or database owner can {} it",
+                               table->name, word));
+        return RelationPtr();
+    }
+    if (statement.relations.empty() && !options.analyze) return table;
+    const bool is_named = std::ranges::any_of(
+        statement.relations,
+        [&](const ast::VacuumRelation& named) { return named.relation.name == table->name; });
+    if (TRY(lock_next(*table, !options.skip_locked, context)) == LockOutcome::kNotAvailable) {
+        if (is_named || statement.relations.empty())
+            skip_table(
+                context, SqlState::kLockNotAvailable,
+                fmt::format("skipping {} of \"{}\" --- lock not available", word, table->name));
+        return RelationPtr();
+    }
+    TRY(context.refresh_catalog());
+    RelationPtr now = context.catalog().relation(table->oid);
+    if (!now && is_named)
+        skip_table(
+            context, SqlState::kUndefinedTable,
+            fmt::format("skipping {} of \"{}\" --- relation no longer exists", word, table->name));
+    return now;
+}
+
+/// Gives those that it could lock.
+Result<std::vector<RelationPtr>> renew_statistics(const std::vector<RelationPtr>& tables,
+                                                  const ast::VacuumStatement& statement,
+                                                  const VacuumOptions& options,
+                                                  StatementContext& context) {
+    std::vector<RelationPtr> done;
+    for (const RelationPtr& wanted : tables) {
+        const RelationPtr table = TRY(lock_permitted(wanted, statement, options, context));
+        if (!table) continue;
+        done.push_back(table);
+        if (statement.is_vacuum && options.verbose)
+            context.notice(Severity::kInfo,
+                           fmt::format("vacuuming \"{}.{}\"", context.database_name(),
+                                       qualified_name(*table, context)));
+        if (options.analyze) {
+            if (options.verbose)
+                context.notice(Severity::kInfo,
+                               fmt::format("analyzing \"{}\"", qualified_name(*table, context)));
+            TRY(analyze_table(table, context));
+            TRY(context.catalog_changed());
+        } else if (!statement.relations.empty() && !table->partition_key) {
+            TRY(count_rows(table, context));
         }
     }
-    return locked;
+    return done;
 }
 
 }  // namespace
@@ -182,6 +217,7 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
     }
     std::vector<RelationPtr> tables;
     for (const ast::VacuumRelation& named : statement.relations) {
+        if (is_system_table(named.relation, context)) continue;
         RelationPtr table = TRY(find_relation(named.relation, context));
         if (!table->has_rows()) {
             context.notice(
@@ -210,28 +246,12 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
     if (statement.is_vacuum)
         TRY(compact_inverted_indexes(tables, !statement.relations.empty() && !options.skip_locked,
                                      context));
-    tables = TRY(lock_permitted(tables, statement, options, context));
-    if (statement.is_vacuum && options.verbose) {
-        for (const RelationPtr& table : tables) {
-            context.notice(Severity::kInfo,
-                           fmt::format("vacuuming \"{}.{}\"", context.database_name(),
-                                       qualified_name(*table, context)));
-        }
-    }
+    tables = TRY(renew_statistics(tables, statement, options, context));
     if (statement.is_vacuum && (statement.relations.empty() || !tables.empty())) {
         if (TRY(drop_left_copies(context.catalog(), context.store(), context.transaction())))
             TRY(context.catalog_changed());
         TRY(collect_garbage(statement.relations.empty() ? std::vector<RelationPtr>() : tables,
                             context));
-    }
-    if (options.analyze) {
-        for (const RelationPtr& table : tables) {
-            if (options.verbose)
-                context.notice(Severity::kInfo,
-                               fmt::format("analyzing \"{}\"", qualified_name(*table, context)));
-            if (!table->partition_key) TRY(analyze_table(table, context));
-        }
-        if (!tables.empty()) TRY(context.catalog_changed());
     }
     return tag;
 }

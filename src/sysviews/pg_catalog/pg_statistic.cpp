@@ -59,6 +59,7 @@ Status produce_pg_statistic(SystemViewContext& context, const VirtualTable::Emit
             if (relation->column(number).dropped) continue;
             row.set("starelid", oid)
                 .set("staattnum", number)
+                .set("stainherit", relation->partition_key.has_value())
                 .set("stanullfrac", static_cast<float>(column.null_fraction));
             row.set("stawidth", static_cast<std::int64_t>(column.average_width + 0.5))
                 .set("stadistinct",

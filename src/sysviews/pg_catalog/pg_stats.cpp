@@ -33,7 +33,7 @@ Status produce_pg_stats(SystemViewContext& context, const VirtualTable::Emit& em
             row.set("schemaname", session.catalog().schema(relation->schema)->name)
                 .set("tablename", relation->name);
             row.set("attname", relation->column(number).name)
-                .set("inherited", false)
+                .set("inherited", relation->partition_key.has_value())
                 .set("null_frac", static_cast<float>(column.null_fraction));
             row.set("avg_width", static_cast<std::int64_t>(column.average_width + 0.5));
             row.set("n_distinct",

@@ -70,7 +70,9 @@ LogicalPtr scan_table(BindContext& context, RelationPtr table, std::string_view 
     auto scan = std::make_unique<LogicalScan>();
     scan->table = table;
     scan->alias = alias;
-    scan->statistics = context.environment.catalog.statistics(table->oid);
+    // Those of a partitioned table are not of its own rows.
+    if (!table->partition_key)
+        scan->statistics = context.environment.catalog.statistics(table->oid);
     if (!scan->statistics && context.environment.stored_bytes)
         scan->stored_bytes = context.environment.stored_bytes(*table);
     ScopeTable entry;
