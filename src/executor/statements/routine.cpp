@@ -265,7 +265,9 @@ Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor
                             bool is_procedure, StatementContext& context) {
     if (is_procedure && option.kind != OptionKind::kAs && option.kind != OptionKind::kLanguage &&
         option.kind != OptionKind::kSecurity && option.kind != OptionKind::kSetting)
-        return invalid("invalid attribute in procedure definition");
+        return Error(SqlState::kInvalidFunctionDefinition,
+                     "invalid attribute in procedure definition")
+            .at(option.location);
     switch (option.kind) {
         case OptionKind::kAs:
             function.body = option.text;

@@ -172,7 +172,8 @@ std::vector<RoutinePtr> RoutineScope::named(std::string_view schema, std::string
         for (RoutinePtr& routine : catalog.routines().named(oid, name)) {
             // One of an earlier schema hides those with the same arguments.
             const bool hidden = std::ranges::any_of(all, [&](const RoutinePtr& earlier) {
-                return earlier->scalar.signature.arguments == routine->scalar.signature.arguments;
+                return earlier->descriptor.schema != oid &&
+                       earlier->scalar.signature.arguments == routine->scalar.signature.arguments;
             });
             if (!hidden) all.push_back(std::move(routine));
         }

@@ -198,6 +198,7 @@ constexpr CatalogFunction kProgramFunctions[] = {
 std::string standard_body(const FunctionDescriptor& function) {
     if (function.body.find(";\n") == std::string::npos && function.body.starts_with("SELECT "))
         return "RETURN " + function.body.substr(7);
+    if (function.body.empty()) return "BEGIN ATOMIC\nEND";
     std::string text = "BEGIN ATOMIC\n ";
     for (char c : function.body) text += c == '\n' ? "\n " : std::string(1, c);
     return text + ";\nEND";

@@ -261,7 +261,8 @@ Status parse_array(std::string_view text, Oid element, std::int32_t typmod,
 
 void print_array(std::string_view bytes, const FormatSettings& settings, std::string& out) {
     ArrayView array(bytes);
-    if (array.dimension_count() == 0) {
+    // An empty oidvector has a dimension.
+    if (array.dimension_count() == 0 || array.dimension(0).size == 0) {
         out += "{}";
         return;
     }

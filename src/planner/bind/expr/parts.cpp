@@ -74,7 +74,7 @@ Result<ExprPtr> convert_part(BindContext& context, ExprPtr value, Type type,
                     : error(SqlState::kDatatypeMismatch, "subfield \"{}\" is of {}",
                             target.last->field, types))
             .hint("You will need to rewrite or cast the expression.")
-            .at(value->location);
+            .at(target.location);
     }
     return context.coercer.coerce(std::move(value), type, CastContext::kAssignment);
 }

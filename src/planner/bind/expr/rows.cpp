@@ -184,16 +184,16 @@ Result<ExprPtr> select_field(BindContext& context, ExprPtr row, std::string_view
     if (!known.empty() && row->type.oid != type_oid::kRecord)
         return error(SqlState::kUndefinedColumn, "column \"{}\" not found in data type {}", field,
                      format_type({row->type.oid}))
-            .at(location);
+            .at(leftmost_location(*row));
     if (row->type.oid == type_oid::kRecord) {
         return error(SqlState::kUndefinedColumn,
                      "could not identify column \"{}\" in record data type", field)
-            .at(location);
+            .at(leftmost_location(*row));
     }
     return error(SqlState::kWrongObjectType,
                  "column notation .{} applied to type {}, which is not a composite type", field,
                  format_type({row->type.oid}))
-        .at(location);
+        .at(leftmost_location(*row));
 }
 
 Result<ExprPtr> bind_row_null_test(ExprPtr row, bool negated, int location) {
