@@ -20,12 +20,10 @@ IndexDescriptor& index_of(RelationDescriptor& table, Oid oid) {
 class Reindexing {
   public:
     Reindexing(const ast::ReindexStatement& statement, StatementContext& context)
-        : statement_(statement), context_(context) {
-        for (const ast::Option& option : statement.options)
-            concurrently_ |= option.name == "concurrently" && option_is_on(option);
-    }
+        : statement_(statement), context_(context) {}
 
     Status run() {
+        TRY(read_options());
         if (concurrently_ && context_.in_transaction_block())
             return Error(SqlState::kActiveSqlTransaction,
                          "REINDEX CONCURRENTLY cannot run inside a transaction block");
@@ -45,6 +43,22 @@ class Reindexing {
     }
 
   private:
+    Status read_options() {
+        for (const ast::Option& option : statement_.options) {
+            if (option.name == "concurrently")
+                concurrently_ = option_is_on(option);
+            else if (option.name == "verbose")
+                verbose_ = option_is_on(option);
+            else if (option.name == "tablespace")
+                TRY(index_storage({{}, option.text}, context_));  // there is only one
+            else
+                return error(SqlState::kSyntaxError, "unrecognized REINDEX option \"{}\"",
+                             option.name)
+                    .at(option.location);
+        }
+        return {};
+    }
+
     Status reindex_index() {
         const Catalog::IndexPlace place = TRY(find_index(statement_.relation, context_, true));
         if (!place.index) {
@@ -145,8 +159,14 @@ class Reindexing {
             else
                 stale.push_back(index.oid);
         }
-        if (is_online) return replace_concurrently(*table, stale);
-        for (Oid index : stale) TRY(build_again(oid, index));
+        if (is_online)
+            TRY(replace_concurrently(*table, stale));
+        else
+            for (Oid index : stale) TRY(build_again(oid, index));
+        for (Oid index : stale)
+            if (verbose_)
+                context_.notice(Severity::kInfo, fmt::format("index \"{}\" was reindexed",
+                                                             table->find_index(index)->name));
         return {};
     }
 
@@ -216,7 +236,7 @@ class Reindexing {
 
     const ast::ReindexStatement& statement_;
     StatementContext& context_;
-    bool concurrently_ = false;
+    bool concurrently_ = false, verbose_ = false;
 };
 
 }  // namespace

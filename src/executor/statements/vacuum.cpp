@@ -217,7 +217,11 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
     }
     std::vector<RelationPtr> tables;
     for (const ast::VacuumRelation& named : statement.relations) {
-        if (is_system_table(named.relation, context)) continue;
+        if (is_system_table(named.relation, context)) {
+            if (!named.columns.empty())
+                return not_supported("ANALYZE of columns of a system table");
+            continue;
+        }
         RelationPtr table = TRY(find_relation(named.relation, context));
         if (!table->has_rows()) {
             context.notice(
