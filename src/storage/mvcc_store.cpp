@@ -167,16 +167,21 @@ Status ApplyBatch::load_new_rows() {
     const std::unique_ptr<StoreLoad> load = store_.engine_->new_load();
     std::string value;
     for (const RowChange& change : new_rows_) {
-        value.resize(VersionHead::kBytes);
+        value.resize(VersionHead::kBytes + change.row.size());
         VersionHead{change.commit, false, false}.store(value.data());
-        TRY(load->put(Family::kRows, change.key, value.append(change.row)));
+        change.row.copy(value.data() + VersionHead::kBytes, change.row.size());
+        TRY(load->put(Family::kRows, change.key, value));
     }
     if (store_.before_flush_) store_.before_flush_();
     TRY(store_.engine_->flush());
     Status loaded = load->finish();
     store_.rows_->forget();
     TRY(std::move(loaded));
-    for (const RowChange& change : new_rows_) store_.segments_->note({&change, 1});
+    constexpr std::ptrdiff_t kNotedAtOnce = 1024;
+    for (auto first = new_rows_.begin(); first != new_rows_.end();) {
+        const auto end = first + std::min(kNotedAtOnce, new_rows_.end() - first);
+        store_.segments_->note(std::vector(std::exchange(first, end), end));
+    }
     new_rows_.clear();
     return {};
 }

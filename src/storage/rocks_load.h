@@ -1,15 +1,17 @@
 #pragma once
 
 #include <rocksdb/db.h>
-#include <rocksdb/sst_file_writer.h>
 
 #include <array>
+#include <deque>
+#include <future>
 
 #include "storage/rocks_watcher.h"
 
 namespace aerolith {
 
-/// Writes what is loaded into table files, which then become part of the database as they are.
+/// Writes what is loaded into table files, several at a time, which then become part of the
+/// database as they are. That a file could not be written a later call says.
 class RocksLoad final : public StoreLoad {
   public:
     using Handles = std::vector<rocksdb::ColumnFamilyHandle*>;
@@ -21,20 +23,20 @@ class RocksLoad final : public StoreLoad {
     Status finish() override;
 
   private:
-    static constexpr std::uint64_t kFileBytes = 64u << 20;
-
     struct Files {
-        std::unique_ptr<rocksdb::SstFileWriter> writer;
-        std::vector<std::string> finished;
+        std::string gathered;  // for the next one: sizes of key and value (u32), key, value
+        std::vector<std::string> paths;
     };
-    Status open(Family family);
-    static Status close(Files& files);
+    Status begin_file(std::size_t family);
+    Status await_files(std::size_t left);
 
     rocksdb::DB& db_;
     const Handles& families_;
     const std::string directory_;
     std::array<Files, kFamilyCount> files_;
+    std::deque<std::future<rocksdb::Status>> being_written_;
     std::size_t count_ = 0;
+    std::size_t bytes_ = 0;  // of all files, uncompressed
 };
 
 }  // namespace aerolith

@@ -146,23 +146,18 @@ KeyColumnFormat TableFormat::key_format(const IndexColumn& column) {
 
 void TableFormat::encode_row(const Chunk& chunk, std::size_t row, std::string& out) const {
     boost::container::small_vector<RowValue, 16> values(table_->columns.size());
-    // Fixed values are copied here: RowValue only points.
-    boost::container::small_vector<std::array<char, 16>, 16> fixed(values.size());
     for (std::size_t i = 0; i < values.size(); ++i) {
-        int position = live_position_[i + 1];
-        RowValue& value = values[i];
-        const Vector* column =
-            position < 0 ? nullptr : &chunk.columns[static_cast<std::size_t>(position)];
-        value.is_null = !column || column->is_null(row);
-        if (value.is_null) continue;
-        VectorView view = column->view();
-        dispatch_physical(column->physical(), [&]<class T>() {
-            if constexpr (std::is_same_v<T, std::string_view>) {
-                value.bytes = view.get<T>(row);
-            } else {
-                std::memcpy(fixed[i].data(), &view.get<T>(row), sizeof(T));
-                value.bytes = {fixed[i].data(), sizeof(T)};
-            }
+        const int position = live_position_[i + 1];
+        values[i].is_null = position < 0;
+        if (position < 0) continue;
+        const Vector& column = chunk.columns[static_cast<std::size_t>(position)];
+        const VectorView view = column.view();
+        if ((values[i].is_null = view.is_null(row))) continue;
+        values[i].bytes = dispatch_physical(column.physical(), [&]<class T>() -> std::string_view {
+            if constexpr (std::is_same_v<T, std::string_view>)
+                return view.get<T>(row);
+            else
+                return {reinterpret_cast<const char*>(&view.get<T>(row)), sizeof(T)};
         });
     }
     shape_->layout(shape_->size()).encode(values, out);

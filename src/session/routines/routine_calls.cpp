@@ -81,15 +81,23 @@ class ReturnedRows final : public SetSource {
 Result<RoutineCalls::ProgramPtr> RoutineCalls::program_of(const Routine& routine,
                                                           std::span<const Value> arguments) {
     const FunctionDescriptor& function = routine.descriptor;
-    std::pair<Oid, ArgumentTypes> key{function.oid, {}};
-    for (const Value& argument : arguments) key.second.push_back(argument.type().oid);
-    Compiled& known = compiled_[key];
     const std::uint64_t catalog = sql_.catalog().number();
-    if (known.program && known.catalog == catalog && is_same(known.source, function))
-        return known.program;
-    known.program = TRY(compile(function, {key.second.begin(), key.second.end()}, sql_, false));
-    known.source = function;
-    known.catalog = catalog;
+    auto type_of = [](const Value& argument) { return argument.type().oid; };
+    if (called_last_.get() == &routine && found_last_->second.catalog == catalog &&
+        std::ranges::equal(found_last_->first.second, arguments, {}, {}, type_of))
+        return found_last_->second.program;
+    called_last_.reset();
+    std::pair<Oid, ArgumentTypes> key{function.oid, {}};
+    for (const Value& argument : arguments) key.second.push_back(type_of(argument));
+    auto& entry = *compiled_.try_emplace(key).first;
+    Compiled& known = entry.second;
+    if (!known.program || known.catalog != catalog || !is_same(known.source, function)) {
+        known.program = TRY(compile(function, {key.second.begin(), key.second.end()}, sql_, false));
+        known.source = function;
+        known.catalog = catalog;
+    }
+    called_last_ = routine.weak_from_this().lock();
+    found_last_ = &entry;
     return known.program;
 }
 
@@ -178,6 +186,7 @@ Result<Value> RoutineCalls::result_of(Activation& function, Type wanted) {
         return record_of(fields, *function.result_row, wanted);
     }
     if (!function.result) return Value::null(wanted);
+    if (function.result->type() == wanted) return std::move(*function.result);
     return sql_.convert(std::move(*function.result), wanted);
 }
 
@@ -193,7 +202,9 @@ Status RoutineCalls::call(const Routine& routine, std::span<const Vector> argume
 
 Result<Value> RoutineCalls::call_one(const Routine& routine, std::span<Value> arguments,
                                      Type result) {
-    TRY(session_.eval().check_interrupts());
+    constexpr unsigned kCallsBetween = 16;  // looks at the clock
+    TRY(calls_++ % kCallsBetween == 0 ? session_.eval().check_interrupts()
+                                      : session_.cancel_token().check());
     const ProgramPtr program = TRY(program_of(routine, arguments));
     if (program->is_trigger)
         return Error(SqlState::kFeatureNotSupported,

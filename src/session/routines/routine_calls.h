@@ -90,6 +90,9 @@ class RoutineCalls {
     Backend& session_;
     FunctionSql sql_;
     std::map<std::pair<Oid, ArgumentTypes>, Compiled> compiled_;
+    RoutinePtr called_last_;                                       // spares the look-up,
+    const decltype(compiled_)::value_type* found_last_ = nullptr;  // and the comparison
+    unsigned calls_ = 0;
     std::map<Oid, Domain> domains_;
     struct Condition {
         std::string sql;

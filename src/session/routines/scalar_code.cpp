@@ -180,10 +180,20 @@ std::shared_ptr<const ScalarCode> ScalarCode::compile(const Expr& expr) {
     auto code = std::make_shared<ScalarCode>();
     if (!Builder(*code).add(expr)) return nullptr;
     code->type_ = expr.type;
-    const std::vector<Step>& steps = code->steps_;
-    code->is_sum_ = steps.size() == 2 && steps[0].source == Source::kVariable &&
-                    steps[1].op == Op::kAdd && !steps[1].is_null;
+    code->sum_ = code->as_sum();
     return code;
+}
+
+std::optional<ScalarCode::Sum> ScalarCode::as_sum() const {
+    if (steps_.size() != 2) return std::nullopt;
+    const Step &left = steps_[0], &right = steps_[1];
+    if (left.source != Source::kVariable || right.op != Op::kAdd || right.is_null ||
+        left.source_type == Physical::kInt16 || right.source_type == Physical::kInt16)
+        return std::nullopt;
+    Sum sum{{left.at, left.source_type == Physical::kInt64}, {}, right.constant};
+    if (right.source == Source::kVariable)
+        sum.right = {right.at, right.source_type == Physical::kInt64};
+    return sum;
 }
 
 [[gnu::always_inline]] inline void ScalarCode::store(Cell cell, Type type, Value& into) {
@@ -207,23 +217,6 @@ std::shared_ptr<const ScalarCode> ScalarCode::compile(const Expr& expr) {
     const Value value =
         TRY(sql.call(*call.call().function->routine, {values.data(), values.size()}, call.type));
     result = {value.is_null() ? 0 : number_of(value, *width_of(call.type.oid)), value.is_null()};
-    return {};
-}
-
-Status ScalarCode::evaluate(const std::vector<Value>& variables, FunctionSql& sql,
-                            Value& into) const {
-    if (!is_sum_) return interpret(variables, sql, into);
-    const Step &first = steps_[0], &second = steps_[1];
-    const Value& left = variables[first.at];
-    const Value* right = second.source == Source::kVariable ? &variables[second.at] : nullptr;
-    std::int64_t sum = 0;
-    if (left.is_null() || (right && right->is_null()) ||
-        __builtin_add_overflow(number_of(left, first.source_type),
-                               right ? number_of(*right, second.source_type) : second.constant,
-                               &sum) ||
-        !fits(sum, second.type)) [[unlikely]]
-        return interpret(variables, sql, into);
-    store({sum, false}, type_, into);
     return {};
 }
 

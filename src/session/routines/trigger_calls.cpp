@@ -12,15 +12,39 @@ using plpgsql::Program;
 
 namespace {
 
-void set_row(Activation& function, const plpgsql::Shape& shape, const Chunk& rows,
-             std::size_t row) {
-    for (std::size_t i = 0; i < shape.fields.size(); ++i) {
-        Value& field = function.values[shape.first + i];
-        field = rows.columns[i].value(row);
-        field.set_type(shape.fields[i].type);
+/// Rows of a chunk as the values of a record.
+class RecordRows {
+  public:
+    RecordRows(const plpgsql::Shape& shape, const Chunk& rows) : shape_(shape), rows_(rows) {
+        for (const Vector& column : rows.columns) views_.push_back(column.view());
     }
-    function.values[shape.existence()].set({type_oid::kBool}, true);
-}
+
+    bool has_slot(std::size_t slot) const {
+        return slot >= shape_.first && slot <= shape_.existence();
+    }
+    void assign(std::size_t row, std::vector<Value>& values) const {
+        for (std::size_t i = 0; i < shape_.fields.size(); ++i) {
+            Value& field = values[shape_.first + i];
+            const Type type = shape_.fields[i].type;
+            if (views_[i].is_null(row)) {
+                field = Value::null(type);
+                continue;
+            }
+            dispatch_physical(rows_.columns[i].physical(), [&]<class T>() {
+                if constexpr (std::is_same_v<T, std::string_view>)
+                    field = Value::of(type, views_[i].get<T>(row));
+                else
+                    field.set(type, views_[i].get<T>(row));
+            });
+        }
+        values[shape_.existence()].set({type_oid::kBool}, true);
+    }
+
+  private:
+    const plpgsql::Shape& shape_;
+    const Chunk& rows_;
+    std::vector<VectorView> views_;
+};
 
 }  // namespace
 
@@ -161,13 +185,20 @@ Chunk RoutineCalls::fire_quietly(const TriggerCall& call, const Chunk* before, c
     const std::vector<Value> initial = function.values;
     const std::vector<const plpgsql::Shape*> shapes = function.shapes;
     const ScopedValue quiet(sql_.is_quiet, true);
+    const plpgsql::Shape* result = shapes[*function.program.new_row];
+    const RecordRows new_rows(*result, after);
+    std::optional<RecordRows> old_rows;
+    if (before) old_rows.emplace(*shapes[*function.program.old_row], *before);
     auto fire_for = [&](std::size_t row) -> Result<bool> {
-        std::ranges::copy(initial, function.values.begin());
+        for (std::size_t slot = 0; slot < initial.size(); ++slot) {
+            Value& value = function.values[slot];
+            const bool stays_null = value.is_null() && initial[slot].is_null();
+            if (!stays_null && !new_rows.has_slot(slot)) value = initial[slot];
+        }
         std::ranges::copy(shapes, function.shapes.begin());
         function.result_fields = nullptr;
-        const plpgsql::Shape* result = shapes[*function.program.new_row];
-        set_row(function, *result, after, row);
-        if (before) set_row(function, *shapes[*function.program.old_row], *before, row);
+        new_rows.assign(row, function.values);
+        if (old_rows) old_rows->assign(row, function.values);
         if (TRY(holds(call, before, after, row))) {
             const Caller caller(session_, routine->descriptor);
             const ScopedValue depth(trigger_depth_, trigger_depth_ + 1);

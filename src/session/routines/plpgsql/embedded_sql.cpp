@@ -87,8 +87,7 @@ const std::uint32_t* EmbeddedSql::find(std::string_view name) const {
 bool EmbeddedSql::fits(const Activation& function) const {
     for (const auto& [record, shape] : records_)
         if (function.shapes[record] != shape) return false;
-    if (tables_ != function.table_names) return false;
-    return true;
+    return tables_ == function.table_names;
 }
 
 Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
@@ -158,8 +157,8 @@ Result<Value> EmbeddedSql::evaluate(Activation& function) {
             return error(SqlState::kSyntaxError, "query returned {} columns", fields.size());
         value = first.rows.empty() ? Value::null(fields[0].type) : std::move(first.rows[0][0]);
     }
-    return wanted_.oid == kInvalidOid ? std::move(value)
-                                      : function.sql.convert(std::move(value), wanted_);
+    if (wanted_.oid == kInvalidOid || wanted_ == value.type()) return value;
+    return function.sql.convert(std::move(value), wanted_);
 }
 
 /// What the variable has so far is not copied.
@@ -181,7 +180,11 @@ Result<bool> EmbeddedSql::append(Activation& function) {
 }
 
 Result<bool> EmbeddedSql::is_true(Activation& function) {
-    const Value value = TRY(evaluate(function));
+    Value value;
+    if (const ScalarCode* code = code_into(function, {type_oid::kBool}))
+        TRY(code->evaluate(function.values, function.sql, value));
+    else
+        value = TRY(evaluate(function));
     return !value.is_null() && value.as<bool>();
 }
 

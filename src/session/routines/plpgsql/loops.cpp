@@ -17,7 +17,9 @@ class LoopStep : public Step {
     [[gnu::always_inline]] Result<std::optional<Flow>> turn(Activation& function) {
         constexpr unsigned kTurnsBetween = 32;
         if (++turns_ % kTurnsBetween == 0) TRY(function.sql.eval().check_interrupts());
-        const Flow flow = TRY(function.run(body));
+        const std::size_t done = function.take_shortcuts(body);
+        if (done == body.size()) return std::optional<Flow>();
+        const Flow flow = TRY(function.run(std::span(body).subspan(done)));
         function.current = this;
         if (flow == Flow::kNext) return std::optional<Flow>();
         if (flow == Flow::kReturn) return std::optional(flow);

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -83,6 +84,13 @@ class Step {
     /// For CONTEXT: "SQL statement", "RAISE"
     virtual std::string_view name() const = 0;
     const int line;
+
+    /// All that a step does which assigns what ScalarCode computes: loops do that without calling it.
+    struct Shortcut {
+        std::uint64_t catalog = 0;  // for as long as this is the session's
+        std::shared_ptr<const ScalarCode> code;
+        std::uint32_t slot = 0;
+    } shortcut;
 };
 
 /// A call that runs: the values of its variables. One per level of recursion.
@@ -93,13 +101,24 @@ class Activation {
         shapes.resize(program.variables.size());
     }
 
-    Result<Flow> run(const Steps& steps) {
+    Result<Flow> run(std::span<const StepPtr> steps) {
         for (const StepPtr& step : steps) {
             current = step.get();
             Result<Flow> flow = step->run(*this);
             if (!flow.ok() || *flow != Flow::kNext) return flow;
         }
         return Flow::kNext;
+    }
+
+    /// Of the first steps, as far as they have one that works; gives how many those are.
+    [[gnu::always_inline]] std::size_t take_shortcuts(const Steps& steps) {
+        const std::uint64_t catalog = sql.catalog().number();
+        for (const StepPtr& step : steps) {
+            const Step::Shortcut& way = step->shortcut;
+            if (way.catalog != catalog || !way.code->evaluate(values, sql, values[way.slot]).ok())
+                return static_cast<std::size_t>(&step - steps.data());
+        }
+        return steps.size();
     }
 
     Status assign(std::uint32_t variable, Value value);
@@ -148,10 +167,13 @@ class EmbeddedSql {
     /// The only column of the only row; NULL: there is none.
     Result<Value> evaluate(Activation& function);
     Result<bool> is_true(Activation& function);
-    /// What computes it straight into the variable; null: there is no such short way.
-    const ScalarCode* code_into(Activation& function, const Variable& variable) const {
-        const bool fits = has_plain_code(function) && code_->type().oid == variable.type.oid;
-        return fits && !variable.not_null ? code_.get() : nullptr;
+    /// What computes it straight into a place of the type; null: there is no such short way.
+    const ScalarCode* code_into(Activation& function, Type type) const {
+        return has_plain_code(function) && code_->type().oid == type.oid ? code_.get() : nullptr;
+    }
+    /// The same for as long as the catalog stays, whatever records are assigned.
+    std::shared_ptr<const ScalarCode> lasting_code() const {
+        return records_.empty() ? code_ : nullptr;
     }
     /// Whether it was `variable || more`, and is done.
     Result<bool> append_to(Activation& function, const Variable& variable) {

@@ -12,20 +12,49 @@ class AssignStep final : public Step {
     using Step::Step;
     std::string_view name() const override { return "assignment"; }
     Result<Flow> run(Activation& function) override {
-        const ScalarCode* code = whole ? value->code_into(function, *whole) : nullptr;
-        if (code)
-            TRY(code->evaluate(function.values, function.sql, function.values[whole->slot]));
-        else
-            TRY(assign(function));
+        const std::optional<Target> target = plain_target(function);
+        const ScalarCode* code = target ? value->code_into(function, target->type) : nullptr;
+        if (!code) {
+            if (!whole || !TRY(value->append_to(function, *whole)))
+                TRY(place.assign(function, TRY(value->evaluate(function))));
+            return Flow::kNext;
+        }
+        TRY(code->evaluate(function.values, function.sql, function.values[target->slot]));
+        if (!whole)
+            function.values[shape_->existence()].set({type_oid::kBool}, true);
+        else if (code != shortcut.code.get() && value->lasting_code())
+            shortcut = {function.sql.catalog().number(), value->lasting_code(), target->slot};
         return Flow::kNext;
-    }
-    [[gnu::noinline]] Status assign(Activation& function) {
-        if (whole && TRY(value->append_to(function, *whole))) return {};
-        return place.assign(function, TRY(value->evaluate(function)));
     }
     Place place;
     const Variable* whole = nullptr;  // when all of a scalar is assigned
     SqlPtr value;
+
+  private:
+    struct Target {
+        std::uint32_t slot;
+        Type type;
+    };
+
+    /// Of a variable or a field that takes any value of its type.
+    std::optional<Target> plain_target(const Activation& function) {
+        if (whole)
+            return whole->not_null ? std::nullopt : std::optional(Target{whole->slot, whole->type});
+        if (const Shape* shape = function.shapes[place.variable]; shape != shape_) {
+            shape_ = shape;
+            field_.reset();
+            const Variable& record = function.program.variables[place.variable];
+            if (!shape || place.part || record.is_constant || base_type(record.type) != record.type)
+                return std::nullopt;
+            for (std::uint32_t i = 0; i < shape->fields.size() && !field_; ++i)
+                if (!place.field.empty() && shape->fields[i].name == place.field)
+                    field_ = {shape->first + i, shape->fields[i].type};
+        }
+        return field_;
+    }
+
+    const Shape* shape_ = nullptr;  // that the record had last
+    std::optional<Target> field_;
 };
 
 class NoRows final : public RowSink {
