@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures JSON documents against PostgreSQL 15 in the same run: loading documents of 1 kB, path filters and projections over all
 # of them (the median of several runs, in milliseconds), and one path of one document by its key at 8 clients. Then GIN
-# indexes over a log of events: build, size, look-ups and inserts.
+# indexes over a log of events: load, build, size, look-ups and inserts; and as many texts, ranked.
 #   bench/documents.sh BINARY [documents, 100000] [runs, 5] [seconds of pgbench, 5] [events, 500000]
 # With PG_BIN, the folder of the programs of a PostgreSQL 17 or later, against that, and JSON_TABLE too.
 set -euo pipefail
@@ -33,6 +33,8 @@ done
 report 'COPY FROM' "${rate[ours]}" "${rate[pg]}" rows/s more
 
 median() {
+    # Not in the first second: a table that is read much gets its column segments meanwhile.
+    for _ in 1 2; do sql "$1" -c "$2" > /dev/null; sleep 0.5; done
     { echo "$2;"; echo '\timing on'; for _ in $(seq "$runs"); do echo "$2;"; done; } | sql "$1" |
         awk '/^Time: / { print $2 }' | sort -n | awk '{ t[NR] = $1 } END { print t[int((NR + 1) / 2)] }'
 }
@@ -63,12 +65,7 @@ clients() {  # name, script
 clients 'one path by key' "\\set id random(1, $documents)
 SELECT jsonb_path_query_first(doc, '\$.items[2].price') FROM customer WHERE id = :id;"
 
-# GIN: events of about 300 bytes, with members that are common, rare and each one's own.
-awk -v n="$events" 'BEGIN {
-    for (i = 1; i <= n; i++)
-        printf "%d\t{\"event\": \"e-%d\", \"time\": %d, \"kind\": \"kind %d\", \"user\": {\"id\": %d, \"country\": \"c%d\", \"plan\": \"%s\"}, \"page\": \"/shop/department-%d/item-%d\", \"tags\": [\"t%d\", \"t%d\", \"t%d\"], \"device\": {\"system\": \"s%d\", \"browser\": \"b%d\", \"mobile\": %s}, \"millis\": %d, \"status\": %d, \"agent\": \"Mozilla/5.0 (X11; Linux)\"}\n", \
-            i, i, 1700000000 + i * 3, i % 10, (i * 7919) % 50021, i % 97, i % 7 ? "free" : "paid", i % 40, (i * 31) % 9973, i % 13, 20 + i % 101, 200 + i % 1009, i % 5, i % 11, i % 3 ? "true" : "false", (i * 17) % 2003, i % 50 ? 200 : 500
-}' > "$work/events.tsv"
+awk -v n="$events" -f "$(dirname "$0")/../examples/documents/events.awk" > "$work/events.tsv"
 printf '\n%-44s %12s %12s\n' "GIN, $events documents of $(($(wc -c < "$work/events.tsv") / events)) bytes" aerolith postgresql
 once() {  # name, statement
     local server
@@ -76,15 +73,18 @@ once() {  # name, statement
     for server in pg ours; do took[$server]=$(sql $server -c '\timing on' -c "$2" | awk '/^Time: / { print $2 }'); done
     report "$1" "${took[ours]}" "${took[pg]}" ms less
 }
-megabytes() { sql "$1" -c CHECKPOINT -c "SELECT pg_relation_size('event_doc') / 1e6"; }
+megabytes() { sql "$1" -c CHECKPOINT -c "SELECT ($2) / 1e6"; }
+size() { report "$1" "$(megabytes ours "$2")" "$(megabytes pg "$2")" MB less; }
 for server in pg ours; do
-    sql $server -c 'CREATE TABLE event (id bigint PRIMARY KEY, doc jsonb)' -c "\copy event FROM '$work/events.tsv'" -c 'VACUUM ANALYZE event' \
-        -c "CREATE SEQUENCE event_id START $((events + 1))"
+    sql $server -c 'DROP TABLE customer' -c 'CREATE TABLE event (id bigint PRIMARY KEY, doc jsonb)' -c "CREATE SEQUENCE event_id START $((events + 1))"
 done
+once load "\copy event FROM '$work/events.tsv'"
+for server in pg ours; do sql $server -c 'VACUUM ANALYZE event'; done
 for class in jsonb_path_ops jsonb_ops; do
     for server in pg ours; do sql $server -c 'SET client_min_messages = warning' -c 'DROP INDEX IF EXISTS event_doc'; done
     once "$class: build" "CREATE INDEX event_doc ON event USING gin (doc $class)"
-    report "$class: size" "$(megabytes ours)" "$(megabytes pg)" MB less
+    size "$class: size" "pg_relation_size('event_doc')"
+    size "$class: size with the table" "pg_total_relation_size('event')"
     clients "$class: ten rows" "\\set id random(0, 50020)
 SELECT count(*) FROM event WHERE doc @> jsonb_build_object('user', jsonb_build_object('id', :id::int));"
     measure "$class: three common members" "SELECT count(*) FROM event WHERE doc @> '{\"kind\": \"kind 3\", \"user\": {\"country\": \"c5\", \"plan\": \"paid\"}}'"
@@ -94,3 +94,24 @@ done
 once 'jsonb_ops: INSERT of a fifth more' "INSERT INTO event SELECT -id, doc FROM event WHERE id <= $((events / 5))"
 clients 'jsonb_ops: INSERT of a row' "\\set id random(1, $events)
 INSERT INTO event SELECT nextval('event_id'), doc FROM event WHERE id = :id;"
+
+# Texts of 24 words out of 100,000, of which the n-th commonest comes about 1 / n as often as the first.
+awk -v n="$events" 'BEGIN {
+    srand(1)
+    for (i = 1; i <= n; i++) {
+        text = ""
+        for (k = 1; k <= 24; k++) text = text sprintf(" w%d:%d%s", exp(rand() * log(100000)), k, k <= 4 ? "A" : "")
+        print i "\t" text
+    }
+}' > "$work/texts.tsv"
+printf '\n%-44s %12s %12s\n' "Full text, $events texts" aerolith postgresql
+for server in pg ours; do
+    sql $server -c 'DROP TABLE event' -c 'CREATE TABLE article (id bigint PRIMARY KEY, words tsvector)' \
+        -c "\copy article FROM '$work/texts.tsv'" -c 'VACUUM ANALYZE article'
+done
+once build 'CREATE INDEX article_words ON article USING gin (words)'
+size size "pg_relation_size('article_words')"
+for query in w300 w20 'w5 & w9' 'w40 | w50' 'w2 <-> w3'; do
+    measure "first ten of $(sql pg -c "SELECT count(*) FROM article WHERE words @@ '$query'"): $query" \
+        "SELECT id FROM article WHERE words @@ '$query' ORDER BY ts_rank(words, '$query') DESC, id LIMIT 10"
+done

@@ -6,7 +6,7 @@ options { tokenVocab = SqlLexer; superClass = ParserBase; }
 
 import Keywords, Names, Types, Expressions, SqlJson, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
        Sequence, Routine, Definition, Trigger, Policy, Rule, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
-       Prepare, Cursor, Notify, Call, Foreign, Unsupported;
+       Prepare, Cursor, Notify, Call, Foreign, TextSearch, Unsupported;
 
 @parser::postinclude {
 #include "parser/antlr/parser_base.h"
@@ -61,14 +61,14 @@ createStatement
     : K_CREATE ( createDatabase | createSchema | createTable | createIndex | createView | createMaterializedView
                | createSequence | createRoutine | createTrigger | createPolicy | createRule | createType | createDomain | createRole
                | createExtension | createAggregate | createOperator | createCast | createEventTrigger
-               | createForeignWrapper | createForeignServer | createForeignTable | unsupportedCreate )
+               | createForeignWrapper | createForeignServer | createForeignTable | createTextSearch | unsupportedCreate )
     ;
 
 alterStatement
     : K_ALTER ( alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterRule | alterType
               | alterDomain | alterAggregate | alterOperator | alterEventTrigger | alterRole | alterGroup
               | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | alterForeignObject
-              | alterSystem | unsupportedAlter )
+              | alterSystem | alterTextSearch | unsupportedAlter )
     ;
 
 dropStatement

@@ -10,7 +10,7 @@ createCast
 
 definition : LP definitionItem (COMMA definitionItem)* RP ;
 definitionItem
-    : colLabel (EQ (signedNumber | STRING | typeName | anyOperator | qualifiedOperator | K_NONE | K_TRUE | K_FALSE | K_ANY))?
+    : colLabel (EQ (signedNumber | STRING | typeName | anyOperator | qualifiedOperator | K_NONE | K_TRUE | K_FALSE | K_ANY | K_ON | K_DEFAULT))?
     ;
 
 alterAggregate

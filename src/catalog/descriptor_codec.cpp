@@ -40,6 +40,8 @@ constexpr std::uint8_t kRoleSettingsFormat = 16;
 constexpr std::uint8_t kPartitionsFormat = 17;
 /// Before it no partition was being detached, and no index was marked for CLUSTER.
 constexpr std::uint8_t kMaintenanceFormat = 18;
+/// Before it there were no text search dictionaries or configurations of one's own.
+constexpr std::uint8_t kTextSearchFormat = 19;
 
 /// One list of fields serves both directions: `fields(archive, descriptor)` visits them in stored
 /// order.
@@ -364,6 +366,38 @@ void fields(A& a, D& d) {
 }
 
 template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, fts::DictionaryOption>
+void fields(A& a, D& d) {
+    a(d.name), a(d.value), a(d.is_number);
+}
+
+template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, fts::DictionaryFile>
+void fields(A& a, D& d) {
+    a(d.name), a(d.content);
+}
+
+template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, DictionaryDescriptor>
+void fields(A& a, D& d) {
+    head_fields(a, d);
+    a(d.source.kind), a(d.source.options), a(d.source.files), a(d.source.inner);
+}
+
+template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, fts::Mapping>
+void fields(A& a, D& d) {
+    a(d.kind), a(d.dictionary);
+}
+
+template <class A, class D>
+requires std::is_same_v<std::remove_const_t<D>, ConfigurationDescriptor>
+void fields(A& a, D& d) {
+    head_fields(a, d);
+    a(d.mappings);
+}
+
+template <class A, class D>
 requires std::is_same_v<std::remove_const_t<D>, EnumLabel>
 void fields(A& a, D& d) {
     a(d.oid), a(d.name), a(d.place);
@@ -494,6 +528,12 @@ std::uint8_t format_of(const ForeignWrapperDescriptor&) {
 std::uint8_t format_of(const ForeignServerDescriptor&) {
     return kInheritanceFormat;
 }
+std::uint8_t format_of(const DictionaryDescriptor&) {
+    return kTextSearchFormat;
+}
+std::uint8_t format_of(const ConfigurationDescriptor&) {
+    return kTextSearchFormat;
+}
 template <class D>
 std::uint8_t format_of(const D&) {
     return ObjectDescriptor<D> ? kOperatorsFormat : kReplicasFormat;
@@ -573,6 +613,8 @@ OBJECT_KIND(CastDescriptor);
 OBJECT_KIND(EventTriggerDescriptor);
 OBJECT_KIND(ForeignWrapperDescriptor);
 OBJECT_KIND(ForeignServerDescriptor);
+OBJECT_KIND(DictionaryDescriptor);
+OBJECT_KIND(ConfigurationDescriptor);
 #undef OBJECT_KIND
 
 }  // namespace aerolith

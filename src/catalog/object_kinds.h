@@ -8,6 +8,7 @@
 #include "catalog/object_table.h"
 #include "catalog/operator_descriptor.h"
 #include "catalog/routine.h"
+#include "catalog/text_search_descriptors.h"
 #include "catalog/type_descriptor.h"
 
 namespace aerolith {
@@ -20,7 +21,8 @@ namespace aerolith {
 using ObjectTables =
     std::tuple<ObjectTable<Routine>, ObjectTable<TypeDescriptor>, ObjectTable<OwnOperator>,
                ObjectTable<CastDescriptor>, ObjectTable<EventTriggerDescriptor>,
-               ObjectTable<ForeignWrapperDescriptor>, ObjectTable<ForeignServerDescriptor>>;
+               ObjectTable<ForeignWrapperDescriptor>, ObjectTable<ForeignServerDescriptor>,
+               ObjectTable<OwnDictionary>, ObjectTable<ConfigurationDescriptor>>;
 
 template <class Descriptor>
 concept ObjectDescriptor = requires {

@@ -3,12 +3,20 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "common/oid.h"
 #include "types/value.h"
 
 namespace aerolith {
+
+/// Of the terms that an inverted index has, or would have, of a column: keys, values at their paths,
+/// elements, words.
+struct CommonTerms {
+    std::vector<std::pair<std::string, float>> shares;  ///< of the rows, by term
+    float of_others = 0;                                ///< 0: nothing is known
+};
 
 /// What ANALYZE learns of a column (PostgreSQL's pg_stats).
 struct ColumnStatistics {
@@ -21,6 +29,7 @@ struct ColumnStatistics {
     /// Bounds of equally filled buckets over the values that are not common; needs an order.
     std::vector<Value> histogram;
     double correlation = 0;
+    CommonTerms terms;  // by its type's default operator class
 };
 
 struct TableStatistics {

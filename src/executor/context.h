@@ -35,7 +35,8 @@ struct TransitionRows;
 class RowIdSource {
   public:
     virtual ~RowIdSource() = default;
-    virtual Result<std::int64_t> next_row_id() = 0;
+    /// The first of so many that follow each other. REQUIRES: at most kVectorSize.
+    virtual Result<std::int64_t> next_row_ids(std::size_t count) = 0;
 };
 
 /// The rows of a WITH query.

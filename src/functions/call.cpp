@@ -46,6 +46,11 @@ Result<std::unique_ptr<SetSource>> EvalContext::open_routine(const Routine&,
 bool EvalContext::may_show(Oid, std::span<const std::int16_t>) {
     return true;
 }
+Result<bool> EvalContext::read_query(std::string_view, std::span<const Oid>,
+                                     const std::function<Status(const Chunk&)>&) {
+    return Error(SqlState::kFeatureNotSupported, "queries cannot be run here");
+}
+
 Status EvalContext::check_domain(Oid, const Vector&, std::size_t) {
     return Error(SqlState::kFeatureNotSupported, "domains cannot be checked here");
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -13,9 +14,14 @@
 
 namespace aerolith {
 
+struct Chunk;
 struct Routine;
 class SetSource;
 class Vector;
+namespace fts {
+struct Configuration;
+class Dictionary;
+}  // namespace fts
 
 /// What a function may ask of the session that calls it. Declared here, implemented by the session,
 /// so that functions stay below it. One per running statement; used by one thread at a time.
@@ -64,6 +70,15 @@ class EvalContext {
                                 std::size_t count, Vector& out);
     virtual Result<std::unique_ptr<SetSource>> open_routine(const Routine& routine,
                                                             std::span<const Value> arguments);
+
+    /// Gives `each` the rows of a query, which sees what the statement sees and may not write.
+    /// False: its columns are not of these types.
+    virtual Result<bool> read_query(std::string_view sql, std::span<const Oid> columns,
+                                    const std::function<Status(const Chunk&)>& each);
+
+    /// Away from the session only those that are built in. 42704: there is none.
+    virtual Result<std::shared_ptr<const fts::Configuration>> text_search_configuration(Oid oid);
+    virtual Result<std::shared_ptr<const fts::Dictionary>> text_search_dictionary(Oid oid);
 
     /// 23514, or 23502 for NULL, unless all of `count` values meet the domain's constraints.
     virtual Status check_domain(Oid domain, const Vector& values, std::size_t count);

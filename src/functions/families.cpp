@@ -79,6 +79,8 @@ Families all_families() {
         full_text_query_functions(),
         full_text_rank_functions(),
         full_text_text_functions(),
+        trigger_functions(),
+        json_schema_functions(),
     };
     families.aggregates = {
         sum_aggregates(),        json_aggregates(),        array_aggregates(),
@@ -89,6 +91,7 @@ Families all_families() {
         json_set_functions(),        json_path_set_functions(), json_record_set_functions(),
         json_text_set_functions(),   partition_set_functions(), option_set_functions(),
         catalog_row_set_functions(), client_set_functions(),    set_functions(),
+        full_text_set_functions(),
     };
     return families;
 }

@@ -1,7 +1,6 @@
 #include "planner/rules/rule.h"
 #include "session/settings.h"
 #include "txn/cluster_node.h"
-#include "types/full_text/languages.h"
 #include "types/text/encoding.h"
 
 namespace aerolith {
@@ -42,9 +41,6 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
     if (spec.name == "backslash_quote" && same_setting_word(value, "off"))
         return not_supported("backslash_quote = off");
     if (spec.name == "restrict_nonsystem_relation_kind") return check_relation_kinds(spec, value);
-    if (spec.name == "default_text_search_config" && !fts::find_language(value).ok())
-        return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
-                     spec.name, value);
     if (spec.name == "aerolith.default_placement") TRY(parse_labels(value));
     if (spec.name == "aerolith.disabled_rules") TRY(parse_rules(value));
     return {};

@@ -16,12 +16,14 @@
 
 namespace aerolith {
 
-Result<std::int64_t> RowIdAllocator::next_row_id() {
+Result<std::int64_t> RowIdAllocator::next_row_ids(std::size_t count) {
     constexpr std::int64_t kBlock = 4096;
+    const auto wanted = static_cast<std::int64_t>(count);
+    ASSERT(wanted <= kBlock);
     for (;;) {
         {
             std::lock_guard lock(mutex_);
-            if (next_ < end_) return next_++;
+            if (next_ + wanted <= end_) return std::exchange(next_, next_ + wanted);
         }
         // The mutex is not held: reading the sequence may park the fiber. A block that loses the
         // race is skipped.
@@ -30,7 +32,7 @@ Result<std::int64_t> RowIdAllocator::next_row_id() {
         options.increment = kBlock;
         std::int64_t start = TRY(sequences_.nextval(cache, kRowIdSequence, options, "row ids"));
         std::lock_guard lock(mutex_);
-        if (next_ >= end_ && start >= end_) {
+        if (next_ + wanted > end_ && start >= end_) {
             next_ = start;
             end_ = start + kBlock;
         }

@@ -24,7 +24,7 @@ namespace aerolith {
 class RowIdAllocator final : public RowIdSource {
   public:
     explicit RowIdAllocator(SequenceManager& sequences) : sequences_(sequences) {}
-    Result<std::int64_t> next_row_id() override;
+    Result<std::int64_t> next_row_ids(std::size_t count) override;
 
   private:
     SequenceManager& sequences_;

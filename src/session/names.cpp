@@ -3,6 +3,7 @@
 #include <optional>
 #include <sstream>
 
+#include "catalog/text_search.h"
 #include "functions/registry.h"
 #include "functions/text/text_functions.h"
 #include "functions/type_functions.h"
@@ -66,6 +67,11 @@ class SessionNames final : public ObjectNames {
                 if (const RoutinePtr routine = session_.catalog().routines().find(object))
                     return shown_signature(session_, routine->descriptor);
                 return function_signature(object);
+            case fts::kRegconfig:
+            case fts::kRegdictionary: {
+                const auto head = text_search_head(type, object, session_.catalog());
+                return head ? shown_names(session_).text_search(type, *head) : std::string();
+            }
             case type_oid::kRegrole: {
                 const RoleDescriptor* role = session_.catalog().role(object);
                 return role ? quoted(role->name) : std::string();
@@ -112,6 +118,10 @@ class SessionNames final : public ObjectNames {
                 return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
                              parts.back());
             }
+            case fts::kRegconfig:
+            case fts::kRegdictionary:
+                return get_text_search_object(type, TRY(split_name(name)), session_.catalog(),
+                                              session_.search_path());
             case type_oid::kRegoper:
             case kRegoperator:
                 return find_operator(name);

@@ -4,6 +4,7 @@
 
 #include <openssl/rand.h>
 
+#include "catalog/text_search.h"
 #include "runtime/fiber.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
@@ -237,6 +238,16 @@ Status SessionEval::call_routine(const Routine& routine, std::span<const Vector>
 Result<std::unique_ptr<SetSource>> SessionEval::open_routine(const Routine& routine,
                                                              std::span<const Value> arguments) {
     return session_.routines().open(routine, arguments);
+}
+Result<bool> SessionEval::read_query(std::string_view sql, std::span<const Oid> columns,
+                                     const std::function<Status(const Chunk&)>& each) {
+    return session_.routines().sql().read(sql, columns, each);
+}
+Result<fts::ConfigurationPtr> SessionEval::text_search_configuration(Oid oid) {
+    return load_configuration(oid, session_.catalog(), *this);
+}
+Result<fts::DictionaryPtr> SessionEval::text_search_dictionary(Oid oid) {
+    return load_dictionary(oid, session_.catalog(), *this);
 }
 Status SessionEval::check_domain(Oid domain, const Vector& values, std::size_t count) {
     return session_.routines().check_domain(domain, values, count);

@@ -59,6 +59,10 @@ class SessionEval final : public EvalContext {
                         std::size_t count, Vector& out) override;
     Result<std::unique_ptr<SetSource>> open_routine(const Routine& routine,
                                                     std::span<const Value> arguments) override;
+    Result<bool> read_query(std::string_view sql, std::span<const Oid> columns,
+                            const std::function<Status(const Chunk&)>& each) override;
+    Result<std::shared_ptr<const fts::Configuration>> text_search_configuration(Oid oid) override;
+    Result<std::shared_ptr<const fts::Dictionary>> text_search_dictionary(Oid oid) override;
     Status check_domain(Oid domain, const Vector& values, std::size_t count) override;
     bool may_show(Oid relation, std::span<const std::int16_t> columns) override;
     Result<std::string> setting(std::string_view name, bool missing_ok) override;

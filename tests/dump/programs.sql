@@ -30,3 +30,12 @@ CREATE INDEX ON reading (place);
 INSERT INTO reading VALUES ('2019-01-01', 'Köln', 1), ('2021-01-01', 'Bonn', 2);
 CREATE RULE kept AS ON DELETE TO reading DO INSTEAD NOTHING;
 CREATE TABLE stay (during daterange, EXCLUDE USING gist (during WITH &&));
+
+CREATE TEXT SEARCH DICTIONARY public.synonyms (TEMPLATE = synonym, SYNONYMS = synonym_sample, CASESENSITIVE = 0);
+CREATE TEXT SEARCH CONFIGURATION public.words (PARSER = default);
+ALTER TEXT SEARCH CONFIGURATION public.words ADD MAPPING FOR asciiword, word WITH public.synonyms, english_stem;
+COMMENT ON TEXT SEARCH CONFIGURATION public.words IS 'with synonyms';
+CREATE TABLE public.article (body text, plain tsvector, own tsvector GENERATED ALWAYS AS (to_tsvector('public.words', body)) STORED);
+CREATE INDEX article_words ON public.article USING gin (to_tsvector('english', body));
+CREATE TRIGGER plain BEFORE INSERT ON public.article FOR EACH ROW EXECUTE FUNCTION tsvector_update_trigger(plain, 'public.words', body);
+INSERT INTO public.article VALUES ('postgres has indices');

@@ -6,20 +6,7 @@ readonly example=$1
 readonly iso=/usr/share/iso-codes/json
 readonly unicode=/usr/share/unicode/UnicodeData.txt
 readonly zones=/usr/share/zoneinfo/zone1970.tab
-passed=0 failed=0
-
-ask() { psql -X -q -A -t -c "$1" 2>&1; }
-
-check() {  # check <what> <expected> <query>
-    local got
-    got=$(ask "$3")
-    if [[ $got == "$2" ]]; then
-        passed=$((passed + 1))
-    else
-        failed=$((failed + 1))
-        printf '%s\n    expected %s\n    got      %s\n' "$1" "$2" "$got"
-    fi
-}
+. "$(dirname "$0")/check.sh"
 
 if ! "$example/load.sh"; then
     echo "0 passed, 1 failed"
@@ -81,5 +68,4 @@ fi
 check "a second load is refused" 'ERROR:  duplicate key value violates unique constraint "currency_pkey"
 DETAIL:  Key (code)=(EUR) already exists.' "INSERT INTO currency VALUES ('EUR', 'Euro again', 1)"
 
-echo "$passed passed, $failed failed"
-[[ $failed -eq 0 ]]
+summarise

@@ -98,6 +98,10 @@ std::string IndexSource::part(char kind) {
                               "%f && %f", "(%f || %f)", "exists(@%a ? (%f))", "(%f) is unknown"});
         case 'L':
             return several({"%w", "%%", "%%", "_", " ", "ron", "IR", "\\s", "ky"}, 4, "");
+        case 'R':
+            return several({"%w", "ron", "IRO", "(%w|sky)", "(iro)+", "(nic)?", " ", ".", "[iI]",
+                            "^", "$", "\\m", "[a-k]", "(?!x)", "(sk|)y*"},
+                           4, "");
         case 'm':
             return one({"", "", "strict "});
         case 'j':
@@ -106,13 +110,29 @@ std::string IndexSource::part(char kind) {
             return one({"@>", "&&", "<@", "="});
         default:
             if (!is_deep && choices_.happens(25))
-                return one({"%c AND %c", "(%c OR %c)", "%c AND n > 4", "%c AND NOT %c"});
-            return one({"%j @> '%d'", "'%d' <@ %j", "%j ? '%k'", "%j ?| %W", "%j ?& %W",
-                        "%j @> ANY (ARRAY['%d', NULL, '%d']::jsonb[])", "%j @? '%m$%a ? (%f)%a'",
-                        "%j @@ '%m$%a == %s'", "%j @@ '%mexists($%a ? (%f)) || $%a == %s'",
-                        "numbers %o %N", "%N %o numbers", "words %o %W", "words %o %W AND n > 4",
-                        "lexemes @@ '%q'", "note LIKE '%L'", "note ILIKE '%%%L%%'", "note = '%w'",
-                        "'%q'::tsquery @@ lexemes", "to_tsvector('simple', note) @@ '%q'"});
+                return one({"%c AND %c", "(%c OR %c)", "%c AND n > 4", "%c AND NOT %c",
+                            "(%c OR n = %n)", "(id < (%i)::%K AND %c OR note > '%w')"});
+            return one({"%j @> '%d'",
+                        "'%d' <@ %j",
+                        "%j ? '%k'",
+                        "%j ?| %W",
+                        "%j ?& %W",
+                        "%j @> ANY (ARRAY['%d', NULL, '%d']::jsonb[])",
+                        "%j @? '%m$%a ? (%f)%a'",
+                        "%j @@ '%m$%a == %s'",
+                        "%j @@ '%mexists($%a ? (%f)) || $%a == %s'",
+                        "numbers %o %N",
+                        "%N %o numbers",
+                        "words %o %W",
+                        "words %o %W AND n > 4",
+                        "lexemes @@ '%q'",
+                        "note LIKE '%L'",
+                        "note ILIKE '%%%L%%'",
+                        "note = '%w'",
+                        "note ~ '%R'",
+                        "note ~* '%R'",
+                        "'%q'::tsquery @@ lexemes",
+                        "to_tsvector('simple', note) @@ '%q'"});
     }
 }
 
@@ -129,6 +149,9 @@ std::vector<std::string> IndexSource::set_up() {
     std::string rows;
     for (int id = 0; id < 300; ++id)
         rows += fmt::format("{}({}, {})", id ? ", " : "", id, part('r'));
+    // For conditions that several indexes serve together.
+    statements.insert(statements.end(),
+                      {"CREATE INDEX ON t (n)", "CREATE INDEX ON t (note DESC, n)"});
     for (std::size_t number = 0; number < std::size(kIndexes); ++number)
         statements.push_back(index(number, ""));
     // Some indexes are there before the rows.

@@ -1,6 +1,10 @@
 // Terms of a text: its trigrams, in UTF-8.
+#include <unicode/uchar.h>
+
 #include "catalog/operator_classes/operator_class.h"
+#include "functions/regex/parser.h"
 #include "functions/trigram/trigrams.h"
+#include "types/text/utf8.h"
 
 namespace aerolith {
 namespace {
@@ -21,9 +25,74 @@ Result<TermQuery> has_trigrams(std::string_view operand) {
     return query;
 }
 
+/// What a text has that a regular expression is found in: the trigrams of the characters that must
+/// follow each other.
+class RegexTrigrams {
+  public:
+    static Result<TermQuery> of(const RegexSyntax& syntax, const RegexNode& node, int depth = 0) {
+        RegexTrigrams trigrams(syntax);
+        TRY(trigrams.add(node, depth));
+        TRY(trigrams.end_literal());
+        return std::move(trigrams.needed_);
+    }
+
+  private:
+    explicit RegexTrigrams(const RegexSyntax& syntax) : syntax_(syntax) {}
+
+    Status add(const RegexNode& node, int depth) {
+        constexpr int kMostLevels = 32;
+        using Kind = RegexNode::Kind;
+        if (depth > kMostLevels) return end_literal();
+        if (node.kind == Kind::kSet)
+            return add_set(syntax_.sets[static_cast<std::size_t>(node.set)]);
+        if (node.kind == Kind::kSequence || node.kind == Kind::kGroup) {
+            for (const RegexNode* part : node.parts) TRY(add(*part, depth + 1));
+            return {};
+        }
+        TRY(end_literal());
+        if (node.kind != Kind::kChoice && (node.kind != Kind::kRepeat || node.min == 0)) return {};
+        TermQuery any = TermQuery::no_rows();
+        for (const RegexNode* part : node.parts) any.allow(TRY(of(syntax_, *part, depth + 1)));
+        any.is_exact = false;
+        if (!node.parts.empty()) needed_.require(std::move(any));
+        return {};
+    }
+
+    /// It is one character if all that it has are the same in small letters.
+    Status add_set(const CharacterSet& set) {
+        auto lower = [](char32_t character) { return u_tolower(static_cast<UChar32>(character)); };
+        const bool is_one = !set.empty() && std::ranges::all_of(set.ranges(), [&](auto range) {
+            return range.second - range.first <= 1 && lower(range.first) == lower(range.second) &&
+                   lower(range.first) == lower(set.ranges()[0].first);
+        });
+        if (!is_one) return end_literal();
+        append_character(set.ranges()[0].first, literal_ += '\\');
+        return {};
+    }
+
+    Status end_literal() {
+        if (!literal_.empty())
+            needed_.require(TRY(has_trigrams<each_pattern_trigram>("%" + literal_ + "%")));
+        literal_.clear();
+        return {};
+    }
+
+    const RegexSyntax& syntax_;
+    TermQuery needed_ = TermQuery::all_rows();
+    std::string literal_;  // as a pattern of LIKE
+};
+
+template <bool ignores_case>
+Result<TermQuery> has_trigrams_of_regex(std::string_view pattern) {
+    const RegexSyntax syntax = TRY(parse_regex(pattern, {.ignore_case = ignores_case}));
+    return RegexTrigrams::of(syntax, *syntax.root);
+}
+
 constexpr TermOperator kTrigramOperators[] = {
     {1209, 0, has_trigrams<each_pattern_trigram>},  // LIKE
     {1627, 0, has_trigrams<each_pattern_trigram>},  // ILIKE
+    {641, 0, has_trigrams_of_regex<false>},         // ~
+    {1228, 0, has_trigrams_of_regex<true>},         // ~*
     {98, 0, has_trigrams<each_trigram>},            // =
     {98, 1, has_trigrams<each_trigram>},
 };

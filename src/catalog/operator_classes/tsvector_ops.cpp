@@ -1,12 +1,11 @@
 // Terms of a tsvector: each lexeme, and 00. Positions and weights are not in the index.
 #include "catalog/operator_classes/operator_class.h"
+#include "types/full_text/languages.h"
 #include "types/full_text/tsquery.h"
 #include "types/full_text/tsvector.h"
 
 namespace aerolith {
 namespace {
-
-constexpr Oid kTsVectorType = 3614;
 
 Status tsvector_terms(std::string_view value, TermList& out) {
     fts::TsVector vector = TRY(fts::TsVector::decode(value));
@@ -43,7 +42,7 @@ constexpr TermOperator kTsVectorOperators[] = {
 
 }  // namespace
 
-const OperatorClass kTsVectorOps{"tsvector_ops", 10073,          kTsVectorType,
+const OperatorClass kTsVectorOps{"tsvector_ops", 10073,          fts::kTsVector,
                                  true,           tsvector_terms, kTsVectorOperators};
 
 }  // namespace aerolith

@@ -273,26 +273,26 @@ Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view k
 }
 
 Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view bytes) {
+    struct Needed {
+        char format;  // and those up to the next
+        std::uint32_t version;
+        std::string_view what;
+    };
     // Statements ask for the versions of the older formats themselves.
-    static_assert(kNewestDescriptorFormat == 18, "a new format takes a new version of the cluster");
-    constexpr char kFirstOfObjects = 11, kOfInheritance = 15, kOfRoleSettings = 16,
-                   kOfPartitions = 17, kOfMaintenance = 18;
+    static constexpr Needed kNeeded[] = {
+        {19, kTextSearchVersion, "text search dictionaries and configurations"},
+        {18, kMaintenanceVersion, "CLUSTER and DETACH PARTITION CONCURRENTLY"},
+        {17, kPartitionsVersion, "partitions, rules, collations and operators of constraints"},
+        {16, kRoleSettingsVersion, "settings of roles and hstore"},
+        {15, kInheritanceVersion, "inheritance and foreign tables"},
+        {11, kObjectsVersion, "functions, types, triggers, policies and their kin"}};
+    static_assert(kNeeded[0].format == kNewestDescriptorFormat,
+                  "a new format takes a new version of the cluster");
     const char format = cluster_ && object_class != ObjectClass::kStatistics ? bytes[0] : char{0};
-    if (format >= kOfMaintenance)
-        TRY(cluster_->membership().check_version(kMaintenanceVersion,
-                                                 "CLUSTER and DETACH PARTITION CONCURRENTLY"));
-    else if (format >= kOfPartitions)
-        TRY(cluster_->membership().check_version(
-            kPartitionsVersion, "partitions, rules, collations and operators of constraints"));
-    else if (format >= kOfRoleSettings)
-        TRY(cluster_->membership().check_version(kRoleSettingsVersion,
-                                                 "settings of roles and hstore"));
-    else if (format >= kOfInheritance)
-        TRY(cluster_->membership().check_version(kInheritanceVersion,
-                                                 "inheritance and foreign tables"));
-    else if (format >= kFirstOfObjects)
-        TRY(cluster_->membership().check_version(
-            kObjectsVersion, "functions, types, triggers, policies and their kin"));
+    const Needed* needed =
+        std::ranges::find_if(kNeeded, [&](const Needed& each) { return format >= each.format; });
+    if (needed != std::end(kNeeded))
+        TRY(cluster_->membership().check_version(needed->version, needed->what));
     TRY(check_changeable(object_class, oid));
     std::string key = descriptor_key(object_class, oid);
     TRY(lock_unchanged(object_class, key));

@@ -49,8 +49,8 @@ class InvertedWriter final : public IndexWriter {
         if (!gathered) return {};
         constexpr double kBytesInTail = 64;
         if (static_cast<double>(gathered->postings()) * kBytesInTail <= pending_limit())
-            return gathered->write_tail(index_.storage);
-        return gathered->write_run(index_.storage, context_.snapshot.timestamp);
+            return gathered->write_tail(index_.storage, context_.transaction);
+        return gathered->write_run(index_.storage, context_.snapshot.timestamp, context_);
     }
 
   private:
@@ -64,7 +64,8 @@ class InvertedWriter final : public IndexWriter {
     }
 
     Status gather(const IndexedRow& row) {
-        if (!gathered_) gathered_ = std::make_unique<RunBuilder>(context_);
+        if (!gathered_)
+            gathered_ = std::make_unique<RunBuilder>(RunBuilder::memory_of(context_.eval));
         TRY(terms_.read(row, new_terms_));
         gathered_->add(new_terms_, posted_row(row.key));
         return {};

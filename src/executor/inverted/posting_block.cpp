@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/bytes.h"
+#include "common/short_bytes.h"
 
 namespace aerolith {
 namespace {
@@ -14,7 +15,7 @@ std::size_t row_number_start(std::string_view row) {
     return row.size() - std::min<std::size_t>(row.size(), 7);
 }
 
-std::uint64_t row_number(std::string_view row) {
+[[gnu::always_inline]] inline std::uint64_t row_number(std::string_view row) {
     if (row.size() >= 8) return load_big<std::uint64_t>(row.end() - 8) << 8 >> 8;
     std::uint64_t number = 0;
     for (char byte : row.substr(row_number_start(row)))
@@ -23,7 +24,14 @@ std::uint64_t row_number(std::string_view row) {
 }
 
 /// Carries from the last byte on, as far as there is something to carry.
-void add_to_row_number(std::string& row, std::int64_t difference) {
+[[gnu::always_inline]] inline void add_to_row_number(std::string& row, std::int64_t difference) {
+    if (row.size() >= 8) {
+        constexpr std::uint64_t kNumber = UINT64_MAX >> 8;
+        char* last = row.data() + row.size() - 8;
+        const auto before = load_big<std::uint64_t>(last);
+        const std::uint64_t sum = before + static_cast<std::uint64_t>(difference);
+        return store_little(last, byte_swap((before & ~kNumber) | (sum & kNumber)));
+    }
     const std::size_t start = row_number_start(row);
     for (std::size_t at = row.size(); difference != 0 && at > start; difference >>= 8) {
         difference += static_cast<unsigned char>(row[--at]);
@@ -35,23 +43,10 @@ std::size_t shared_bytes(std::string_view left, std::string_view right) {
     return static_cast<std::size_t>(std::ranges::mismatch(left, right).in1 - left.begin());
 }
 
-bool differ_in_number(std::string_view left, std::string_view right) {
+[[gnu::always_inline]] inline bool differ_in_number(std::string_view left, std::string_view right) {
     const std::size_t start = row_number_start(left);
     return left.size() == right.size() &&
-           shared_bytes(left.substr(0, start), right.substr(0, start)) == start;
-}
-
-void append_sized(std::string& out, std::string_view bytes) {
-    append_varint(out, bytes.size());
-    out += bytes;
-}
-
-bool take_sized(std::string_view& in, std::string_view& bytes) {
-    std::uint64_t size = 0;
-    if (!take_varint(in, size) || size > in.size()) return false;
-    bytes = in.substr(0, size);
-    in.remove_prefix(size);
-    return true;
+           compare_short({left.data(), start}, {right.data(), start}) == 0;
 }
 
 void append_posted_row(std::string& out, std::string_view before, std::string_view row) {
@@ -75,20 +70,17 @@ bool take_rest(std::string_view& in, std::uint64_t shared, std::string& text) {
 
 }  // namespace
 
-void append_varint(std::string& out, std::uint64_t number) {
-    for (; number >= 0x80; number >>= 7) out += static_cast<char>(number | 0x80);
-    out += static_cast<char>(number);
+void append_sized(std::string& out, std::string_view bytes) {
+    append_varint(out, bytes.size());
+    out += bytes;
 }
 
-bool take_varint(std::string_view& in, std::uint64_t& number) {
-    number = 0;
-    for (int shift = 0; shift < 64 && !in.empty(); shift += 7) {
-        const auto byte = static_cast<unsigned char>(in.front());
-        in.remove_prefix(1);
-        number |= std::uint64_t{byte & 0x7Fu} << shift;
-        if (byte < 0x80) return true;
-    }
-    return false;
+bool take_sized(std::string_view& in, std::string_view& bytes) {
+    std::uint64_t size = 0;
+    if (!take_varint(in, size) || size > in.size()) return false;
+    bytes = in.substr(0, size);
+    in.remove_prefix(size);
+    return true;
 }
 
 Error damaged_postings() {
@@ -96,21 +88,29 @@ Error damaged_postings() {
         .hint("Please REINDEX it.");
 }
 
-void PostingBlockWriter::add(std::string_view term, std::string_view row) {
-    if (block_.size() + group_.size() >= kPostingBlockBytes) end_block();
-    if (block_.empty()) {
-        first_row_ = row;
-        append_sized(block_, row);
+void PostingBlockWriter::add(std::string_view term, std::span<const std::string_view> rows) {
+    if (term != term_) end_group();
+    while (!rows.empty()) {
+        if (block_.size() + group_.size() >= kPostingBlockBytes) end_block();
+        if (block_.empty()) {
+            first_row_ = rows[0];
+            append_sized(block_, first_row_);
+        }
+        std::string_view before = row_;
+        if (group_.empty()) {
+            const std::size_t shared = shared_bytes(term_, term);
+            append_varint(block_, shared);
+            append_sized(block_, term.substr(shared));
+            term_ = term;
+            before = first_row_;
+        }
+        do {
+            append_posted_row(group_, before, rows[0]);
+            before = rows[0];
+            rows = rows.subspan(1);
+        } while (!rows.empty() && block_.size() + group_.size() < kPostingBlockBytes);
+        row_ = before;
     }
-    if (group_.empty() || term != term_) {
-        end_group();
-        const std::size_t shared = shared_bytes(term_, term);
-        append_varint(block_, shared);
-        append_sized(block_, term.substr(shared));
-        term_ = term;
-    }
-    append_posted_row(group_, group_.empty() ? first_row_ : row_, row);
-    row_ = row;
 }
 
 void PostingBlockWriter::end_group() {
@@ -178,15 +178,17 @@ bool PostingBlockReader::next_row() {
 
 bool PostingBlockReader::next_row_from(std::string_view row) {
     while (next_row()) {
-        if (row_ >= row) return true;
+        if (compare_short(row_, row) >= 0) return true;
         if (!differ_in_number(row_, row)) continue;
         // Rows on the way are only added up.
         const std::uint64_t distance = row_number(row) - row_number(row_);
         std::uint64_t passed = 0, code = 0;
-        for (std::string_view rest = rows_; take_varint(rest, code); rows_ = rest) {
+        std::string_view unread = rows_;
+        for (std::string_view rest = unread; take_varint(rest, code); unread = rest) {
             if ((code & 3) != 0 || passed + (code >> 2) >= distance) break;
             passed += code >> 2;
         }
+        rows_ = unread;
         add_to_row_number(row_, static_cast<std::int64_t>(passed));
     }
     return false;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,9 +19,27 @@ namespace aerolith {
 // A group's first row is told from the block's first, so groups are skipped without being read.
 // Rows of an integer key take about a byte.
 
-void append_varint(std::string& out, std::uint64_t number);
+inline void append_varint(std::string& out, std::uint64_t number) {
+    for (; number >= 0x80; number >>= 7) out += static_cast<char>(number | 0x80);
+    out += static_cast<char>(number);
+}
+
 /// Takes it from the front; false: there is none.
-bool take_varint(std::string_view& in, std::uint64_t& number);
+[[gnu::always_inline]] inline bool take_varint(std::string_view& in, std::uint64_t& number) {
+    number = 0;
+    for (int shift = 0; shift < 64 && !in.empty(); shift += 7) {
+        const auto byte = static_cast<unsigned char>(in.front());
+        in.remove_prefix(1);
+        number |= std::uint64_t{byte & 0x7Fu} << shift;
+        if (byte < 0x80) return true;
+    }
+    return false;
+}
+
+/// Bytes behind their size.
+void append_sized(std::string& out, std::string_view bytes);
+bool take_sized(std::string_view& in, std::string_view& bytes);
+
 /// XX002
 Error damaged_postings();
 
@@ -33,7 +52,7 @@ struct PostingBlock {
 class PostingBlockWriter {
   public:
     /// REQUIRES: each comes behind the one before.
-    void add(std::string_view term, std::string_view row);
+    void add(std::string_view term, std::span<const std::string_view> rows);
     std::vector<PostingBlock> finish();
 
   private:

@@ -29,7 +29,7 @@ TestPostings random_postings(std::mt19937_64& random, int count) {
 
 std::vector<PostingBlock> blocks_of(const TestPostings& postings) {
     PostingBlockWriter writer;
-    for (const auto& [term, row] : postings) writer.add(term, row);
+    for (const auto& [term, row] : postings) writer.add(term, std::array{std::string_view(row)});
     return writer.finish();
 }
 

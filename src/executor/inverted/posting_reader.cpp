@@ -1,15 +1,13 @@
 #include "executor/inverted/posting_reader.h"
+#include "common/short_bytes.h"
 
 namespace aerolith {
 
 Result<bool> PostingReader::next_from(std::string_view row) {
     // A block lies under its last posting: one that ends before the row need not be read.
-    if (is_in_term_ && !row.empty()) {
-        const std::string_view last = batch_.key(at_ - 1).substr(part_.prefix.size());
-        if (last.starts_with(term_) && last.substr(term_.size()) < row) {
-            is_in_term_ = false;
-            if (!TRY(open_block(row))) return false;
-        }
+    if (is_in_term_ && !last_row_.empty() && compare_short(last_row_, row) < 0) {
+        is_in_term_ = false;
+        if (!TRY(open_block(row))) return false;
     }
     for (;;) {
         if (is_in_term_ && block_.next_row_from(row)) return true;
@@ -38,6 +36,7 @@ Result<bool> PostingReader::open_block(std::string_view row) {
     const std::string_view posting = batch_.key(at_).substr(part_.prefix.size());
     std::string_view value = batch_.value(at_);
     ++at_, ++used_;
+    last_row_ = posting.starts_with(term_) ? posting.substr(term_.size()) : std::string_view();
     if (!part_.is_tail) {
         block_.open(value);
         return true;
@@ -52,7 +51,7 @@ Result<bool> PostingReader::open_block(std::string_view row) {
 Status PostingReader::fetch(const std::string& start) {
     TRY(context_.eval.check_interrupts());
     const std::size_t most = part_.is_tail ? std::clamp<std::size_t>(used_ * 4, 32, 1024)
-                                           : std::clamp<std::size_t>(used_ * 2, 1, 16);
+                                           : std::clamp<std::size_t>(used_ * 4, 1, 64);
     // The last block of a term in a run lies under a later one's key.
     std::string end = prefix_end(part_.is_tail ? part_.prefix + std::string(term_) : part_.prefix);
     auto cursor = TRY(context_.transaction.scan(context_.snapshot, {start, std::move(end)}));

@@ -20,6 +20,7 @@ class PostingReader {
     /// To the next whose row is not below this one. REQUIRES: the bytes are a whole term.
     Result<bool> next_from(std::string_view row);
     /// Until it moves.
+    std::string_view term() const { return block_.term(); }
     std::string_view row() const { return block_.row(); }
 
   private:
@@ -35,6 +36,7 @@ class PostingReader {
     bool is_last_batch_ = false;
     bool is_in_term_ = false;
     PostingBlockReader block_;
+    std::string_view last_row_;  // of the block, if that ends within the term
     std::string wanted_;
 };
 

@@ -2,62 +2,89 @@
 
 #include <numeric>
 
-#include "common/bytes.h"
+#include "common/short_bytes.h"
 #include "common/stop_point.h"
+#include "executor/inverted/posting_block.h"
 #include "executor/inverted/posting_keys.h"
 #include "planner/physical/division.h"
 
 namespace aerolith {
 namespace {
 
-/// Goes through the postings of blocks, and frees those that it has passed.
-class PieceReader {
-  public:
-    explicit PieceReader(std::vector<PostingBlock> blocks) : blocks_(std::move(blocks)) {}
+constexpr std::size_t kTermHeadBytes = 16;
 
-    bool next() {
-        while (!reader_.next_row()) {
-            if (reader_.next_term()) continue;
-            if (next_ == blocks_.size()) return false;
-            block_ = std::move(blocks_[next_++]);
-            reader_.open(block_.bytes);
-            stop_point();
-        }
-        return true;
-    }
-    std::string_view term() const { return reader_.term(); }
-    std::string_view row() const { return reader_.row(); }
-    bool is_behind(const PieceReader& other) const {
-        const int order = term().compare(other.term());
-        return order != 0 ? order > 0 : row() > other.row();
-    }
-
-  private:
-    std::vector<PostingBlock> blocks_;
-    std::size_t next_ = 0;
-    PostingBlock block_;
-    PostingBlockReader reader_;
-};
-
-/// Ordered as the terms are, as far as they differ there.
-std::uint64_t term_head(std::string_view term) {
-    char bytes[8] = {};
-    term.copy(bytes, sizeof bytes);
-    return load_big<std::uint64_t>(bytes);
+/// The first 8 of them, with zeros for those that are missing.
+std::uint64_t leading_number(std::string_view bytes) {
+    if (bytes.size() >= 8) return load_big<std::uint64_t>(bytes.data());
+    std::uint64_t number = 0;
+    for (std::size_t at = 0; at < bytes.size(); ++at)
+        number |= std::uint64_t{static_cast<unsigned char>(bytes[at])} << (56 - 8 * at);
+    return number;
 }
 
 }  // namespace
 
-RunBuilder::RunBuilder(ExecContext& context)
-    : context_(context),
-      // Numbers of terms, rows and postings have 32 bits.
-      most_bytes_(static_cast<std::size_t>(
-          std::min(number_setting(context.eval, "maintenance_work_mem"), 4e9))) {}
+inline RunBuilder::Term::Term(std::string_view bytes)
+    : high(leading_number(bytes)),
+      low(bytes.size() > 8 ? leading_number({bytes.data() + 8, bytes.size() - 8}) : 0),
+      bytes(bytes) {}
+
+inline bool RunBuilder::Term::operator==(const Term& other) const {
+    return high == other.high && low == other.low && bytes.size() == other.bytes.size() &&
+           (bytes.size() <= kTermHeadBytes || bytes == other.bytes);
+}
+
+inline bool RunBuilder::Term::operator<(const Term& other) const {
+    if (high != other.high) return high < other.high;
+    return low != other.low ? low < other.low : compare_short(bytes, other.bytes) < 0;
+}
+
+/// The table mixes its bits.
+inline std::size_t RunBuilder::TermHash::operator()(const Term& term) const {
+    if (term.bytes.size() > kTermHeadBytes) return std::hash<std::string_view>()(term.bytes);
+    return term.high ^ byte_swap(term.low) * 0x9E3779B97F4A7C15;
+}
+
+class RunBuilder::PieceReader {
+  public:
+    explicit PieceReader(const Piece& piece) : piece_(&piece), rest_(piece.lists) { next(); }
+
+    bool next() {
+        std::string_view bytes;
+        if (!take_sized(rest_, bytes)) return false;
+        term_ = Term(bytes);
+        return take_sized(rest_, list_);
+    }
+    const Term& term() const { return term_; }
+    void append_rows(std::vector<std::string_view>& rows) const {
+        std::uint64_t number = 0, step = 0;
+        for (std::string_view list = list_; take_varint(list, step);)
+            rows.push_back(piece_->row(number += step));
+    }
+    /// Of the same term, the earlier piece comes first.
+    static bool is_behind(const PieceReader* left, const PieceReader* right) {
+        return left->term_ == right->term_ ? left->piece_ > right->piece_
+                                           : right->term_ < left->term_;
+    }
+
+  private:
+    const Piece* piece_;
+    std::string_view rest_, list_;
+    Term term_{{}};
+};
+
+// Small pieces stay in the processor's cache, and their numbers have 32 bits.
+RunBuilder::RunBuilder(std::size_t memory)
+    : most_bytes_(std::min<std::size_t>(memory, 16u << 20)) {}
+
+std::size_t RunBuilder::memory_of(EvalContext& session, std::size_t builders) {
+    return static_cast<std::size_t>(number_setting(session, "maintenance_work_mem")) / builders;
+}
 
 /// With what sorting will take.
 std::size_t RunBuilder::bytes() const {
-    constexpr std::size_t kOfTerm = 80, kOfRow = 24, kOfPosting = 12;
-    return arena_.bytes_reserved() + terms_.size() * kOfTerm + rows_.size() * kOfRow +
+    constexpr std::size_t kOfTerm = 112, kOfRow = 24, kOfPosting = 12;
+    return arena_.bytes_reserved() + known_.size() * kOfTerm + rows_.size() * kOfRow +
            postings_.size() * kOfPosting;
 }
 
@@ -66,11 +93,13 @@ void RunBuilder::add(const TermList& terms, std::string_view row) {
     const auto row_at = static_cast<std::uint32_t>(rows_.size());
     rows_.push_back(arena_.copy(row));
     for (std::size_t i = 0; i < terms.size(); ++i) {
-        auto found = known_.find(terms[i]);
+        Term term(terms[i]);
+        auto found = known_.find(term);
         if (found == known_.end()) {
-            const auto number = static_cast<std::uint32_t>(terms_.size());
-            terms_.push_back(arena_.copy(terms[i]));
-            found = known_.emplace(terms_.back(), KnownTerm{number, row_at}).first;
+            term.bytes = arena_.copy(term.bytes);
+            found =
+                known_.emplace(term, KnownTerm{static_cast<std::uint32_t>(known_.size()), row_at})
+                    .first;
         } else if (std::exchange(found->second.last_row, row_at) == row_at) {
             continue;
         }
@@ -80,23 +109,13 @@ void RunBuilder::add(const TermList& terms, std::string_view row) {
     if (bytes() > most_bytes_) end_piece();
 }
 
-std::vector<std::uint32_t> RunBuilder::terms_in_order() const {
-    std::vector<std::pair<std::uint64_t, std::uint32_t>> heads;
-    heads.reserve(terms_.size());
-    for (std::uint32_t i = 0; i < terms_.size(); ++i) heads.emplace_back(term_head(terms_[i]), i);
-    std::size_t compared = 0;
-    std::ranges::sort(heads, [&](const auto& left, const auto& right) {
-        if (++compared % 65536 == 0) stop_point();
-        return left.first != right.first ? left.first < right.first
-                                         : terms_[left.second] < terms_[right.second];
-    });
-    std::vector<std::uint32_t> order;
-    order.reserve(heads.size());
-    for (const auto& head : heads) order.push_back(head.second);
-    return order;
+void RunBuilder::add(RunBuilder&& other) {
+    other.end_piece();
+    std::ranges::move(other.pieces_, std::back_inserter(pieces_));
+    total_ += other.total_;
 }
 
-/// Brings the postings into the order of their rows; mostly they have it.
+/// Numbers the rows in their order, and brings the postings into it; mostly they have it.
 void RunBuilder::sort_rows() {
     if (std::ranges::is_sorted(rows_)) return;
     std::vector<std::size_t> starts(rows_.size() + 1);
@@ -105,81 +124,111 @@ void RunBuilder::sort_rows() {
     std::vector<std::uint32_t> order(rows_.size());
     std::iota(order.begin(), order.end(), 0);
     std::ranges::sort(order, {}, [&](std::uint32_t row) { return rows_[row]; });
-    std::vector<Posting> sorted;
-    sorted.reserve(postings_.size());
-    for (std::uint32_t row : order)
-        sorted.insert(sorted.end(), postings_.data() + starts[row],
-                      postings_.data() + starts[row + 1]);
-    postings_ = std::move(sorted);
+    std::vector<Posting> postings;
+    std::vector<std::string_view> rows;
+    postings.reserve(postings_.size());
+    for (std::uint32_t row : order) {
+        for (std::size_t at = starts[row]; at < starts[row + 1]; ++at)
+            postings.push_back({postings_[at].term, static_cast<std::uint32_t>(rows.size())});
+        rows.push_back(rows_[row]);
+    }
+    postings_ = std::move(postings);
+    rows_ = std::move(rows);
 }
 
 /// A counting sort by term.
 void RunBuilder::end_piece() {
     if (postings_.empty()) return;
-    known_.clear();
+    stop_point();
     sort_rows();
-    const std::vector<std::uint32_t> order = terms_in_order();
-    std::vector<std::uint32_t> places(terms_.size());
+    std::vector<std::pair<Term, std::uint32_t>> terms;
+    terms.reserve(known_.size());
+    for (const auto& [term, known] : known_) terms.emplace_back(term, known.number);
+    std::sort(terms.begin(), terms.end(),
+              [](const auto& left, const auto& right) { return left.first < right.first; });
+    std::vector<std::uint32_t> places(terms.size());
     for (const Posting& posting : postings_) ++places[posting.term];
     std::uint32_t start = 0;
-    for (std::uint32_t term : order) start += std::exchange(places[term], start);
+    for (const auto& [term, number] : terms) start += std::exchange(places[number], start);
     std::vector<std::uint32_t> rows(postings_.size());
     for (const Posting& posting : postings_) rows[places[posting.term]++] = posting.row;
-    PostingBlockWriter writer;
+
+    Piece& piece = pieces_.emplace_back(Piece{{}, {0}});
+    for (std::string_view row : rows_)
+        piece.starts.push_back(static_cast<std::uint32_t>((piece.rows += row).size()));
+    std::string list;
     std::uint32_t at = 0;
-    for (std::uint32_t term : order)
-        for (; at < places[term]; ++at) writer.add(terms_[term], rows_[rows[at]]);
-    pieces_.push_back(writer.finish());
-    terms_.clear();
+    for (const auto& [term, number] : terms) {
+        list.clear();
+        for (std::uint32_t before = 0; at < places[number]; before = rows[at++])
+            append_varint(list, rows[at] - before);
+        append_sized(piece.lists, term.bytes);
+        append_sized(piece.lists, list);
+    }
+    piece.lists.shrink_to_fit();
+    known_.clear();
     rows_.clear();
     postings_.clear();
     arena_.clear();
 }
 
-RunBuilder::Piece RunBuilder::finish() {
+Status RunBuilder::read(const Visitor& visit) {
+    constexpr std::size_t kRowsAtOnce = 16384;
     end_piece();
-    if (pieces_.size() == 1) return std::move(pieces_.front());
-    std::vector<std::unique_ptr<PieceReader>> heap;
-    for (Piece& piece : pieces_) {
-        heap.push_back(std::make_unique<PieceReader>(std::move(piece)));
-        if (!heap.back()->next()) heap.pop_back();
-    }
-    auto is_behind = [](const auto& left, const auto& right) { return left->is_behind(*right); };
-    std::ranges::make_heap(heap, is_behind);
-    PostingBlockWriter writer;
+    std::ranges::sort(pieces_, {}, [](const Piece& piece) { return piece.row(0); });
+    const bool overlap =
+        std::ranges::adjacent_find(pieces_, [](const Piece& one, const Piece& next) {
+            return one.row(one.starts.size() - 2) > next.row(0);
+        }) != pieces_.end();
+    std::vector<PieceReader> readers(pieces_.begin(), pieces_.end());
+    std::vector<PieceReader*> heap;
+    for (PieceReader& reader : readers) heap.push_back(&reader);
+    auto is_behind = [](auto* left, auto* right) { return PieceReader::is_behind(left, right); };
+    std::make_heap(heap.begin(), heap.end(), is_behind);
+    std::vector<std::string_view> rows;
     while (!heap.empty()) {
-        std::ranges::pop_heap(heap, is_behind);
-        PieceReader& first = *heap.back();
-        bool more = false;
-        do {
-            writer.add(first.term(), first.row());
-            more = first.next();
-        } while (more && !first.is_behind(*heap.front()));
-        if (more)
-            std::ranges::push_heap(heap, is_behind);
+        stop_point();
+        std::pop_heap(heap.begin(), heap.end(), is_behind);
+        const Term term = heap.back()->term();
+        heap.back()->append_rows(rows);
+        if (heap.back()->next())
+            std::push_heap(heap.begin(), heap.end(), is_behind);
         else
             heap.pop_back();
+        const bool goes_on = !heap.empty() && heap[0]->term() == term;
+        if (goes_on && (overlap || rows.size() < kRowsAtOnce)) continue;
+        if (overlap)
+            std::ranges::sort(rows,
+                              [](auto left, auto right) { return compare_short(left, right) < 0; });
+        TRY(visit(term.bytes, rows));
+        rows.clear();
     }
-    return writer.finish();
-}
-
-Status RunBuilder::write_run(IndexId storage, Timestamp exact_through) {
-    const auto number = static_cast<std::uint64_t>(TRY(context_.row_ids.next_row_id()));
-    const std::string prefix = PostingPart::run(storage, number).prefix;
-    Piece blocks = finish();
-    for (PostingBlock& next : blocks) {
-        TRY(context_.eval.check_interrupts());
-        const PostingBlock block = std::move(next);
-        TRY(context_.transaction.put(prefix + block.last, block.bytes, PutKind::kInsertNew));
-    }
-    return put_run_entry(storage, number, exact_through, context_.transaction);
-}
-
-Status RunBuilder::write_tail(IndexId storage) {
-    TailWriter tail(storage, context_.transaction);
-    for (PieceReader postings(finish()); postings.next();)
-        TRY(tail.add(postings.term(), postings.row()));
     return {};
+}
+
+Status RunBuilder::write_run(IndexId storage, Timestamp exact_through, ExecContext& context) {
+    const auto number = static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1)));
+    const std::string prefix = PostingPart::run(storage, number).prefix;
+    PostingBlockWriter writer;
+    TRY(read([&](std::string_view term, std::span<const std::string_view> rows) {
+        writer.add(term, rows);
+        return Status();
+    }));
+    pieces_.clear();
+    for (PostingBlock& next : writer.finish()) {
+        TRY(context.eval.check_interrupts());
+        const PostingBlock block = std::move(next);
+        TRY(context.transaction.put(prefix + block.last, block.bytes, PutKind::kInsertNew));
+    }
+    return put_run_entry(storage, number, exact_through, context.transaction);
+}
+
+Status RunBuilder::write_tail(IndexId storage, Transaction& transaction) {
+    TailWriter tail(storage, transaction);
+    return read([&](std::string_view term, std::span<const std::string_view> rows) -> Status {
+        for (std::string_view row : rows) TRY(tail.add(term, row));
+        return {};
+    });
 }
 
 }  // namespace aerolith

@@ -5,45 +5,75 @@
 #include "catalog/operator_classes/terms.h"
 #include "common/arena.h"
 #include "executor/context.h"
-#include "executor/inverted/posting_block.h"
 
 namespace aerolith {
 
-/// Gathers the terms of many rows and sorts them into a run. Whenever maintenance_work_mem is full,
-/// what it holds is compressed; the pieces are merged at the end.
+/// Gathers the terms of many rows and sorts them into a run: a piece at a time, which is then
+/// compressed. The pieces are merged at the end.
 class RunBuilder {
   public:
-    explicit RunBuilder(ExecContext& context);
+    /// `memory`: bytes for the piece at hand.
+    explicit RunBuilder(std::size_t memory);
+    /// By maintenance_work_mem, of which it has a share.
+    static std::size_t memory_of(EvalContext& session, std::size_t builders = 1);
 
     /// REQUIRES: each row comes once.
     void add(const TermList& terms, std::string_view row);
+    /// Before rows of another range of keys: pieces that do not overlap are merged faster.
+    void end_piece();
+    /// Takes over what another has gathered.
+    void add(RunBuilder&& other);
     std::uint64_t postings() const { return total_; }
 
-    /// The end: a new run of the index. `exact_through`: see put_run_entry().
-    Status write_run(IndexId storage, Timestamp exact_through);
-    /// Instead. REQUIRES: the rows are new.
-    Status write_tail(IndexId storage);
+    // Each of these is the end.
+
+    /// All postings in their order; the rows of one term may come in several calls.
+    using Visitor =
+        std::function<Status(std::string_view term, std::span<const std::string_view> rows)>;
+    Status read(const Visitor& visit);
+    /// A new run of the index. `exact_through`: see put_run_entry().
+    Status write_run(IndexId storage, Timestamp exact_through, ExecContext& context);
+    /// REQUIRES: the rows are new.
+    Status write_tail(IndexId storage, Transaction& transaction);
 
   private:
+    /// Most are no longer than their head, and are told apart without a look at their bytes.
+    struct Term {
+        explicit Term(std::string_view bytes);
+        bool operator==(const Term& other) const;
+        bool operator<(const Term& other) const;
+
+        std::uint64_t high, low;  // the first 16 bytes, big endian
+        std::string_view bytes;
+    };
+    struct TermHash {
+        std::size_t operator()(const Term& term) const;
+    };
     struct KnownTerm {
         std::uint32_t number, last_row;
     };
     struct Posting {
         std::uint32_t term, row;
     };
-    using Piece = std::vector<PostingBlock>;
+    struct Piece {
+        std::string rows;                   // ascending
+        std::vector<std::uint32_t> starts;  // of each of them, and the end of the last
+        std::string
+            lists;  // ascending: size term, size of the list, steps from row number to row number
+
+        std::string_view row(std::size_t number) const {
+            return {rows.data() + starts[number], starts[number + 1] - starts[number]};
+        }
+    };
+    class PieceReader;
 
     std::size_t bytes() const;
-    std::vector<std::uint32_t> terms_in_order() const;
     void sort_rows();
-    void end_piece();
-    Piece finish();
 
-    ExecContext& context_;
-    const std::size_t most_bytes_;
-    Arena arena_{256 * 1024};
-    boost::unordered_flat_map<std::string_view, KnownTerm> known_;
-    std::vector<std::string_view> terms_, rows_;
+    std::size_t most_bytes_;
+    Arena arena_{64 * 1024};
+    boost::unordered_flat_map<Term, KnownTerm, TermHash> known_;
+    std::vector<std::string_view> rows_;
     std::vector<Posting> postings_;
     std::vector<Piece> pieces_;
     std::uint64_t total_ = 0;

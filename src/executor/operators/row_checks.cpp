@@ -3,6 +3,7 @@
 #include "executor/rows/column_order.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/table_writer.h"
+#include "functions/json/schema/schema.h"
 
 namespace aerolith {
 
@@ -38,7 +39,9 @@ Status RowChecks::check(RowCheck::Kind kind, std::uint8_t operation, const Chunk
             if (kind == RowCheck::Kind::kPartition)
                 return outside_partition(*modify_.table, rows, row, context_.eval);
             const bool shows_row = passes_nulls || kind == RowCheck::Kind::kViewOption;
-            return shows_row ? with_row(failure(check), rows, row) : failure(check);
+            if (!shows_row) return failure(check);
+            return with_row(with_violations(failure(check), *check.condition, rows, row), rows,
+                            row);
         }
     }
     return {};
@@ -97,6 +100,33 @@ Error RowChecks::failure(const RowCheck& check) const {
     return error(SqlState::kInsufficientPrivilege,
                  "{} row violates row-level security policy{} (USING expression) for table \"{}\"",
                  modify_.kind == PlanKind::kMerge ? "target" : "new", named, table.name);
+}
+
+Error RowChecks::with_violations(Error error, const Expr& condition, const Chunk& rows,
+                                 std::size_t row) const {
+    constexpr std::size_t kMostTold = 5;
+    if (condition.kind == ExprKind::kAnd)
+        for (const ExprPtr& part : condition.children)
+            error = with_violations(std::move(error), *part, rows, row);
+    if (condition.kind != ExprKind::kFunction ||
+        condition.call().function->spec->oid != kMatchesSchemaFunction ||
+        !context_.eval.may_show(modify_.table->oid, modify_.row))
+        return error;
+    Chunk one = rows;
+    one.select(std::make_shared<Selection>(1, static_cast<std::uint32_t>(row)));
+    auto violations = [&]() -> Result<std::vector<std::string>> {
+        const Value schema =
+            TRY(make_evaluator(*condition.children[0], context_)->evaluate(one)).value(0);
+        const Value document =
+            TRY(make_evaluator(*condition.children[1], context_)->evaluate(one)).value(0);
+        if (schema.is_null() || document.is_null()) return std::vector<std::string>();
+        TRY(check_json_schema(JsonbView(schema.as<std::string_view>())));
+        return json_schema_violations(JsonbView(schema.as<std::string_view>()),
+                                      JsonbView(document.as<std::string_view>()), kMostTold,
+                                      context_.eval);
+    }();
+    if (!violations.ok() || violations->empty()) return error;
+    return std::move(error).hint(fmt::format("{}", fmt::join(*violations, "\n")));
 }
 
 Error RowChecks::with_row(Error error, const Chunk& rows, std::size_t row) const {

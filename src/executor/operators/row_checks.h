@@ -25,6 +25,9 @@ class RowChecks {
 
   private:
     Error failure(const RowCheck& check) const;
+    /// Where a document is not as jsonb_matches_schema() in the condition asks, as a hint.
+    Error with_violations(Error error, const Expr& condition, const Chunk& rows,
+                          std::size_t row) const;
     /// With what the user may see of the row, or has written there.
     Error with_row(Error error, const Chunk& rows, std::size_t row) const;
 

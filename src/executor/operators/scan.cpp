@@ -1,5 +1,5 @@
+#include "executor/bitmap/bitmap_scan.h"
 #include "executor/expression/evaluator.h"
-#include "executor/inverted/inverted_scan.h"
 #include "executor/operators/key_range.h"
 #include "executor/operators/lookup_ahead.h"
 #include "executor/operators/operators.h"
@@ -54,7 +54,7 @@ class ScanOperator final : public Operator {
         while (span.start < span.end) {
             SegmentPiece piece = transaction.first_piece(context_.snapshot, *request_, span);
             if (piece.cursor) {
-                if (!segments_) segments_.emplace(node_, filter_, context_);
+                if (!segments_) segments_.emplace(node_, node_.filter, filter_, context_);
                 if (!TRY(segments_->run(*piece.cursor, target))) return false;
             } else {
                 rows_read_ = 0;
@@ -205,7 +205,7 @@ class VirtualScanOperator final : public Operator {
 }  // namespace
 
 OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context) {
-    if (node.search) return make_inverted_scan(node, context);
+    if (node.search) return make_bitmap_scan(node, context);
     return std::make_unique<ScanOperator>(node, context);
 }
 OperatorPtr make_virtual_scan(const PhysicalVirtualScan& node, ExecContext& context) {

@@ -68,11 +68,12 @@ std::optional<SegmentRequest> segment_request(const PhysicalScan& scan,
     return request;
 }
 
-SegmentScan::SegmentScan(const PhysicalScan& scan, const Predicate& filter, ExecContext& context)
+SegmentScan::SegmentScan(const PhysicalScan& scan, const std::vector<ExprPtr>& conditions,
+                         const Predicate& filter, ExecContext& context)
     : scan_(scan), filter_(filter), context_(context) {
     for (const Type& type : scan.types) undecoded_.push_back(Vector::constant(Value::null(type)));
     if (filter.is_volatile()) return;
-    for (const ExprPtr& condition : scan.filter) {
+    for (const ExprPtr& condition : conditions) {
         slots_.push_back(slots_read(*condition, scan.output.size()));
         if (const std::optional<Bound> bound = bound_of(*condition)) bounds_.push_back(*bound);
     }
@@ -128,24 +129,36 @@ Status SegmentScan::narrow(Chunk& chunk) {
     return {};
 }
 
+Result<bool> SegmentScan::push_batch(PushTarget& target) {
+    const bool is_read = may_match();
+    if (context_.statistics) {
+        ExecContext::NodeStatistics& counted = (*context_.statistics)[&scan_];
+        ++(is_read ? counted.blocks_read : counted.blocks_skipped);
+    }
+    if (!is_read) return true;
+    Chunk chunk{undecoded_, batch_.size()};
+    TRY(narrow(chunk));
+    if (chunk.size == 0) return true;
+    for (std::uint32_t slot = 0; slot < undecoded_.size(); ++slot) decode(slot, chunk);
+    return filter_.is_volatile() ? filter_.push(chunk, target) : target.push(chunk);
+}
+
 Result<bool> SegmentScan::run(SegmentCursor& cursor, PushTarget& target) {
     for (;;) {
         TRY(context_.eval.check_interrupts());
         TRY(cursor.next(batch_));
         if (batch_.size() == 0) return true;
-        const bool is_read = may_match();
-        if (context_.statistics) {
-            ExecContext::NodeStatistics& counted = (*context_.statistics)[&scan_];
-            ++(is_read ? counted.blocks_read : counted.blocks_skipped);
-        }
-        if (!is_read) continue;
-        Chunk chunk{undecoded_, batch_.size()};
-        TRY(narrow(chunk));
-        if (chunk.size == 0) continue;
-        for (std::uint32_t slot = 0; slot < undecoded_.size(); ++slot) decode(slot, chunk);
-        if (!TRY(filter_.is_volatile() ? filter_.push(chunk, target) : target.push(chunk)))
-            return false;
+        if (!TRY(push_batch(target))) return false;
     }
+}
+
+Result<bool> SegmentScan::run(SegmentCursor& cursor, std::span<const std::string_view> keys,
+                              PushTarget& target) {
+    while (!keys.empty()) {
+        TRY(cursor.pick(keys, batch_));
+        if (batch_.size() > 0 && !TRY(push_batch(target))) return false;
+    }
+    return true;
 }
 
 }  // namespace aerolith

@@ -13,10 +13,14 @@ std::optional<SegmentRequest> segment_request(const PhysicalScan& scan, const Ex
 /// column decoded when a condition or the output needs it, for the rows that are left by then.
 class SegmentScan {
   public:
-    /// `filter`: the scan's.
-    SegmentScan(const PhysicalScan& scan, const Predicate& filter, ExecContext& context);
+    /// `filter`: of these conditions over the scan's slots.
+    SegmentScan(const PhysicalScan& scan, const std::vector<ExprPtr>& conditions,
+                const Predicate& filter, ExecContext& context);
     /// false: the target wants no more.
     Result<bool> run(SegmentCursor& cursor, PushTarget& target);
+    /// The same for the rows of some keys; see SegmentCursor::pick().
+    Result<bool> run(SegmentCursor& cursor, std::span<const std::string_view> keys,
+                     PushTarget& target);
 
   private:
     /// A column that a condition compares with an integer that is the same for all rows.
@@ -28,6 +32,7 @@ class SegmentScan {
 
     static std::optional<Bound> bound_of(const Expr& condition);
     bool may_match() const;
+    Result<bool> push_batch(PushTarget& target);
     Status narrow(Chunk& chunk);
     void decode(std::uint32_t slot, Chunk& chunk) const;
     std::size_t column_of(std::uint32_t slot) const {

@@ -1,6 +1,7 @@
 #include "executor/rows/index_keys.h"
 
 #include "planner/bind/binder.h"
+#include "planner/physical/mobility.h"
 
 namespace aerolith {
 
@@ -39,6 +40,12 @@ Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
         made->predicate.push_back(evaluator(std::move(condition)));
     indexes_.push_back(std::move(made));
     return indexes_.back().get();
+}
+
+bool IndexKeys::runs_anywhere(const IndexDescriptor& index) {
+    if (!has_expressions(index)) return true;
+    const Result<Index*> prepared = prepare(index);
+    return prepared.ok() && all_run_anywhere((*prepared)->exprs);
 }
 
 Result<IndexKeys::Values> IndexKeys::compute(const IndexDescriptor& index, const Chunk& rows,

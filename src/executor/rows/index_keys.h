@@ -17,6 +17,8 @@ class IndexKeys {
         std::vector<Value> values;  // of the expression columns, in order
     };
     Result<Values> compute(const IndexDescriptor& index, const Chunk& rows, std::size_t row);
+    /// Whether compute() needs nothing of the session from now on.
+    bool runs_anywhere(const IndexDescriptor& index);
 
   private:
     struct Index {

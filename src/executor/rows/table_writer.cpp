@@ -80,9 +80,11 @@ Result<bool> TableWriter::persists(const Conflict& conflict) {
 Result<std::vector<std::string_view>> TableWriter::new_keys(const Chunk& rows) {
     key_bytes_.clear();
     std::vector<std::size_t> ends;
+    std::int64_t row_id = 0;
     for (std::size_t row = 0; row < rows.size; ++row) {
-        std::int64_t row_id = format_->has_hidden_key() ? TRY(context_.row_ids.next_row_id()) : 0;
-        format_->encode_key(rows, row, row_id, key_);
+        if (format_->has_hidden_key() && row % kVectorSize == 0)
+            row_id = TRY(context_.row_ids.next_row_ids(std::min(rows.size - row, kVectorSize)));
+        format_->encode_key(rows, row, row_id++, key_);
         key_bytes_ += key_;
         ends.push_back(key_bytes_.size());
     }

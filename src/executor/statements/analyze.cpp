@@ -3,6 +3,7 @@
 #include <cmath>
 #include <random>
 
+#include "catalog/operator_classes/common_terms.h"
 #include "executor/rows/column_order.h"
 #include "executor/rows/table_format.h"
 #include "executor/statements/parents.h"
@@ -36,17 +37,43 @@ std::size_t sample_rows(const RelationDescriptor& table, EvalContext& eval) {
 constexpr std::size_t kWidestValue = 1024;
 
 struct SampledValue {
-    Value value;            // NULL too if it is too wide
+    Value value;            // NULL too if it is too wide to be kept
     std::size_t width = 0;  // 0: NULL
 };
 
-SampledValue sampled(const Vector& column, std::size_t row) {
+/// Terms are counted in some of the sample's rows, also where their values are wide.
+constexpr std::size_t kWidestWithTerms = 32 * 1024;
+bool has_terms_counted(std::size_t place) {
+    return place < 1000 || (place < 30000 && place % 10 == 0);
+}
+
+/// Null: its values have no terms.
+const OperatorClass* default_class_of(const ColumnDescriptor& column) {
+    const Result<const OperatorClass*> found = operator_class_of({.type = column.type});
+    return found.ok() && (*found)->extension.empty() ? *found : nullptr;
+}
+
+CommonTerms common_terms(const std::vector<std::vector<SampledValue>>& sample, std::size_t column,
+                         const OperatorClass& operator_class, std::size_t target) {
+    constexpr std::size_t kTermsPerTarget = 20;
+    std::vector<const Value*> values;
+    for (std::size_t place = 0; place < sample.size(); ++place)
+        if (has_terms_counted(place) && sample[place][column].width <= kWidestWithTerms)
+            values.push_back(&sample[place][column].value);
+    TermCounter counter(operator_class);
+    for (const Value* value : values)
+        if (!value->is_null())
+            counter.add(value->as<std::string_view>(), 1 / static_cast<double>(values.size()));
+    return values.empty() ? CommonTerms() : counter.finish(target * kTermsPerTarget);
+}
+
+SampledValue sampled(const Vector& column, std::size_t row, std::size_t widest) {
     Value value = column.value(row);
     if (value.is_null()) return {};
     const std::size_t width = column.physical() == Physical::kBytes
                                   ? value.as<std::string_view>().size() + 1
                                   : physical_width(column.physical());
-    return {width > kWidestValue ? Value() : std::move(value), width};
+    return {width > widest ? Value() : std::move(value), width};
 }
 
 struct ColumnSample {
@@ -144,6 +171,8 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
     const std::vector<std::int16_t>& live = format.live_columns();
     std::vector<std::vector<SampledValue>> sample;  // rows
     const std::size_t most = sample_rows(*table, context.eval());
+    std::vector<const OperatorClass*> classes;
+    for (std::int16_t number : live) classes.push_back(default_class_of(table->column(number)));
     std::uint64_t seen = 0;
     double bytes = 0;
     // A fixed seed: the same rows give the same plans.
@@ -159,7 +188,9 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
                 sample.emplace_back(rows.columns.size());
             }
             for (std::size_t i = 0; i < rows.columns.size(); ++i)
-                sample[place][i] = sampled(rows.columns[i], row);
+                sample[place][i] = sampled(
+                    rows.columns[i], row,
+                    classes[i] && has_terms_counted(place) ? kWidestWithTerms : kWidestValue);
         }
     }));
     TableStatistics statistics;
@@ -169,6 +200,8 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
         const std::size_t target = target_of(table->column(live[i]), context.eval());
         if (target == 0) continue;
         const TypeInfo& info = type_info(table->column(live[i]).type.oid);
+        CommonTerms terms;
+        if (classes[i] && job) terms = common_terms(sample, i, *classes[i], target);
         ColumnSample column;
         for (std::vector<SampledValue>& row : sample) {
             SampledValue& value = row[i];
@@ -182,6 +215,7 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
         }
         ColumnStatistics summary =
             summarise(std::move(column), sample.size(), statistics.rows, target, info);
+        summary.terms = std::move(terms);
         bytes += summary.average_width * statistics.rows;
         statistics.columns[live[i]] = std::move(summary);
     }

@@ -122,6 +122,10 @@ std::string event_tag(const ast::Statement& statement) {
         return create->is_procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION";
     if (const auto* create = statement.try_as<ast::CreateTableAsStatement>())
         return create->materialized_view ? "CREATE MATERIALIZED VIEW" : "CREATE TABLE AS";
+    if (const auto* search = statement.try_as<ast::TextSearchStatement>())
+        return tag_of(
+            search->change == ast::TextSearchStatement::Change::kCreate ? "CREATE" : "ALTER",
+            search->object_type);
     if (statement.kind == ast::StatementKind::kCreateRule) return "CREATE RULE";
     if (const auto* policy = statement.try_as<ast::PolicyStatement>())
         return policy->is_new ? "CREATE POLICY" : "ALTER POLICY";

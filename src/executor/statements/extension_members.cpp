@@ -21,6 +21,11 @@ class MemberMaker {
             TRY(add_cast({from, to, CastContext::kExplicit, CastMethod::kFunction,
                           functions_.at({function, {from}})}));
         for (const auto& aggregate : source.aggregates) TRY(add_aggregate(aggregate));
+        if (source.dictionary) {
+            auto dictionary = named<DictionaryDescriptor>(source.name);
+            dictionary.source = *source.dictionary;
+            TRY(add(dictionary));
+        }
         return std::move(members_);
     }
 

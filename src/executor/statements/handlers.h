@@ -23,6 +23,7 @@ Result<std::string> execute_create_routine(const ast::Statement& statement,
                                            StatementContext& context);
 Result<std::string> execute_alter_routine(const ast::Statement& statement,
                                           StatementContext& context);
+Result<std::string> execute_text_search(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_create_aggregate(const ast::Statement& statement,
                                              StatementContext& context);
 Result<std::string> execute_create_operator(const ast::Statement& statement,

@@ -1,44 +1,11 @@
 #include "executor/statements/inverted_build.h"
 
 #include "executor/inverted/posting_keys.h"
-#include "executor/inverted/row_terms.h"
-#include "executor/inverted/run_builder.h"
 #include "executor/statements/table_rewrite.h"
+#include "executor/statements/table_terms.h"
 
 namespace aerolith {
 namespace {
-
-/// Gathers the terms of the rows that a scan of the table gives it.
-class InvertedBuild {
-  public:
-    InvertedBuild(const RelationPtr& table, const IndexDescriptor& index, StatementContext& context,
-                  Job& job)
-        : exec_(context.make_exec_context()),
-          format_(table_format(table)),
-          computed_(table, *exec_),
-          terms_({*format_, computed_, *exec_}, index),
-          run_(*exec_),
-          job_(job) {}
-
-    Status operator()(const Chunk& rows, const std::string_view* keys) {
-        job_.advance(rows.size);
-        for (std::size_t row = 0; row < rows.size; ++row) {
-            TRY(terms_.read({rows, row, keys[row]}, list_));
-            run_.add(list_, posted_row(keys[row]));
-        }
-        return {};
-    }
-    RunBuilder& run() { return run_; }
-
-  private:
-    const std::unique_ptr<ExecContext> exec_;
-    const TableFormatPtr format_;
-    IndexKeys computed_;
-    RowTerms terms_;
-    TermList list_;
-    RunBuilder run_;
-    Job& job_;
-};
 
 /// Every run, and of the tail as much as a transaction may well hold; false: some of it is left.
 Result<bool> erase_postings(IndexId storage, const Snapshot& snapshot, StatementContext& context) {
@@ -66,22 +33,21 @@ Result<bool> erase_postings(IndexId storage, const Snapshot& snapshot, Statement
 
 Status build_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context, Job& job) {
-    const Timestamp now = context.storage().transactions().visible();
-    InvertedBuild build(table, index, context, job);
-    TRY(scan_rows(table, context, std::ref(build)));
-    return build.run().postings() == 0 ? Status() : build.run().write_run(index.storage, now);
+    const NewestRows newest(context);
+    const auto run = TRY(gather_terms(table, index, newest.snapshot(), context, job));
+    if (run->postings() == 0) return {};
+    return run->write_run(index.storage, newest.snapshot().timestamp, *context.make_exec_context());
 }
 
 Status renew_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context, Job& job) {
     const Snapshot snapshot = context.transaction().advance_command();
-    InvertedBuild build(table, index, context, job);
-    TRY(scan_rows(table, KeySpan::of_prefix(index_prefix(table->storage)), snapshot, context,
-                  std::ref(build)));
+    const auto run = TRY(gather_terms(table, index, snapshot, context, job));
     const bool is_clean = TRY(erase_postings(index.storage, snapshot, context));
-    if (is_clean && build.run().postings() == 0) return {};
+    if (is_clean && run->postings() == 0) return {};
     // Who did not know of a new index yet may have left in its tail what a row has lost.
-    return build.run().write_run(index.storage, is_clean ? snapshot.timestamp : Timestamp());
+    return run->write_run(index.storage, is_clean ? snapshot.timestamp : Timestamp(),
+                          *context.make_exec_context());
 }
 
 Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContext& context) {

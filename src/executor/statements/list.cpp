@@ -19,6 +19,7 @@ constexpr UtilityEntry kUtilities[] = {
     {ast::StatementKind::kAlterSequence, execute_alter_sequence},
     {ast::StatementKind::kCreateRoutine, execute_create_routine},
     {ast::StatementKind::kAlterRoutine, execute_alter_routine},
+    {ast::StatementKind::kTextSearch, execute_text_search},
     {ast::StatementKind::kCreateAggregate, execute_create_aggregate},
     {ast::StatementKind::kCreateOperator, execute_create_operator},
     {ast::StatementKind::kAlterOperator, execute_alter_operator},

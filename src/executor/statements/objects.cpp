@@ -5,6 +5,7 @@
 #include "executor/statements/definitions.h"
 #include "executor/statements/names.h"
 #include "executor/statements/stored_expressions.h"
+#include "executor/statements/text_search.h"
 #include "functions/text/text_functions.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
@@ -17,6 +18,11 @@ using ast::ObjectType;
 bool is_routine_type(ObjectType type) {
     return type == ObjectType::kFunction || type == ObjectType::kProcedure ||
            type == ObjectType::kRoutine || type == ObjectType::kAggregate;
+}
+
+bool is_text_search_type(ObjectType type) {
+    return type == ObjectType::kTextSearchDictionary ||
+           type == ObjectType::kTextSearchConfiguration;
 }
 
 bool is_visible(Oid schema, StatementContext& context) {
@@ -100,7 +106,7 @@ bool is_schema_object(ObjectType type) {
     return is_routine_type(type) || type == ObjectType::kType || type == ObjectType::kDomain ||
            type == ObjectType::kOperator || type == ObjectType::kCast ||
            type == ObjectType::kEventTrigger || type == ObjectType::kForeignDataWrapper ||
-           type == ObjectType::kForeignServer;
+           type == ObjectType::kForeignServer || is_text_search_type(type);
 }
 
 std::string alter_tag(ObjectType type) {
@@ -111,6 +117,7 @@ Result<std::optional<SchemaObject>> find_object(ObjectType type,
                                                 const ast::ObjectReference& reference,
                                                 StatementContext& context) {
     if (type == ObjectType::kOperator) return find_operator_object(reference, context);
+    if (is_text_search_type(type)) return find_own_text_search(type, reference.name, context);
     if (type == ObjectType::kCast) return find_cast_object(reference, context);
     if (type == ObjectType::kEventTrigger)
         return find_without_schema<EventTriggerDescriptor>(reference, context);
@@ -190,6 +197,11 @@ Error missing_object(ObjectType type, const ast::ObjectReference& reference,
                      name);
     if (type == ObjectType::kForeignServer)
         return error(SqlState::kUndefinedObject, "server \"{}\" does not exist", name);
+    if (is_text_search_type(type))
+        return error(SqlState::kUndefinedObject, "{} \"{}\" does not exist",
+                     type == ObjectType::kTextSearchDictionary ? DictionaryDescriptor::kWords
+                                                               : ConfigurationDescriptor::kWords,
+                     name);
     Result<std::vector<Oid>> types = types_named(reference.argument_types, context);
     if (!types.ok()) return types.take_error();
     std::vector<std::string> shown;
@@ -245,6 +257,9 @@ Status move_object(const SchemaObject& object, Oid schema, std::string_view name
         const SchemaDescriptor* descriptor = context.catalog().schema(schema);
         if (!descriptor)
             return error(SqlState::kDuplicateObject, "{} \"{}\" already exists", object.kind, name);
+        if (object.kind.starts_with("text search"))
+            return error(SqlState::kDuplicateObject, "{} \"{}\" already exists in schema \"{}\"",
+                         object.kind, name, descriptor->name);
         return error(object.object_class == ObjectClass::kFunction ? SqlState::kDuplicateFunction
                                                                    : SqlState::kDuplicateObject,
                      "{} {} already exists in schema \"{}\"", object.kind, name, descriptor->name);

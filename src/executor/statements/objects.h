@@ -27,6 +27,8 @@ SchemaObject object_of(const CastDescriptor& cast, StatementContext& context);
 SchemaObject object_of(const EventTriggerDescriptor& trigger, StatementContext& context);
 SchemaObject object_of(const ForeignWrapperDescriptor& wrapper, StatementContext& context);
 SchemaObject object_of(const ForeignServerDescriptor& server, StatementContext& context);
+SchemaObject object_of(const DictionaryDescriptor& dictionary, StatementContext& context);
+SchemaObject object_of(const ConfigurationDescriptor& configuration, StatementContext& context);
 /// REQUIRES: it is there.
 SchemaObject object_of(Oid oid, StatementContext& context);
 std::vector<SchemaObject> all_objects(StatementContext& context);

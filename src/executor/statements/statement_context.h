@@ -26,6 +26,7 @@ struct SettingChange {
 class StatementContext : public CatalogView {
   public:
     virtual RowIdSource& row_ids() = 0;
+    virtual WorkerPool& workers() = 0;
     virtual CatalogStore& store() = 0;
     /// Catalog rows changed: `catalog()` is read again, and what other sessions cache is dropped at
     /// commit.
@@ -33,6 +34,7 @@ class StatementContext : public CatalogView {
     /// Reads the catalog again, after a wait in which others may have changed it.
     virtual Status refresh_catalog() = 0;
 
+    virtual const std::string& data_directory() = 0;
     virtual Oid session_role() = 0;
     virtual Result<Oid> new_oid() = 0;
     virtual void notice(Diagnostic diagnostic) = 0;

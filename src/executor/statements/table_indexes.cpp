@@ -1,6 +1,7 @@
 // Keys and other indexes of a table.
 #include "catalog/index_methods.h"
 #include "catalog/operator_classes/operator_class.h"
+#include "executor/statements/definitions.h"
 #include "executor/statements/extension.h"
 #include "executor/statements/required_version.h"
 #include "executor/statements/storage_clauses.h"
@@ -22,6 +23,26 @@ std::string index_part_name(const ast::IndexElement& element) {
         return std::string(column->parts.back());
     if (expr->is<ast::CoalesceExpr>()) return "coalesce";
     return "expr";
+}
+
+/// The size of GiST's signatures, of which an ordered index has none, is all that there is.
+Status check_class_options(ast::List<ast::Option> options, const IndexDescriptor& index,
+                           std::string_view name) {
+    constexpr SqlState kState = SqlState::kInvalidParameterValue;
+    constexpr std::int64_t kLongestSignature = 2024;
+    for (const ast::Option& option : options) {
+        if (index.method != "gist") return error(kState, "operator class {} has no options", name);
+        if (option.name != "siglen")
+            return error(kState, "unrecognized parameter \"{}\"", option.name);
+        if (&option != &options[0])
+            return Error(kState, "parameter \"siglen\" specified more than once");
+        const std::string value = TRY(option_value(option));
+        if (const auto size = std::atoll(value.c_str()); size < 1 || size > kLongestSignature)
+            return error(kState, "value {} out of bounds for option \"siglen\"", value)
+                .detail(
+                    fmt::format("Valid values are between \"1\" and \"{}\".", kLongestSignature));
+    }
+    return {};
 }
 
 Status check_method(const IndexDescriptor& index, bool unique = false) {
@@ -227,6 +248,7 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
                            : element.nulls == ast::NullsOrder::kFirst;
     const std::string_view name =
         element.operator_class.empty() ? std::string_view() : element.operator_class.base();
+    TRY(check_class_options(element.class_options, index, name));
     if (kind_of(index) == IndexKind::kInverted) {
         part.operator_class = name;
         const DatabaseDescriptor& database =

@@ -5,29 +5,6 @@
 #include "executor/statements/sharding.h"
 
 namespace aerolith {
-namespace {
-
-/// What is committed by now, whatever the transaction's own snapshot shows: a table's new shape,
-/// its constraints and its indexes are for all rows. Nobody writes them while the table is locked,
-/// which is what SERIALIZABLE would check.
-class NewestRows {
-  public:
-    explicit NewestRows(StatementContext& context) : transaction_(context.transaction()) {
-        snapshot_ = transaction_.advance_command();
-        snapshot_.timestamp = context.storage().transactions().visible();
-        transaction_.begin_guarded_reads();
-    }
-    ~NewestRows() { transaction_.end_guarded_reads(true); }
-    NewestRows(const NewestRows&) = delete;
-
-    const Snapshot& snapshot() const { return snapshot_; }
-
-  private:
-    Transaction& transaction_;
-    Snapshot snapshot_;
-};
-
-}  // namespace
 
 Result<Chunk> decode_live(const TableFormat& format, const std::string_view* keys,
                           const std::string_view* rows, std::size_t count) {
@@ -47,17 +24,18 @@ Status scan_rows(const RelationPtr& table, StatementContext& context,
 Status scan_rows(const RelationPtr& table, KeySpan span, StatementContext& context,
                  const std::function<Status(const Chunk&, const std::string_view*)>& each) {
     const NewestRows newest(context);
-    return scan_rows(table, std::move(span), newest.snapshot(), context, each);
+    return scan_rows(table, std::move(span), newest.snapshot(), context.transaction(),
+                     context.eval(), each);
 }
 
 Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapshot,
-                 StatementContext& context,
+                 Transaction& transaction, EvalContext& eval,
                  const std::function<Status(const Chunk&, const std::string_view*)>& each) {
     const TableFormat format(table);
-    auto cursor = TRY(context.transaction().scan(snapshot, std::move(span)));
+    auto cursor = TRY(transaction.scan(snapshot, std::move(span)));
     KeyValueBatch batch;
     for (;;) {
-        TRY(context.eval().check_interrupts());
+        TRY(eval.check_interrupts());
         TRY(cursor->next(batch, kVectorSize));
         if (batch.empty()) return {};
         const Chunk rows = TRY(decode_live(format, batch.keys(), batch.values(), batch.size()));

@@ -7,6 +7,26 @@
 
 namespace aerolith {
 
+/// What is committed by now, whatever the transaction's own snapshot shows: a table's new shape,
+/// its constraints and its indexes are for all rows. Nobody writes them while the table is locked,
+/// which is what SERIALIZABLE would check.
+class NewestRows {
+  public:
+    explicit NewestRows(StatementContext& context) : transaction_(context.transaction()) {
+        snapshot_ = transaction_.advance_command();
+        snapshot_.timestamp = context.storage().transactions().visible();
+        transaction_.begin_guarded_reads();
+    }
+    ~NewestRows() { transaction_.end_guarded_reads(true); }
+    NewestRows(const NewestRows&) = delete;
+
+    const Snapshot& snapshot() const { return snapshot_; }
+
+  private:
+    Transaction& transaction_;
+    Snapshot snapshot_;
+};
+
 /// Live columns of rows as they lie in the store.
 Result<Chunk> decode_live(const TableFormat& format, const std::string_view* keys,
                           const std::string_view* rows, std::size_t count);
@@ -21,7 +41,8 @@ Status scan_rows(
     const std::function<Status(const Chunk& rows, const std::string_view* keys)>& each);
 /// The same as a snapshot shows them.
 Status scan_rows(
-    const RelationPtr& table, KeySpan span, const Snapshot& snapshot, StatementContext& context,
+    const RelationPtr& table, KeySpan span, const Snapshot& snapshot, Transaction& transaction,
+    EvalContext& eval,
     const std::function<Status(const Chunk& rows, const std::string_view* keys)>& each);
 /// Copies the rows of `from` into the storage of `to`, which has its own index ids; `convert` makes
 /// the new row's live columns from the old ones. The old storage is dropped at commit.

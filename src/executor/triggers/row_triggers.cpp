@@ -81,6 +81,7 @@ TriggerCall Triggers::call_for(Operation operation) const {
     call.table = table_;
     call.operation = operation_name(operation);
     call.fields = trigger_fields(*table_, row_);
+    call.updated = updated_;
     return call;
 }
 

@@ -310,8 +310,9 @@ Status trim_array(Bytes bytes, std::int32_t count, std::string& out) {
 /// ARRAY[...]::oidvector: such vectors begin at 0.
 Status number_vector(Bytes bytes, std::string& out) {
     ArrayView array(bytes);
-    if (array.dimension_count() > 1)
-        return Error(SqlState::kDatatypeMismatch, "array is not a valid vector of numbers");
+    if (array.dimension_count() != 1)
+        return error(SqlState::kDatatypeMismatch, "array is not a valid {}vector",
+                     array.element_type() == type_oid::kOid ? "oid" : "int2");
     ArrayBuilder builder(array.element_type());
     add_all(array, builder);
     builder.finish({{static_cast<std::int32_t>(array.size()), 0}}, out);

@@ -3,6 +3,7 @@
 #include <string_view>
 #include <vector>
 
+#include "functions/full_text/dictionaries/source.h"
 #include "functions/function.h"
 
 namespace aerolith {
@@ -48,6 +49,7 @@ struct AvailableExtension {
     std::vector<CastSpec> casts = {};
     std::vector<Aggregate> aggregates = {};
     std::vector<Conversion> conversions = {};
+    std::optional<fts::DictionarySource> dictionary = {};  // has the extension's name
 };
 
 AvailableExtension bloom_extension();

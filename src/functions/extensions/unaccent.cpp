@@ -2,8 +2,11 @@
 
 #include "functions/extensions/extensions.h"
 #include "functions/families.h"
+#include "functions/full_text/dictionaries/templates.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
+#include "types/full_text/languages.h"
+#include "types/text/utf8.h"
 
 namespace aerolith {
 namespace {
@@ -31,6 +34,24 @@ Status without_accents(std::string_view text, std::string& out) {
     return {};
 }
 
+struct UnaccentDictionary final : fts::Dictionary {
+    Result<std::optional<fts::Stems>> lexize(std::string_view word, EvalContext&) const override {
+        std::string plain;
+        if (!is_ascii(word)) TRY(without_accents(word, plain));
+        if (is_ascii(word) || plain == word) return std::optional<fts::Stems>();
+        return std::optional(fts::Stems{{std::move(plain)}});
+    }
+    bool is_filter() const override { return true; }
+};
+
+Result<fts::DictionaryPtr> make_unaccent(const fts::DictionaryParts& parts) {
+    if (parts.option("rules")->value != "unaccent")
+        return not_supported("a file of one's own with rules for unaccent");
+    return fts::DictionaryPtr(std::make_shared<UnaccentDictionary>());
+}
+
+constexpr fts::TemplateOption kUnaccentOptions[] = {{"Rules", true}};
+
 constexpr FunctionSpec kUnaccentFunctions[] = {
     function(15953, "aerolith.without_accents(text) -> text", vectorise<without_accents>,
              "Latin letters as those of ASCII.", {}),
@@ -42,15 +63,23 @@ std::span<const FunctionSpec> unaccent_functions() {
     return kUnaccentFunctions;
 }
 
+const fts::Template fts::kUnaccentTemplate{
+    "unaccent", 15410, 0, 0, "Unaccent", kUnaccentOptions, make_unaccent, "unaccent"};
+
 AvailableExtension unaccent_extension() {
-    return {"unaccent",
-            "1.1",
-            "text search dictionary that removes accents",
-            {{"unaccent",
-              {type_oid::kText},
-              type_oid::kText,
-              "aerolith.without_accents($1)",
-              Volatility::kStable}}};
+    using type_oid::kText;
+    AvailableExtension extension{
+        "unaccent",
+        "1.1",
+        "text search dictionary that removes accents",
+        {{"unaccent", {kText}, kText, "aerolith.without_accents($1)", Volatility::kStable},
+         {"unaccent",
+          {fts::kRegdictionary, kText},
+          kText,
+          "coalesce((pg_catalog.ts_lexize($1, $2))[1], $2)",
+          Volatility::kStable}}};
+    extension.dictionary = {fts::kUnaccentTemplate.oid, {{"rules", "unaccent"}}};
+    return extension;
 }
 
 }  // namespace aerolith

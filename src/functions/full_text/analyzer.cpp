@@ -1,31 +1,50 @@
 #include "functions/full_text/analyzer.h"
 
-#include <libstemmer.h>
-#include <unordered_set>
-
 #include "common/stop_point.h"
-#include "functions/text/text_functions.h"
 #include "types/full_text/lexeme_text.h"
 
 namespace aerolith::fts {
 namespace {
 
-constexpr std::pair<std::string_view, std::string_view> kStopWords[] = {
-#include "stop_words.inc"
+/// The words behind the first of some tokens, as far as a dictionary is asked for them.
+class WordsOfDictionary final : public FollowingWords {
+  public:
+    WordsOfDictionary(std::span<const Token> tokens, const Configuration& configuration, Oid asked)
+        : tokens_(tokens), configuration_(configuration), asked_(asked) {}
+
+    Next next(std::string_view& word) override {
+        while (++at_ < tokens_.size()) {
+            const auto& asked = configuration_.asked_for(tokens_[at_].kind);
+            if (asked.empty()) continue;
+            if (std::ranges::count(asked, asked_, &Configuration::Asked::oid) == 0)
+                return Next::kOfAnotherDictionary;
+            word = tokens_[at_].text;
+            places_.push_back(at_);
+            return Next::kWord;
+        }
+        return Next::kEnd;
+    }
+    /// From the first one to the last of so many words behind it.
+    std::size_t tokens_with(std::size_t words) const { return words ? places_[words - 1] + 1 : 1; }
+
+  private:
+    const std::span<const Token> tokens_;
+    const Configuration& configuration_;
+    const Oid asked_;
+    std::size_t at_ = 0;
+    std::vector<std::size_t> places_;
 };
 
-const std::unordered_set<std::string_view>& stop_words(const Language& language) {
-    static const auto kByLanguage = [] {
-        std::map<std::string_view, std::unordered_set<std::string_view>> all;
-        for (const Language& each : languages()) all[each.name];
-        for (auto [name, words] : kStopWords) {
-            for (std::size_t end; (end = words.find('\n')) != words.npos;
-                 words.remove_prefix(end + 1))
-                all[name].insert(trim_spaces(words.substr(0, end)));
-        }
-        return all;
-    }();
-    return kByLanguage.at(language.name);
+/// Any of the variants, with all its lexemes.
+TsQuery any_variant(std::span<Stem> stems, const QueryNode& operand) {
+    TsQuery any, all;
+    for (std::size_t i = 0; i < stems.size(); ++i) {
+        all.join(Op::kAnd, {{{Op::kLexeme, std::move(stems[i].text), operand.weights,
+                              operand.is_prefix || stems[i].is_prefix}}});
+        if (i + 1 == stems.size() || stems[i + 1].variant != stems[i].variant)
+            any.join(Op::kOr, std::exchange(all, {}));
+    }
+    return any;
 }
 
 constexpr std::string_view kWebBlanks = " \t\n\v\f\r!&|()<";
@@ -56,74 +75,73 @@ bool take_web_or(TextReader& in) {
 
 }  // namespace
 
-const Language* dictionary_for(const Language& configuration, TokenKind kind) {
-    using enum TokenKind;
-    if (kind == kBlank || kind == kTag || kind == kProtocol || kind == kEntity) return nullptr;
-    if (kind == kWord || kind == kPart || kind == kCompound) return &configuration;
-    if (kind != kAsciiWord && kind != kAsciiPart && kind != kAsciiCompound) return &languages()[0];
-    const bool has_own_letters = configuration.name == "russian" || configuration.name == "hindi";
-    return has_own_letters ? find_language("english").value() : &configuration;
-}
-
-bool has_stop_words(const Language& language) {
-    return !stop_words(language).empty();
-}
-
-std::string Analyzer::stem(std::string_view word, const Language& dictionary) {
-    constexpr std::size_t kLongestStemmed = 1000;
-    std::string lower;
-    lower_text(word, lower);
-    if (dictionary.is_simple() || word.size() > kLongestStemmed) return lower;
-    if (stop_words(dictionary).contains(lower)) return {};
-    std::shared_ptr<sb_stemmer>& stemmer = stemmers_[&dictionary];
-    if (!stemmer)
-        stemmer.reset(sb_stemmer_new(std::string(dictionary.name).c_str(), nullptr),
-                      sb_stemmer_delete);
-    ASSERT(stemmer);
-    const sb_symbol* stem =
-        sb_stemmer_stem(stemmer.get(), reinterpret_cast<const sb_symbol*>(lower.data()),
-                        static_cast<int>(lower.size()));
-    ASSERT(stem);
-    return *stem ? reinterpret_cast<const char*>(stem) : lower;
-}
-
-std::optional<std::string> Analyzer::lexeme(const Token& token) {
-    stop_point();
-    const Language* dictionary = dictionary_for(language_, token.kind);
-    if (!dictionary || token.text.size() > kLongestLexeme) return std::nullopt;
-    return stem(token.text, *dictionary);
-}
-
-void Analyzer::add(std::string_view text, int& position, TsVector& vector) {
-    for (const Token& token : tokenize(text)) {
-        std::optional<std::string> word = lexeme(token);
-        position += word.has_value();
-        if (word && !word->empty())
-            vector.lexemes.push_back({std::move(*word), {Position{position}}});
+Result<std::optional<Stems>> Analyzer::lexize(std::span<const Token>& tokens) const {
+    const std::span<const Token> all = std::exchange(tokens, tokens.first(1));
+    std::string filtered;
+    std::string_view word = all[0].text;
+    if (word.size() > kLongestLexeme) return std::optional<Stems>();
+    for (const auto& [oid, dictionary] : configuration_->asked_for(all[0].kind)) {
+        WordsOfDictionary following(all, *configuration_, oid);
+        std::size_t taken = 0;
+        std::optional<Stems> stems =
+            TRY(dictionary->lexize_phrase(word, following, taken, context_));
+        if (!stems) continue;
+        if (dictionary->is_filter()) {
+            word = filtered = std::move(stems->front().text);
+            continue;
+        }
+        tokens = all.first(following.tokens_with(taken));
+        return stems;
     }
+    return std::optional<Stems>();
 }
 
-TsQuery Analyzer::query_of(const QueryNode& operand, Op op) {
-    TsVector words;
-    int position = 0;
-    add(operand.text, position, words);
+Status Analyzer::read(std::string_view text, const Visitor& visit) const {
+    const std::vector<Token> all = tokenize(text);
+    for (std::span<const Token> rest = all; !rest.empty();) {
+        stop_point();
+        std::span<const Token> tokens = rest;
+        std::optional<Stems> stems = TRY(lexize(tokens));
+        visit(tokens, stems ? &*stems : nullptr);
+        rest = rest.subspan(tokens.size());
+    }
+    return {};
+}
+
+Status Analyzer::add(std::string_view text, int& position, TsVector& vector) const {
+    return read(text, [&](std::span<const Token>, Stems* stems) {
+        if (!stems) return;
+        ++position;
+        for (Stem& stem : *stems)
+            vector.lexemes.push_back({std::move(stem.text), {Position{position += stem.follows}}});
+    });
+}
+
+Result<TsQuery> Analyzer::query_of(const QueryNode& operand, Op op) const {
     TsQuery query;
-    for (Lexeme& word : words.lexemes) {
-        // It will be refused, however it goes on.
-        if (!query.nodes.empty() && query.nodes.back().depth > kMostQueryLevels) break;
-        const int before = std::exchange(position, word.positions[0].at);
-        query.join(op, {{{Op::kLexeme, std::move(word.text), operand.weights, operand.is_prefix}}},
-                   query.nodes.empty() ? 0 : position - before);
-    }
+    int distance = 0;
+    TRY(read(operand.text, [&](std::span<const Token>, Stems* stems) {
+        if (!stems) return;
+        distance += stems->empty();
+        for (std::span<Stem> rest(stems->data(), stems->size()); !rest.empty();) {
+            // It will be refused, however it goes on.
+            if (!query.nodes.empty() && query.nodes.back().depth > kMostQueryLevels) return;
+            const auto end = std::ranges::find_if(rest.subspan(1), &Stem::follows);
+            query.join(op, any_variant({rest.begin(), end}, operand),
+                       query.nodes.empty() ? 0 : distance + 1);
+            rest = {end, rest.end()};
+            distance = 0;
+        }
+    }));
     return query;
 }
 
-TsQuery Analyzer::web_query(std::string_view text) {
+Result<TsQuery> Analyzer::web_query(std::string_view text) const {
     TsQuery any, all;
     for (TextReader in("tsquery", text); skip_web_blanks(in);) {
         int negations = 0;
         while (skip_web_blanks(in) && in.take('-')) ++negations;
-        TsQuery operand = query_of({.text = take_web_operand(in)}, Op::kPhrase);
+        TsQuery operand = TRY(query_of({.text = take_web_operand(in)}, Op::kPhrase));
         while (negations-- > 0) operand.negate();
         all.join(Op::kAnd, std::move(operand));
         if (skip_web_blanks(in) && take_web_or(in)) any.join(Op::kOr, std::exchange(all, {}));

@@ -1,42 +1,37 @@
 #pragma once
 
-#include <map>
-#include <memory>
-#include <optional>
-
-#include "functions/full_text/tokenizer.h"
-#include "types/full_text/languages.h"
+#include "functions/full_text/configuration.h"
 #include "types/full_text/tsquery.h"
 #include "types/full_text/tsvector.h"
 
-struct sb_stemmer;
-
 namespace aerolith::fts {
 
-/// Whose dictionary a configuration asks for tokens of a kind; null: they are left out.
-const Language* dictionary_for(const Language& configuration, TokenKind kind);
-bool has_stop_words(const Language& language);
+/// Of a lexeme that is made of a text.
+inline constexpr std::size_t kMostPositionsOfText = 255;
 
-/// Makes lexemes of texts, by one configuration. For one thread.
+/// Makes lexemes of texts, by one configuration.
 class Analyzer {
   public:
-    explicit Analyzer(const Language& language) : language_(language) {}
+    Analyzer(ConfigurationPtr configuration, EvalContext& context)
+        : configuration_(std::move(configuration)), context_(context) {}
 
-    /// Empty: a stop word.
-    std::string stem(std::string_view word, const Language& dictionary);
-    /// Nothing: it takes no position.
-    std::optional<std::string> lexeme(const Token& token);
+    /// Gets a token, or those of a phrase, and what they stand for; null: they take no position.
+    using Visitor = std::function<void(std::span<const Token> tokens, Stems* stems)>;
+    Status read(std::string_view text, const Visitor& visit) const;
     /// Appends its lexemes, each with one position, and counts `position` on.
-    void add(std::string_view text, int& position, TsVector& vector);
+    Status add(std::string_view text, int& position, TsVector& vector) const;
 
-    /// The lexemes of an operand's text with `op` between them.
-    TsQuery query_of(const QueryNode& operand, Op op);
+    /// The words of an operand's text with `op` between them.
+    Result<TsQuery> query_of(const QueryNode& operand, Op op) const;
     /// Words, "phrases", or and -, as search engines take them. Nothing is a syntax error.
-    TsQuery web_query(std::string_view text);
+    Result<TsQuery> web_query(std::string_view text) const;
 
   private:
-    const Language& language_;
-    std::map<const Language*, std::shared_ptr<sb_stemmer>> stemmers_;
+    /// Of the first token, and of those that go with it: the others are cut off.
+    Result<std::optional<Stems>> lexize(std::span<const Token>& tokens) const;
+
+    ConfigurationPtr configuration_;
+    EvalContext& context_;
 };
 
 }  // namespace aerolith::fts

@@ -8,21 +8,30 @@ namespace {
 
 class Headline {
   public:
-    Headline(std::string_view text, const TsQuery& query, const HeadlineOptions& options,
-             Analyzer& analyzer)
-        : query_(query), options_(options) {
+    Headline(const TsQuery& query, const HeadlineOptions& options)
+        : query_(query), options_(options) {}
+
+    /// See Analyzer::Visitor.
+    void add(std::span<const Token> tokens, const Stems* stems) {
         using enum TokenKind;
-        int position = 0;
-        for (const Token& token : tokenize(text)) {
-            const std::optional<std::string> lexeme = analyzer.lexeme(token);
-            Piece piece{token, lexeme.value_or(""), position += lexeme.has_value()};
-            piece.is_hit = std::ranges::any_of(
-                query.nodes, [&](const QueryNode& node) { return node.names(piece.lexeme); });
+        std::vector<Lexeme> hits;
+        position_ += stems != nullptr;
+        for (std::size_t i = 0; stems && i < stems->size(); ++i) {
+            const Stem& stem = (*stems)[i];
+            position_ += stem.follows;
+            if (std::ranges::any_of(query_.nodes,
+                                    [&](const QueryNode& node) { return node.names(stem.text); }))
+                hits.push_back({stem.text, {Position{position_}}});
+        }
+        for (const Token& token : tokens) {
+            Piece piece{token, token.kind == kBlank ? std::vector<Lexeme>() : hits};
+            piece.is_hit = !piece.hits.empty();
             piece.is_word = token.kind != kBlank && token.kind != kTag && !token.has_parts();
             const bool is_number =
                 token.kind == kScientific || token.kind == kVersion || token.kind >= kDecimal;
-            piece.may_end = piece.is_hit || (piece.is_word && lexeme && !is_number &&
-                                             std::ssize(token.text) > options.short_word);
+            piece.may_end =
+                piece.is_hit || (piece.is_word && token.kind != kProtocol && !is_number &&
+                                 std::ssize(token.text) > options_.short_word);
             pieces_.push_back(std::move(piece));
         }
     }
@@ -55,8 +64,7 @@ class Headline {
   private:
     struct Piece {
         Token token;
-        std::string lexeme;
-        int position = 0;
+        std::vector<Lexeme> hits;  // its lexemes that the query names
         bool is_hit = false, is_word = false, may_end = false, is_shown = false;
     };
     /// Pieces, both included.
@@ -93,7 +101,7 @@ class Headline {
             for (int last = first; at(first).is_hit && last < size() && last - first < longest;
                  ++last) {
                 if (!at(last).is_hit) continue;
-                words.lexemes.push_back({at(last).lexeme, {Position{at(last).position}}});
+                std::ranges::copy(at(last).hits, std::back_inserter(words.lexemes));
                 words.normalise();
                 if (!matches(words, query)) continue;
                 all.push_back({first, last});
@@ -171,13 +179,16 @@ class Headline {
     const TsQuery& query_;
     const HeadlineOptions& options_;
     std::vector<Piece> pieces_;
+    int position_ = 0;
 };
 
 }  // namespace
 
-std::string headline(std::string_view text, const TsQuery& query, const HeadlineOptions& options,
-                     Analyzer& analyzer) {
-    return Headline(text, query, options, analyzer).text();
+Result<std::string> headline(std::string_view text, const TsQuery& query,
+                             const HeadlineOptions& options, const Analyzer& analyzer) {
+    Headline made(query, options);
+    TRY(analyzer.read(text, std::bind_front(&Headline::add, &made)));
+    return made.text();
 }
 
 }  // namespace aerolith::fts

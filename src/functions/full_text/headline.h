@@ -15,7 +15,7 @@ struct HeadlineOptions {
 };
 
 /// The part of a text that shows best why it matches, with the query's words marked.
-std::string headline(std::string_view text, const TsQuery& query, const HeadlineOptions& options,
-                     Analyzer& analyzer);
+Result<std::string> headline(std::string_view text, const TsQuery& query,
+                             const HeadlineOptions& options, const Analyzer& analyzer);
 
 }  // namespace aerolith::fts

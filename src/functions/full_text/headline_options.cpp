@@ -57,6 +57,11 @@ Result<HeadlineOptions> HeadlineOptions::parse(std::string_view text) {
             return error(SqlState::kSyntaxError, "invalid parameter list format: \"{}\"", text);
         TRY(set_option(*name, *value, options));
     }
+    for (auto [name, value] : {std::pair("StartSel", &options.start),
+                               {"StopSel", &options.stop},
+                               {"FragmentDelimiter", &options.delimiter}})
+        if (value->size() > INT16_MAX)
+            return error(SqlState::kInvalidParameterValue, "value for \"{}\" is too long", name);
     const char* fault = options.min_words >= options.max_words
                             ? "MinWords should be less than MaxWords"
                         : options.min_words <= 0    ? "MinWords should be positive"

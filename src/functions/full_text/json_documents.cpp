@@ -33,9 +33,9 @@ Result<unsigned> parts_called(JsonbView names) {
 }
 
 /// Is told every token: a JsonPart, or 0 for null and punctuation.
-using TokenVisitor = std::function<void(unsigned part, std::string_view text)>;
+using TokenVisitor = std::function<Status(unsigned part, std::string_view text)>;
 
-void visit_tokens(const JsonTape& tape, std::uint32_t at, const TokenVisitor& visit) {
+Status visit_tokens(const JsonTape& tape, std::uint32_t at, const TokenVisitor& visit) {
     const JsonTape::Node& node = tape.nodes[at];
     if (node.kind == JsonKind::kNull) return visit(0, "null");
     if (node.kind < JsonKind::kNumber)
@@ -43,49 +43,53 @@ void visit_tokens(const JsonTape& tape, std::uint32_t at, const TokenVisitor& vi
     if (node.kind < JsonKind::kArray)
         return visit(node.kind == JsonKind::kNumber ? kNumbers : kStrings, node.text());
     const bool is_object = node.kind == JsonKind::kObject;
-    visit(0, is_object ? "{" : "[");
+    TRY(visit(0, is_object ? "{" : "["));
     for (std::uint32_t part = at + 1; part < node.end; part = tape.nodes[part].end) {
-        if (part > at + 1) visit(0, ",");
-        if (is_object) visit(kKeys, tape.nodes[part++].text()), visit(0, ":");
-        visit_tokens(tape, part, visit);
+        if (part > at + 1) TRY(visit(0, ","));
+        if (is_object) {
+            TRY(visit(kKeys, tape.nodes[part++].text()));
+            TRY(visit(0, ":"));
+        }
+        TRY(visit_tokens(tape, part, visit));
     }
-    visit(0, is_object ? "}" : "]");
+    return visit(0, is_object ? "}" : "]");
 }
 
 Status visit_tokens(AnyJson document, const TokenVisitor& visit) {
     const std::string text = document.json_text();
     JsonTape tape;
     TRY(read_json_tape(text, JsonNumbers::kAsWritten, tape));
-    visit_tokens(tape, 0, visit);
-    return {};
+    return visit_tokens(tape, 0, visit);
 }
 
 }  // namespace
 
 Result<TsVector> analyze_json(AnyJson document, std::optional<JsonbView> wanted,
-                              Analyzer& analyzer) {
+                              const Analyzer& analyzer) {
     const unsigned parts = wanted ? TRY(parts_called(*wanted)) : kStrings;
     TsVector vector;
     int position = 0;
-    TRY(visit_tokens(document, [&](unsigned part, std::string_view text) {
+    TRY(visit_tokens(document, [&](unsigned part, std::string_view text) -> Status {
         const std::size_t before = vector.lexemes.size();
-        if (part & parts) analyzer.add(text, position, vector);
+        if (part & parts) TRY(analyzer.add(text, position, vector));
         position += vector.lexemes.size() > before;
+        return {};
     }));
     return vector;
 }
 
 Status change_json_strings(AnyJson document,
-                           const std::function<std::string(std::string_view)>& change,
+                           const std::function<Result<std::string>(std::string_view)>& change,
                            std::string& out) {
     std::string changed;
-    TRY(visit_tokens(document, [&](unsigned part, std::string_view text) {
+    TRY(visit_tokens(document, [&](unsigned part, std::string_view text) -> Status {
         if (part == kStrings)
-            append_json_string(change(text), changed);
+            append_json_string(TRY(change(text)), changed);
         else if (part == kKeys)
             append_json_string(text, changed);
         else
             changed += text;
+        return {};
     }));
     if (document.is_jsonb()) return parse_jsonb(changed, out);
     out += changed;

@@ -46,8 +46,23 @@ struct Matcher {
         if (node.op == Op::kNot) return !holds(node.right());
         if (node.op == Op::kAnd) return holds(node.left()) && holds(node.right());
         if (node.op == Op::kOr) return holds(node.left()) || holds(node.right());
+        if (node.op == Op::kLexeme) return has_lexeme(node);
         const Ends ends = ends_of(node);
-        return ends.is_unknown ? node.op == Op::kLexeme : !ends.is_nowhere();
+        return !ends.is_unknown && !ends.is_nowhere();
+    }
+    bool counts(const QueryNode& node, Position position) const {
+        return node.takes(position.weight) && position.at >= extent.first &&
+               position.at <= extent.last;
+    }
+    bool has_lexeme(const QueryNode& node) const {
+        stop_point();
+        return std::ranges::any_of(
+            document.find(node.text, node.is_prefix), [&](const Lexeme& lexeme) {
+                return lexeme.positions.empty() ||
+                       std::ranges::any_of(lexeme.positions, [&](Position position) {
+                           return counts(node, position);
+                       });
+            });
     }
     Ends ends_of(const QueryNode& node) const {
         if (node.op == Op::kLexeme) return ends_of_lexeme(node);
@@ -61,9 +76,8 @@ struct Matcher {
         Ends ends;
         for (const Lexeme& lexeme : document.find(node.text, node.is_prefix)) {
             ends.is_unknown |= lexeme.positions.empty();
-            for (auto [at, weight] : lexeme.positions)
-                if (node.takes(weight) && at >= extent.first && at <= extent.last)
-                    ends.at.push_back(at);
+            for (Position position : lexeme.positions)
+                if (counts(node, position)) ends.at.push_back(position.at);
         }
         ends.sort();
         return ends;

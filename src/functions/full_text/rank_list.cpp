@@ -3,6 +3,7 @@
 #include "common/stop_point.h"
 #include "functions/families.h"
 #include "functions/full_text/match.h"
+#include "functions/full_text/query_reader.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/array/array.h"
@@ -41,11 +42,22 @@ Result<Weights> weights_in(Bytes bytes, Weights weights) {
     return weights;
 }
 
+float nearness(int apart) {
+    static const auto kByDistance = [] {
+        std::array<float, 101> all{1e-30f};
+        for (std::size_t at = 1; at < all.size(); ++at)
+            all[at] = static_cast<float>(
+                1 / (1.005 + 0.05 * std::exp(static_cast<double>(at) / 1.5 - 2)));
+        return all;
+    }();
+    return kByDistance[apart < std::ssize(kByDistance) ? static_cast<std::size_t>(apart) : 0];
+}
+
 /// Where it computes with float and where with double decides the last digit of a rank.
 struct Ranking {
     /// ts_rank
     float by_words() const {
-        const std::vector<const QueryNode*> terms = query.lexemes();
+        const std::vector<const QueryNode*>& terms = reader.terms();
         const Op top = query.nodes.back().op;
         const bool needs_all = (top == Op::kAnd || top == Op::kPhrase) && terms.size() > 1;
         return normalised(needs_all ? by_nearness(terms) : by_frequency(terms), std::log(2.0));
@@ -119,7 +131,7 @@ struct Ranking {
     }
     float by_nearness(std::span<const QueryNode* const> terms) const {
         std::optional<float> rank;
-        std::vector<const Lexeme*> earlier;
+        boost::container::small_vector<const Lexeme*, 8> earlier;
         for (const QueryNode* term : terms) {
             const std::span<const Lexeme> found = document.find(term->text, term->is_prefix);
             for (const Lexeme& lexeme : found)
@@ -134,20 +146,16 @@ struct Ranking {
             for (const Position& b : places_of(other)) {
                 const int apart = std::abs(a.at - b.at);
                 if (apart == 0 && !one.positions.empty() && !other.positions.empty()) continue;
-                const auto nearness = static_cast<float>(
-                    apart == 0 || apart > 100 ? 1e-30
-                                              : 1 / (1.005 + 0.05 * std::exp(apart / 1.5 - 2)));
-                const float pair = std::sqrt(weight_of(a) * weight_of(b) * nearness);
+                const float pair = std::sqrt(weight_of(a) * weight_of(b) * nearness(apart));
                 rank = rank ? static_cast<float>(1 - (1.0 - *rank) * (1.0 - pair)) : pair;
             }
         }
     }
     template <class T>
     T normalised(T rank, double log_of_base) const {
-        double length = 0;
-        for (const Lexeme& lexeme : document.lexemes)
-            length += static_cast<double>(places_of(lexeme).size());
-        const auto unique = static_cast<double>(document.lexemes.size());
+        if (method == 0) return rank;
+        const auto length = static_cast<double>(reader.length());
+        const auto unique = static_cast<double>(reader.lexemes());
         for (auto [flag, divisor] : {std::pair(kLogLength, std::log(length + 1) / log_of_base),
                                      {kLength, length},
                                      {kUnique, unique},
@@ -156,30 +164,32 @@ struct Ranking {
         return method & kItself ? rank / (rank + 1) : rank;
     }
 
-    Weights weights = {0.1f, 0.2f, 0.4f, 1};
-    TsVector document;
-    TsQuery query;
-    std::int32_t method = 0;
+    const QueryReader& reader;
+    const Weights weights;
+    const std::int32_t method;
+    const TsVector& document = reader.found();
+    const TsQuery& query = reader.query();
 };
 
 /// [weights,] document, query [, normalisation]
 template <bool by_covers>
 Status rank(EvalContext&, std::span<const Vector> arguments, std::size_t count, Vector& out) {
-    detail::propagate_nulls(arguments, count, out);
+    const bool has_nulls = detail::propagate_nulls(arguments, count, out);
     const bool has_weights = type_info(arguments[0].type().oid).category == 'A';
     const std::span<const Vector> rest = arguments.subspan(has_weights);
+    const VectorView vectors = rest[0].view(), queries = rest[1].view();
+    float* ranks = out.data<float>();
+    QueryReader reader;
     for (std::size_t row = 0; row < count; ++row) {
-        if (out.is_null(row)) continue;
-        Ranking ranking;
-        if (has_weights)
-            ranking.weights = TRY(weights_in(arguments[0].at(row).as<Bytes>(), ranking.weights));
-        ranking.document = TRY(TsVector::decode(rest[0].at(row).as<Bytes>()));
-        ranking.query = TRY(TsQuery::decode(rest[1].at(row).as<Bytes>()));
-        if (rest.size() > 2) ranking.method = rest[2].at(row).as<std::int32_t>();
-        const bool is_empty = ranking.document.lexemes.empty() || ranking.query.nodes.empty();
-        out.data<float>()[row] = is_empty    ? 0
-                                 : by_covers ? ranking.by_covers()
-                                             : ranking.by_words();
+        if (has_nulls && out.is_null(row)) continue;
+        Weights weights = {0.1f, 0.2f, 0.4f, 1};
+        if (has_weights) weights = TRY(weights_in(arguments[0].at(row).as<Bytes>(), weights));
+        const std::int32_t method = rest.size() > 2 ? rest[2].at(row).as<std::int32_t>() : 0;
+        TRY(reader.set_query(queries.get<Bytes>(row)));
+        TRY(reader.read(vectors.get<Bytes>(row), method != 0));
+        Ranking ranking{reader, weights, method};
+        const bool is_empty = reader.lexemes() == 0 || reader.query().nodes.empty();
+        ranks[row] = is_empty ? 0 : by_covers ? ranking.by_covers() : ranking.by_words();
     }
     return {};
 }

@@ -4,21 +4,16 @@
 #include "functions/full_text/match.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
-#include "types/array/array.h"
 
 namespace aerolith::fts {
 namespace {
 
 using Bytes = std::string_view;
 
-Result<const Language*> default_language(EvalContext& context) {
-    return find_language(TRY(context.setting("default_text_search_config", false)));
-}
-
 /// One call of a function that reads a text or document.
 struct Call {
     EvalContext& context;
-    Analyzer& analyzer;
+    const Analyzer& analyzer;
     std::span<const Vector> arguments;  // behind the configuration
     std::size_t row;
 
@@ -30,14 +25,13 @@ struct Call {
 Result<TsVector> analyze(const Call& call) {
     TsVector vector;
     if (int position = 0; call.is_text(0))
-        call.analyzer.add(call[0], position, vector);
+        TRY(call.analyzer.add(call[0], position, vector));
     else
         vector = TRY(analyze_json(
             TRY(call.json()),
             call.arguments.size() > 1 ? std::optional(JsonbView(call[1])) : std::nullopt,
             call.analyzer));
-    constexpr std::size_t kMostPositions = 255;
-    vector.normalise(kMostPositions);
+    vector.normalise(kMostPositionsOfText);
     return vector;
 }
 Status to_vector(const Call& call, std::string& out) {
@@ -63,10 +57,10 @@ Status to_query(const Call& call, std::string& out) {
 }
 template <Op op>
 Status words_to_query(const Call& call, std::string& out) {
-    return finish_query(call.analyzer.query_of({.text = std::string(call[0])}, op), call, out);
+    return finish_query(TRY(call.analyzer.query_of({.text = std::string(call[0])}, op)), call, out);
 }
 Status web_to_query(const Call& call, std::string& out) {
-    return finish_query(call.analyzer.web_query(call[0]), call, out);
+    return finish_query(TRY(call.analyzer.web_query(call[0])), call, out);
 }
 
 Status to_headline(const Call& call, std::string& out) {
@@ -75,14 +69,16 @@ Status to_headline(const Call& call, std::string& out) {
         TRY(HeadlineOptions::parse(call.arguments.size() > 2 ? call[2] : ""));
     auto of_text = [&](Bytes text) { return headline(text, query, options, call.analyzer); };
     if (!call.is_text(0)) return change_json_strings(TRY(call.json()), of_text, out);
-    out = of_text(call[0]);
+    out = TRY(of_text(call[0]));
     return {};
 }
 
 Status text_matches(const Call& call, bool& out) {
     std::string query;
-    if (call.is_text(1))
-        TRY(call.analyzer.query_of({.text = std::string(call[1])}, Op::kAnd).encode(query));
+    if (call.is_text(1)) {
+        const TsQuery words = TRY(call.analyzer.query_of({.text = std::string(call[1])}, Op::kAnd));
+        TRY(words.encode(query));
+    }
     const TsVector document = TRY(analyze(call));
     out = matches(document, TRY(TsQuery::decode(call.is_text(1) ? query : call[1])));
     return {};
@@ -97,10 +93,11 @@ Status configured(EvalContext& context, std::span<const Vector> arguments, std::
     std::optional<Analyzer> analyzer;
     for (std::size_t row = 0; row < count; ++row) {
         if (out.is_null(row)) continue;
-        if (!analyzer || (is_named && !arguments[0].is_constant()))
-            analyzer.emplace(*TRY(
-                is_named ? find_language(static_cast<Oid>(arguments[0].at(row).as<std::int32_t>()))
-                         : default_language(context)));
+        if (!analyzer || (is_named && !arguments[0].is_constant())) {
+            const Oid oid = is_named ? static_cast<Oid>(arguments[0].at(row).as<std::int32_t>())
+                                     : TRY(default_configuration(context));
+            analyzer.emplace(TRY(context.text_search_configuration(oid)), context);
+        }
         Out result{};
         TRY(fn({context, *analyzer, arguments.subspan(is_named), row}, result));
         out.set(row, Datum::of<std::conditional_t<std::is_same_v<Out, bool>, bool, Bytes>>(result));
@@ -109,15 +106,13 @@ Status configured(EvalContext& context, std::span<const Vector> arguments, std::
 }
 
 Result<std::int32_t> current_configuration(EvalContext& context) {
-    return static_cast<std::int32_t>(TRY(default_language(context))->configuration);
+    return static_cast<std::int32_t>(TRY(default_configuration(context)));
 }
-Status lexize(std::int32_t dictionary, Bytes word, std::string& out) {
-    const Language& language = *TRY(find_language(static_cast<Oid>(dictionary), true));
-    const std::string lexeme = Analyzer(language).stem(word, language);
-    ArrayBuilder array(type_oid::kText);
-    if (!lexeme.empty()) array.add(Datum::of<Bytes>(lexeme));
-    array.finish(out);
-    return {};
+Result<bool> lexize(EvalContext& context, std::int32_t oid, Bytes word, std::string& out) {
+    const DictionaryPtr dictionary = TRY(context.text_search_dictionary(static_cast<Oid>(oid)));
+    const std::optional<Stems> stems = TRY(dictionary->lexize(word, context));
+    if (stems) append_stems(*stems, out);
+    return stems.has_value();
 }
 
 constexpr FunctionSpec kTextFunctions[] = {

@@ -34,6 +34,42 @@ enum class TokenKind : std::uint8_t {
     kEntity
 };
 
+/// What ts_token_type() says of a kind.
+struct TokenType {
+    std::string_view alias, description;
+    /// REQUIRES: it lies in kTokenTypes.
+    TokenKind kind() const;
+};
+inline constexpr TokenType kTokenTypes[] = {
+    {"asciiword", "Word, all ASCII"},
+    {"word", "Word, all letters"},
+    {"numword", "Word, letters and digits"},
+    {"email", "Email address"},
+    {"url", "URL"},
+    {"host", "Host"},
+    {"sfloat", "Scientific notation"},
+    {"version", "Version number"},
+    {"hword_numpart", "Hyphenated word part, letters and digits"},
+    {"hword_part", "Hyphenated word part, all letters"},
+    {"hword_asciipart", "Hyphenated word part, all ASCII"},
+    {"blank", "Space symbols"},
+    {"tag", "XML tag"},
+    {"protocol", "Protocol head"},
+    {"numhword", "Hyphenated word, letters and digits"},
+    {"asciihword", "Hyphenated word, all ASCII"},
+    {"hword", "Hyphenated word, all letters"},
+    {"url_path", "URL path"},
+    {"file", "File or path name"},
+    {"float", "Decimal notation"},
+    {"int", "Signed integer"},
+    {"uint", "Unsigned integer"},
+    {"entity", "XML entity"},
+};
+inline TokenKind TokenType::kind() const {
+    return static_cast<TokenKind>(this - kTokenTypes + 1);
+}
+inline constexpr std::uint32_t kDefaultParser = 3722;  // its OID
+
 struct Token {
     TokenKind kind = TokenKind::kNone;
     std::string_view text;

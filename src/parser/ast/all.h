@@ -32,6 +32,7 @@
 #include "parser/ast/select.h"
 #include "parser/ast/sequence.h"
 #include "parser/ast/setting.h"
+#include "parser/ast/text_search.h"
 #include "parser/ast/transaction.h"
 #include "parser/ast/trigger.h"
 #include "parser/ast/truncate.h"

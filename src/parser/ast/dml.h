@@ -1,5 +1,6 @@
 #pragma once
 
+#include "parser/ast/option.h"
 #include "parser/ast/select.h"
 
 namespace aerolith::ast {
@@ -22,6 +23,7 @@ struct IndexElement {
     std::string_view expr_text;  ///< As written.
     ObjectName collation;
     ObjectName operator_class;
+    List<Option> class_options;
     SortDirection direction = SortDirection::kDefault;
     NullsOrder nulls = NullsOrder::kDefault;
     int location = -1;

@@ -21,6 +21,8 @@ const ast::Statement* TreeBuilder::alter(Cursor c) {
             return alter_routine(body);
         case sql::RuleAlterOperator:
             return alter_operator(body);
+        case sql::RuleAlterTextSearch:
+            return text_search(body, false);
         case sql::RuleAlterTrigger:
             return alter_trigger(body);
         case sql::RuleAlterEventTrigger:

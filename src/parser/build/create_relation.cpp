@@ -37,6 +37,8 @@ const ast::Statement* TreeBuilder::create(Cursor c, int location) {
             return create_aggregate(body);
         case sql::RuleCreateOperator:
             return create_operator(body);
+        case sql::RuleCreateTextSearch:
+            return text_search(body, true);
         case sql::RuleCreateCast:
             return create_cast(body);
         case sql::RuleCreateTrigger:

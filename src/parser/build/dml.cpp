@@ -113,7 +113,7 @@ ast::IndexElement TreeBuilder::index_element(Cursor c) {
     }
     if (c.accept(sql::K_COLLATE)) element.collation = object_name(c.enter());
     if (c.is_rule(sql::RuleOperatorClass)) element.operator_class = object_name(c.enter());
-    if (c.is_rule(sql::RuleOptionList)) c.skip();
+    if (c.is_rule(sql::RuleOptionList)) element.class_options = storage_options(c.enter());
     if (c.accept(sql::K_ASC)) element.direction = ast::SortDirection::kAscending;
     if (c.accept(sql::K_DESC)) element.direction = ast::SortDirection::kDescending;
     if (c.accept(sql::NULLS_LA)) {

@@ -378,6 +378,7 @@ class TreeBuilder {
     ast::List<ast::Option> foreign_options(Cursor& c);
 
     // definitions.cpp: aggregates, operators, casts
+    const ast::Statement* text_search(Cursor c, bool creates);
     const ast::Statement* create_aggregate(Cursor c);
     const ast::Statement* create_operator(Cursor c);
     const ast::Statement* create_cast(Cursor c);

@@ -3,7 +3,7 @@
 #include <cmath>
 
 #include "catalog/index_methods.h"
-#include "planner/cost/term_sample.h"
+#include "planner/cost/term_shares.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -24,14 +24,14 @@ const Expr& strip_relabel(const Expr& expr) {
 }
 
 /// Null: no inverted index has the column.
-std::shared_ptr<TermSample> term_sample_of(const RelationDescriptor& table, std::int16_t number,
+std::shared_ptr<TermShares> term_shares_of(const RelationDescriptor& table, std::int16_t number,
                                            const ColumnStatistics& statistics) {
     for (const IndexDescriptor& index : table.indexes) {
         if (kind_of(index) != IndexKind::kInverted) continue;
         const auto column = std::ranges::find(index.columns, number, &IndexColumn::number);
         if (column == index.columns.end()) continue;
         if (const auto served = operator_class_of(*column); served.ok())
-            return std::make_shared<TermSample>(statistics, **served);
+            return std::make_shared<TermShares>(statistics, **served);
     }
     return nullptr;
 }
@@ -75,7 +75,7 @@ void Estimator::learn(const LogicalOp& op) {
                      index.columns.size() == 1 && index.columns[0].number == column.number);
             }
             if (facts.statistics)
-                facts.terms = term_sample_of(*scan.table, column.number, *facts.statistics);
+                facts.terms = term_shares_of(*scan.table, column.number, *facts.statistics);
             columns_[column.id] = facts;
         }
     }

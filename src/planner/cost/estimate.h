@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-class TermSample;
+class TermShares;
 
 /// Row counts and selectivities from ANALYZE's statistics, PostgreSQL's defaults where there are
 /// none (manual, "Row Estimation Examples").
@@ -34,7 +34,7 @@ class Estimator {
         double table_rows = 0;
         bool unique = false;
         TableStatisticsPtr keep;
-        std::shared_ptr<TermSample> terms;
+        std::shared_ptr<TermShares> terms;
     };
     const ColumnFacts* facts(ColumnId id) const;
     double comparison_selectivity(const Expr& call) const;

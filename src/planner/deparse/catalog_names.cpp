@@ -1,5 +1,6 @@
 #include "planner/deparse/catalog_names.h"
 
+#include "catalog/text_search.h"
 #include "catalog/virtual_table.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
@@ -81,6 +82,11 @@ std::string CatalogNames::routine(const FunctionDescriptor& known) const {
         scope.named({}, function.name),
         [&](const RoutinePtr& found) { return found->descriptor.oid == function.oid; });
     return in_schema(function, is_found);
+}
+
+std::string CatalogNames::text_search(Oid type, const ObjectHead& object) const {
+    return in_schema(
+        object, find_text_search_object(type, {}, object.name, catalog, search_path) == object.oid);
 }
 
 std::string CatalogNames::operator_name(const OperatorSpec& op) const {

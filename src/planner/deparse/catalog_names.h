@@ -27,6 +27,8 @@ struct CatalogNames {
     std::string type(Type type) const;
     /// Without its arguments.
     std::string routine(const FunctionDescriptor& function) const;
+    /// Of a configuration or dictionary; `type`: see catalog/text_search.h.
+    std::string text_search(Oid type, const ObjectHead& object) const;
     /// "+", "s.+"
     std::string operator_name(const OperatorSpec& op) const;
     /// "s.+(integer,text)"

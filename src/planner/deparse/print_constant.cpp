@@ -1,3 +1,4 @@
+#include "catalog/text_search.h"
 #include "planner/deparse/deparser.h"
 #include "planner/deparse/node_simplicity.h"
 #include "types/type_info.h"
@@ -34,6 +35,12 @@ void Deparser::put_constant(const Value& value, TypeLabel label) {
         auto relation = static_cast<Oid>(value.as<std::int32_t>());
         text = names_.relation(relation);
         named_.insert(relation);
+    }
+    if (type.oid == fts::kRegconfig || type.oid == fts::kRegdictionary) {
+        const auto oid = static_cast<Oid>(value.as<std::int32_t>());
+        if (const auto object = text_search_head(type.oid, oid, names_.catalog))
+            text = names_.text_search(type.oid, *object);
+        if (oid >= kFirstUserOid) named_.insert(oid);
     }
     if (text.empty()) type_info(type.oid).print(value.datum(), format_, text);
     bool needed = true;

@@ -320,8 +320,10 @@ bool all_travel(const std::vector<ExprPtr>& exprs) {
 
 bool can_travel(const PhysicalNode& node) {
     switch (node.kind) {
-        case PlanKind::kScan:
-            return all_travel(static_cast<const PhysicalScan&>(node).filter);
+        case PlanKind::kScan: {
+            const auto& scan = static_cast<const PhysicalScan&>(node);
+            return !scan.search && all_travel(scan.filter);
+        }
         case PlanKind::kProject:
             return all_travel(static_cast<const PhysicalProject&>(node).exprs) &&
                    can_travel(node.child());

@@ -243,7 +243,7 @@ bool usable_bound(const LogicalScan& scan, const Expr& expr) {
            !contains_kind(expr, ExprKind::kSubquery);
 }
 
-std::vector<AccessPath> access_paths(const LogicalScan& scan,
+std::vector<AccessPath> single_paths(const LogicalScan& scan,
                                      const std::vector<ExprPtr>& conditions,
                                      const Estimator& estimator) {
     std::vector<AccessPath> paths;
@@ -283,6 +283,23 @@ std::vector<AccessPath> access_paths(const LogicalScan& scan,
                 }
                 break;
         }
+    }
+    return paths;
+}
+
+std::vector<AccessPath> access_paths(const LogicalScan& scan,
+                                     const std::vector<ExprPtr>& conditions,
+                                     const Estimator& estimator) {
+    std::vector<AccessPath> paths = single_paths(scan, conditions, estimator);
+    const bool may_combine = std::ranges::count(conditions, ExprKind::kOr,
+                                                [](const ExprPtr& each) { return each->kind; }) ||
+                             std::ranges::count_if(paths, [](const AccessPath& path) {
+                                 return !path.consumed.empty();
+                             }) > 1;
+    if (!may_combine || std::ranges::any_of(paths, &AccessPath::unique_lookup)) return paths;
+    if (std::optional<AccessPath> path = bitmap_path(scan, conditions, estimator)) {
+        path->order = paths.front().order;
+        paths.push_back(std::move(*path));
     }
     return paths;
 }

@@ -2,6 +2,7 @@
 
 #include "catalog/index_methods.h"
 #include "planner/physical/builder.h"
+#include "planner/physical/row_search.h"
 #include "types/type_info.h"
 #include "types/vector.h"
 
@@ -253,10 +254,12 @@ std::optional<PhysicalBuilder::Loop> PhysicalBuilder::lookup(const LogicalJoin& 
     double best = -1;
     bool is_unique = false;
     for (const AccessPath& path : access_paths(scan, conditions, estimator_)) {
-        if (path.search ? !methods_.inverted_scan : path.range.equal.empty()) continue;
+        if (path.search ? !methods_.bitmap_scan || path.selectivity >= 1 : path.range.equal.empty())
+            continue;
         double matches = path.unique_lookup ? 1 : std::max(1.0, rows * path.selectivity);
-        double cost =
-            path.unique_lookup ? (path.index ? 4.5 : 2.5) : 4 + matches * (path.index ? 2.4 : 0.15);
+        double cost = path.search          ? path.search->rows.cost + matches * 2.4
+                      : path.unique_lookup ? (path.index ? 4.5 : 2.5)
+                                           : 4 + matches * (path.index ? 2.4 : 0.15);
         if (best >= 0 && cost >= best) continue;
         best = cost;
         is_unique = path.unique_lookup;

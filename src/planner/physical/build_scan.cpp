@@ -1,17 +1,12 @@
 #include <cmath>
 
 #include "planner/physical/builder.h"
-#include "planner/physical/term_search.h"
+#include "planner/physical/row_search.h"
+#include "planner/physical/scan_costs.h"
 #include "types/type_info.h"
 
 namespace aerolith {
 namespace {
-
-// Costs are in microseconds of one core, from the measurements behind the storage design.
-constexpr double kSeekCost = 4;
-constexpr double kRowCost = 0.12;
-constexpr double kLookupCost = 2.2;
-constexpr double kSortRowCost = 0.15;
 
 bool order_matches(const std::vector<WantedOrder::Key>& have, const WantedOrder& wanted,
                    bool reverse) {
@@ -61,12 +56,12 @@ Choice cost_of(const LogicalScan& scan, AccessPath& path, double table_rows,
     double fraction = choice.ordered ? wanted.fraction : 1;
     if (path.unique_lookup) {
         choice.cost = path.index ? 2 * kLookupCost : kLookupCost;
+    } else if (path.search) {
+        choice.cost =
+            path.search->rows.cost + fraction * named_rows_cost(path.selectivity, table_rows);
     } else {
-        double per_row = path.index ? kRowCost + kLookupCost : kRowCost;
-        double all = rows * per_row;
-        // Many rows are picked out of a scan, which asks nothing of the others.
-        if (path.search) all = std::min(all, (table_rows / 2 + rows) * kRowCost);
-        choice.cost = kSeekCost + fraction * all;
+        const double per_row = path.index ? kRowCost + kLookupCost : kRowCost;
+        choice.cost = kSeekCost + fraction * rows * per_row;
     }
     if (!wanted.keys.empty() && !choice.ordered)
         choice.cost += rows * kSortRowCost * std::log2(rows + 2);
@@ -79,14 +74,27 @@ bool reads_all(const AccessPath& path) {
 }
 
 bool is_enabled(const AccessPath& path, const PlanMethods& methods) {
-    if (path.search) return methods.inverted_scan;
+    if (path.search) return methods.bitmap_scan;
     return reads_all(path) ? methods.seq_scan : methods.index_scan;
 }
 
-template <class Visit>
-void each_operand(TermCondition& condition, const Visit& visit) {
+void each_bound(IndexRange& range, const auto& visit) {
+    for (ExprPtr& value : range.equal) visit(value);
+    if (range.low) visit(range.low);
+    if (range.high) visit(range.high);
+}
+
+void each_operand(TermCondition& condition, const auto& visit) {
     if (condition.operand) visit(condition.operand);
     for (TermCondition& part : condition.parts) each_operand(part, visit);
+}
+
+/// `fixed` gets what is computed before the scan, `over_rows` the conditions.
+void each_expr(RowSearch& search, const auto& fixed, const auto& over_rows) {
+    each_operand(search.terms, fixed);
+    if (search.range) each_bound(search.range->range, fixed);
+    for (ExprPtr& condition : search.conditions) over_rows(condition);
+    for (RowSearch& part : search.parts) each_expr(part, fixed, over_rows);
 }
 
 }  // namespace
@@ -121,16 +129,10 @@ PhysicalBuilder::Built PhysicalBuilder::build_scan(const LogicalScan& op,
         scan->columns.push_back(column.id);
         scan->types.push_back(column.type);
     }
-    const Slots none;
     if (op.gate) scan->gate = op.gate->clone();
-    scan->range.equal = resolve_all(path.range.equal, none);
-    scan->range.last_is_array = path.range.last_is_array;
-    if (path.range.low) scan->range.low = resolve(*path.range.low, none);
-    if (path.range.high) scan->range.high = resolve(*path.range.high, none);
-    scan->range.low_inclusive = path.range.low_inclusive;
-    scan->range.high_inclusive = path.range.high_inclusive;
-    scan->range.next_is_null = path.range.next_is_null;
-    scan->range.next_not_null = path.range.next_not_null;
+    auto resolve_fixed = [&](ExprPtr& expr) { expr = resolve(*expr, {}); };
+    scan->range = std::move(path.range);
+    each_bound(scan->range, resolve_fixed);
     double selectivity = estimator_.selectivity(conditions);
     if (path.search) selectivity = std::min(selectivity, path.selectivity);
     for (std::size_t i = 0; i < conditions.size(); ++i) {
@@ -139,8 +141,9 @@ PhysicalBuilder::Built PhysicalBuilder::build_scan(const LogicalScan& op,
             .push_back(resolve(*conditions[i], scan->columns));
     }
     if (path.search) {
-        each_operand(path.search->condition,
-                     [&](ExprPtr& operand) { operand = resolve(*operand, none); });
+        each_expr(path.search->rows, resolve_fixed,
+                  [&](ExprPtr& condition) { condition = resolve(*condition, scan->columns); });
+        path.search->table_rows = table_rows;
         path.search->other_conditions =
             std::exchange(scan->filter, resolve_all(conditions, scan->columns));
         scan->search = path.search;

@@ -120,8 +120,8 @@ struct AccessPath {
     const IndexDescriptor* index = nullptr;
     bool is_table_key = false;
     IndexRange range;  // expressions over columns of other relations: not yet resolved
-    std::shared_ptr<TermSearch> search;  // in its place, of an inverted index; the same
-    std::vector<std::size_t> consumed;   // conditions the range stands for, by position
+    std::shared_ptr<BitmapSearch> search;  // in the place of both; the same
+    std::vector<std::size_t> consumed;     // conditions the range stands for, by position
     std::vector<ExprPtr> extra_filter;
     double selectivity = 1;
     bool unique_lookup = false;

@@ -4,7 +4,7 @@
 
 #include "catalog/system_columns.h"
 #include "planner/physical/parallel.h"
-#include "planner/physical/term_search.h"
+#include "planner/physical/row_search.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -211,12 +211,15 @@ class Explainer {
                                                     : node.table->column(column).name);
         const bool ranged = !node.range.equal.empty() || node.range.low || node.range.high ||
                             node.range.next_is_null;
-        if (node.by_place) {
+        if (node.search) {
+            name_node(out, "Bitmap Heap Scan", {}, divided_.contains(&node));
+            out.children.push_back(search(node.search->rows, node, names));
+        } else if (node.by_place) {
             name_node(out, "Tid Scan");
         } else if (node.index || ranged || node.reverse) {
             const IndexDescriptor* index = node.index ? node.index : node.table->primary_key();
             const std::string name = index ? index->name : "row id";
-            name_node(out, node.search ? "Inverted Index Scan" : "Index Scan");
+            name_node(out, "Index Scan");
             out.title += fmt::format("{} using {}", node.reverse ? " Backward" : "", name);
             identify(out, "Scan Direction", node.reverse ? "Backward" : "Forward");
             identify(out, "Index Name", name);
@@ -224,11 +227,31 @@ class Explainer {
             name_node(out, "Seq Scan", {}, divided_.contains(&node));
         }
         name_target(out, "Relation Name", node.table->name, node.alias);
-        add_conditions(out, node.by_place ? "TID Cond" : "Index Cond",
+        add_conditions(out,
+                       node.search     ? "Recheck Cond"
+                       : node.by_place ? "TID Cond"
+                                       : "Index Cond",
                        printed(node.index_conditions, names));
         add_conditions(out, "Filter",
                        printed(node.search ? node.search->other_conditions : node.filter, names));
         return names;
+    }
+
+    static ExplainedNode search(const RowSearch& rows, const PhysicalScan& scan,
+                                const Names& names) {
+        ExplainedNode out{.cost = rows.cost,
+                          .rows = std::max(1.0, rows.share * scan.search->table_rows)};
+        for (const RowSearch& part : rows.parts) out.children.push_back(search(part, scan, names));
+        if (!rows.parts.empty()) {
+            name_node(out, rows.kind == RowSearch::Kind::kAll ? "BitmapAnd" : "BitmapOr");
+            return out;
+        }
+        const IndexDescriptor* index = rows.index ? rows.index : scan.table->primary_key();
+        const std::string name = index ? index->name : "row id";
+        name_node(out, "Bitmap Index Scan", "Bitmap Index Scan on " + name);
+        identify(out, "Index Name", name);
+        add_conditions(out, "Index Cond", printed(rows.conditions, names));
+        return out;
     }
 
     Names sort(const PhysicalSort& node, ExplainedNode& out) {

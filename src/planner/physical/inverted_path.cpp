@@ -1,5 +1,7 @@
+#include "functions/registry.h"
 #include "planner/physical/index_matching.h"
-#include "planner/physical/term_search.h"
+#include "planner/physical/row_search.h"
+#include "planner/physical/scan_costs.h"
 #include "types/own/own_types.h"
 
 namespace aerolith {
@@ -53,8 +55,7 @@ class TermMatcher {
             for (const TermOperator& op : (*served)->operators) {
                 if (op.oid != oid || (any && op.side != 0)) continue;
                 const Expr& operand = *call.children[1 - op.side];
-                if (is_column(*call.children[op.side], column) && usable_bound(scan_, operand) &&
-                    (any || narrows(op, operand)))
+                if (is_column(*call.children[op.side], column) && usable_bound(scan_, operand))
                     return TermCondition{&op, column, operand.clone(), any};
             }
         }
@@ -71,17 +72,33 @@ class TermMatcher {
                });
     }
 
-    /// Of what is not a constant it is assumed.
-    static bool narrows(const TermOperator& op, const Expr& operand) {
-        if (!operand.is_constant() || operand.value().is_null()) return true;
-        const Result<TermQuery> query = op.query(operand.value().as<std::string_view>());
-        return query.ok() && !query->is_all_rows();
-    }
-
     const LogicalScan& scan_;
     const IndexDescriptor& index_;
     const IndexExpressions* expressions_;
 };
+
+/// Whether it leaves out any row. Of what is not a constant it is assumed.
+bool narrows(const TermCondition& condition) {
+    if (!condition.op)
+        return condition.any ? std::ranges::all_of(condition.parts, narrows)
+                             : std::ranges::any_of(condition.parts, narrows);
+    const Expr& operand = *condition.operand;
+    if (condition.any || !operand.is_constant() || operand.value().is_null()) return true;
+    const Result<TermQuery> query = condition.op->query(operand.value().as<std::string_view>());
+    return query.ok() && !query->is_all_rows();
+}
+
+/// With the indexed value on the left, as PostgreSQL shows it.
+ExprPtr index_condition(const Expr& condition, const TermCondition& served) {
+    ExprPtr shown = condition.clone();
+    if (!served.op || served.op->side == 0) return shown;
+    const OperatorSpec*& op = std::get<FunctionCall>(shown->payload).op;
+    if (const OperatorSpec* commutator = Registry::instance().find_operator(op->commutator)) {
+        op = commutator;
+        std::swap(shown->children[0], shown->children[1]);
+    }
+    return shown;
+}
 
 }  // namespace
 
@@ -91,22 +108,27 @@ std::optional<AccessPath> inverted_path(const LogicalScan& scan,
                                         const IndexExpressions* expressions,
                                         const Estimator& estimator) {
     AccessPath path;
-    path.index = &index;
-    path.search = std::make_shared<TermSearch>();
+    path.search = std::make_shared<BitmapSearch>();
     path.search->is_costly = std::ranges::count(index.columns, 0, &IndexColumn::number) > 0;
+    RowSearch& search = path.search->rows;
+    search.index = &index;
     const TermMatcher matcher(scan, index, expressions);
     for (std::size_t i = 0; i < conditions.size(); ++i) {
         std::optional<TermCondition> served = matcher.match(*conditions[i]);
         if (!served) continue;
-        path.search->condition.parts.push_back(std::move(*served));
-        path.consumed.push_back(i);
         // Where terms turn out to be more common than assumed, the scan goes through the table in
         // its order and costs little more than one without the index.
         constexpr double kMostAssumed = 0.01;
         const std::optional<double> known = estimator.term_selectivity(*conditions[i]);
-        path.selectivity *=
-            known ? *known : std::min(estimator.selectivity(*conditions[i]), kMostAssumed);
+        if (narrows(*served))
+            path.selectivity *=
+                known ? *known : std::min(estimator.selectivity(*conditions[i]), kMostAssumed);
+        search.conditions.push_back(index_condition(*conditions[i], *served));
+        search.terms.parts.push_back(std::move(*served));
+        path.consumed.push_back(i);
     }
+    search.share = path.selectivity;
+    search.cost = kSeekCost;
     if (path.consumed.empty()) return std::nullopt;
     return path;
 }

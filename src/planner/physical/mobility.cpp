@@ -1,5 +1,6 @@
 #include "planner/physical/mobility.h"
 
+#include "types/full_text/languages.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -17,6 +18,8 @@ bool prints_names(Oid type) {
         case type_oid::kRegtype:
         case type_oid::kRegnamespace:
         case type_oid::kRegrole:
+        case fts::kRegconfig:
+        case fts::kRegdictionary:
         case type_oid::kAclItem:
         case type_oid::kRecord:
             return true;
@@ -32,10 +35,20 @@ bool converts_anywhere(const Expr& expr) {
     return !is_checked && !prints_names(expr.type.oid) && prints_no_names(expr.children);
 }
 
+/// Only the session knows the configurations and dictionaries that somebody has made.
+bool may_be_own_text_search(const ExprPtr& argument) {
+    if (argument->type.oid != fts::kRegconfig && argument->type.oid != fts::kRegdictionary)
+        return false;
+    return !argument->is_constant() || argument->value().is_null() ||
+           static_cast<Oid>(argument->value().as<std::int32_t>()) >= kFirstUserOid;
+}
+
 bool node_runs_anywhere(const Expr& node) {
     switch (node.kind) {
         case ExprKind::kFunction: {
-            if (node.call().function->routine) return false;  // it asks the session
+            if (node.call().function->routine ||
+                std::ranges::any_of(node.children, may_be_own_text_search))
+                return false;  // it asks the session
             const FunctionSpec& spec = *node.call().function->spec;
             return spec.volatility == Volatility::kImmutable ||
                    (spec.by_format && converts_anywhere(node));

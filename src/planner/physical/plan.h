@@ -112,7 +112,7 @@ struct IndexRange {
     bool next_not_null = false;  // a range ends before (or starts after) the NULLs
 };
 
-struct TermSearch;  // term_search.h
+struct BitmapSearch;  // row_search.h
 
 struct PhysicalScan : PhysicalNode {
     PhysicalScan() : PhysicalNode(PlanKind::kScan) {}
@@ -120,9 +120,9 @@ struct PhysicalScan : PhysicalNode {
     std::string alias;
     const IndexDescriptor* index = nullptr;  // null: the table's own key order; points into `table`
     IndexRange range;
-    std::shared_ptr<const TermSearch> search;  // in its place, of an inverted index
-    bool unique_lookup = false;                // at most one row: a get, no iterator
-    bool by_place = false;                     // `range.equal` is a ctid, or an array of them
+    std::shared_ptr<const BitmapSearch> search;  // in the place of both
+    bool unique_lookup = false;                  // at most one row: a get, no iterator
+    bool by_place = false;                       // `range.equal` is a ctid, or an array of them
     bool reverse = false;
     std::vector<std::int16_t> output;       // per slot: attnum, system columns too, kRowKeyColumn
     std::vector<ExprPtr> filter;            // over the output slots

@@ -9,7 +9,7 @@ PlanMethods plan_methods(EvalContext& eval) {
     };
     return {.seq_scan = is_on("enable_seqscan"),
             .index_scan = is_on("enable_indexscan"),
-            .inverted_scan = is_on("enable_bitmapscan"),
+            .bitmap_scan = is_on("enable_bitmapscan"),
             .hash_join = is_on("enable_hashjoin"),
             .nested_loop = is_on("enable_nestloop")};
 }

@@ -9,7 +9,7 @@ namespace aerolith {
 struct PlanMethods {
     bool seq_scan = true;
     bool index_scan = true;
-    bool inverted_scan = true;  ///< enable_bitmapscan
+    bool bitmap_scan = true;  ///< enable_bitmapscan
     bool hash_join = true;
     bool nested_loop = true;
 };

@@ -1,4 +1,5 @@
 #include "planner/rules/rule.h"
+#include "types/array/array.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -50,6 +51,19 @@ void fold_call(ExprPtr& expr, EvalContext& eval) {
     expr = make_constant(std::move(value), expr->location);
 }
 
+/// ARRAY[1, 2] as an operand: statistics and indexes know what to make of a constant.
+void fold_array(ExprPtr& expr) {
+    if (expr->kind != ExprKind::kArray) return;
+    ArrayBuilder array(type_info(expr->type.oid).element);
+    for (const ExprPtr& element : expr->children) {
+        if (!element->is_constant() || element->type.oid == expr->type.oid) return;
+        array.add_value(element->value());
+    }
+    std::string bytes;
+    array.finish(bytes);
+    expr = make_constant(Value::of<std::string_view>(expr->type, bytes), expr->location);
+}
+
 void fold_logic(ExprPtr& expr) {
     bool is_and = expr->kind == ExprKind::kAnd;
     std::vector<ExprPtr> kept;
@@ -72,6 +86,7 @@ void fold_logic(ExprPtr& expr) {
 void fold(ExprPtr& expr, EvalContext& eval) {
     switch (expr->kind) {
         case ExprKind::kFunction:
+            if (expr->call().op) std::ranges::for_each(expr->children, fold_array);
             fold_call(expr, eval);
             break;
         case ExprKind::kAnd:
@@ -121,8 +136,17 @@ std::vector<const Expr*> fixed_nodes(const Expr& expr) {
     return fixed;
 }
 
+/// Conditions are compared with them as they are spelt.
+void fold_indexes(LogicalScan& scan, EvalContext& eval) {
+    for (IndexExpressions& index : scan.index_expressions)
+        for (std::vector<ExprPtr>* exprs : {&index.columns, &index.predicate})
+            for (ExprPtr& expr : *exprs)
+                if (expr) fold_expression(expr, eval);
+}
+
 void fold_tree(LogicalOp& op, EvalContext& eval) {
     for_each_expr(op, [&](ExprPtr& expr) { fold_expression(expr, eval); });
+    if (op.kind == LogicalKind::kScan) fold_indexes(static_cast<LogicalScan&>(op), eval);
     if (op.kind == LogicalKind::kFilter)
         fold_conditions(static_cast<LogicalFilter&>(op).conditions);
     if (op.kind == LogicalKind::kJoin) fold_conditions(static_cast<LogicalJoin&>(op).conditions);

@@ -1,8 +1,10 @@
 #include "session/backend/backend.h"
 
+#include "catalog/text_search.h"
 #include "runtime/fiber.h"
 #include "session/backend/temporary_tables.h"
 #include "session/cancel_timer.h"
+#include "session/names.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/statement_run.h"
 
@@ -38,6 +40,14 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
     if (spec.name == "search_path" && catalog_.current()) {
         settings_.set_internal("search_path", value);
         catalog_.resolve_search_path();
+    }
+    // Before the session's first statement it is taken on trust, as in PostgreSQL.
+    if (spec.name == "default_text_search_config" && transaction_.is_open() && catalog_.current()) {
+        const Result<std::vector<std::string>> name = split_name(value);
+        if (!name.ok() ||
+            !get_text_search_object(fts::kRegconfig, *name, catalog(), search_path()).ok())
+            return error(SqlState::kInvalidParameterValue,
+                         "invalid value for parameter \"{}\": \"{}\"", spec.name, value);
     }
     if (spec.name.starts_with("transaction_") && transaction_.is_open()) {
         TransactionOptions options = transaction().options();

@@ -65,9 +65,11 @@ class Backend final : public StatementContext {
 
     // StatementContext
     RowIdSource& row_ids() override { return *process_.node.row_ids; }
+    WorkerPool& workers() override { return *process_.node.workers; }
     CatalogStore& store() override { return catalog_.store(); }
     Status catalog_changed() override;
     Status refresh_catalog() override { return catalog_.load(); }
+    const std::string& data_directory() override { return process_.node.options.data_directory; }
     Oid session_role() override { return roles_.session_role(); }
     void become(Oid role) override { roles_.become(role); }
     Result<Oid> new_oid() override;

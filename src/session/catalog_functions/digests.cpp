@@ -1,4 +1,5 @@
 #include "session/backend/backend.h"
+#include "session/catalog_functions/inverted_indexes.h"
 #include "session/catalog_functions/list.h"
 #include "txn/node_storage.h"
 
@@ -14,6 +15,7 @@ Result<Value> take_digests(Backend& session, const std::vector<Value>&) {
 Result<Value> scrub(Backend& session, const std::vector<Value>&) {
     TRY(require_superuser(session, "scrub"));
     const std::uint64_t rows = TRY(session.storage().run_scrub(session.cancel_token()));
+    TRY(check_inverted_indexes(session));
     return Value::int8(static_cast<std::int64_t>(rows));
 }
 

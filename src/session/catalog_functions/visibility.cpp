@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "catalog/text_search.h"
 #include "functions/function.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
@@ -48,6 +49,13 @@ Result<Value> operator_is_visible(Backend& session, const std::vector<Value>& ar
     return Value::boolean(!own || shown_names(session).operator_name(own->spec) == own->spec.name);
 }
 
+template <Oid type>
+Result<Value> text_search_is_visible(Backend& session, const std::vector<Value>& arguments) {
+    const auto head = text_search_head(type, oid_at(arguments, 0), session.catalog());
+    if (!head) return Value::null({type_oid::kBool});
+    return Value::boolean(is_bare(shown_names(session).text_search(type, *head)));
+}
+
 /// Of what is all in pg_catalog.
 Result<Value> is_visible(Backend&, const std::vector<Value>&) {
     return Value::boolean(true);
@@ -62,8 +70,8 @@ constexpr CatalogFunction kVisibilityFunctions[] = {
     {"pg_opfamily_is_visible", is_visible},
     {"pg_collation_is_visible", is_visible},
     {"pg_conversion_is_visible", is_visible},
-    {"pg_ts_config_is_visible", is_visible},
-    {"pg_ts_dict_is_visible", is_visible},
+    {"pg_ts_config_is_visible", text_search_is_visible<fts::kRegconfig>},
+    {"pg_ts_dict_is_visible", text_search_is_visible<fts::kRegdictionary>},
     {"pg_ts_parser_is_visible", is_visible},
     {"pg_ts_template_is_visible", is_visible},
     {"pg_statistics_obj_is_visible", is_visible},

@@ -90,6 +90,12 @@ class AddressList {
                        cast.comment});
     }
     void add(const EventTriggerDescriptor&) {}
+    void add(const DictionaryDescriptor& object) {
+        all.push_back(in_schema(object.kCatalog, object, std::string(object.kWords)));
+    }
+    void add(const ConfigurationDescriptor& object) {
+        all.push_back(in_schema(object.kCatalog, object, std::string(object.kWords)));
+    }
     void add(const ForeignWrapperDescriptor& wrapper) {
         add_without_schema(wrapper.kCatalog, wrapper, "foreign-data wrapper");
     }

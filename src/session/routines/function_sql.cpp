@@ -3,6 +3,7 @@
 #include "executor/foreign_keys/foreign_keys.h"
 #include "functions/text/text_functions.h"
 #include "planner/physical/plan.h"
+#include "runtime/stack_depth.h"
 #include "session/backend/backend.h"
 #include "session/routines/kept_rows.h"
 #include "session/routines/routine_calls.h"
@@ -124,6 +125,37 @@ Result<std::uint64_t> FunctionSql::run(Prepared& prepared, const std::vector<Val
     if (!prepared.is_query && prepared.returns_rows)
         return push_answer(prepared, variables, target);
     return run_embedded(prepared, variables, reads_as_caller, target, rows, session_);
+}
+
+Result<bool> FunctionSql::read(std::string_view sql, std::span<const Oid> columns,
+                               const std::function<Status(const Chunk&)>& each) {
+    struct : Variables {
+        Result<std::optional<Variable>> find(std::span<const std::string_view>) override {
+            return std::optional<Variable>();
+        }
+    } none;
+    struct Rows final : PushTarget {
+        explicit Rows(const std::function<Status(const Chunk&)>& each) : each(each) {}
+        Result<bool> push(Chunk& chunk) override {
+            TRY(each(chunk));
+            return true;
+        }
+        const std::function<Status(const Chunk&)>& each;
+    } rows(each);
+    TRY(check_stack_depth());
+    TRY(may_act());
+    Result<PreparedPtr> prepared = prepare(std::string(sql), none);
+    if (!prepared.ok()) {
+        Diagnostic& diagnostic = prepared.error().diagnostic();
+        diagnostic.internal_query = sql;
+        diagnostic.internal_position = std::exchange(diagnostic.position, -1);
+        return prepared.take_error();
+    }
+    auto type_of = [](const ResultField& field) { return base_type(field.type).oid; };
+    if (!std::ranges::equal((*prepared)->fields, columns, {}, type_of)) return false;
+    (*prepared)->variables = &none;  // if it has to be planned again
+    TRY(run(**prepared, {}, true, rows));
+    return true;
 }
 
 Result<std::string> FunctionSql::run_other(Prepared& prepared, Variables& names,

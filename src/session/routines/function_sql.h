@@ -74,6 +74,9 @@ class FunctionSql {
     Result<std::uint64_t> run(Prepared& prepared, const std::vector<Value>& variables,
                               bool reads_as_caller, PushTarget& target,
                               const RowsByNumber* rows = nullptr);
+    /// See EvalContext::read_query().
+    Result<bool> read(std::string_view sql, std::span<const Oid> columns,
+                      const std::function<Status(const Chunk&)>& each);
     /// A statement that is no query; its rows, if it has some, go to `client`.
     Result<std::string> run_other(Prepared& prepared, Variables& names,
                                   const std::vector<Value>& variables, Client& client);

@@ -1,5 +1,6 @@
 #include "common/scoped_value.h"
 #include "executor/triggers/row_triggers.h"
+#include "session/routines/built_in_triggers.h"
 #include "session/routines/caller.h"
 #include "session/routines/plpgsql/compiler.h"
 #include "types/array/array.h"
@@ -137,6 +138,10 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
         return outcome;
     }
     outcome.was_called = true;
+    if (const BuiltInTrigger built_in = find_built_in_trigger(call.trigger->function)) {
+        outcome.row = TRY(built_in(call, session_.eval()));
+        return outcome;
+    }
     const RoutinePtr found = session_.catalog().routines().find(call.trigger->function);
     if (!found)
         return error(SqlState::kUndefinedFunction, "function with OID {} does not exist",

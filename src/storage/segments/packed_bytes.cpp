@@ -1,4 +1,5 @@
 #include "storage/segments/packed_bytes.h"
+#include "common/short_bytes.h"
 
 namespace aerolith {
 
@@ -17,6 +18,25 @@ std::string_view PackedBytes::at(std::size_t i) const {
     return value;
 }
 
+std::pair<std::uint32_t, bool> PackedBytes::find(std::string_view value, std::uint32_t from,
+                                                 std::uint32_t end) const {
+    return starts_.read([&, bytes = bytes_.data()](auto start) {
+        auto order = [&](std::uint32_t row) {
+            return compare_short({bytes + start(row), bytes + start(row + 1)}, value);
+        };
+        std::uint32_t step = 8;
+        for (; from + step < end && order(from + step) < 0; step *= 2) from += step;
+        for (std::uint32_t last = std::min(from + step, end); from < last;) {
+            const std::uint32_t middle = (from + last) / 2;
+            if (order(middle) < 0)
+                from = middle + 1;
+            else
+                last = middle;
+        }
+        return std::pair(from, from < end && order(from) == 0);
+    });
+}
+
 void PackedBytes::unpack(BlockRows rows, std::string_view* out) const {
     starts_.read([&, bytes = bytes_.data()](auto start) {
         for (std::size_t i = 0; i < rows.count; ++i) {
@@ -24,6 +44,11 @@ void PackedBytes::unpack(BlockRows rows, std::string_view* out) const {
             out[i] = {bytes + start(row), static_cast<std::size_t>(start(row + 1) - start(row))};
         }
     });
+    // The processor foresees only what follows each other.
+    constexpr std::size_t kLine = 64, kFetchedAhead = 6 * kLine;
+    for (std::size_t i = 0; rows.picked && i < rows.count; ++i)
+        for (std::size_t at = 0; at < std::min(out[i].size(), kFetchedAhead); at += kLine)
+            __builtin_prefetch(out[i].data() + at, 0, 1);
 }
 
 }  // namespace aerolith

@@ -13,6 +13,10 @@ class PackedBytes {
     explicit PackedBytes(std::span<const std::string_view> values);
 
     std::string_view at(std::size_t i) const;
+    /// The first of those from `from` to before `end` that is not less, and whether it is equal.
+    /// REQUIRES: they ascend. Fast where it is near.
+    std::pair<std::uint32_t, bool> find(std::string_view value, std::uint32_t from,
+                                        std::uint32_t end) const;
     /// Views that live as long as this does.
     void unpack(BlockRows rows, std::string_view* out) const;
     std::size_t bytes() const { return bytes_.size() + starts_.bytes(); }

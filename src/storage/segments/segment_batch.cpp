@@ -1,4 +1,5 @@
 #include "storage/segments/segment_batch.h"
+#include "common/short_bytes.h"
 
 #include <numeric>
 
@@ -105,17 +106,52 @@ const Delta::Change* SegmentCursor::next_change() {
     return nullptr;
 }
 
-Status SegmentCursor::next(SegmentBatch& batch) {
-    const std::vector<Segment::Block>& blocks = segment_->blocks();
+/// Empty, and of the block at hand.
+void SegmentCursor::start(SegmentBatch& batch) const {
     if (batch.segment_ != segment_) batch.segment_ = segment_;
     if (batch.delta_ != delta_) batch.delta_ = delta_;
+    batch.block_ = &segment_->blocks()[block_];
+    batch.count_ = 0;
+    batch.picked_.clear();
+    batch.patches_.clear();
+}
+
+Status SegmentCursor::next(SegmentBatch& batch) {
+    const std::vector<Segment::Block>& blocks = segment_->blocks();
     batch.count_ = 0;
     while (batch.count_ == 0 && (row_ < end_ || next_change())) {
         while (block_ + 1 < blocks.size() && blocks[block_ + 1].first <= row_) ++block_;
-        batch.block_ = &blocks[block_];
-        batch.picked_.clear();
-        batch.patches_.clear();
+        start(batch);
         TRY(fill(batch, std::min(end_, batch.block_->first + batch.block_->rows)));
+    }
+    return {};
+}
+
+Status SegmentCursor::pick(std::span<const std::string_view>& keys, SegmentBatch& batch) {
+    const std::vector<Segment::Block>& blocks = segment_->blocks();
+    row_ = segment_->find(keys[0]).row;
+    while (block_ + 1 < blocks.size() && blocks[block_ + 1].first <= row_) ++block_;
+    start(batch);
+    const Segment::Block& block = *batch.block_;
+    const std::string_view prefix = block.key_prefix;
+    for (std::uint32_t row = row_ - block.first; !keys.empty() && batch.count_ < kVectorSize;
+         keys = keys.subspan(1)) {
+        const std::string_view key = keys[0];
+        const int order = compare_short(key.substr(0, prefix.size()), prefix);
+        bool is_there = false;
+        if (order == 0)
+            std::tie(row, is_there) = block.keys.find(key.substr(prefix.size()), row, block.rows);
+        if ((order > 0 || row == block.rows) && block_ + 1 < blocks.size()) break;
+        const Delta::Change* change = next_change();
+        for (; change && change->key < key; change = next_change()) changes_ = changes_.subspan(1);
+        if (change && change->key != key) change = nullptr;
+        if (change ? change->deleted : !is_there) continue;
+        if (change) {
+            TRY(segment_->shape().check(change->row));
+            batch.patches_.push_back({batch.count_, change->row});
+        }
+        batch.picked_.push_back(change ? 0 : row);
+        ++batch.count_;
     }
     return {};
 }

@@ -44,9 +44,17 @@ class SegmentCursor {
                   Timestamp at);
     /// An empty batch is the end. Reuse it.
     Status next(SegmentBatch& batch);
+    /// Instead: the rows of some of the first keys, which it takes away; there may be none.
+    /// REQUIRES: they are in the span, and ascend from call to call.
+    Status pick(std::span<const std::string_view>& keys, SegmentBatch& batch);
+    /// Whether all rows that are left of the span are as they were then, for sure.
+    bool is_unchanged_since(Timestamp moment) const {
+        return segment_->newest() <= moment && changes_.empty();
+    }
 
   private:
     const Delta::Change* next_change();
+    void start(SegmentBatch& batch) const;
     Status fill(SegmentBatch& batch, std::uint32_t end);
 
     SegmentPtr segment_;

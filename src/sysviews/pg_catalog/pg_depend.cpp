@@ -92,8 +92,9 @@ Status emit_type(RowBuilder& row, const Catalog& catalog, const TypeDescriptor& 
 }
 
 Status emit_trigger_uses(RowBuilder& row, Oid table, const TriggerDescriptor& trigger) {
-    TRY(emit_dependency(
-        row, {kClassOfTriggers, trigger.oid, trigger.function, 0, 'n', kClassOfProcedures}));
+    if (trigger.function >= kFirstUserOid)
+        TRY(emit_dependency(
+            row, {kClassOfTriggers, trigger.oid, trigger.function, 0, 'n', kClassOfProcedures}));
     TRY(emit_dependency(row, {kClassOfTriggers, trigger.oid, table, 0, 'a'}));
     for (std::int16_t column : trigger.columns)
         TRY(emit_dependency(row, {kClassOfTriggers, trigger.oid, table, column, 'n'}));

@@ -1,49 +1,86 @@
 #include "catalog/catalog.h"
-#include "functions/full_text/analyzer.h"
+#include "functions/full_text/dictionaries/templates.h"
+#include "functions/text/text_functions.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
 namespace aerolith {
+namespace {
 
-Status produce_pg_ts_config(SystemViewContext&, const VirtualTable::Emit& emit) {
-    constexpr Oid kDefaultParser = 3722;
+ObjectHead built_in_head(Oid oid, std::string name) {
+    return {oid, kPgCatalogSchema, std::move(name), kBootstrapRole};
+}
+
+std::vector<ConfigurationDescriptor> all_configurations(const Catalog& catalog) {
+    std::vector<ConfigurationDescriptor> all;
+    for (const fts::Language& language : fts::languages())
+        all.push_back({built_in_head(language.configuration, std::string(language.name)),
+                       fts::mappings_of(language)});
+    for (const auto& [oid, own] : catalog.objects<ConfigurationDescriptor>()) all.push_back(*own);
+    return all;
+}
+
+Status emit_dictionary(RowBuilder& row, const ObjectHead& head,
+                       const fts::DictionarySource& source) {
+    row.set("oid", head.oid).set("dictname", head.name).set("dictnamespace", head.schema);
+    row.set("dictowner", head.owner).set("dicttemplate", source.kind);
+    std::string options;
+    for (const fts::DictionaryOption& option : source.options) {
+        options += (options.empty() ? "" : ", ") + quoted_name(option.name) + " = ";
+        if (option.is_number)
+            options += option.value;
+        else
+            quote_literal(option.value, options);
+    }
+    if (!options.empty()) row.set("dictinitoption", options);
+    return row.emit();
+}
+
+}  // namespace
+
+Status produce_pg_ts_config(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_ts_config", emit);
-    for (const fts::Language& language : fts::languages()) {
-        row.set("oid", language.configuration)
-            .set("cfgname", language.name)
-            .set("cfgnamespace", kPgCatalogSchema);
-        TRY(row.set("cfgowner", kBootstrapRole).set("cfgparser", kDefaultParser).emit());
+    for (const ConfigurationDescriptor& each : all_configurations(context.session.catalog())) {
+        row.set("oid", each.oid).set("cfgname", each.name).set("cfgnamespace", each.schema);
+        TRY(row.set("cfgowner", each.owner).set("cfgparser", fts::kDefaultParser).emit());
     }
     return {};
 }
 
-Status produce_pg_ts_config_map(SystemViewContext&, const VirtualTable::Emit& emit) {
+Status produce_pg_ts_config_map(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_ts_config_map", emit);
-    for (const fts::Language& language : fts::languages()) {
-        for (int kind = 1; kind <= static_cast<int>(fts::TokenKind::kEntity); ++kind) {
-            const fts::Language* asked =
-                dictionary_for(language, static_cast<fts::TokenKind>(kind));
-            if (!asked) continue;
-            row.set("mapcfg", language.configuration).set("maptokentype", kind);
-            TRY(row.set("mapseqno", 1).set("mapdict", asked->dictionary).emit());
+    for (const ConfigurationDescriptor& each : all_configurations(context.session.catalog())) {
+        std::map<fts::TokenKind, int> asked;
+        for (const auto& [kind, dictionary] : each.mappings) {
+            row.set("mapcfg", each.oid).set("maptokentype", static_cast<int>(kind));
+            TRY(row.set("mapseqno", ++asked[kind]).set("mapdict", dictionary).emit());
         }
     }
     return {};
 }
 
-Status produce_pg_ts_dict(SystemViewContext&, const VirtualTable::Emit& emit) {
-    constexpr Oid kSimple = 3727, kSnowball = 13150;
+Status produce_pg_ts_dict(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_ts_dict", emit);
-    for (const fts::Language& language : fts::languages()) {
-        row.set("oid", language.dictionary)
-            .set("dictname", language.dictionary_name())
-            .set("dictnamespace", kPgCatalogSchema);
-        row.set("dictowner", kBootstrapRole)
-            .set("dicttemplate", language.is_simple() ? kSimple : kSnowball);
-        std::string options = fmt::format("language = '{}'", language.name);
-        if (has_stop_words(language)) options += fmt::format(", stopwords = '{}'", language.name);
-        if (!language.is_simple()) row.set("dictinitoption", options);
-        TRY(row.emit());
+    for (const fts::Language& language : fts::languages())
+        TRY(emit_dictionary(row, built_in_head(language.dictionary, language.dictionary_name()),
+                            fts::source_of(language)));
+    for (const auto& [oid, own] : context.session.catalog().objects<OwnDictionary>())
+        TRY(emit_dictionary(row, own->descriptor, own->descriptor.source));
+    return {};
+}
+
+Status produce_pg_ts_template(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_ts_template", emit);
+    const auto& extensions =
+        context.session.catalog().databases().at(context.session.database())->extensions;
+    for (const fts::Template* kind : fts::templates()) {
+        if (!kind->extension.empty() &&
+            std::ranges::count(extensions, kind->extension, &ExtensionDescriptor::name) == 0)
+            continue;
+        row.set("oid", kind->oid)
+            .set("tmplname", kind->name)
+            .set("tmplnamespace", kPgCatalogSchema);
+        TRY(row.set("tmplinit", kind->init).set("tmpllexize", kind->lexize).emit());
     }
     return {};
 }

@@ -1,6 +1,7 @@
 #include "types/full_text/languages.h"
 
 #include "types/behaviours.h"
+#include "types/oid/object_names.h"
 #include "types/type_parts.h"
 
 namespace aerolith::fts {
@@ -34,16 +35,23 @@ Result<Datum> parse_language(std::string_view text, std::int32_t, const FormatSe
     if (text == "-") return Datum::of<std::int32_t>(0);
     if (!text.empty() && text.find_first_not_of("0123456789") == text.npos)
         return type_info(type_oid::kOid).parse(text, -1, settings, bytes);
+    if (ObjectNames* names = ObjectNames::of(settings))
+        return Datum::of(static_cast<std::int32_t>(
+            TRY(names->find(is_dictionary ? kRegdictionary : kRegconfig, text))));
     const Language* language = TRY(find_language(text, is_dictionary));
     return Datum::of(
         static_cast<std::int32_t>(is_dictionary ? language->dictionary : language->configuration));
 }
 
 template <bool is_dictionary>
-void print_language(Datum value, const FormatSettings&, std::string& out) {
+void print_language(Datum value, const FormatSettings& settings, std::string& out) {
     const auto oid = static_cast<Oid>(value.as<std::int32_t>());
-    const Result<const Language*> language = find_language(oid, is_dictionary);
-    out += language.ok() ? name_in(**language, is_dictionary) : oid ? std::to_string(oid) : "-";
+    std::string name;
+    if (const auto language = find_language(oid, is_dictionary); language.ok())
+        name = name_in(**language, is_dictionary);
+    else if (ObjectNames* names = ObjectNames::of(settings))
+        name = names->name_of(is_dictionary ? kRegdictionary : kRegconfig, oid);
+    out += !name.empty() ? name : oid ? std::to_string(oid) : "-";
 }
 
 }  // namespace

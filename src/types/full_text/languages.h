@@ -9,6 +9,9 @@
 
 namespace aerolith::fts {
 
+inline constexpr Oid kTsVector = 3614, kTsQuery = 3615, kRegconfig = 3734, kRegdictionary = 3769,
+                     kRegdictionaryArray = 3770;
+
 /// A text search configuration and the dictionary of its words, as PostgreSQL has them built in.
 struct Language {
     std::string_view name;

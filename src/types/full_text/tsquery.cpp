@@ -88,17 +88,6 @@ void print_query(const QueryNode& node, const Op* least, std::string& out) {
     if (own < least) out += " )";
 }
 
-/// PostgreSQL orders lexemes by a checksum that has the table of CRC-32, and shifts the other way.
-std::int32_t order_of_lexeme(std::string_view text) {
-    std::uint32_t sum = UINT32_MAX;
-    for (unsigned char byte : text) {
-        std::uint32_t entry = sum >> 24 ^ byte;
-        for (int bit = 0; bit < 8; ++bit) entry = entry >> 1 ^ (entry & 1 ? 0xEDB88320 : 0);
-        sum = entry ^ sum << 8;
-    }
-    return static_cast<std::int32_t>(sum);
-}
-
 void append_query_key(const QueryNode& node, std::string& out) {
     out += static_cast<char>(~static_cast<int>(node.op));
     if (node.op == Op::kLexeme) {
@@ -125,6 +114,17 @@ Result<QueryNode> read_query_node(WireReader& in) {
 }
 
 }  // namespace
+
+/// A checksum that has the table of CRC-32, and shifts the other way.
+std::int32_t order_of_lexeme(std::string_view text) {
+    std::uint32_t sum = UINT32_MAX;
+    for (unsigned char byte : text) {
+        std::uint32_t entry = sum >> 24 ^ byte;
+        for (int bit = 0; bit < 8; ++bit) entry = entry >> 1 ^ (entry & 1 ? 0xEDB88320 : 0);
+        sum = entry ^ sum << 8;
+    }
+    return static_cast<std::int32_t>(sum);
+}
 
 Error invalid_distance() {
     return error(

@@ -32,6 +32,9 @@ struct QueryNode {
     bool takes(int weight) const { return !weights || weights >> weight & 1; }
 };
 
+/// By which PostgreSQL orders the lexemes of queries, before their texts.
+std::int32_t order_of_lexeme(std::string_view text);
+
 inline constexpr int kMostQueryLevels = 5000;
 
 /// A tsquery. It is stored in PostgreSQL's binary wire form.

@@ -6,8 +6,6 @@
 namespace aerolith::fts {
 namespace {
 
-constexpr int kWeightShift = 14;
-
 /// What PostgreSQL's texts and positions take, by which it limits and orders values.
 std::size_t postgres_bytes(const TsVector& vector) {
     std::size_t bytes = 0;
@@ -48,10 +46,8 @@ Result<TsVector> TsVector::decode(std::string_view bytes) {
     vector.lexemes.resize(count);
     for (Lexeme& lexeme : vector.lexemes) {
         lexeme.text = TRY(in.lexeme());
-        for (int left = TRY(in.number<std::uint16_t>()); left > 0; --left) {
-            const int both = TRY(in.number<std::uint16_t>());
-            lexeme.positions.push_back({both & kLastPosition, both >> kWeightShift});
-        }
+        for (int left = TRY(in.number<std::uint16_t>()); left > 0; --left)
+            lexeme.positions.push_back(Position::of(TRY(in.number<std::uint16_t>())));
     }
     if (!in.rest.empty()) return invalid_binary();
     return vector;
@@ -91,7 +87,7 @@ Status TsVector::encode(std::string& out) {
         (out += lexeme.text) += '\0';
         append_big(out, static_cast<std::uint16_t>(lexeme.positions.size()));
         for (auto [at, weight] : lexeme.positions)
-            append_big(out, static_cast<std::uint16_t>(weight << kWeightShift | at));
+            append_big(out, static_cast<std::uint16_t>(weight << Position::kWeightShift | at));
     }
     return {};
 }

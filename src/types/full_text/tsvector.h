@@ -14,6 +14,10 @@ inline constexpr int kLastPosition = 16383;
 struct Position {
     int at = 0;      // from 1
     int weight = 0;  // 3 for A to 0 for D
+
+    static constexpr int kWeightShift = 14;
+    /// As it is stored.
+    static Position of(int both) { return {both & kLastPosition, both >> kWeightShift}; }
 };
 
 struct Lexeme {

@@ -7,11 +7,11 @@
 
 namespace aerolith {
 
-/// Tells how common terms are by the values that ANALYZE has kept of a column. For one thread.
-class TermSample {
+/// Tells how common terms are by what ANALYZE has learnt of a column. For one thread.
+class TermShares {
   public:
     /// Both outlive it.
-    TermSample(const ColumnStatistics& statistics, const OperatorClass& operator_class)
+    TermShares(const ColumnStatistics& statistics, const OperatorClass& operator_class)
         : statistics_(statistics), class_(operator_class) {}
 
     /// The share of rows that an inverted index would name for an operator with the column on
@@ -19,15 +19,11 @@ class TermSample {
     std::optional<double> share(Oid op, std::size_t side, const Value& operand);
 
   private:
-    struct Sampled {
-        TermList terms;
-        double share = 0;  // of the rows that it stands for
-    };
-    void add(const std::vector<Value>& values, const std::vector<double>& shares);
+    CommonTerms of_kept_values() const;
 
     const ColumnStatistics& statistics_;
     const OperatorClass& class_;
-    std::vector<Sampled> values_;  // taken apart when first asked
+    std::optional<CommonTerms> sampled_;  // where ANALYZE has counted none
 };
 
 }  // namespace aerolith

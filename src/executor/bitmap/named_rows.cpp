@@ -1,7 +1,6 @@
-#include "executor/inverted/named_rows.h"
+#include "executor/bitmap/named_rows.h"
 
 #include "executor/operators/lookup_ahead.h"
-#include "executor/rows/table_format.h"
 
 namespace aerolith {
 namespace {
@@ -13,17 +12,16 @@ constexpr std::size_t kRowsOfTrial = 128;
 
 }  // namespace
 
-NamedRows::NamedRows(const RelationDescriptor& table, RowCursorPtr names, ExecContext& context)
-    : table_(table), names_(std::move(names)), context_(context) {
+NamedRows::NamedRows(const RelationDescriptor& table, std::span<const std::string_view> keys,
+                     ExecContext& context)
+    : table_(table), keys_(keys), context_(context), may_be_close_(keys.size() >= kRowsOfTrial) {
     scanned_.take_loans();
 }
 
 Status NamedRows::next(KeyValueBatch& batch, std::size_t max_rows) {
     batch.clear();
-    while (batch.pending() == 0) {
+    while (batch.pending() == 0 && at_ < keys_.size()) {
         TRY(context_.eval.check_interrupts());
-        if (at_ == keys_.size()) TRY(read_names(max_rows));
-        if (keys_.empty()) break;
         if (may_be_close_) TRY(pick_from_scan(batch, max_rows));
         if (!may_be_close_) TRY(look_up(batch, max_rows));
     }
@@ -31,27 +29,9 @@ Status NamedRows::next(KeyValueBatch& batch, std::size_t max_rows) {
     return {};
 }
 
-Status NamedRows::read_names(std::size_t count) {
-    keys_.clear();
-    at_ = 0;
-    const std::string prefix = index_prefix(table_.storage);
-    while (names_ && keys_.size() < count) {
-        if (!TRY(names_->seek(position_))) {
-            names_.reset();
-            break;
-        }
-        position_ = names_->row();
-        keys_.push_back(prefix + position_);
-        position_ += '\0';
-    }
-    may_be_close_ = keys_.size() >= kRowsOfTrial;
-    ahead_.reset();
-    return {};
-}
-
 Status NamedRows::pick_from_scan(KeyValueBatch& batch, std::size_t max_rows) {
-    auto rows =
-        TRY(context_.transaction.scan(context_.snapshot, {keys_[at_], keys_.back() + '\0'}));
+    auto rows = TRY(context_.transaction.scan(
+        context_.snapshot, {std::string(keys_[at_]), KeySpan::of_key(keys_.back()).end}));
     while (may_be_close_ && at_ < keys_.size() && !batch.full(max_rows)) {
         TRY(rows->next(scanned_, kRowsOfTrial));
         if (scanned_.empty()) at_ = keys_.size();

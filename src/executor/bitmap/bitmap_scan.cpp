@@ -1,0 +1,158 @@
+#include "executor/bitmap/bitmap_scan.h"
+
+#include "executor/bitmap/named_rows.h"
+#include "executor/bitmap/searched_rows.h"
+#include "executor/operators/lookup_ahead.h"
+#include "executor/operators/segment_scan.h"
+#include "executor/rows/table_format.h"
+
+namespace aerolith {
+namespace {
+
+/// The first batch is small: most scans that stop early stop there, and so few rows are looked up
+/// before a segment is found.
+constexpr std::size_t kFirstNamedRows = 64;
+/// Where fewer of a table's rows are wanted, its segments are not worth building.
+constexpr double kShareWorthSegments = 0.005;
+
+class BitmapScan final : public Operator {
+  public:
+    BitmapScan(const PhysicalScan& node, ExecContext& context)
+        : node_(node),
+          format_(table_format(node.table)),
+          unsure_{node.filter, {node.filter, context}},
+          sure_{node.search->other_conditions, {node.search->other_conditions, context}},
+          context_(context) {}
+
+    Status run(PushTarget& target) override {
+        const bool is_part = context_.scope && context_.scope->source == &node_;
+        const KeySpan span =
+            is_part ? *context_.part : KeySpan::of_prefix(index_prefix(node_.table->storage));
+        // A worker's parts mostly follow each other: its search goes on.
+        if (!is_part || !rows_ || span.start < searched_to_)
+            rows_ = TRY(SearchedRows::open(node_, context_));
+        searched_to_ = span.end;
+        if (rows_->are_all())
+            TRY(push_all(*TRY(context_.transaction.scan(context_.snapshot, span)), target));
+        else
+            TRY(push_named(span, is_part, target));
+        return {};
+    }
+
+  private:
+    /// What rows are asked.
+    struct Conditions {
+        const std::vector<ExprPtr>& exprs;
+        Predicate filter;
+        std::optional<SegmentScan> segments = {};
+    };
+
+    Status push_named(const KeySpan& span, bool is_part, PushTarget& target) {
+        std::optional<SegmentRequest> request;
+        SegmentPiece piece;
+        std::size_t missed = 0;
+        for (std::size_t wanted = kFirstNamedRows;; wanted = std::min(kVectorSize, wanted * 8)) {
+            TRY(context_.eval.check_interrupts());
+            std::span<const std::string_view> keys = TRY(rows_->read(span, wanted));
+            const bool is_last = keys.size() < wanted;
+            if (wanted == kFirstNamedRows && (is_part || !is_last)) request = wanted_segments();
+            while (!keys.empty()) {
+                if (!piece.span.contains(keys[0])) piece = piece_from(keys[0], span, request);
+                const std::span<const std::string_view> some(
+                    keys.begin(), std::ranges::lower_bound(keys, std::string_view(piece.span.end)));
+                keys = keys.subspan(some.size());
+                if (!piece.cursor) missed += some.size();
+                if (!TRY(push_some(some, piece, target))) return {};
+            }
+            if (is_last) break;
+        }
+        const double share = static_cast<double>(missed) / node_.search->table_rows;
+        if (request && (is_part || share >= kShareWorthSegments))
+            context_.transaction.missed_segments(*request, span, missed);
+        return {};
+    }
+
+    /// SERIALIZABLE would take all rows of a segment for read.
+    std::optional<SegmentRequest> wanted_segments() const {
+        if (context_.transaction.isolation() == IsolationLevel::kSerializable) return std::nullopt;
+        return segment_request(node_, context_);
+    }
+
+    SegmentPiece piece_from(std::string_view key, const KeySpan& span,
+                            const std::optional<SegmentRequest>& request) const {
+        if (!request) return {span};
+        return context_.transaction.first_piece(context_.snapshot, *request,
+                                                {std::string(key), span.end});
+    }
+
+    /// false: the target wants no more.
+    Result<bool> push_some(std::span<const std::string_view> keys, SegmentPiece& piece,
+                           PushTarget& target) {
+        const std::optional<Timestamp> through = rows_->exact_through();
+        const bool is_sure = through && piece.cursor &&
+                             (*through == kAlways || piece.cursor->is_unchanged_since(*through));
+        if (!piece.cursor || (through && !is_sure && rows_->is_costly())) {
+            NamedRows named(*node_.table, keys, context_);
+            return push_all(named, target, kVectorSize);
+        }
+        Conditions& asked = is_sure ? sure_ : unsure_;
+        if (!asked.segments) asked.segments.emplace(node_, asked.exprs, asked.filter, context_);
+        return asked.segments->run(*piece.cursor, keys, target);
+    }
+
+    Result<bool> push_all(ScanCursor& rows, PushTarget& target,
+                          std::size_t wanted = kFirstNamedRows) {
+        for (;; wanted = std::min(kVectorSize, wanted * 8)) {
+            TRY(context_.eval.check_interrupts());
+            TRY(rows.next(batch_, wanted));
+            if (batch_.empty()) return true;
+            if (!TRY(push_batch(target))) return false;
+        }
+    }
+
+    Result<bool> push_batch(PushTarget& target) {
+        Chunk chunk;
+        TRY(format_->decode(batch_.keys(), batch_.values(), batch_.size(), node_.output,
+                            node_.types, chunk));
+        const std::optional<Timestamp> exact_through = rows_->exact_through();
+        if (exact_through == kAlways) return sure_.filter.push(chunk, target);
+        if (!exact_through || !rows_->is_costly() || may_be_away(*node_.table))
+            return unsure_.filter.push(chunk, target);
+        // Rows that have not been written since the runs were need not be asked again.
+        const Timestamp through = std::min(*exact_through, context_.snapshot.timestamp);
+        std::vector<bool> is_sure;
+        for (std::size_t i = 0; i < batch_.size(); ++i) {
+            const LatestVersion latest = TRY(context_.transaction.latest(batch_.key(i), row_));
+            is_sure.push_back(latest.source == LatestVersion::Source::kCommitted &&
+                              latest.commit <= through);
+        }
+        for (std::uint32_t at = 0; at < is_sure.size();) {
+            const bool are_sure = is_sure[at];
+            auto alike = std::make_shared<Selection>();
+            while (at < is_sure.size() && is_sure[at] == are_sure) alike->push_back(at++);
+            Chunk some = chunk;
+            some.select(alike);
+            if (!TRY((are_sure ? sure_ : unsure_).filter.push(some, target))) return false;
+        }
+        return true;
+    }
+
+    static constexpr Timestamp kAlways = SearchedRows::kAlways;
+
+    const PhysicalScan& node_;
+    TableFormatPtr format_;
+    Conditions unsure_, sure_;  // for those that are known to meet what was searched for
+    ExecContext& context_;
+    std::unique_ptr<SearchedRows> rows_;
+    std::string searched_to_;
+    KeyValueBatch batch_;
+    RowBuffer row_;
+};
+
+}  // namespace
+
+OperatorPtr make_bitmap_scan(const PhysicalScan& node, ExecContext& context) {
+    return std::make_unique<BitmapScan>(node, context);
+}
+
+}  // namespace aerolith

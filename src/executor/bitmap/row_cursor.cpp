@@ -1,0 +1,101 @@
+#include "executor/bitmap/row_cursor.h"
+
+#include "common/short_bytes.h"
+#include "common/stop_point.h"
+
+namespace aerolith {
+namespace {
+
+/// Each skips to where another has come, until all stand at the same row.
+class CommonRows final : public RowCursor {
+  public:
+    explicit CommonRows(std::vector<RowCursorPtr> parts) : parts_(std::move(parts)) {}
+
+    Result<bool> seek(std::string_view row) override {
+        if (!row_.empty() && compare_short(row_, row) >= 0) return true;
+        if (!TRY(parts_[0]->seek(row))) return false;
+        for (std::size_t at = 1; at < parts_.size();) {
+            if (!TRY(parts_[at]->seek(parts_[0]->row()))) return false;
+            if (compare_short(parts_[at]->row(), parts_[0]->row()) == 0) {
+                ++at;
+                continue;
+            }
+            // Who was able to skip is asked first from now on: it tends to be the rarest.
+            std::swap(parts_[0], parts_[at]);
+            at = 1;
+        }
+        row_ = parts_[0]->row();
+        return true;
+    }
+
+  private:
+    std::vector<RowCursorPtr> parts_;
+};
+
+class UnitedRows final : public RowCursor {
+  public:
+    explicit UnitedRows(std::vector<RowCursorPtr> parts) : heap_(std::move(parts)) {}
+
+    Result<bool> seek(std::string_view row) override {
+        if (heap_.size() == 1) {
+            Result<bool> found = heap_[0]->seek(row);
+            row_ = heap_[0]->row();
+            return found;
+        }
+        auto is_behind = [](const RowCursorPtr& left, const RowCursorPtr& right) {
+            return compare_short(left->row(), right->row()) > 0;
+        };
+        // Those that have not begun stand at an empty row, before all.
+        while (!heap_.empty() &&
+               (heap_[0]->row().empty() || compare_short(heap_[0]->row(), row) < 0)) {
+            std::ranges::pop_heap(heap_, is_behind);
+            if (TRY(heap_.back()->seek(row)))
+                std::ranges::push_heap(heap_, is_behind);
+            else
+                heap_.pop_back();
+        }
+        if (heap_.empty()) return false;
+        row_ = heap_[0]->row();
+        return true;
+    }
+
+  private:
+    std::vector<RowCursorPtr> heap_;
+};
+
+}  // namespace
+
+RowCursorPtr common_rows(std::vector<RowCursorPtr> parts) {
+    std::erase(parts, nullptr);
+    if (parts.size() > 1) return std::make_unique<CommonRows>(std::move(parts));
+    return parts.empty() ? nullptr : std::move(parts[0]);
+}
+
+RowCursorPtr united_rows(std::vector<RowCursorPtr> parts) {
+    if (std::count(parts.begin(), parts.end(), nullptr) > 0) return nullptr;
+    if (parts.size() == 1) return std::move(parts[0]);
+    return std::make_unique<UnitedRows>(std::move(parts));
+}
+
+bool GatheredRows::add(std::string_view row, std::size_t& room) {
+    const std::size_t bytes = row.size() + sizeof row;
+    if (bytes > room) return false;
+    room -= bytes;
+    rows_.push_back(arena_.copy(row));
+    return true;
+}
+
+Result<bool> GatheredRows::seek(std::string_view row) {
+    auto is_before = [compared = 0u](std::string_view left, std::string_view right) mutable {
+        if (++compared % 65536 == 0) stop_point();
+        return compare_short(left, right) < 0;
+    };
+    if (!std::exchange(is_sorted_, true) && !std::ranges::is_sorted(rows_, std::ref(is_before)))
+        std::ranges::sort(rows_, std::ref(is_before));
+    while (at_ < rows_.size() && is_before(rows_[at_], row)) ++at_;
+    if (at_ == rows_.size()) return false;
+    row_ = rows_[at_];
+    return true;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,73 @@
+#include "executor/inverted/term_rows.h"
+
+#include "common/short_bytes.h"
+#include "executor/inverted/posting_reader.h"
+#include "runtime/stack_depth.h"
+
+namespace aerolith {
+namespace {
+
+/// Of one term in one part.
+class TermRows final : public RowCursor {
+  public:
+    TermRows(const PostingPart& part, std::string_view term, ExecContext& context)
+        : reader_(part, term, context) {}
+
+    Result<bool> seek(std::string_view row) override {
+        if (!row_.empty() && compare_short(row_, row) >= 0) return true;
+        Result<bool> found = reader_.next_from(row);
+        row_ = reader_.row();
+        return found;
+    }
+
+  private:
+    PostingReader reader_;
+};
+
+struct CursorMaker {
+    /// Of all terms that begin so.
+    Result<RowCursorPtr> gather(std::string_view prefix) {
+        auto rows = std::make_unique<GatheredRows>();
+        std::size_t left = room;
+        for (const PostingPart& part : index.parts) {
+            for (PostingReader postings(part, prefix, context); TRY(postings.next());) {
+                if (rows->add(postings.row(), left)) continue;
+                is_whole = false;
+                return RowCursorPtr();
+            }
+        }
+        room = left;
+        return RowCursorPtr(std::move(rows));
+    }
+
+    Result<RowCursorPtr> make(const TermQuery& query) {
+        TRY(check_stack_depth());
+        using Kind = TermQuery::Kind;
+        if (query.kind == Kind::kPrefix) return gather(query.term);
+        std::vector<RowCursorPtr> parts;
+        if (query.kind == Kind::kTerm) {
+            for (const PostingPart& part : index.parts)
+                parts.push_back(std::make_unique<TermRows>(part, query.term, context));
+        }
+        for (const TermQuery& part : query.parts) parts.push_back(TRY(make(part)));
+        return query.kind == Kind::kAnd ? common_rows(std::move(parts))
+                                        : united_rows(std::move(parts));
+    }
+
+    const PostingParts& index;
+    std::size_t& room;
+    ExecContext& context;
+    bool is_whole = true;
+};
+
+}  // namespace
+
+Result<RowCursorPtr> open_term_rows(TermQuery& query, const PostingParts& index, std::size_t& room,
+                                    ExecContext& context) {
+    CursorMaker maker{index, room, context};
+    RowCursorPtr rows = TRY(maker.make(query));
+    query.is_exact &= maker.is_whole;
+    return rows;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,35 @@
+#include "executor/parallel/run_parts.h"
+
+#include "common/statement_boundary.h"
+
+namespace aerolith {
+
+Status run_parts_on(WorkerPool& pool, std::size_t threads, std::size_t parts, StatementUse& use,
+                    std::atomic<bool>& stop,
+                    const std::function<Status(std::size_t thread, std::size_t part)>& work) {
+    std::atomic<std::size_t> next_part{0}, running{threads};
+    Status failure;
+    Event done;
+    // One task for each part, so that others get their turn in between.
+    const std::function<void(std::size_t)> take_turn = [&](std::size_t thread) {
+        const std::size_t part = next_part++;
+        if (part >= parts || stop) {
+            if (--running == 0) done.set();
+            return;
+        }
+        {
+            StatementMeter meter(use);
+            const StatementMeter::Scope statement(meter);
+            bool threw = false;
+            Status status = guarded(threw, [&] { return work(thread, part); });
+            if (!status.ok() && !stop.exchange(true)) failure = std::move(status);
+        }
+        pool.post([&take_turn, thread] { take_turn(thread); });
+    };
+    for (std::size_t thread = 0; thread < threads; ++thread)
+        pool.post([&take_turn, thread] { take_turn(thread); });
+    wait_uninterrupted(done);
+    return failure;
+}
+
+}  // namespace aerolith
