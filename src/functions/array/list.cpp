@@ -205,9 +205,10 @@ Status assign_slice(EvalContext&, std::span<const Vector> arguments, std::size_t
         ArrayView::Cursor upper = ArrayView(arguments[3].at(row).as<Bytes>()).elements();
         while (lower.next() && upper.next()) {
             if (lower.is_null() || upper.is_null()) return null_subscript();
-            const auto from = lower.datum().as<std::int32_t>(),
-                       to = upper.datum().as<std::int32_t>();
-            bounds.push_back({from, to, from != kOmittedBound, to != kOmittedBound});
+            const auto from = lower.datum().as<std::int64_t>(),
+                       to = upper.datum().as<std::int64_t>();
+            bounds.push_back({static_cast<std::int32_t>(from), static_cast<std::int32_t>(to),
+                              from != kOmittedBound, to != kOmittedBound});
         }
         bytes.clear();
         TRY(array_assign_slice(array, bounds, arguments[1].at(row).as<Bytes>(), bytes));
@@ -325,7 +326,7 @@ constexpr FunctionSpec kArrayFunctions[] = {
     on_null(internal(15904, "aerolith_array_assign(anyarray, anyelement, integer[]) -> anyarray",
                      assign_element)),
     on_null(internal(15905,
-                     "aerolith_array_assign_slice(anyarray, anyarray, integer[], integer[]) -> "
+                     "aerolith_array_assign_slice(anyarray, anyarray, bigint[], bigint[]) -> "
                      "anyarray",
                      assign_slice)),
     internal(744, "array_eq(anyarray, anyarray) -> boolean", order_typed<IsEqual>),

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// Stands for a bound that an assignment to a slice leaves out: no array has such a subscript.
-inline constexpr std::int32_t kOmittedBound = INT32_MAX;
+/// Stands for a bound that an assignment to a slice leaves out: it is no integer.
+inline constexpr std::int64_t kOmittedBound = INT64_MAX;
 
 }  // namespace aerolith

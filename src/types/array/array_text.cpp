@@ -116,6 +116,9 @@ class ArrayReader {
                     return malformed("Unexpected \"{\" character.");
                 TRY(read_level(depth + 1));
             } else {
+                if (count > 0 && *leaf_depth_ != depth)
+                    return malformed(peek() == '\\' ? "Unexpected \"\\\" character."
+                                                    : "Unexpected array element.");
                 if (leaf_depth_ && *leaf_depth_ != depth) return uneven();
                 leaf_depth_ = depth;
                 TRY(read_element());

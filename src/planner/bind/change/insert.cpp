@@ -17,6 +17,16 @@
 namespace aerolith {
 namespace {
 
+/// For the column at that place of the statement's list, or the part of it that is named there.
+Result<ExprPtr> assign_to_target(BindContext& context, ExprPtr value,
+                                 const ColumnDescriptor& target,
+                                 ast::List<ast::AssignmentTarget> named, std::size_t at) {
+    if (named.empty() || named[at].steps.empty())
+        return assign_to_column(context, std::move(value), target);
+    return convert_part(context, std::move(value), target.type,
+                        {target.name, named[at].location, &named[at].steps.back()});
+}
+
 void add_row_to_scope(const std::vector<ScanColumn>& row, std::string alias, bool unqualified,
                       Scope& scope) {
     ScopeTable entry;
@@ -99,7 +109,8 @@ Result<LogicalPtr> insert_source(BindContext& context, const ast::InsertStatemen
                     value->type = item.expr->type;
                 }
             }
-            values.push_back(TRY(assign_to_column(context, std::move(value), target)));
+            values.push_back(
+                TRY(assign_to_target(context, std::move(value), target, statement.columns, i)));
         }
         return std::move(output.plan);
     }
@@ -225,7 +236,7 @@ Result<std::vector<ExprPtr>> bind_inserted_row(BindContext& context, ast::ExprLi
             continue;
         }
         if (!fields[i]) fields[i] = TRY(bind_expr(context, *row[i], scope, place));
-        values.push_back(TRY(assign_to_column(context, std::move(fields[i]), column)));
+        values.push_back(TRY(assign_to_target(context, std::move(fields[i]), column, to.named, i)));
     }
     return values;
 }

@@ -61,24 +61,6 @@ Result<ExprPtr> bind_steps(BindContext& context, ExprPtr value,
     return value;
 }
 
-/// What is assigned to a part, as the part's type.
-Result<ExprPtr> convert_part(BindContext& context, ExprPtr value, Type type,
-                             const PartTarget& target) {
-    if (!context.coercer.can_coerce(value->type.oid, type.oid, CastContext::kAssignment)) {
-        const std::string types =
-            fmt::format("type {} but expression is of type {}", format_type({type.oid}),
-                        format_type({value->type.oid}));
-        return (is_subscript(*target.last)
-                    ? error(SqlState::kDatatypeMismatch,
-                            "subscripted assignment to \"{}\" requires {}", target.column, types)
-                    : error(SqlState::kDatatypeMismatch, "subfield \"{}\" is of {}",
-                            target.last->field, types))
-            .hint("You will need to rewrite or cast the expression.")
-            .at(target.location);
-    }
-    return context.coercer.coerce(std::move(value), type, CastContext::kAssignment);
-}
-
 /// What a column of type jsonb becomes when a part of it is assigned.
 Result<ExprPtr> assign_json_part(BindContext& context, ExprPtr whole,
                                  ast::List<ast::IndirectionStep> steps, ExprPtr value,
@@ -128,6 +110,23 @@ Result<ExprPtr> bind_indirection(BindContext& context, const ast::Expr& operand,
     if (name && !value.ok())
         return JsonBinder(context, scope, place).bind_dotted(*name, steps, value.take_error());
     return bind_steps(context, TRY(std::move(value)), steps, scope, place, location);
+}
+
+Result<ExprPtr> convert_part(BindContext& context, ExprPtr value, Type type,
+                             const PartTarget& target) {
+    if (!context.coercer.can_coerce(value->type.oid, type.oid, CastContext::kAssignment)) {
+        const std::string types =
+            fmt::format("type {} but expression is of type {}", format_type({type.oid}),
+                        format_type({value->type.oid}));
+        return (is_subscript(*target.last)
+                    ? error(SqlState::kDatatypeMismatch,
+                            "subscripted assignment to \"{}\" requires {}", target.column, types)
+                    : error(SqlState::kDatatypeMismatch, "subfield \"{}\" is of {}",
+                            target.last->field, types))
+            .hint("You will need to rewrite or cast the expression.")
+            .at(target.location);
+    }
+    return context.coercer.coerce(std::move(value), type, CastContext::kAssignment);
 }
 
 Result<Type> type_of_part(BindContext& context, Type type, ast::List<ast::IndirectionStep> steps,
@@ -191,21 +190,24 @@ Result<ExprPtr> assign_part(BindContext& context, ExprPtr whole, Type type,
         value = TRY(
             assign_part(context, std::move(element), part, rest, std::move(value), target, scope));
     }
+    const Type bound_type{slice ? type_oid::kInt8 : type_oid::kInt4};
     auto bounds = [&](const ast::Expr* ast::IndirectionStep::*bound) -> Result<ExprPtr> {
         std::vector<ExprPtr> all;
         for (const ast::IndirectionStep& step : subscripts) {
-            const Type int4{type_oid::kInt4};
-            const bool starts_at_one =
-                bound == &ast::IndirectionStep::lower && step.kind == Kind::kIndex;
-            all.push_back(
-                starts_at_one ? make_constant(Value::int4(1))
-                : !(step.*bound)
-                    ? make_constant(Value::int4(kOmittedBound))
-                    : TRY(context.coercer.coerce(
-                          TRY(bind_expr(context, *(step.*bound), scope, ExprPlace::kUpdateSource)),
-                          int4, CastContext::kAssignment)));
+            if (bound == &ast::IndirectionStep::lower && step.kind == Kind::kIndex) {
+                all.push_back(make_constant(Value::int8(1)));
+            } else if (!(step.*bound)) {
+                all.push_back(make_constant(Value::int8(kOmittedBound)));
+            } else {
+                ExprPtr given =
+                    TRY(bind_expr(context, *(step.*bound), scope, ExprPlace::kUpdateSource));
+                given = TRY(context.coercer.coerce(std::move(given), {type_oid::kInt4},
+                                                   CastContext::kAssignment));
+                all.push_back(TRY(
+                    context.coercer.coerce(std::move(given), bound_type, CastContext::kImplicit)));
+            }
         }
-        return make_expr(ExprKind::kArray, {type_oid::kInt4Array}, std::move(all));
+        return make_expr(ExprKind::kArray, {type_info(bound_type.oid).array}, std::move(all));
     };
     std::vector<ExprPtr> arguments;
     arguments.push_back(std::move(whole));

@@ -23,6 +23,9 @@ Result<ExprPtr> bind_indirection(BindContext& context, const ast::Expr& operand,
                                  ExprPlace place, int location);
 Result<Type> type_of_part(BindContext& context, Type type, ast::List<ast::IndirectionStep> steps,
                           PartTarget target);
+/// What is assigned to a part, as the part's type.
+Result<ExprPtr> convert_part(BindContext& context, ExprPtr value, Type type,
+                             const PartTarget& target);
 /// What `whole`, of this type, is when a part of it becomes `value`.
 Result<ExprPtr> assign_part(BindContext& context, ExprPtr whole, Type type,
                             ast::List<ast::IndirectionStep> steps, ExprPtr value,
