@@ -121,13 +121,17 @@ void Scrub::find_round() {
             progress.state = State::kRows;
         });
     }
+    // Rows have moved, or an index was dropped, since the round that was asked for, too.
+    if (round->has_value() && std::exchange(round_, **round).index != (*round)->index)
+        round_asked_at_ = 0;
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     if (round_asked_at_ == 0) {
         const Result<RaftIndex> asked = digests_.begin_round(asking_);
         if (asked.ok()) round_asked_at_ = now;
         not_before_ = now + std::chrono::nanoseconds(kEvery).count();
         if (now - begun_at_ > kRoundPatienceNanos)
-            finish(State::kFailed, asked.ok() ? "" : asked.error().message());
+            finish(State::kFailed, asked.ok() ? "rows keep moving or indexes being dropped"
+                                              : asked.error().message());
     } else if (now - round_asked_at_ > kRoundPatienceNanos) {
         finish(State::kFailed, "no quorum of the nodes has signed digests to compare with");
     }
