@@ -4,6 +4,7 @@
 #include "executor/operators/lookup_ahead.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/segment_scan.h"
+#include "executor/rows/entry_rows.h"
 #include "executor/rows/table_format.h"
 
 namespace aerolith {
@@ -37,6 +38,10 @@ class ScanOperator final : public Operator {
         std::string key = TRY(lookup_key(node_, context_));
         if (key.empty()) return {};
         if (!TRY(context_.transaction.get(context_.snapshot, key, row_, context_.ahead))) return {};
+        if (node_.index && may_have_reused_keys(*node_.table, context_)) {
+            TRY(run_rows(KeySpan::of_key(key), target));
+            return {};
+        }
         if (node_.index) {
             key = TRY(format_->row_key_of(key, row_.view()));
             if (!TRY(context_.transaction.get(context_.snapshot, key, row_, context_.ahead)))
@@ -101,24 +106,26 @@ class ScanOperator final : public Operator {
 
     /// Rows behind a batch of index entries; long ones are passed on before all are read.
     Result<bool> fetch_rows(PushTarget& target) {
-        std::vector<std::string> keys(batch_.size());
-        std::vector<RowBuffer> buffers(batch_.size());
+        std::vector<std::string> keys;
+        keys.reserve(batch_.size());
+        EntryRows entries(*format_, context_);
+        for (std::size_t i = 0; i < batch_.size(); ++i)
+            TRY(entries.append(batch_.key(i), batch_.value(i), keys));
+        std::vector<RowBuffer> buffers(keys.size());
         std::vector<std::string_view> key_views, row_views;
         std::size_t bytes = 0;
-        for (std::size_t i = 0; i < batch_.size(); ++i)
-            keys[i] = TRY(format_->row_key_of(batch_.key(i), batch_.value(i)));
         RowsAhead ahead;
         if (may_be_away(*node_.table)) {
             ahead.clear(context_.snapshot.timestamp);
             TRY(context_.transaction.get_ahead(context_.snapshot, keys, ahead));
         }
-        for (std::size_t i = 0; i < batch_.size(); ++i) {
+        for (std::size_t i = 0; i < keys.size(); ++i) {
             if (!TRY(context_.transaction.get(context_.snapshot, keys[i], buffers[i], &ahead)))
                 return missing_row();
             key_views.push_back(keys[i]);
             row_views.push_back(buffers[i].view());
             bytes += buffers[i].view().size();
-            if (bytes < kVectorBytes && i + 1 < batch_.size()) continue;
+            if (bytes < kVectorBytes && i + 1 < keys.size()) continue;
             if (!TRY(push_rows(key_views.data(), row_views.data(), key_views.size(), target)))
                 return false;
             for (std::size_t done = i + 1 - key_views.size(); done <= i; ++done) buffers[done] = {};

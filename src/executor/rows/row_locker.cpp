@@ -63,6 +63,8 @@ Result<RowLocker::Fate> RowLocker::lock_key(std::string_view key, RowLockStrengt
         TRY(transaction.keys_kept_since(context_.snapshot, key)))
         return Fate::kSame;
     LatestVersion latest = TRY(transaction.latest(key, buffer_));
+    // It has inserted the key of a row that another deleted.
+    if (strict && latest.source == LatestVersion::Source::kOwn) return Fate::kSame;
     bool moved = latest.deleted && !buffer_.view().empty();
     if (strict) {
         // PostgreSQL's row-locking clauses speak of an update in either case.
