@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "catalog/index_methods.h"
+#include "catalog/operator_classes/tsvector_ops.h"
 #include "common/bytes.h"
 
 namespace aerolith {
@@ -40,7 +41,8 @@ constexpr std::uint8_t kRoleSettingsFormat = 16;
 constexpr std::uint8_t kPartitionsFormat = 17;
 /// Before it no partition was being detached, and no index was marked for CLUSTER.
 constexpr std::uint8_t kMaintenanceFormat = 18;
-/// Before it there were no text search dictionaries or configurations of one's own.
+/// Before it there were no text search dictionaries or configurations of one's own, and no
+/// impacts in indexes.
 constexpr std::uint8_t kTextSearchFormat = 19;
 
 /// One list of fields serves both directions: `fields(archive, descriptor)` visits them in stored
@@ -482,6 +484,11 @@ bool has_collations(const auto& columns) {
                                [](const auto& column) { return !column.collation.empty(); });
 }
 std::uint8_t format_of(const RelationDescriptor& relation) {
+    if (std::ranges::any_of(relation.indexes, [](const IndexDescriptor& index) {
+            return std::ranges::count(index.columns, kDefaultWithImpacts,
+                                      &IndexColumn::operator_class) > 0;
+        }))
+        return kTextSearchFormat;
     if (relation.detach_pending ||
         std::ranges::any_of(relation.indexes, &IndexDescriptor::clustered))
         return kMaintenanceFormat;

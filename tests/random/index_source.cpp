@@ -74,7 +74,7 @@ std::string IndexSource::part(char kind) {
         case 'W':
             return "'{" + several({"%w", "%w", "%w", "NULL"}, 3, ",") + "}'::text[]";
         case 'v':
-            return several({"%w", "%w:1", "%w:2A", "%w:1,3B"}, 4, " ");
+            return several({"%w", "%w:1", "%w:2A", "%w:1,3B", "%w:1%n,2%nC", "%w:4,5,6"}, 5, " ");
         case 'r':  // a row without its key
             return one({"%n, '%d'::jsonb, %N, %W, '%v'::tsvector, '%w %w %w'",
                         "%n, '%d'::jsonb, %N, %W, '%v'::tsvector, '%w'",
@@ -196,6 +196,15 @@ std::string IndexSource::change() {
 
 IndexSource::Search IndexSource::search() {
     operands_ = 0;
+    if (choices_.happens(25)) {
+        const std::string document = one({"lexemes", "lexemes", "to_tsvector('simple', note)"});
+        const bool is_joined = choices_.happens(30);
+        const std::string query = is_joined ? "q" : one({"'%q'", "'%k'", "'%k & %k'", "'%k | %w'"});
+        return {is_joined ? one({"(VALUES ('%q'::tsquery), ('%k')) v (q), t"}) : "t",
+                fmt::format("{} @@ {}{}", document, query, one({"", "", " AND n > 4", " AND %c"})),
+                fmt::format("ts_rank({}, {}) DESC, id LIMIT {}", document, query,
+                            one({"1", "%n", "%n OFFSET %n", "5%n"}))};
+    }
     if (choices_.happens(80)) return {"t", part('c')};
     // The operands are not known before the scan runs.
     return {one({"(VALUES ('%d'::jsonb, %N, '%q'::tsquery), ('%d', %N, NULL)) v (d, a, q), t"}),

@@ -23,7 +23,7 @@ class IndexSource {
     /// Of rows, indexes, the table or the transaction.
     std::string change();
     struct Search {
-        std::string from, condition;
+        std::string from, condition, order = "id";
     };
     Search search();
 

@@ -45,9 +45,9 @@ bool is_expected(const Answer& answer) {
 std::string compare(Connection& connection, const IndexSource::Search& search, Counts& counts) {
     auto rows = [&](const std::string& condition) {
         return fmt::format(
-            "(SELECT string_agg(id::text, ' ') FROM (SELECT id FROM {} WHERE {} ORDER BY id) "
+            "(SELECT string_agg(id::text, ' ') FROM (SELECT id FROM {} WHERE {} ORDER BY {}) "
             "found)",
-            search.from, condition);
+            search.from, condition, search.order);
     };
     const std::string sql = fmt::format("SELECT {}, {}", rows(search.condition),
                                         rows("coalesce(" + search.condition + ", false)"));

@@ -1,5 +1,9 @@
-// Terms of a tsvector: each lexeme, and 00. Positions and weights are not in the index.
-#include "catalog/operator_classes/operator_class.h"
+// Terms of a tsvector; no lexeme has the byte FF:
+//   lexeme 00
+//   FF lexeme 00 impact
+#include "catalog/operator_classes/tsvector_ops.h"
+
+#include "types/full_text/impact.h"
 #include "types/full_text/languages.h"
 #include "types/full_text/tsquery.h"
 #include "types/full_text/tsvector.h"
@@ -7,9 +11,14 @@
 namespace aerolith {
 namespace {
 
+template <bool with_impacts>
 Status tsvector_terms(std::string_view value, TermList& out) {
     fts::TsVector vector = TRY(fts::TsVector::decode(value));
-    for (fts::Lexeme& lexeme : vector.lexemes) out.add(lexeme.text += '\0');
+    for (fts::Lexeme& lexeme : vector.lexemes) {
+        if (const fts::Impact impact(lexeme); with_impacts && !impact.is_least())
+            out.add(impact_prefix(lexeme.text) += static_cast<char>(impact.byte()));
+        out.add(lexeme.text += '\0');
+    }
     return {};
 }
 
@@ -42,7 +51,13 @@ constexpr TermOperator kTsVectorOperators[] = {
 
 }  // namespace
 
-const OperatorClass kTsVectorOps{"tsvector_ops", 10073,          fts::kTsVector,
-                                 true,           tsvector_terms, kTsVectorOperators};
+const OperatorClass kTsVectorOps{
+    "tsvector_ops", 10073, fts::kTsVector, true, tsvector_terms<false>, kTsVectorOperators};
+const OperatorClass kTsVectorImpactOps{
+    "tsvector_ops", 10073, fts::kTsVector, true, tsvector_terms<true>, kTsVectorOperators};
+
+std::string impact_prefix(std::string_view lexeme) {
+    return (std::string(1, '\xFF') += lexeme) += '\0';
+}
 
 }  // namespace aerolith

@@ -1,5 +1,6 @@
 #include "executor/bitmap/bitmap_scan.h"
 
+#include "executor/bitmap/impact_order.h"
 #include "executor/bitmap/named_rows.h"
 #include "executor/bitmap/searched_rows.h"
 #include "executor/operators/lookup_ahead.h"
@@ -34,6 +35,8 @@ class BitmapScan final : public Operator {
         searched_to_ = span.end;
         if (rows_->are_all())
             TRY(push_all(*TRY(context_.transaction.scan(context_.snapshot, span)), target));
+        else if (node_.search->ranked)
+            TRY(push_highest(span, target));
         else
             TRY(push_named(span, is_part, target));
         return {};
@@ -47,7 +50,26 @@ class BitmapScan final : public Operator {
         std::optional<SegmentScan> segments = {};
     };
 
-    Status push_named(const KeySpan& span, bool is_part, PushTarget& target) {
+    /// SERIALIZABLE has to note all that was searched for, which the stages skip.
+    Status push_highest(const KeySpan& span, PushTarget& target) {
+        const PostingParts* index = rows_->index_to_narrow();
+        std::unique_ptr<ImpactOrder> order;
+        if (index && context_.transaction.isolation() != IsolationLevel::kSerializable)
+            order = TRY(ImpactOrder::open(*node_.search, *index, context_, target));
+        if (!order) return push_named(span, false, target);
+        std::unique_ptr<SearchedRows> all = std::move(rows_);
+        while (std::optional<TermQuery> more = order->next_stage()) {
+            rows_ = TRY(all->narrowed(std::move(*more)));
+            TRY(push_named(span, false, *order, order.get()));
+        }
+        rows_ = std::move(all);
+        return order->wants_others() ? push_named(span, false, target, order.get()) : Status();
+    }
+
+    /// `order`: leaves out rows, and is the target in its stages.
+    Status push_named(const KeySpan& span, bool is_part, PushTarget& target,
+                      ImpactOrder* order = nullptr) {
+        const bool is_stage = &target == order;
         std::optional<SegmentRequest> request;
         SegmentPiece piece;
         std::size_t missed = 0;
@@ -55,6 +77,7 @@ class BitmapScan final : public Operator {
             TRY(context_.eval.check_interrupts());
             std::span<const std::string_view> keys = TRY(rows_->read(span, wanted));
             const bool is_last = keys.size() < wanted;
+            if (order) keys = order->unseen(keys, is_stage);
             if (wanted == kFirstNamedRows && (is_part || !is_last)) request = wanted_segments();
             while (!keys.empty()) {
                 if (!piece.span.contains(keys[0])) piece = piece_from(keys[0], span, request);
@@ -64,7 +87,7 @@ class BitmapScan final : public Operator {
                 if (!piece.cursor) missed += some.size();
                 if (!TRY(push_some(some, piece, target))) return {};
             }
-            if (is_last) break;
+            if (is_last || (is_stage && order->is_full())) break;
         }
         const double share = static_cast<double>(missed) / node_.search->table_rows;
         if (request && (is_part || share >= kShareWorthSegments))

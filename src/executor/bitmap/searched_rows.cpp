@@ -5,6 +5,7 @@
 #include "executor/inverted/row_terms.h"
 #include "executor/inverted/term_rows.h"
 #include "executor/operators/key_range.h"
+#include "executor/rows/entry_rows.h"
 #include "executor/rows/table_format.h"
 #include "types/array/array.h"
 
@@ -39,10 +40,15 @@ Result<TermQuery> term_query_of(const TermCondition& condition, ExecContext& con
     return query;
 }
 
+bool has_prefix(const TermQuery& query) {
+    return query.kind == TermQuery::Kind::kPrefix || std::ranges::any_of(query.parts, has_prefix);
+}
+
 }  // namespace
 
 SearchedRows::SearchedRows(const PhysicalScan& scan, ExecContext& context)
-    : context_(context),
+    : scan_(scan),
+      context_(context),
       prefix_(index_prefix(scan.table->storage)),
       room_(context.work_mem_bytes) {}
 
@@ -54,9 +60,25 @@ Result<std::unique_ptr<SearchedRows>> SearchedRows::open(const PhysicalScan& sca
     rows->are_all_ = !rows->rows_;
     if (scan.search->rows.kind != RowSearch::Kind::kTerms) return rows;
     const auto& [query, index] = rows->terms_.front();
-    if (query.is_exact) rows->exact_through_ = index.exact_through.value_or(kAlways);
+    const Timestamp without_runs =
+        may_have_reused_keys(*scan.table, context) ? context.snapshot.timestamp : kAlways;
+    if (query.is_exact) rows->exact_through_ = index.exact_through.value_or(without_runs);
     rows->is_costly_ = scan.search->is_costly || query.parts.size() > kManyTerms;
     return rows;
+}
+
+Result<std::unique_ptr<SearchedRows>> SearchedRows::narrowed(TermQuery more) const {
+    std::unique_ptr<SearchedRows> rows(new SearchedRows(scan_, context_));
+    more.require(terms_.front().query);
+    Terms& terms = rows->terms_.emplace_back(std::move(more), terms_.front().index);
+    rows->rows_ = TRY(open_term_rows(terms.query, terms.index, rows->room_, context_));
+    rows->exact_through_ = exact_through_;
+    rows->is_costly_ = is_costly_;
+    return rows;
+}
+
+const PostingParts* SearchedRows::index_to_narrow() const {
+    return are_all_ || has_prefix(terms_.front().query) ? nullptr : &terms_.front().index;
 }
 
 Result<RowCursorPtr> SearchedRows::open_part(const RowSearch& search) {
@@ -82,17 +104,22 @@ Result<RowCursorPtr> SearchedRows::open_range(const PhysicalScan& range) {
     auto rows = std::make_unique<GatheredRows>();
     std::size_t left = room_;
     KeyValueBatch batch;
+    EntryRows entry_rows(*format, context_);
+    std::vector<std::string> keys;
     for (KeySpan& span : TRY(key_spans(range, context_))) {
         const auto entries = TRY(context_.transaction.scan(context_.snapshot, std::move(span)));
         do {
             TRY(context_.eval.check_interrupts());
             TRY(entries->next(batch, kVectorSize));
+            keys.clear();
             for (std::size_t i = 0; i < batch.size(); ++i) {
-                const std::string key = range.index
-                                            ? TRY(format->row_key_of(batch.key(i), batch.value(i)))
-                                            : std::string(batch.key(i));
-                if (!rows->add(posted_row(key), left)) return RowCursorPtr();
+                if (range.index)
+                    TRY(entry_rows.append(batch.key(i), batch.value(i), keys));
+                else
+                    keys.emplace_back(batch.key(i));
             }
+            for (const std::string& key : keys)
+                if (!rows->add(posted_row(key), left)) return RowCursorPtr();
         } while (!batch.empty());
     }
     room_ = left;

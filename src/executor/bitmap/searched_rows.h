@@ -15,6 +15,10 @@ class SearchedRows {
   public:
     static Result<std::unique_ptr<SearchedRows>> open(const PhysicalScan& scan,
                                                       ExecContext& context);
+    /// Of a search by terms alone: those of its rows that have some more.
+    Result<std::unique_ptr<SearchedRows>> narrowed(TermQuery more) const;
+    /// Of such a search, if narrowed() costs little; else null.
+    const PostingParts* index_to_narrow() const;
 
     static constexpr Timestamp kAlways{UINT64_MAX};
 
@@ -37,6 +41,7 @@ class SearchedRows {
         TermQuery query;
         PostingParts index;
     };
+    const PhysicalScan& scan_;
     ExecContext& context_;
     const std::string prefix_;  // of the table
     std::size_t room_;

@@ -23,6 +23,20 @@ Result<bool> PostingReader::next_from(std::string_view row) {
     }
 }
 
+Result<bool> PostingReader::next_term() {
+    const std::string behind = prefix_end(term());
+    if (!behind.starts_with(term_)) return false;
+    for (;;) {
+        while (block_.next_term()) {
+            if (block_.term() < behind) continue;
+            is_in_term_ = block_.term().starts_with(term_);
+            return is_in_term_ ? next() : Result<bool>(false);
+        }
+        TRY(block_.status());
+        if (!TRY(open_block(std::string_view(behind).substr(term_.size())))) return false;
+    }
+}
+
 /// The next one that does not end before the row.
 Result<bool> PostingReader::open_block(std::string_view row) {
     ((wanted_ = part_.prefix) += term_) += row;

@@ -19,6 +19,8 @@ class PostingReader {
     Result<bool> next() { return next_from({}); }
     /// To the next whose row is not below this one. REQUIRES: the bytes are a whole term.
     Result<bool> next_from(std::string_view row);
+    /// To the first of the next term, however many rows this one has. REQUIRES: it is at one.
+    Result<bool> next_term();
     /// Until it moves.
     std::string_view term() const { return block_.term(); }
     std::string_view row() const { return block_.row(); }

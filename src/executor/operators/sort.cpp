@@ -1,3 +1,5 @@
+#include "executor/operators/sort.h"
+
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_columns.h"
 #include "executor/operators/operators.h"
@@ -56,7 +58,7 @@ class SortOperator final : public Operator {
           context_(context) {}
 
     Status run(PushTarget& target) override {
-        bound_ = TRY(row_bound());
+        bound_ = TRY(row_bound(node_, context_));
         ExternalSorter sorter = new_sorter(context_);
         std::vector<std::string> parts_notes = {"Workers Launched: 0"};
         bool parallel = node_.division.any() && TRY(sort_parts(sorter, parts_notes));
@@ -107,19 +109,6 @@ class SortOperator final : public Operator {
         return true;
     }
 
-    Result<std::uint64_t> row_bound() {
-        if (!node_.limit) return UINT64_MAX;
-        Value limit = TRY(evaluate_scalar(*node_.limit, context_));
-        if (limit.is_null() || limit.as<std::int64_t>() < 0) return UINT64_MAX;
-        std::uint64_t bound = static_cast<std::uint64_t>(limit.as<std::int64_t>());
-        if (node_.offset) {
-            Value offset = TRY(evaluate_scalar(*node_.offset, context_));
-            if (!offset.is_null() && offset.as<std::int64_t>() > 0)
-                bound += static_cast<std::uint64_t>(offset.as<std::int64_t>());
-        }
-        return bound;
-    }
-
     const PhysicalSort& node_;
     OperatorPtr child_;
     SortFeed feed_;
@@ -128,6 +117,19 @@ class SortOperator final : public Operator {
 };
 
 }  // namespace
+
+Result<std::uint64_t> row_bound(const PhysicalSort& node, ExecContext& context) {
+    if (!node.limit) return UINT64_MAX;
+    Value limit = TRY(evaluate_scalar(*node.limit, context));
+    if (limit.is_null() || limit.as<std::int64_t>() < 0) return UINT64_MAX;
+    std::uint64_t bound = static_cast<std::uint64_t>(limit.as<std::int64_t>());
+    if (node.offset) {
+        Value offset = TRY(evaluate_scalar(*node.offset, context));
+        if (!offset.is_null() && offset.as<std::int64_t>() > 0)
+            bound += static_cast<std::uint64_t>(offset.as<std::int64_t>());
+    }
+    return bound;
+}
 
 OperatorPtr make_sort(const PhysicalSort& node, ExecContext& context) {
     return std::make_unique<SortOperator>(node, context);

@@ -1,5 +1,6 @@
 #include "executor/statements/partition_parts.h"
 
+#include "catalog/operator_classes/tsvector_ops.h"
 #include "catalog/partitions.h"
 #include "catalog/system_columns.h"
 #include "executor/statements/required_version.h"
@@ -203,7 +204,7 @@ bool index_matches(const IndexDescriptor& own, const RelationDescriptor& partiti
                    const IndexDescriptor& index, const RelationDescriptor& parent) {
     const auto same_column = [&](const IndexColumn& one, const IndexColumn& other) {
         return key_sql(one, partition) == key_sql(other, parent) &&
-               one.operator_class == other.operator_class;
+               written_class(one) == written_class(other);
     };
     const ConstraintDescriptor *key = parent.constraint_of(index),
                                *own_key = partition.constraint_of(own);

@@ -1,6 +1,7 @@
 // Keys and other indexes of a table.
 #include "catalog/index_methods.h"
 #include "catalog/operator_classes/operator_class.h"
+#include "catalog/operator_classes/tsvector_ops.h"
 #include "executor/statements/definitions.h"
 #include "executor/statements/extension.h"
 #include "executor/statements/required_version.h"
@@ -253,7 +254,10 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
         part.operator_class = name;
         const DatabaseDescriptor& database =
             *context_.catalog().databases().at(context_.database());
-        if (TRY(operator_class_in(database, part))->is_default) part.operator_class.clear();
+        const OperatorClass* found = TRY(operator_class_in(database, part));
+        if (found->is_default) part.operator_class.clear();
+        if (found == &kTsVectorOps && require_version(kTextSearchVersion, "impacts", context_).ok())
+            part.operator_class = kDefaultWithImpacts;
         return part;
     }
     if (!name.empty() && !name.ends_with("_ops")) {

@@ -1,3 +1,5 @@
+#include "functions/full_text/rank.h"
+
 #include <cmath>
 
 #include "common/stop_point.h"
@@ -13,6 +15,8 @@ namespace {
 
 using Bytes = std::string_view;
 using Weights = std::array<float, 4>;  // of D, C, B and A
+constexpr Weights kUsualWeights = {0.1f, 0.2f, 0.4f, 1};
+constexpr double kSumOfSeries = 1.64493406685;  // of 1 / n^2
 
 /// What a rank is divided by (PostgreSQL's manual, 12.3.3).
 enum Normalisation {
@@ -53,14 +57,19 @@ float nearness(int apart) {
     return kByDistance[apart < std::ssize(kByDistance) ? static_cast<std::size_t>(apart) : 0];
 }
 
+bool is_ranked_by_nearness(const TsQuery& query, std::size_t terms) {
+    const Op top = query.nodes.back().op;
+    return (top == Op::kAnd || top == Op::kPhrase) && terms > 1;
+}
+
 /// Where it computes with float and where with double decides the last digit of a rank.
 struct Ranking {
     /// ts_rank
     float by_words() const {
         const std::vector<const QueryNode*>& terms = reader.terms();
-        const Op top = query.nodes.back().op;
-        const bool needs_all = (top == Op::kAnd || top == Op::kPhrase) && terms.size() > 1;
-        return normalised(needs_all ? by_nearness(terms) : by_frequency(terms), std::log(2.0));
+        return normalised(
+            is_ranked_by_nearness(query, terms.size()) ? by_nearness(terms) : by_frequency(terms),
+            std::log(2.0));
     }
     /// ts_rank_cd: Clarke, Cormack and Tudhope, "Relevance ranking for one to three term queries".
     float by_covers() {
@@ -112,7 +121,6 @@ struct Ranking {
     }
     /// The n-th time that a word comes counts 1 / n^2, its heaviest in full.
     float by_frequency(std::span<const QueryNode* const> terms) const {
-        constexpr double kSumOfSeries = 1.64493406685;
         float rank = 0;
         for (const QueryNode* term : terms) {
             for (const Lexeme& lexeme : document.find(term->text, term->is_prefix)) {
@@ -182,7 +190,7 @@ Status rank(EvalContext&, std::span<const Vector> arguments, std::size_t count, 
     QueryReader reader;
     for (std::size_t row = 0; row < count; ++row) {
         if (has_nulls && out.is_null(row)) continue;
-        Weights weights = {0.1f, 0.2f, 0.4f, 1};
+        Weights weights = kUsualWeights;
         if (has_weights) weights = TRY(weights_in(arguments[0].at(row).as<Bytes>(), weights));
         const std::int32_t method = rest.size() > 2 ? rest[2].at(row).as<std::int32_t>() : 0;
         TRY(reader.set_query(queries.get<Bytes>(row)));
@@ -201,7 +209,7 @@ constexpr FunctionSpec kRankFunctions[] = {
              "How well it matches, by its words."),
     function(3705, "ts_rank(tsvector, tsquery, integer) -> real", rank<false>,
              "How well it matches, by its words."),
-    function(3706, "ts_rank(tsvector, tsquery) -> real", rank<false>,
+    function(kPlainRankFunction, "ts_rank(tsvector, tsquery) -> real", rank<false>,
              "How well it matches, by its words.",
              {"SELECT ts_rank('a:1 b:3A', 'a & b')", "0.31148705"}),
     function(3707, "ts_rank_cd(real[], tsvector, tsquery, integer) -> real", rank<true>,
@@ -215,7 +223,55 @@ constexpr FunctionSpec kRankFunctions[] = {
              {"SELECT ts_rank_cd('a:1 b:3A', 'a & b')", "0.09090909"}),
 };
 
+double heaviest_weight(Impact impact) {
+    return kUsualWeights[static_cast<std::size_t>(impact.heaviest())];
+}
+
+/// The heaviest position in full, and the others where they count most.
+double greatest_by_frequency(Impact impact) {
+    auto series = [](int count) {
+        double sum = 0;
+        if (count > 32) return kSumOfSeries;
+        for (int n = 1; n <= count; ++n) sum += 1.0 / (n * n);
+        return sum;
+    };
+    const double light = kUsualWeights[0], heavy = heaviest_weight(impact);
+    if (impact.heaviest() == 0) return light * series(impact.positions()) / kSumOfSeries;
+    return (heavy + (heavy - light) * series(impact.heavy_positions() - 1) +
+            light * series(impact.positions() - 1)) /
+           kSumOfSeries;
+}
+
+/// What is left of 1 when all positions of two lexemes are neighbours.
+double least_left_by(Impact one, Impact other) {
+    auto counts_by_weight = [](Impact impact) {
+        const int heavy = impact.heavy_positions();
+        return std::array<std::pair<double, double>, 2>{
+            {{heaviest_weight(impact), heavy},
+             {kUsualWeights[0], std::max(0, impact.positions() - heavy)}}};
+    };
+    double left = 1;
+    for (const auto& [a, count_a] : counts_by_weight(one))
+        for (const auto& [b, count_b] : counts_by_weight(other))
+            left *= std::pow(1 - std::sqrt(a * b * nearness(1)), count_a * count_b);
+    return left;
+}
+
 }  // namespace
+
+double greatest_rank(const TsQuery& query, std::span<const Impact> impacts) {
+    constexpr double kRoundingOfFloats = 1 + 2e-5;
+    if (!is_ranked_by_nearness(query, impacts.size())) {
+        double sum = 0;
+        for (Impact impact : impacts) sum += greatest_by_frequency(impact);
+        return sum / static_cast<double>(impacts.size()) * kRoundingOfFloats;
+    }
+    double left = 1;
+    for (std::size_t i = 0; i < impacts.size(); ++i)
+        for (Impact earlier : impacts.first(i)) left *= least_left_by(impacts[i], earlier);
+    return (1 - left) * kRoundingOfFloats;
+}
+
 }  // namespace aerolith::fts
 
 namespace aerolith {

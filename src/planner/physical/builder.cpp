@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "planner/physical/node_shape.h"
+#include "planner/physical/row_search.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -321,6 +322,7 @@ PhysicalBuilder::Built PhysicalBuilder::build_sorted(const LogicalOp& input,
     sort->cost += sort->rows * 0.15 * std::log2(sort->rows + 2);
     sort->startup_cost = sort->cost;
     sort->children.push_back(std::move(child.node));
+    push_down_ranking(*sort);
     return {std::move(sort), std::move(wanted.keys)};
 }
 

@@ -232,6 +232,11 @@ class Explainer {
                        : node.by_place ? "TID Cond"
                                        : "Index Cond",
                        printed(node.index_conditions, names));
+        if (node.search && node.search->ranked) {
+            std::vector<ExprPtr> rank;
+            rank.push_back(node.search->ranked->rank->clone());
+            add_conditions(out, "Highest First", printed(rank, names));
+        }
         add_conditions(out, "Filter",
                        printed(node.search ? node.search->other_conditions : node.filter, names));
         return names;

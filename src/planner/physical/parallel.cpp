@@ -6,6 +6,7 @@
 #include "planner/physical/division.h"
 #include "planner/physical/mobility.h"
 #include "planner/physical/partition.h"
+#include "planner/physical/row_search.h"
 
 namespace aerolith {
 namespace {
@@ -23,6 +24,7 @@ bool is_uncorrelated(const ExprPtr& expr) {
 }
 
 bool can_divide(const PhysicalScan& scan) {
+    if (scan.search && scan.search->ranked) return false;
     return !scan.unique_lookup && !scan.reverse && all_run_anywhere(scan.filter) &&
            std::ranges::all_of(scan.range.equal, is_uncorrelated) &&
            is_uncorrelated(scan.range.low) && is_uncorrelated(scan.range.high);

@@ -32,6 +32,16 @@ struct RowSearch {
     double cost = 0;   ///< of naming them
 };
 
+/// A sort above the scan keeps only the rows of the highest ranks.
+struct RankedSearch {
+    std::size_t column = 0;  ///< of the search's one index; it has impacts
+    ExprPtr rank;            ///< ts_rank() of that over the scan's slots; its query has none
+    const PhysicalSort* sort = nullptr;
+};
+
+/// Tells a search below the sort so, if it is one.
+void push_down_ranking(PhysicalSort& sort);
+
 /// How a scan finds its rows before it reads them, in the order of the table. That may name more
 /// rows than meet the conditions, so the scan's filter still has them.
 struct BitmapSearch {
@@ -41,6 +51,8 @@ struct BitmapSearch {
     /// It costs more to ask a row again than to find out that there is no need.
     bool is_costly = false;
     double table_rows = 0;
+    /// With it rows come in any order, and those that the sort would drop may be missing.
+    std::optional<RankedSearch> ranked = {};
 };
 
 }  // namespace aerolith

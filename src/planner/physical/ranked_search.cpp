@@ -1,0 +1,96 @@
+#include "catalog/operator_classes/tsvector_ops.h"
+#include "functions/full_text/rank.h"
+#include "planner/physical/row_search.h"
+
+namespace aerolith {
+namespace {
+
+/// With the columns that its slots hold, which are the same at every node.
+ExprPtr over_columns(const Expr& expr, const PhysicalNode& input) {
+    ExprPtr copy = expr.clone();
+    rewrite(copy, [&](ExprPtr& part) {
+        if (part->kind == ExprKind::kSlot)
+            part = make_column(input.columns[part->column()], part->type);
+    });
+    return copy;
+}
+
+bool is_steady(const ExprPtr& expr) {
+    return !expr || (volatility_of(*expr) != Volatility::kVolatile &&
+                     !contains_kind(*expr, ExprKind::kSubquery));
+}
+
+/// Follows a rank down from its sort, through nodes that leave out no row.
+class RankFollower {
+  public:
+    RankFollower(const PhysicalSort& sort, const Expr& rank, const PhysicalNode& input)
+        : sort_(sort),
+          rank_(rank),
+          document_(over_columns(*rank.children[0], input)),
+          query_(over_columns(*rank.children[1], input)) {}
+
+    void follow(const PhysicalNode& node) {
+        if (node.kind == PlanKind::kProject) return follow(node.child());
+        if (node.kind == PlanKind::kScan) return mark(static_cast<const PhysicalScan&>(node));
+        if (node.kind != PlanKind::kNestedLoopJoin) return;
+        // FROM t, to_tsquery() q: the first of all are among the first for each query.
+        const auto& join = static_cast<const PhysicalNestedLoopJoin&>(node);
+        if (join.join != JoinKind::kInner || !join.conditions.empty()) return;
+        for (const Correlation& correlation : join.correlations)
+            if (query_->kind == ExprKind::kColumn &&
+                query_->column() == join.child().columns[correlation.outer->column()])
+                parameter_ = correlation.parameter;
+        follow(join.child(1));
+    }
+
+  private:
+    bool is_query(const Expr& operand) const {
+        return same_expr(operand, *query_) || (operand.kind == ExprKind::kParameter &&
+                                               operand.get<ParameterRef>().index == parameter_);
+    }
+
+    /// The condition on the document also says that no rank is NULL.
+    void mark(const PhysicalScan& scan) const {
+        if (!scan.search || scan.search->rows.kind != RowSearch::Kind::kTerms) return;
+        const RowSearch& search = scan.search->rows;
+        for (std::size_t i = 0; i < search.terms.parts.size(); ++i) {
+            const TermCondition& served = search.terms.parts[i];
+            if (!served.op || served.any || !is_query(*served.operand)) continue;
+            const Expr& document = *search.conditions[i]->children[0];
+            const auto found = operator_class_of(search.index->columns[served.column]);
+            if (!found.ok() || *found != &kTsVectorImpactOps ||
+                !same_expr(*over_columns(document, scan), *document_))
+                continue;
+            ExprPtr rank = rank_.clone();
+            rank->children[0] = document.clone();
+            rank->children[1] = served.operand->clone();
+            // The plan is still being built.
+            std::const_pointer_cast<BitmapSearch>(scan.search)->ranked =
+                RankedSearch{served.column, std::move(rank), &sort_};
+            return;
+        }
+    }
+
+    const PhysicalSort& sort_;
+    const Expr& rank_;
+    const ExprPtr document_, query_;
+    std::optional<std::uint32_t> parameter_;
+};
+
+}  // namespace
+
+void push_down_ranking(PhysicalSort& sort) {
+    if (!sort.limit || sort.keys.empty() || !sort.keys[0].descending) return;
+    if (!is_steady(sort.limit) || !is_steady(sort.offset)) return;
+    const ExprPtr* key = &sort.keys[0].expr;
+    const PhysicalNode* input = &sort.child();
+    while ((*key)->kind == ExprKind::kSlot && input->kind == PlanKind::kProject) {
+        key = &static_cast<const PhysicalProject&>(*input).exprs[(*key)->column()];
+        input = &input->child();
+    }
+    if ((*key)->kind == ExprKind::kFunction && is_steady(*key) &&
+        (*key)->call().function->spec->oid == fts::kPlainRankFunction)
+        RankFollower(sort, **key, *input).follow(*input);
+}
+
+}  // namespace aerolith
