@@ -47,8 +47,8 @@ Result<const OperatorClass*> operator_class_of(const IndexColumn& column) {
             return error(SqlState::kUndefinedFunction,
                          "could not identify a comparison function for type {}",
                          format_type({type.element}));
-        const bool has_impacts = column.operator_class == kDefaultWithImpacts;
-        return candidate == &kTsVectorOps && has_impacts ? &kTsVectorImpactOps : candidate;
+        const bool is_newer = column.operator_class == kDefaultWithImpacts;
+        return candidate == &kTsVectorOps && is_newer ? &kTsVectorImpactOps : candidate;
     }
     return name.empty() ? no_default_class(column) : no_such_class(name);
 }

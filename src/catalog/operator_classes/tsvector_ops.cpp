@@ -56,6 +56,10 @@ const OperatorClass kTsVectorOps{
 const OperatorClass kTsVectorImpactOps{
     "tsvector_ops", 10073, fts::kTsVector, true, tsvector_terms<true>, kTsVectorOperators};
 
+bool has_impacts(const IndexDescriptor& index) {
+    return std::ranges::count(index.columns, kDefaultWithImpacts, &IndexColumn::operator_class) > 0;
+}
+
 std::string impact_prefix(std::string_view lexeme) {
     return (std::string(1, '\xFF') += lexeme) += '\0';
 }

@@ -10,6 +10,7 @@ extern const OperatorClass kTsVectorImpactOps;
 /// IndexColumn::operator_class of the type's default class, where that is to have impacts: in
 /// indexes that were made at version 14 of the cluster or later.
 inline constexpr std::string_view kDefaultWithImpacts = "+impacts";
+bool has_impacts(const IndexDescriptor& index);
 
 /// The class as a definition names it; empty: the default.
 inline std::string_view written_class(const IndexColumn& column) {
