@@ -25,10 +25,10 @@ constexpr RangeTypes kRanges[] = {
 constexpr std::string_view kWithoutOrder[] = {"json", "jsonpath", "xml",     "point", "lseg",
                                               "line", "box",      "polygon", "path",  "circle"};
 /// These get small numbers and plain constants only. PostgreSQL 15 overflows or rounds wrongly in the
-/// first three, and casts the date of date_part() even beside a NULL; our shapes do not mind floats
+/// first four, and casts the date of date_part() even beside a NULL; our shapes do not mind floats
 /// that overflow, and our XML is kept as it was written.
-constexpr std::string_view kTame[] = {"make_interval", "right",  "width_bucket", "date_part",
-                                      "point",         "circle", "xml"};
+constexpr std::string_view kTame[] = {"make_interval", "right", "width_bucket", "inetmi_int8",
+                                      "date_part",     "point", "circle",       "xml"};
 
 constexpr const char* kCallables = R"(
     SELECT proname, CASE WHEN proretset THEN 's' ELSE prokind END, format_type(prorettype, NULL),
@@ -41,6 +41,7 @@ constexpr const char* kCallables = R"(
       AND (proretset OR prorettype <> 'record'::regtype)
       -- These ask the catalog or the session.
       AND proname !~ '^(pg_|has_|lo_|to_reg|reg|current_|format_type|row_security|oidvector|acl)|(description|validator)$'
+      AND NOT (proname IN ('ts_parse', 'ts_token_type') AND proargtypes[0] = 'text'::regtype)
       -- PostgreSQL makes texts of this that are none: with a zero, or half a character.
       AND NOT (proname = 'bpchar' AND proargtypes[0] = '"char"'::regtype)
       -- These have a syntax of their own.
@@ -108,9 +109,10 @@ CallSource::Texts CallSource::argument_types(const Catalog::Callable& callable) 
     const RangeTypes& ranges = choices_.one_of(kRanges);
     auto is_range = [](const std::string& type) { return type.ends_with("range"); };
     std::string element = std::ranges::any_of(types, is_range) ? ranges.element : plain_type();
-    // PostgreSQL misses an equality only when it comes to need one.
-    if (std::ranges::count_if(types, is_pseudo) > 1 && std::ranges::count(kWithoutOrder, element))
-        element = "integer";
+    // PostgreSQL misses an equality or an order only when it comes to need one.
+    const bool may_compare = std::ranges::count_if(types, is_pseudo) > 1 ||
+                             callable.name == "min" || callable.name == "max";
+    if (may_compare && std::ranges::count(kWithoutOrder, element)) element = "integer";
     for (std::string& type : types) {
         if (!is_pseudo(type)) continue;
         type = type == "\"any\""              ? some_type()

@@ -27,8 +27,9 @@ void write_examples(const Functions& functions) {
     for (const auto& function : functions) {
         const FunctionSpec::Example& example = function.spec->example;
         if (example.query.empty()) continue;
-        // What has a schema is ours alone.
-        if (!function.signature.schema.empty()) fmt::print("skipif postgresql\n");
+        // What has a schema, or an OID above those of PostgreSQL's functions, is ours alone.
+        if (!function.signature.schema.empty() || function.spec->oid >= 15000)
+            fmt::print("skipif postgresql\n");
         fmt::print("query T\n{}\n----\n{}\n\n", example.query, shown(example.result));
     }
 }
