@@ -1,7 +1,7 @@
 #!/bin/bash
 # Subtracting a negative bigint from an IPv6 address moves it up, but for the least bigint: that moves it down by 2^63, as adding it does,
 # and no error says so. One would expect the address behind that of the next greater number, or "result is out of range".
-# Seen with conda-forge's postgresql 18.6 (needs micromamba), and with Debian's 15:
+# Seen with conda-forge's postgresql 18.6 (needs micromamba):
 #   next_to_least = "ff::8000:0:0:0"
 #   least = "fe:ffff:ffff:ffff:8000::1"
 set -euo pipefail
