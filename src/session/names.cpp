@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "catalog/text_search.h"
+#include "common/qualified_name.h"
 #include "functions/registry.h"
 #include "functions/text/text_functions.h"
 #include "functions/type_functions.h"
@@ -28,9 +29,8 @@ const Signature* find_signature(const Functions& functions, Oid oid) {
 }
 
 /// `types`: those in the text's brackets, if it has some.
-Result<Oid> find_function(std::string_view text, const std::optional<std::vector<Oid>>& types) {
-    std::vector<std::string> parts = TRY(split_name(text.substr(0, text.find('('))));
-    const std::string& name = parts.back();
+Result<Oid> find_function(std::string_view text, const std::string& name,
+                          const std::optional<std::vector<Oid>>& types) {
     if (const TypeFunction* known = find_type_function(name)) return known->oid;
     const Registry& registry = Registry::instance();
     std::vector<Oid> found;
@@ -101,18 +101,19 @@ class SessionNames final : public ObjectNames {
             case type_oid::kRegprocedure: {
                 const std::optional<Oid> own = TRY(find_routine(name));
                 if (own) return *own;
-                if (name.find('(') == name.npos) return find_function(name, std::nullopt);
-                return find_function(name, TRY(types_in_brackets(name)));
+                const std::string last = TRY(split(name.substr(0, name.find('(')))).back();
+                if (name.find('(') == name.npos) return find_function(name, last, std::nullopt);
+                return find_function(name, last, TRY(types_in_brackets(name)));
             }
             case type_oid::kRegrole: {
-                std::vector<std::string> parts = TRY(split_name(name));
+                std::vector<std::string> parts = TRY(split(name, Named::kAlone));
                 if (const RoleDescriptor* role = session_.catalog().find_role(parts.back()))
                     return role->oid;
                 return error(SqlState::kUndefinedObject, "role \"{}\" does not exist",
                              parts.back());
             }
             case type_oid::kRegnamespace: {
-                std::vector<std::string> parts = TRY(split_name(name));
+                std::vector<std::string> parts = TRY(split(name, Named::kAlone));
                 if (const SchemaDescriptor* schema = session_.catalog().find_schema(parts.back()))
                     return schema->oid;
                 return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
@@ -120,7 +121,7 @@ class SessionNames final : public ObjectNames {
             }
             case fts::kRegconfig:
             case fts::kRegdictionary:
-                return get_text_search_object(type, TRY(split_name(name)), session_.catalog(),
+                return get_text_search_object(type, TRY(split(name)), session_.catalog(),
                                               session_.search_path());
             case type_oid::kRegoper:
             case kRegoperator:
@@ -131,6 +132,9 @@ class SessionNames final : public ObjectNames {
     }
 
   private:
+    Result<std::vector<std::string>> split(std::string_view text, Named what = Named::kInSchema) {
+        return split_name(text, what, session_.database_name());
+    }
     std::string quoted(std::string_view name) const {
         return quoted_name(name, session_.format().quotes_all_names);
     }
@@ -152,7 +156,7 @@ class SessionNames final : public ObjectNames {
 
     Result<Oid> find_operator(std::string_view text) {
         const std::size_t open = text.find('(');
-        const std::vector<std::string> parts = TRY(split_name(text.substr(0, open)));
+        const std::vector<std::string> parts = TRY(split(text.substr(0, open)));
         const RoutineScope scope{session_.catalog(), session_.search_path()};
         std::vector<const OperatorSpec*> found =
             scope.operators(parts.size() > 1 ? parts[parts.size() - 2] : "", parts.back());
@@ -172,7 +176,7 @@ class SessionNames final : public ObjectNames {
     /// Of the functions that somebody has made; nothing: none is called so.
     Result<std::optional<Oid>> find_routine(std::string_view text) {
         const std::size_t open = text.find('(');
-        const std::vector<std::string> parts = TRY(split_name(text.substr(0, open)));
+        const std::vector<std::string> parts = TRY(split(text.substr(0, open)));
         const RoutineScope scope{session_.catalog(), session_.search_path()};
         std::vector<RoutinePtr> found = scope.named(
             parts.size() > 1 ? std::string_view(parts[parts.size() - 2]) : std::string_view(),
@@ -225,27 +229,6 @@ class SessionNames final : public ObjectNames {
 };
 
 }  // namespace
-
-Result<std::vector<std::string>> split_name(std::string_view text) {
-    std::vector<std::string> parts(1);
-    bool quoted = false;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        char c = text[i];
-        if (c == '"') {
-            if (quoted && i + 1 < text.size() && text[i + 1] == '"')
-                parts.back() += text[++i];
-            else
-                quoted = !quoted;
-        } else if (c == '.' && !quoted) {
-            parts.emplace_back();
-        } else {
-            parts.back() +=
-                quoted ? c : static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-        }
-    }
-    if (quoted || parts.size() > 3) return error(SqlState::kInvalidName, "invalid name syntax");
-    return parts;
-}
 
 std::unique_ptr<ObjectNames> make_object_names(Backend& session) {
     return std::make_unique<SessionNames>(session);

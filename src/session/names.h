@@ -12,9 +12,6 @@ namespace aerolith {
 class Backend;
 struct Signature;
 
-/// "a.\"B\"" into a and B; fails on a bad name.
-Result<std::vector<std::string>> split_name(std::string_view text);
-
 /// Names in the session's catalog, for regclass and its kin.
 std::unique_ptr<ObjectNames> make_object_names(Backend& session);
 

@@ -5,6 +5,7 @@
 #include <openssl/rand.h>
 
 #include "catalog/text_search.h"
+#include "common/qualified_name.h"
 #include "runtime/fiber.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
@@ -199,7 +200,8 @@ std::string SessionEval::relation_name(Oid oid) {
 }
 
 Result<Oid> SessionEval::relation_oid(std::string_view text) {
-    std::vector<std::string> parts = TRY(split_name(text));
+    std::vector<std::string> parts =
+        TRY(split_name(text, Named::kRelation, session_.database_name()));
     const Catalog& catalog = session_.catalog();
     auto in_schema = [&](Oid schema, const std::string& name) -> Oid {
         if (RelationPtr relation = catalog.find_relation(schema, name)) return relation->oid;

@@ -41,7 +41,6 @@ constexpr const char* kCallables = R"(
       AND (proretset OR prorettype <> 'record'::regtype)
       -- These ask the catalog or the session.
       AND proname !~ '^(pg_|has_|lo_|to_reg|reg|current_|format_type|row_security|oidvector|acl)|(description|validator)$'
-      AND NOT (proname IN ('ts_parse', 'ts_token_type') AND proargtypes[0] = 'text'::regtype)
       -- PostgreSQL makes texts of this that are none: with a zero, or half a character.
       AND NOT (proname = 'bpchar' AND proargtypes[0] = '"char"'::regtype)
       -- These have a syntax of their own.

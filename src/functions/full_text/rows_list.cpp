@@ -2,12 +2,15 @@
 #include <deque>
 #include <map>
 
+#include "common/qualified_name.h"
 #include "functions/families.h"
 #include "functions/full_text/configuration.h"
+#include "functions/text/text_functions.h"
 #include "types/array/array.h"
 #include "types/full_text/lexeme_text.h"
 #include "types/full_text/tsquery.h"
 #include "types/full_text/tsvector.h"
+#include "types/oid/object_names.h"
 
 namespace aerolith::fts {
 namespace {
@@ -43,21 +46,27 @@ Value array_value(const ArrayBuilder& array, Oid type) {
     return Value::of<std::string_view>({type}, bytes);
 }
 
-Status check_parser(const Value& parser) {
+Status check_parser(const Value& parser, EvalContext& context) {
     if (parser.type().oid == type_oid::kOid) {
         const auto oid = static_cast<Oid>(parser.as<std::int32_t>());
         if (oid == kDefaultParser) return {};
         return error(SqlState::kUndefinedObject, "text search parser {} does not exist", oid);
     }
-    std::string name(parser.as<std::string_view>());
-    std::erase(name, '"');
-    if (equals_ignoring_case(name, "default") || equals_ignoring_case(name, "pg_catalog.default"))
-        return {};
-    return error(SqlState::kUndefinedObject, "text search parser \"{}\" does not exist", name);
+    const std::vector<std::string> name = TRY(
+        split_name(parser.as<std::string_view>(), Named::kInSchema, context.current_database()));
+    const bool is_builtin = name.size() == 1 || name[0] == "pg_catalog";
+    if (is_builtin && name.back() == "default") return {};
+    if (ObjectNames* names = is_builtin ? nullptr : ObjectNames::of(context.format())) {
+        std::string schema;
+        quote_identifier(name[0], schema, true);
+        TRY(names->find(type_oid::kRegnamespace, schema));
+    }
+    return error(SqlState::kUndefinedObject, "text search parser \"{}\" does not exist",
+                 fmt::join(name, "."));
 }
 
-Result<Rows> token_types(EvalContext&, Arguments arguments) {
-    TRY(check_parser(arguments[0]));
+Result<Rows> token_types(EvalContext& context, Arguments arguments) {
+    TRY(check_parser(arguments[0], context));
     Rows rows;
     for (const TokenType& type : kTokenTypes)
         rows.push_back({Value::int4(static_cast<int>(type.kind())), Value::text(type.alias),
@@ -65,8 +74,8 @@ Result<Rows> token_types(EvalContext&, Arguments arguments) {
     return rows;
 }
 
-Result<Rows> parsed_tokens(EvalContext&, Arguments arguments) {
-    TRY(check_parser(arguments[0]));
+Result<Rows> parsed_tokens(EvalContext& context, Arguments arguments) {
+    TRY(check_parser(arguments[0], context));
     Rows rows;
     for (const Token& token : tokenize(arguments[1].as<std::string_view>()))
         rows.push_back({Value::int4(static_cast<int>(token.kind)), Value::text(token.text)});

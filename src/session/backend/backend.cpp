@@ -1,6 +1,7 @@
 #include "session/backend/backend.h"
 
 #include "catalog/text_search.h"
+#include "common/qualified_name.h"
 #include "runtime/fiber.h"
 #include "session/backend/temporary_tables.h"
 #include "session/cancel_timer.h"
@@ -43,7 +44,8 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
     }
     // Before the session's first statement it is taken on trust, as in PostgreSQL.
     if (spec.name == "default_text_search_config" && transaction_.is_open() && catalog_.current()) {
-        const Result<std::vector<std::string>> name = split_name(value);
+        const Result<std::vector<std::string>> name =
+            split_name(value, Named::kInSchema, database_name());
         if (!name.ok() ||
             !get_text_search_object(fts::kRegconfig, *name, catalog(), search_path()).ok())
             return error(SqlState::kInvalidParameterValue,

@@ -12,7 +12,10 @@ Result<Value> look_up(Backend& session, const std::vector<Value>& arguments) {
     Result<Oid> found =
         ObjectNames::of(session.format())->find(type, arguments[0].as<std::string_view>());
     if (found.ok()) return Value::of<std::int32_t>({type}, static_cast<std::int32_t>(*found));
-    if (found.error().state() == SqlState::kInvalidName) return found.take_error();
+    const SqlState why = found.error().state();
+    if (why == SqlState::kInvalidName || why == SqlState::kSyntaxError ||
+        why == SqlState::kFeatureNotSupported)
+        return found.take_error();
     return Value::null({type});
 }
 
