@@ -60,6 +60,11 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
     result.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
     result.write_buffer_size = options.memtable_bytes;
     result.level_compaction_dynamic_level_bytes = true;
+    // Flushes come every few megabytes of log and span all tables. The level that they are merged
+    // into is written anew each time, so it is kept about as small as they are.
+    result.max_bytes_for_level_base = 32u << 20;
+    result.target_file_size_base = 8u << 20;
+    result.target_file_size_multiplier = 2;
     result.compression = family == Family::kHistory ? rocksdb::kZSTD : rocksdb::kLZ4Compression;
     return result;
 }
