@@ -2,6 +2,8 @@
 
 #include <ranges>
 
+#include "common/byte_numbers.h"
+#include "common/short_bytes.h"
 #include "storage/mvcc_format.h"
 
 namespace aerolith {
@@ -57,7 +59,14 @@ void Segment::cut_into_blocks(const Rows& rows, SegmentSizes sizes) {
         if (first == end) break;
         std::vector<std::string_view> keys(&rows.keys[first], &rows.keys[end - 1] + 1);
         block.key_prefix.assign(keys[0].begin(), std::ranges::mismatch(keys[0], keys.back()).in1);
+        block.first_key = keys[0];
         for (std::string_view& key : keys) key.remove_prefix(block.key_prefix.size());
+        if (keys[0].size() <= 8 &&
+            std::ranges::all_of(keys, [&](auto key) { return key.size() == keys[0].size(); })) {
+            block.key_width = keys[0].size();
+            block.least_key = number_of_bytes(keys[0]);
+            block.greatest_key = number_of_bytes(keys.back());
+        }
         block.keys = PackedBytes(keys);
         bytes_ += sizeof block + block.keys.bytes();
     } while (end < rows.keys.size());
@@ -79,6 +88,19 @@ void Segment::add_column(const Rows& rows, std::size_t column) {
             block.columns.emplace_back(kind, std::span(values).subspan(block.first, block.rows));
         bytes_ += block.columns.back().bytes();
     }
+}
+
+std::pair<std::uint32_t, bool> Segment::Block::find(std::string_view key,
+                                                    std::uint32_t from) const {
+    if (compare_short(key.substr(0, key_prefix.size()), key_prefix) != 0) return {rows, false};
+    key.remove_prefix(key_prefix.size());
+    if (key_width == 0 || key.size() != key_width) return keys.find(key, from, rows);
+    const std::uint64_t number = number_of_bytes(key);
+    if (number > greatest_key) return {rows, false};
+    const std::uint64_t gaps = greatest_key - least_key - (rows - 1), latest = number - least_key;
+    if (gaps == 0) return {static_cast<std::uint32_t>(latest), true};
+    const auto earliest = static_cast<std::uint32_t>(latest - std::min(latest, gaps));
+    return keys.find(key, std::max(from, earliest), rows);
 }
 
 Segment::Place Segment::find(std::string_view key) const {

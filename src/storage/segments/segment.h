@@ -24,6 +24,15 @@ class Segment {
         std::string key_prefix;
         PackedBytes keys;  // behind it
         std::vector<ColumnBlock> columns;
+        std::string first_key;
+        /// Where all keys have as many bytes behind the prefix, at most 8: how many, and the first
+        /// and the last of them as numbers. Else 0.
+        std::size_t key_width = 0;
+        std::uint64_t least_key = 0, greatest_key = 0;
+
+        /// As PackedBytes::find(), of a whole key that is not below the first. Keys without gaps,
+        /// as sequences make them, are not even looked at.
+        std::pair<std::uint32_t, bool> find(std::string_view key, std::uint32_t from) const;
     };
 
     /// Of the first rows of the span. XX001: one of them does not have the shape; 54000: it is

@@ -129,19 +129,24 @@ Status SegmentCursor::next(SegmentBatch& batch) {
 
 Status SegmentCursor::pick(std::span<const std::string_view>& keys, SegmentBatch& batch) {
     const std::vector<Segment::Block>& blocks = segment_->blocks();
-    row_ = segment_->find(keys[0]).row;
-    while (block_ + 1 < blocks.size() && blocks[block_ + 1].first <= row_) ++block_;
+    while (block_ + 1 < blocks.size() && compare_short(blocks[block_ + 1].first_key, keys[0]) <= 0)
+        ++block_;
     start(batch);
     const Segment::Block& block = *batch.block_;
-    const std::string_view prefix = block.key_prefix;
-    for (std::uint32_t row = row_ - block.first; !keys.empty() && batch.count_ < kVectorSize;
+    for (std::uint32_t row = 0; !keys.empty() && batch.count_ < kVectorSize;
          keys = keys.subspan(1)) {
         const std::string_view key = keys[0];
-        const int order = compare_short(key.substr(0, prefix.size()), prefix);
         bool is_there = false;
-        if (order == 0)
-            std::tie(row, is_there) = block.keys.find(key.substr(prefix.size()), row, block.rows);
-        if ((order > 0 || row == block.rows) && block_ + 1 < blocks.size()) break;
+        if (block.rows > 0 && (row > 0 || compare_short(key, block.first_key) >= 0))
+            std::tie(row, is_there) = block.find(key, row);
+        if (row == block.rows && block_ + 1 < blocks.size() &&
+            compare_short(blocks[block_ + 1].first_key, key) <= 0)
+            break;
+        if (changes_.empty()) {
+            if (is_there) batch.picked_.push_back(row);
+            batch.count_ += is_there;
+            continue;
+        }
         const Delta::Change* change = next_change();
         for (; change && change->key < key; change = next_change()) changes_ = changes_.subspan(1);
         if (change && change->key != key) change = nullptr;
