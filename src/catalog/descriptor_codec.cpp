@@ -405,6 +405,7 @@ void fields(A& a, D& d) {
     a.since(kPartitionsFormat, d.partition_key), a.since(kPartitionsFormat, d.partition_bound);
     a.since(kPartitionsFormat, d.rules);
     a.since(kMaintenanceFormat, d.detach_pending);
+    a.since(kOverflowFormat, d.overflow);
 }
 
 template <class T>

@@ -44,6 +44,8 @@ inline constexpr std::uint8_t kMaintenanceFormat = 18;
 /// Before it there were no text search dictionaries or configurations of one's own, and no
 /// impacts in indexes.
 inline constexpr std::uint8_t kTextSearchFormat = 19;
+/// Before it all documents lay in their rows.
+inline constexpr std::uint8_t kOverflowFormat = 20;
 
 /// The oldest that can hold it: a cluster's nodes may run different programs for a while.
 inline std::uint8_t format_of(const DatabaseDescriptor& database) {
@@ -66,6 +68,7 @@ bool has_collations(const auto& columns) {
                                [](const auto& column) { return !column.collation.empty(); });
 }
 inline std::uint8_t format_of(const RelationDescriptor& relation) {
+    if (relation.overflow != 0) return kOverflowFormat;
     if (std::ranges::any_of(relation.indexes, has_impacts)) return kTextSearchFormat;
     if (relation.detach_pending ||
         std::ranges::any_of(relation.indexes, &IndexDescriptor::clustered))

@@ -4,6 +4,14 @@
 
 namespace aerolith {
 
+std::vector<IndexId> RelationDescriptor::storages() const {
+    std::vector<IndexId> all{storage};
+    if (overflow != 0) all.push_back(overflow);
+    for (const IndexDescriptor& index : indexes)
+        if (index.storage != storage) all.push_back(index.storage);
+    return all;
+}
+
 std::string_view RelationDescriptor::option(std::string_view option_name) const {
     for (std::string_view each : options)
         if (each.substr(0, each.find('=')) == option_name)

@@ -332,6 +332,8 @@ struct RelationDescriptor : ObjectHead {
     /// made, else under a hidden ascending row id.
     IndexId storage = 0;
     std::vector<std::int16_t> key_columns;  // empty: hidden row id
+    /// Key prefix of the pieces of large documents (executor/overflow); 0: all lie in their rows.
+    IndexId overflow = 0;
     Sharding sharding;
     std::optional<RowCopy> copy;
     /// Its rows were committed before they were the table's: a snapshot from before that shows
@@ -370,6 +372,9 @@ struct RelationDescriptor : ObjectHead {
     bool has_query() const {
         return kind == RelationKind::kView || kind == RelationKind::kMaterializedView;
     }
+    /// The key prefixes of its rows, of their pieces and of its indexes, each once; that of the rows
+    /// first.
+    std::vector<IndexId> storages() const;
     /// The value of one of `options`; empty: it is not set.
     std::string_view option(std::string_view option_name) const;
     /// Of TriggerDescriptor's events, those that a view has INSTEAD OF triggers for.

@@ -61,6 +61,7 @@ class ClusterNode;
 class FragmentService;
 class HashJoinTable;
 class PartitionSource;
+class PendingFolder;
 class RowsAhead;
 class WorkerPool;
 
@@ -103,6 +104,8 @@ struct ExecContext {
     WorkerPool* workers = nullptr;         // null: everything runs on the statement's fiber
     ClusterNode* cluster = nullptr;        // null: no other nodes may help
     FragmentService* fragments = nullptr;  // in a cluster
+    PendingFolder* folder = nullptr;       // null: no pending list is written to
+    Oid database = kInvalidOid;            // with it
     const ParallelScope* scope = nullptr;  // in a worker
     const KeySpan* part = nullptr;         // in a worker: what `scope->source` reads now
     std::size_t partition = 0;             // or joins
@@ -119,6 +122,7 @@ struct ExecContext {
         std::int64_t nanoseconds = 0;
         std::int64_t first_row_nanoseconds = 0;
         std::uint64_t blocks_read = 0, blocks_skipped = 0;  // of segments, at this node
+        std::uint64_t pieces_read = 0;                      // of large documents
         std::vector<std::string> notes;  // lines of the operator's own, of its last run
     };
     std::map<const PhysicalNode*, NodeStatistics>* statistics = nullptr;

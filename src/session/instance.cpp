@@ -217,6 +217,16 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
          parts->storage->cluster(),
          [parts = parts.get()](Oid database) { return parts->catalog(database); }});
     parts->running_fragments.reset(&parts->fragments);
+    parts->folder_temp = std::make_unique<TempSpace>(*parts->temp);
+    parts->folder = std::make_unique<PendingFolder>(
+        PendingFolder::Node{
+            parts->storage->transactions(), *parts->row_ids, *parts->folder_temp,
+            [parts = parts.get()](Oid database) { return parts->catalog(database); },
+            [cluster = parts->storage->cluster()] {
+                return !cluster ||
+                       cluster->membership().check_version(kPendingListsVersion, {}).ok();
+            }},
+        PendingFolder::Pace(), system_runtime());
     return std::unique_ptr<Instance>(new Instance(std::move(parts)));
 }
 

@@ -7,6 +7,7 @@
 #include "catalog/catalog.h"
 #include "executor/context.h"
 #include "executor/distributed/fragment_service.h"
+#include "executor/inverted/pending_folder.h"
 #include "runtime/wait.h"
 #include "runtime/worker_pool.h"
 #include "session/activity.h"
@@ -69,6 +70,8 @@ struct Instance::Parts {
     };
     std::unique_ptr<FragmentService, FragmentsEnd> running_fragments;
     std::unique_ptr<Service> watch;  // over what statements take
+    std::unique_ptr<TempSpace> folder_temp;
+    std::unique_ptr<PendingFolder> folder;
     std::int64_t start_time = 0;
     std::uint32_t next_process_id = 1000;
     bool terminating = false;

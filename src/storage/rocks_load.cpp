@@ -73,6 +73,7 @@ Status RocksLoad::begin_file(std::size_t family) {
 
 Status RocksLoad::put(Family family, std::string_view key, std::string_view value) {
     std::string& gathered = files_[number(family)].gathered;
+    if (gathered.empty()) gathered.reserve(next_file_bytes(bytes_) * 17 / 16);
     append_little(gathered, std::uint64_t{value.size()} << 32 | key.size());
     (gathered += key) += value;
     return gathered.size() < next_file_bytes(bytes_) ? Status() : begin_file(number(family));

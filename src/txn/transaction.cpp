@@ -222,6 +222,17 @@ Result<LatestVersion> Transaction::latest(std::string_view key, RowBuffer& out) 
     return version;
 }
 
+Result<Snapshot> Transaction::snapshot_with(const LatestVersion& version) {
+    const Timestamp moment = std::max(snapshot_.timestamp, version.commit);
+    // A large commit is applied bit by bit.
+    TRY(manager_.commits_.close(moment, session_.cancel_));
+    return Snapshot{moment, UINT32_MAX};
+}
+
+Timestamp Transaction::visible() const {
+    return manager_.visible();
+}
+
 Result<bool> Transaction::untouched(std::string_view first, std::string_view last) {
     KeySpan span{std::string(first), std::string(last) + '\0'};
     if (write_set_) {

@@ -130,6 +130,10 @@ class Transaction {
     /// The newest version, committed or own; its row is in `out`, or the key it moved to when it is
     /// a deletion.
     Result<LatestVersion> latest(std::string_view key, RowBuffer& out);
+    /// One that shows a version that latest() has found, and all that was written with it.
+    Result<Snapshot> snapshot_with(const LatestVersion& version);
+    /// The newest commit that this node shows.
+    Timestamp visible() const;
     /// Whether no key from `first` to `last` has a version of any age, committed or own.
     Result<bool> untouched(std::string_view first, std::string_view last);
     /// Whether another transaction committed a version of the key after the snapshot. REQUIRES: row

@@ -42,7 +42,7 @@ class Client final : public BusyClient {
   private:
     std::string statement() {
         const int id = below(2 * kRows), number = below(1'000'000);
-        switch (below(8)) {
+        switch (below(9)) {
             case 0:
                 return fmt::format("INSERT INTO t VALUES ({}, {}) ON CONFLICT DO NOTHING", id,
                                    document(std::to_string(number)));
@@ -60,6 +60,12 @@ class Client final : public BusyClient {
                 return fmt::format("DELETE FROM t WHERE id = {}", id);
             case 5:
                 return fmt::format("SET read_from = '{}'", below(2) ? "follower" : "leader");
+            case 6:
+                // With so many terms that the pending list is opened.
+                return fmt::format(
+                    "INSERT INTO t VALUES ({}, {} || (SELECT jsonb_object_agg(g, g) FROM "
+                    "generate_series(1, 1500) g)) ON CONFLICT DO NOTHING",
+                    id, document(std::to_string(number)));
             default:
                 return comparison(number);
         }
@@ -89,8 +95,32 @@ void await_holders(Cluster& cluster, const char* count) {
           "t");
 }
 
+void changes_travel_alone(Cluster& cluster) {
+    constexpr int kChanges = 20;
+    const int leader = cluster.leader(1);
+    (void)scalar(cluster, leader,
+                 "CREATE TABLE large AS SELECT jsonb_object_agg(g, md5(g::text)) AS doc "
+                 "FROM generate_series(1, 40000) g");
+    expect_everywhere(cluster, "SELECT pg_column_size(doc) > 1500000 FROM large", "t");
+    const auto sent = [&] {
+        return std::stol(scalar(cluster, leader,
+                                "SELECT max(value) FROM aerolith.node_metrics "
+                                "WHERE name = 'peer_bytes_sent'"));
+    };
+    const long before = sent();
+    for (int n = 1; n <= kChanges; ++n)
+        (void)scalar(cluster, leader, fmt::format("UPDATE large SET doc['{}'] = '0'", n * 1777));
+    expect_everywhere(cluster, "SELECT count(*) FROM large, jsonb_each(doc) WHERE value = '0'",
+                      std::to_string(kChanges));
+    const long each = (sent() - before) / kChanges;
+    std::printf("%ld bytes to a follower for a key of a document of 1.8 MB\n", each);
+    expect(each < 30'000, "too much of the document travels");
+    (void)scalar(cluster, leader, "DROP TABLE large");
+}
+
 void run(const std::string& binary, unsigned seed) {
     Cluster cluster(binary, kNodes, {"--shard-size", "200kB"});
+    changes_travel_alone(cluster);
     (void)scalar(cluster, 1,
                  "CREATE TABLE t (id int PRIMARY KEY, doc jsonb); "
                  "CREATE INDEX t_doc ON t USING gin (doc)");
@@ -109,6 +139,9 @@ void run(const std::string& binary, unsigned seed) {
     await(cluster, 1, "SELECT count(*) > 1 FROM aerolith.shards WHERE relation = 't_doc'::regclass",
           "t");
     compare_everywhere(cluster, "the index was split");
+    await(cluster, 1, "SELECT value > 1 FROM aerolith.node_metrics WHERE name = 'index_folds'",
+          "t");
+    compare_everywhere(cluster, "its pending list was folded");
     (void)scalar(cluster, 2, "VACUUM t");
     compare_everywhere(cluster, "its tail became a run");
 

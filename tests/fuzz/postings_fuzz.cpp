@@ -32,6 +32,9 @@ void read_any_bytes(std::string_view block) {
     const std::string_view row = block.substr(block.size() / 2, block.size() % 12);
     for (reader.open(block); reader.next_term();)
         while (reader.next_row_from(row)) require(reader.row() >= row);
+    std::vector<std::uint64_t> numbers;
+    for (reader.open(block); reader.next_term();)
+        reader.append_numbers(1 + block.size() % 8, numbers);
 }
 
 /// To each row, and to just behind it, as a search does.

@@ -45,3 +45,8 @@ add_executable(digests_sim replica/digests_sim_main.cpp replica/digest_story.cpp
 target_include_directories(digests_sim PRIVATE ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(digests_sim PRIVATE aerolith_cluster)
 add_test(NAME sim.digests COMMAND digests_sim 1 400)
+# Documents with their index and their pieces: `documents_sim <first seed> <count>`.
+add_executable(documents_sim documents/documents_sim_main.cpp documents/document_session.cpp sim_disk.cpp sim_scheduler.cpp)
+target_include_directories(documents_sim PRIVATE ${CMAKE_SOURCE_DIR}/tests)
+target_link_libraries(documents_sim PRIVATE aerolith_executor)
+add_test(NAME sim.documents COMMAND documents_sim 1 24 2)

@@ -21,8 +21,8 @@ class BitmapScan final : public Operator {
     BitmapScan(const PhysicalScan& node, ExecContext& context)
         : node_(node),
           format_(table_format(node.table)),
-          unsure_{node.filter, {node.filter, context}},
-          sure_{node.search->other_conditions, {node.search->other_conditions, context}},
+          unsure_(node, node.filter, context),
+          sure_(node, node.search->other_conditions, context),
           context_(context) {}
 
     Status run(PushTarget& target) override {
@@ -45,9 +45,14 @@ class BitmapScan final : public Operator {
   private:
     /// What rows are asked.
     struct Conditions {
+        Conditions(const PhysicalScan& scan, const std::vector<ExprPtr>& exprs,
+                   ExecContext& context)
+            : exprs(exprs), filter(exprs, context), rows(scan, exprs, filter, context) {}
+
         const std::vector<ExprPtr>& exprs;
         Predicate filter;
-        std::optional<SegmentScan> segments = {};
+        OverflowScan rows;
+        std::optional<SegmentScan> segments;
     };
 
     /// SERIALIZABLE has to note all that was searched for, which the stages skip.
@@ -58,8 +63,8 @@ class BitmapScan final : public Operator {
             order = TRY(ImpactOrder::open(*node_.search, *index, context_, target));
         if (!order) return push_named(span, false, target);
         std::unique_ptr<SearchedRows> all = std::move(rows_);
-        while (std::optional<TermQuery> more = order->next_stage()) {
-            rows_ = TRY(all->narrowed(std::move(*more)));
+        while (const auto more = order->next_stage()) {
+            rows_ = TRY(all->narrowed(*more));
             TRY(push_named(span, false, *order, order.get()));
         }
         rows_ = std::move(all);
@@ -87,7 +92,7 @@ class BitmapScan final : public Operator {
                 if (!piece.cursor) missed += some.size();
                 if (!TRY(push_some(some, piece, target))) return {};
             }
-            if (is_last || (is_stage && order->is_full())) break;
+            if (is_last || (is_stage && (order->is_full() || order->has_enough()))) break;
         }
         const double share = static_cast<double>(missed) / node_.search->table_rows;
         if (request && (is_part || share >= kShareWorthSegments))
@@ -138,9 +143,9 @@ class BitmapScan final : public Operator {
         TRY(format_->decode(batch_.keys(), batch_.values(), batch_.size(), node_.output,
                             node_.types, chunk));
         const std::optional<Timestamp> exact_through = rows_->exact_through();
-        if (exact_through == kAlways) return sure_.filter.push(chunk, target);
+        if (exact_through == kAlways) return sure_.rows.push(chunk, target);
         if (!exact_through || !rows_->is_costly() || may_be_away(*node_.table))
-            return unsure_.filter.push(chunk, target);
+            return unsure_.rows.push(chunk, target);
         // Rows that have not been written since the runs were need not be asked again.
         const Timestamp through = std::min(*exact_through, context_.snapshot.timestamp);
         std::vector<bool> is_sure;
@@ -155,7 +160,7 @@ class BitmapScan final : public Operator {
             while (at < is_sure.size() && is_sure[at] == are_sure) alike->push_back(at++);
             Chunk some = chunk;
             some.select(alike);
-            if (!TRY((are_sure ? sure_ : unsure_).filter.push(some, target))) return false;
+            if (!TRY((are_sure ? sure_ : unsure_).rows.push(some, target))) return false;
         }
         return true;
     }

@@ -54,8 +54,9 @@ Result<bool> ImpactOrder::make_stages(const fts::TsQuery& query, const PostingPa
         return false;
     stages_.emplace_back();
     for (const fts::QueryNode* lexeme : lexemes) {
-        prefixes_.push_back(static_cast<char>(ranked_.column) + impact_prefix(lexeme->text));
-        const auto impacts = TRY(impacts_under(prefixes_.back(), index, context_));
+        const auto column = static_cast<char>(ranked_.column);
+        terms_.push_back({column + impact_prefix(lexeme->text), column + lexeme->text + '\0'});
+        const auto impacts = TRY(impacts_under(terms_.back().term, index, context_));
         if (stages_.size() * impacts.size() > kMostStages) return false;
         for (const Stage& stage : std::exchange(stages_, {}))
             for (std::uint8_t byte : impacts)
@@ -73,15 +74,20 @@ bool ImpactOrder::is_out_of_reach(double rank) const {
     return highest_.size() == most_ && rank < highest_.top();
 }
 
-std::optional<TermQuery> ImpactOrder::next_stage() {
+std::optional<std::vector<SearchedRows::FurtherTerm>> ImpactOrder::next_stage() {
     if (is_full() || next_ + 1 == stages_.size() || next_ == kMostStagesRead || !wants_others())
         return std::nullopt;
     const Stage& stage = stages_[next_++];
-    TermQuery terms = TermQuery::all_rows();
-    terms.is_exact = true;
-    for (std::size_t i = 0; i < prefixes_.size(); ++i)
+    // One position of one lexeme has only its weight, and no other positions rank nearly as that.
+    constexpr double kNearly = 1 - 1e-4;
+    const bool are_tied = terms_.size() == 1 && stage.impacts[0].positions() == 1;
+    tied_rank_ = are_tied && ranked_.first_wins_tie ? std::optional(stage.greatest_rank * kNearly)
+                                                    : std::nullopt;
+    unbeaten_ = 0;
+    std::vector<SearchedRows::FurtherTerm> terms;
+    for (std::size_t i = 0; i < terms_.size(); ++i)
         if (const fts::Impact impact = stage.impacts[i]; !impact.is_least())
-            terms.require(TermQuery::of(prefixes_[i] + static_cast<char>(impact.byte()), true));
+            terms.emplace_back(terms_[i]).term += static_cast<char>(impact.byte());
     return terms;
 }
 
@@ -102,6 +108,7 @@ Result<bool> ImpactOrder::push(Chunk& chunk) {
     const Vector ranks = TRY(rank_->evaluate(chunk));
     for (std::size_t row = 0; row < chunk.size; ++row) {
         const auto rank = ranks.at(row).as<float>();
+        unbeaten_ += tied_rank_ && rank >= *tied_rank_;
         if (is_out_of_reach(rank)) continue;
         highest_.push(rank);
         if (highest_.size() > most_) highest_.pop();

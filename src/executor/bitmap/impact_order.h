@@ -4,6 +4,7 @@
 #include <queue>
 
 #include "common/arena.h"
+#include "executor/bitmap/searched_rows.h"
 #include "executor/expression/evaluator.h"
 #include "executor/inverted/posting_keys.h"
 #include "functions/full_text/rank.h"
@@ -22,13 +23,15 @@ class ImpactOrder final : public PushTarget {
                                                      ExecContext& context, PushTarget& target);
 
     /// The terms that the rows of the next stage have besides; nothing: there is none.
-    std::optional<TermQuery> next_stage();
+    std::optional<std::vector<SearchedRows::FurtherTerm>> next_stage();
     /// After the last: whether any of the rows that were in no stage may be wanted.
     bool wants_others() const {
         return is_full() || !is_out_of_reach(stages_[next_].greatest_rank);
     }
     /// Whether the stage is to be broken off, as there is no room to note more rows.
     bool is_full() const { return room_ == 0; }
+    /// Whether the rest of the stage would lose a tie to rows that have come.
+    bool has_enough() const { return unbeaten_ >= most_; }
     /// Those that were not given before, until the next call. `notes`: they count as given.
     std::span<const std::string_view> unseen(std::span<const std::string_view> keys, bool notes);
 
@@ -49,9 +52,12 @@ class ImpactOrder final : public PushTarget {
     PushTarget& target_;
     const EvaluatorPtr rank_;
     std::uint64_t most_ = 0;
-    std::vector<std::string> prefixes_;  // of the lexemes' terms
-    std::vector<Stage> stages_;          // the last is that of any impacts, and is not given out
+    std::vector<SearchedRows::FurtherTerm> terms_;  // of the lexemes, without the byte of an impact
+    std::vector<Stage> stages_;  // the last is that of any impacts, and is not given out
     std::size_t next_ = 0;
+    /// Of a stage whose rows all have one rank, a little below it; and how many have reached that.
+    std::optional<double> tied_rank_;
+    std::uint64_t unbeaten_ = 0;
     std::priority_queue<float, std::vector<float>, std::greater<>> highest_;
     Arena arena_{4096};
     boost::unordered_flat_set<std::string_view, std::hash<std::string_view>> seen_;

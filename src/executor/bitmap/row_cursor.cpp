@@ -1,5 +1,6 @@
 #include "executor/bitmap/row_cursor.h"
 
+#include "common/bytes.h"
 #include "common/short_bytes.h"
 #include "common/stop_point.h"
 
@@ -64,6 +65,49 @@ class UnitedRows final : public RowCursor {
 };
 
 }  // namespace
+
+void RowKeys::clear() {
+    bytes_.clear();
+    ends_.clear();
+}
+
+void RowKeys::add(std::string_view row) {
+    (bytes_ += prefix_) += row;
+    ends_.push_back(bytes_.size());
+}
+
+void RowKeys::add(std::span<const std::uint64_t> rows, std::size_t width) {
+    const auto prefix = load_little<std::uint32_t>(prefix_.data());
+    std::size_t end = bytes_.size();
+    // Each is stored as eight bytes, of which the next key overwrites those that are too many.
+    bytes_.resize(end + rows.size() * (sizeof prefix + width) + 8);
+    for (char* bytes = bytes_.data(); const std::uint64_t row : rows) {
+        store_little(bytes + end, prefix);
+        store_little(bytes + end + sizeof prefix, byte_swap(row << (64 - 8 * width)));
+        ends_.push_back(end += sizeof prefix + width);
+    }
+    bytes_.resize(end);
+}
+
+std::span<const std::string_view> RowKeys::keys() {
+    keys_.clear();
+    for (std::size_t begin = 0; std::size_t end : ends_)
+        keys_.emplace_back(bytes_.data() + std::exchange(begin, end), bytes_.data() + end);
+    return keys_;
+}
+
+Result<bool> RowCursor::read(std::string& position, std::optional<std::string_view> end,
+                             std::size_t most, RowKeys& out) {
+    while (out.size() < most) {
+        if (!TRY(seek(position))) return false;
+        if (end && compare_short(row_, *end) >= 0) break;
+        out.add(row_);
+        // The least above it.
+        position.resize(row_.size() + 1);
+        position[row_.copy(position.data(), row_.size())] = '\0';
+    }
+    return true;
+}
 
 RowCursorPtr common_rows(std::vector<RowCursorPtr> parts) {
     std::erase(parts, nullptr);

@@ -40,8 +40,17 @@ Result<TermQuery> term_query_of(const TermCondition& condition, ExecContext& con
     return query;
 }
 
-bool has_prefix(const TermQuery& query) {
-    return query.kind == TermQuery::Kind::kPrefix || std::ranges::any_of(query.parts, has_prefix);
+/// What is left to ask of rows that have the term.
+TermQuery given_term(TermQuery query, const std::string& term) {
+    if (query.kind == TermQuery::Kind::kTerm)
+        return query.term == term ? TermQuery::all_rows() : query;
+    const bool needs_all = query.kind == TermQuery::Kind::kAnd;
+    TermQuery rest = needs_all ? TermQuery::all_rows() : TermQuery::no_rows();
+    for (TermQuery& part : query.parts) {
+        TermQuery left = given_term(std::move(part), term);
+        needs_all ? rest.require(std::move(left)) : rest.allow(std::move(left));
+    }
+    return rest;
 }
 
 }  // namespace
@@ -49,8 +58,9 @@ bool has_prefix(const TermQuery& query) {
 SearchedRows::SearchedRows(const PhysicalScan& scan, ExecContext& context)
     : scan_(scan),
       context_(context),
-      prefix_(index_prefix(scan.table->storage)),
-      room_(context.work_mem_bytes) {}
+      keys_(index_prefix(scan.table->storage)),
+      room_(context.work_mem_bytes),
+      kept_{context.hash_mem_bytes} {}
 
 Result<std::unique_ptr<SearchedRows>> SearchedRows::open(const PhysicalScan& scan,
                                                          ExecContext& context) {
@@ -67,11 +77,17 @@ Result<std::unique_ptr<SearchedRows>> SearchedRows::open(const PhysicalScan& sca
     return rows;
 }
 
-Result<std::unique_ptr<SearchedRows>> SearchedRows::narrowed(TermQuery more) const {
+Result<std::unique_ptr<SearchedRows>> SearchedRows::narrowed(std::span<const FurtherTerm> more) {
     std::unique_ptr<SearchedRows> rows(new SearchedRows(scan_, context_));
-    more.require(terms_.front().query);
-    Terms& terms = rows->terms_.emplace_back(std::move(more), terms_.front().index);
-    rows->rows_ = TRY(open_term_rows(terms.query, terms.index, rows->room_, context_));
+    TermQuery query = TermQuery::all_rows(), rest = terms_.front().query;
+    for (const FurtherTerm& further : more) {
+        query.require(TermQuery::of(further.term));
+        rest = given_term(std::move(rest), further.implied);
+    }
+    query.require(std::move(rest));
+    Terms& terms = rows->terms_.emplace_back(std::move(query), terms_.front().index);
+    rows->rows_ =
+        TRY(open_term_rows(terms.query, terms.index, *scan_.table, rows->room_, context_, &kept_));
     rows->exact_through_ = exact_through_;
     rows->is_costly_ = is_costly_;
     return rows;
@@ -88,7 +104,7 @@ Result<RowCursorPtr> SearchedRows::open_part(const RowSearch& search) {
         PostingParts index =
             TRY(PostingParts::read(search.index->storage, context_.transaction, context_.snapshot));
         Terms& terms = terms_.emplace_back(std::move(query), std::move(index));
-        return open_term_rows(terms.query, terms.index, room_, context_);
+        return open_term_rows(terms.query, terms.index, *scan_.table, room_, context_);
     }
     std::vector<RowCursorPtr> parts;
     for (const RowSearch& part : search.parts) {
@@ -129,29 +145,12 @@ Result<RowCursorPtr> SearchedRows::open_range(const PhysicalScan& range) {
 Result<std::span<const std::string_view>> SearchedRows::read(const KeySpan& span,
                                                              std::size_t most) {
     // The end of the table has another prefix, and ends no row.
-    const bool has_end = span.end.starts_with(prefix_);
-    const std::string_view first = posted_row(span.start),
-                           end = has_end ? posted_row(span.end) : "";
-    if (position_ < first) position_ = first;
-    bytes_.clear();
-    ends_.clear();
-    while (rows_ && ends_.size() < most) {
-        if (!TRY(rows_->seek(position_))) {
-            rows_.reset();
-            break;
-        }
-        const std::string_view row = rows_->row();
-        if (has_end && compare_short(row, end) >= 0) break;
-        (bytes_ += prefix_) += row;
-        ends_.push_back(bytes_.size());
-        // The least above it.
-        position_.resize(row.size() + 1);
-        position_[row.copy(position_.data(), row.size())] = '\0';
-    }
+    const std::optional<std::string_view> end =
+        span.end.starts_with(keys_.prefix()) ? std::optional(posted_row(span.end)) : std::nullopt;
+    if (position_ < posted_row(span.start)) position_ = posted_row(span.start);
     keys_.clear();
-    for (std::size_t begin = 0; std::size_t key_end : ends_)
-        keys_.emplace_back(bytes_.data() + std::exchange(begin, key_end), bytes_.data() + key_end);
-    return std::span<const std::string_view>(keys_);
+    if (rows_ && !TRY(rows_->read(position_, end, most, keys_))) rows_.reset();
+    return keys_.keys();
 }
 
 }  // namespace aerolith

@@ -4,6 +4,7 @@
 
 #include "executor/bitmap/row_cursor.h"
 #include "executor/context.h"
+#include "executor/inverted/numbered_rows.h"
 #include "executor/inverted/posting_keys.h"
 #include "planner/physical/row_search.h"
 
@@ -13,10 +14,15 @@ namespace aerolith {
 /// be sorted in more than work_mem names all rows instead.
 class SearchedRows {
   public:
+    struct FurtherTerm {
+        std::string term;
+        std::string implied;  ///< whichever row has the first has this one
+    };
+
     static Result<std::unique_ptr<SearchedRows>> open(const PhysicalScan& scan,
                                                       ExecContext& context);
-    /// Of a search by terms alone: those of its rows that have some more.
-    Result<std::unique_ptr<SearchedRows>> narrowed(TermQuery more) const;
+    /// Of a search by terms alone: those of its rows that have some more. This outlives them.
+    Result<std::unique_ptr<SearchedRows>> narrowed(std::span<const FurtherTerm> more);
     /// Of such a search, if narrowed() costs little; else null.
     const PostingParts* index_to_narrow() const;
 
@@ -43,16 +49,14 @@ class SearchedRows {
     };
     const PhysicalScan& scan_;
     ExecContext& context_;
-    const std::string prefix_;  // of the table
+    RowKeys keys_;
     std::size_t room_;
     std::list<Terms> terms_;  // that cursors read
+    KeptTerms kept_;          // for narrowed()
     RowCursorPtr rows_;       // null at their end
     bool are_all_ = false, is_costly_ = false;
     std::optional<Timestamp> exact_through_;
     std::string position_;
-    std::string bytes_;
-    std::vector<std::size_t> ends_;
-    std::vector<std::string_view> keys_;
 };
 
 }  // namespace aerolith

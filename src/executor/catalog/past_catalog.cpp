@@ -38,6 +38,7 @@ RelationPtr as_it_was(const RelationDescriptor& newest, const RelationDescriptor
     if (!then || newest.storage == then->storage) return with_marks(newest, then);
     auto past = std::make_shared<RelationDescriptor>(newest);
     past->storage = then->storage;
+    past->overflow = then->overflow;
     past->too_new = false;
     past->key_columns = then->key_columns;
     past->sharding = then->sharding;

@@ -2,11 +2,14 @@
 
 #include <charconv>
 
+#include "executor/inverted/pending_folder.h"
+#include "executor/inverted/pending_list.h"
 #include "executor/inverted/posting_keys.h"
 #include "executor/inverted/row_terms.h"
 #include "executor/inverted/run_builder.h"
 #include "executor/operators/lookup_ahead.h"
 #include "planner/physical/division.h"
+#include "types/boolean/boolean.h"
 
 namespace aerolith {
 namespace {
@@ -16,6 +19,7 @@ class InvertedWriter final : public IndexWriter {
     InvertedWriter(const IndexedTable& table, const IndexDescriptor& index)
         : context_(table.context),
           index_(index),
+          table_(table.format.table()),
           is_away_(may_be_away(table.format.table())),
           terms_(table, index),
           tail_(index.storage, table.context.transaction) {}
@@ -24,8 +28,10 @@ class InvertedWriter final : public IndexWriter {
         if (loaded_rows_ && ++*loaded_rows_ > kRowsBeforeGathering) return gather(*after);
         const bool stays = before && after && before->key == after->key;
         if (stays && terms_.are_alike(*before, *after)) return {};
-        const Terms had = TRY(sorted_terms(before, old_terms_));
-        const Terms has = TRY(sorted_terms(after, new_terms_));
+        TRY(read_terms(before, old_terms_));
+        TRY(read_terms(after, new_terms_));
+        if (!before && TRY(add_pending(posted_row(after->key)))) return {};
+        const Terms had = old_terms_.sorted(), has = new_terms_.sorted();
         // What is only in a run is not erased. To look costs less than to erase, but at another
         // node; and a row with one posting in the tail mostly has all there.
         bool erases_all = is_away_;
@@ -57,10 +63,31 @@ class InvertedWriter final : public IndexWriter {
     using Terms = std::vector<std::string_view>;
     static constexpr std::size_t kRowsBeforeGathering = 16;
 
-    Result<Terms> sorted_terms(const IndexedRow* row, TermList& list) {
-        if (!row) return Terms();
-        TRY(terms_.read(*row, list));
-        return list.sorted();
+    Status read_terms(const IndexedRow* row, TermList& list) {
+        list.clear();
+        return row ? terms_.read(*row, list) : Status();
+    }
+
+    /// All searches read all of the pending list: serializable writers would be in each other's way.
+    bool may_pend() const {
+        const std::string_view fast = option("fastupdate");
+        return context_.folder && index_.valid && !table_.temporary &&
+               context_.transaction.isolation() != IsolationLevel::kSerializable &&
+               (fast.empty() || parse_boolean_word(fast).value_or(true));
+    }
+
+    /// The terms that were read last; false: they are for the tail.
+    Result<bool> add_pending(std::string_view row) {
+        constexpr double kBytesOfPosting = 16;
+        if (new_terms_.size() == 0 || !may_pend()) return false;
+        const auto most = static_cast<std::size_t>(pending_limit() / kBytesOfPosting);
+        if (!context_.folder->admits({context_.database, table_.oid, index_.storage},
+                                     new_terms_.size(), most))
+            return false;
+        const PendingState state = TRY(PendingState::latest(index_.storage, context_.transaction));
+        if (state.is_open)
+            TRY(put_pending(index_.storage, state.end_epoch - 1, row, new_terms_, context_));
+        return state.is_open;
     }
 
     Status gather(const IndexedRow& row) {
@@ -71,26 +98,33 @@ class InvertedWriter final : public IndexWriter {
         return {};
     }
 
+    /// Empty: the index does not have it.
+    std::string_view option(std::string_view name) const {
+        for (std::string_view each : index_.options)
+            if (each.substr(0, each.find('=')) == name) return each.substr(name.size() + 1);
+        return {};
+    }
+
     /// In bytes: the index's own, else the session's.
-    double pending_limit() const {
+    double pending_limit() {
         constexpr std::string_view kName = "gin_pending_list_limit";
-        for (std::string_view option : index_.options) {
-            if (!option.starts_with(kName)) continue;
-            double kilobytes = 0;
-            std::from_chars(option.begin() + kName.size() + 1, option.end(), kilobytes);
-            return kilobytes * 1024;
-        }
-        return number_setting(context_.eval, kName);
+        if (pending_limit_ > 0) return pending_limit_;
+        const std::string_view own = option(kName);
+        if (own.empty()) return pending_limit_ = number_setting(context_.eval, kName);
+        std::from_chars(own.begin(), own.end(), pending_limit_);
+        return pending_limit_ *= 1024;
     }
 
     ExecContext& context_;
     const IndexDescriptor& index_;
+    const RelationDescriptor& table_;
     const bool is_away_;
     RowTerms terms_;
     TailWriter tail_;
     TermList old_terms_, new_terms_;
     std::optional<std::size_t> loaded_rows_;  // during a load
     std::unique_ptr<RunBuilder> gathered_;
+    double pending_limit_ = 0;
 };
 
 }  // namespace

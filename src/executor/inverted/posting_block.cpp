@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/byte_numbers.h"
 #include "common/bytes.h"
 #include "common/short_bytes.h"
 
@@ -17,10 +18,7 @@ std::size_t row_number_start(std::string_view row) {
 
 [[gnu::always_inline]] inline std::uint64_t row_number(std::string_view row) {
     if (row.size() >= 8) return load_big<std::uint64_t>(row.end() - 8) << 8 >> 8;
-    std::uint64_t number = 0;
-    for (char byte : row.substr(row_number_start(row)))
-        number = number << 8 | static_cast<unsigned char>(byte);
-    return number;
+    return number_of_bytes(row);
 }
 
 /// Carries from the last byte on, as far as there is something to carry.
@@ -70,19 +68,6 @@ bool take_rest(std::string_view& in, std::uint64_t shared, std::string& text) {
 
 }  // namespace
 
-void append_sized(std::string& out, std::string_view bytes) {
-    append_varint(out, bytes.size());
-    out += bytes;
-}
-
-bool take_sized(std::string_view& in, std::string_view& bytes) {
-    std::uint64_t size = 0;
-    if (!take_varint(in, size) || size > in.size()) return false;
-    bytes = in.substr(0, size);
-    in.remove_prefix(size);
-    return true;
-}
-
 Error damaged_postings() {
     return Error(SqlState::kIndexCorrupted, "entry of an inverted index is damaged")
         .hint("Please REINDEX it.");
@@ -111,6 +96,12 @@ void PostingBlockWriter::add(std::string_view term, std::span<const std::string_
         } while (!rows.empty() && block_.size() + group_.size() < kPostingBlockBytes);
         row_ = before;
     }
+}
+
+bool PostingBlockWriter::add_unless_last(std::string_view term, std::string_view row) {
+    if (row == row_ && term == term_) return false;
+    add(term, {&row, 1});
+    return true;
 }
 
 void PostingBlockWriter::end_group() {
@@ -174,6 +165,27 @@ bool PostingBlockReader::next_row() {
     const auto half = static_cast<std::int64_t>(code >> 2);
     add_to_row_number(row_, code & 2 ? -half - 1 : half);
     return true;
+}
+
+void PostingBlockReader::append_numbers(std::size_t width, std::vector<std::uint64_t>& out) {
+    std::size_t size = out.size();
+    out.resize(size + rows_.size());
+    while (next_row() && (row_.size() == width || fail())) {
+        const std::uint64_t first = number_of_bytes(row_);
+        std::uint64_t number = out[size++] = first;
+        // Short steps forward are only added up, without a guess at how many bytes each has.
+        const auto* at = reinterpret_cast<const unsigned char*>(rows_.data());
+        const auto* const end = at + rows_.size();
+        for (std::uint64_t* const numbers = out.data(); end - at >= 2;) {
+            const unsigned more = at[0] >> 7, high = at[1] & -more;
+            if ((at[0] & 3) | (high & 0x80)) break;
+            numbers[size++] = number += (at[0] & 0x7Fu) >> 2 | high << 5;
+            at += 1 + more;
+        }
+        rows_.remove_prefix(rows_.size() - static_cast<std::size_t>(end - at));
+        add_to_row_number(row_, static_cast<std::int64_t>(number - first));
+    }
+    out.resize(size);
 }
 
 bool PostingBlockReader::next_row_from(std::string_view row) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/result.h"
+#include "common/varint.h"
 
 namespace aerolith {
 
@@ -18,27 +19,6 @@ namespace aerolith {
 //         | shared << 1 | 1, size, rest-of-row
 // A group's first row is told from the block's first, so groups are skipped without being read.
 // Rows of an integer key take about a byte.
-
-inline void append_varint(std::string& out, std::uint64_t number) {
-    for (; number >= 0x80; number >>= 7) out += static_cast<char>(number | 0x80);
-    out += static_cast<char>(number);
-}
-
-/// Takes it from the front; false: there is none.
-[[gnu::always_inline]] inline bool take_varint(std::string_view& in, std::uint64_t& number) {
-    number = 0;
-    for (int shift = 0; shift < 64 && !in.empty(); shift += 7) {
-        const auto byte = static_cast<unsigned char>(in.front());
-        in.remove_prefix(1);
-        number |= std::uint64_t{byte & 0x7Fu} << shift;
-        if (byte < 0x80) return true;
-    }
-    return false;
-}
-
-/// Bytes behind their size.
-void append_sized(std::string& out, std::string_view bytes);
-bool take_sized(std::string_view& in, std::string_view& bytes);
 
 /// XX002
 Error damaged_postings();
@@ -53,6 +33,8 @@ class PostingBlockWriter {
   public:
     /// REQUIRES: each comes behind the one before.
     void add(std::string_view term, std::span<const std::string_view> rows);
+    /// REQUIRES: it comes behind the one before, or is that again, which gives false.
+    bool add_unless_last(std::string_view term, std::string_view row);
     std::vector<PostingBlock> finish();
 
   private:
@@ -80,6 +62,9 @@ class PostingBlockReader {
     bool next_row();
     /// The same for the next one that is not below `row`.
     bool next_row_from(std::string_view row);
+    /// All rows that the term has left, as big-endian numbers. REQUIRES: `width` is from 1 to 8; a row
+    /// of another is damage.
+    void append_numbers(std::size_t width, std::vector<std::uint64_t>& out);
     std::string_view term() const { return term_; }
     std::string_view row() const { return row_; }
     Status status() const { return is_damaged_ ? Status(damaged_postings()) : Status(); }

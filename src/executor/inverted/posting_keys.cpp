@@ -1,21 +1,21 @@
 #include "executor/inverted/posting_keys.h"
 
+#include "executor/inverted/pending_list.h"
 #include "executor/inverted/posting_block.h"
 #include "executor/rows/table_format.h"
 
 namespace aerolith {
-namespace {
 
-constexpr char kRunEntryKind = 0, kTailKind = 1, kRunBlockKind = 2;
-
-}  // namespace
+std::string posting_prefix(IndexId storage, PostingKind kind) {
+    return index_prefix(storage) + static_cast<char>(kind);
+}
 
 PostingPart PostingPart::tail(IndexId storage) {
-    return {index_prefix(storage) + kTailKind, true};
+    return {posting_prefix(storage, PostingKind::kTail), true};
 }
 
 PostingPart PostingPart::run(IndexId storage, std::uint64_t number) {
-    PostingPart part{index_prefix(storage) + kRunBlockKind};
+    PostingPart part{posting_prefix(storage, PostingKind::kRunBlock)};
     append_big(part.prefix, number);
     return part;
 }
@@ -23,27 +23,65 @@ PostingPart PostingPart::run(IndexId storage, std::uint64_t number) {
 Result<PostingParts> PostingParts::read(IndexId storage, Transaction& transaction,
                                         const Snapshot& snapshot) {
     PostingParts all{{PostingPart::tail(storage)}};
-    const std::string prefix = index_prefix(storage) + kRunEntryKind;
+    const auto add = [&](PostingPart part, Timestamp through) {
+        all.parts.push_back(std::move(part));
+        all.exact_through = std::min(through, all.exact_through.value_or(through));
+    };
+    const std::string prefix = posting_prefix(storage, PostingKind::kRunEntry),
+                      state_key = PendingState::key(storage);
+    PendingState state;
     auto entries = TRY(transaction.scan(snapshot, KeySpan::of_prefix(prefix)));
-    for (KeyValueBatch batch;;) {
+    KeyValueBatch batch;
+    do {
         TRY(entries->next(batch, kVectorSize));
-        if (batch.empty()) return all;
         for (std::size_t i = 0; i < batch.size(); ++i) {
             const std::string_view number = batch.key(i).substr(prefix.size());
-            if (number.size() != 8 || batch.value(i).size() != 8) return damaged_postings();
-            all.parts.push_back(PostingPart::run(storage, load_big<std::uint64_t>(number.data())));
-            const Timestamp through{load_little<std::uint64_t>(batch.value(i).data())};
-            all.exact_through = std::min(through, all.exact_through.value_or(through));
+            if (batch.key(i) == state_key)
+                state = TRY(PendingState::decode(batch.value(i)));
+            else if (number.size() != 8 || batch.value(i).size() != 8)
+                return damaged_postings();
+            else
+                add(PostingPart::run(storage, load_big<std::uint64_t>(number.data())),
+                    {load_little<std::uint64_t>(batch.value(i).data())});
         }
-    }
+    } while (!batch.empty());
+    for (const PendingState::Run& run : state.runs)
+        add(PostingPart::run(storage, run.number), run.exact_through);
+    // The transaction itself may have written in an epoch that its snapshot does not know.
+    const KeySpan epochs = pending_span(storage, state.first_epoch, UINT64_MAX);
+    if (state.first_epoch == state.end_epoch && !transaction.has_written_in(epochs)) return all;
+    const auto pending = TRY(PendingPostings::read(epochs, transaction, snapshot));
+    if (pending->size() > 0) add({{}, true, pending}, pending->exact_through());
+    return all;
 }
 
 Status put_run_entry(IndexId storage, std::uint64_t number, Timestamp exact_through,
                      Transaction& transaction) {
-    std::string key = index_prefix(storage) + kRunEntryKind, value;
+    std::string key = posting_prefix(storage, PostingKind::kRunEntry), value;
     append_big(key, number);
     append_little(value, exact_through.value);
     return transaction.put(key, value, PutKind::kInsertNew);
+}
+
+Status put_blocks(const PostingPart& run, std::vector<PostingBlock> blocks, ExecContext& context) {
+    for (PostingBlock& next : blocks) {
+        TRY(context.eval.check_interrupts());
+        const PostingBlock block = std::move(next);
+        TRY(context.transaction.put(run.prefix + block.last, block.bytes, PutKind::kInsertNew));
+    }
+    return {};
+}
+
+Result<bool> erase_postings(KeySpan keys, ExecContext& context, std::size_t most) {
+    const auto cursor = TRY(context.transaction.scan(context.snapshot, std::move(keys)));
+    KeyValueBatch batch;
+    for (std::size_t erased = 0; erased < most; erased += batch.size()) {
+        TRY(context.eval.check_interrupts());
+        TRY(cursor->next(batch, kVectorSize));
+        if (batch.empty()) return true;
+        for (std::size_t i = 0; i < batch.size(); ++i) TRY(context.transaction.erase(batch.key(i)));
+    }
+    return false;
 }
 
 TailWriter::TailWriter(IndexId storage, Transaction& transaction)

@@ -1,6 +1,8 @@
 #pragma once
 
 #include "catalog/descriptors.h"
+#include "executor/context.h"
+#include "executor/inverted/posting_block.h"
 #include "storage/key_value.h"
 #include "storage/timestamp.h"
 #include "txn/transaction.h"
@@ -11,18 +13,28 @@ namespace aerolith {
 // without its table's prefix. All are ordinary keys with ordinary versions. On disk: never change.
 //
 //   storage 00 run (u64 BE)           -> timestamp (u64 LE)     there is such a run
+//   storage 00 FF..FF                 -> PendingState           pending_list.h
 //   storage 01 term row               -> size of row (varint)   the tail: one posting
 //   storage 02 run (u64 BE) term row  -> posting_block.h        a block, under its last posting
+//   storage 03 epoch number (u64 BE)  -> timestamp (u64 LE) row term*      the pending list: a new
+//                                                               row; each behind its size (varint)
 //
-// Every posting of the snapshot's rows is in the tail or in a run, or in several. Who changes a
-// row adds to the tail what it gains and erases there what it loses, so the tail has no other.
-// A run is written once: it keeps what rows have lost, and readers look at the row. What any run
-// says of a row that has not been written since the oldest timestamp of all runs is true.
+// Every posting of the snapshot's rows is in the tail, in a run or in the pending list, or in
+// several. Who changes a row adds to the tail what it gains and erases there what it loses, so the
+// tail has no other. Runs and entries of the pending list are written once: they keep what rows
+// have lost, and readers look at the row. What any of them says of a row that has not been written
+// since the oldest of all their timestamps is true.
 
-/// The keys of the tail or of one run.
+enum class PostingKind : char { kRunEntry = 0, kTail = 1, kRunBlock = 2, kPending = 3 };
+std::string posting_prefix(IndexId storage, PostingKind kind);
+
+class PendingPostings;
+
+/// The keys of the tail or of one run, or what was read of the pending list.
 struct PostingPart {
     std::string prefix;
-    bool is_tail = false;
+    bool is_tail = false;  ///< it has postings one by one
+    std::shared_ptr<PendingPostings> pending = {};
 
     static PostingPart tail(IndexId storage);
     static PostingPart run(IndexId storage, std::uint64_t number);
@@ -42,6 +54,10 @@ struct PostingParts {
 /// Says that there is a run. `exact_through`: no row has been written between it and the run.
 Status put_run_entry(IndexId storage, std::uint64_t number, Timestamp exact_through,
                      Transaction& transaction);
+
+Status put_blocks(const PostingPart& run, std::vector<PostingBlock> blocks, ExecContext& context);
+/// Those that the context's snapshot shows, or about the first `most`; false: some may be left.
+Result<bool> erase_postings(KeySpan keys, ExecContext& context, std::size_t most = SIZE_MAX);
 
 /// Writes single postings.
 class TailWriter {

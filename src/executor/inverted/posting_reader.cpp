@@ -1,5 +1,6 @@
 #include "executor/inverted/posting_reader.h"
 #include "common/short_bytes.h"
+#include "executor/inverted/pending_list.h"
 
 namespace aerolith {
 
@@ -20,6 +21,17 @@ Result<bool> PostingReader::next_from(std::string_view row) {
         }
         TRY(block_.status());
         if (!TRY(open_block(row))) return false;
+    }
+}
+
+Result<bool> PostingReader::next_numbers(std::string_view row, std::vector<std::uint64_t>& out) {
+    for (const std::size_t before = out.size();;) {
+        while (block_.next_term() && block_.term() <= term_)
+            if (block_.term() == term_) block_.append_numbers(row.size(), out);
+        TRY(block_.status());
+        const bool has_some = out.size() > before;
+        if (has_some && !(part_.is_tail && at_ < batch_.size())) return true;
+        if ((at_ > 0 && last_row_.empty()) || !TRY(open_block(row))) return has_some;
     }
 }
 
@@ -45,7 +57,7 @@ Result<bool> PostingReader::open_block(std::string_view row) {
         if (is_last_batch_) return false;
         TRY(fetch(at_ == 0 ? wanted_
                            : std::max(wanted_, KeySpan::of_key(batch_.key(at_ - 1)).end)));
-        if (batch_.empty()) return false;
+        if (at_ == batch_.size()) return false;
     }
     const std::string_view posting = batch_.key(at_).substr(part_.prefix.size());
     std::string_view value = batch_.value(at_);
@@ -64,6 +76,12 @@ Result<bool> PostingReader::open_block(std::string_view row) {
 
 Status PostingReader::fetch(const std::string& start) {
     TRY(context_.eval.check_interrupts());
+    if (part_.pending) {
+        part_.pending->find(term_, batch_);
+        is_last_batch_ = true;
+        while (at_ < batch_.size() && batch_.key(at_) < start) ++at_;
+        return {};
+    }
     const std::size_t most = part_.is_tail ? std::clamp<std::size_t>(used_ * 4, 32, 1024)
                                            : std::clamp<std::size_t>(used_ * 4, 1, 64);
     // The last block of a term in a run lies under a later one's key.

@@ -19,6 +19,9 @@ class PostingReader {
     Result<bool> next() { return next_from({}); }
     /// To the next whose row is not below this one. REQUIRES: the bytes are a whole term.
     Result<bool> next_from(std::string_view row);
+    /// Instead of all these, where all rows are as long as this one, of at most 8 bytes: appends some
+    /// of the next as numbers. Those below `row` may be left out. REQUIRES: as next_from().
+    Result<bool> next_numbers(std::string_view row, std::vector<std::uint64_t>& out);
     /// To the first of the next term, however many rows this one has. REQUIRES: it is at one.
     Result<bool> next_term();
     /// Until it moves.

@@ -11,7 +11,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kTermHeadBytes = 16;
+constexpr std::size_t kTermHeadBytes = 16, kBytesPerSample = 16 * 1024;
 
 /// The first 8 of them, with zeros for those that are missing.
 std::uint64_t leading_number(std::string_view bytes) {
@@ -47,11 +47,25 @@ inline std::size_t RunBuilder::TermHash::operator()(const Term& term) const {
 
 class RunBuilder::PieceReader {
   public:
-    explicit PieceReader(const Piece& piece) : piece_(&piece), rest_(piece.lists) { next(); }
+    /// Before the first term that is not below `first`.
+    PieceReader(const Piece& piece, std::string_view first) : piece_(&piece), rest_(piece.lists) {
+        const auto behind = std::ranges::partition_point(
+            piece.samples, [&](std::size_t at) { return term_at(piece, at) < first; });
+        if (behind != piece.samples.begin()) rest_.remove_prefix(behind[-1]);
+        while (!rest_.empty() && term_at(piece, piece.lists.size() - rest_.size()) < first)
+            next({});
+    }
 
-    bool next() {
+    static std::string_view term_at(const Piece& piece, std::size_t at) {
+        std::string_view lists = std::string_view(piece.lists).substr(at), term;
+        take_sized(lists, term);
+        return term;
+    }
+    /// false: it has no more before `end`.
+    bool next(std::string_view end) {
         std::string_view bytes;
-        if (!take_sized(rest_, bytes)) return false;
+        if (!take_sized(rest_, bytes) || (!end.empty() && compare_short(bytes, end) >= 0))
+            return false;
         term_ = Term(bytes);
         return take_sized(rest_, list_);
     }
@@ -162,6 +176,8 @@ void RunBuilder::end_piece() {
         list.clear();
         for (std::uint32_t before = 0; at < places[number]; before = rows[at++])
             append_varint(list, rows[at] - before);
+        if (piece.lists.size() >= (piece.samples.size() + 1) * kBytesPerSample)
+            piece.samples.push_back(piece.lists.size());
         append_sized(piece.lists, term.bytes);
         append_sized(piece.lists, list);
     }
@@ -172,17 +188,37 @@ void RunBuilder::end_piece() {
     arena_.clear();
 }
 
-Status RunBuilder::read(const Visitor& visit) {
-    constexpr std::size_t kRowsAtOnce = 16384;
+void RunBuilder::end_pieces() {
     end_piece();
     std::ranges::sort(pieces_, {}, [](const Piece& piece) { return piece.row(0); });
+}
+
+std::vector<std::string_view> RunBuilder::dividing_terms(std::size_t count) const {
+    std::vector<std::string_view> samples, terms;
+    for (const Piece& piece : pieces_)
+        for (std::size_t at : piece.samples) samples.push_back(PieceReader::term_at(piece, at));
+    std::ranges::sort(samples);
+    for (std::size_t i = 1; i <= count && samples.size() > count; ++i)
+        terms.push_back(samples[i * samples.size() / (count + 1)]);
+    return terms;
+}
+
+Status RunBuilder::read(const Visitor& visit) {
+    end_pieces();
+    return read({}, {}, visit);
+}
+
+Status RunBuilder::read(std::string_view first, std::string_view end, const Visitor& visit) const {
+    constexpr std::size_t kRowsAtOnce = 16384;
     const bool overlap =
         std::ranges::adjacent_find(pieces_, [](const Piece& one, const Piece& next) {
             return one.row(one.starts.size() - 2) > next.row(0);
         }) != pieces_.end();
-    std::vector<PieceReader> readers(pieces_.begin(), pieces_.end());
+    std::vector<PieceReader> readers;
+    for (const Piece& piece : pieces_) readers.emplace_back(piece, first);
     std::vector<PieceReader*> heap;
-    for (PieceReader& reader : readers) heap.push_back(&reader);
+    for (PieceReader& reader : readers)
+        if (reader.next(end)) heap.push_back(&reader);
     auto is_behind = [](auto* left, auto* right) { return PieceReader::is_behind(left, right); };
     std::make_heap(heap.begin(), heap.end(), is_behind);
     std::vector<std::string_view> rows;
@@ -191,7 +227,7 @@ Status RunBuilder::read(const Visitor& visit) {
         std::pop_heap(heap.begin(), heap.end(), is_behind);
         const Term term = heap.back()->term();
         heap.back()->append_rows(rows);
-        if (heap.back()->next())
+        if (heap.back()->next(end))
             std::push_heap(heap.begin(), heap.end(), is_behind);
         else
             heap.pop_back();
@@ -206,20 +242,28 @@ Status RunBuilder::read(const Visitor& visit) {
     return {};
 }
 
-Status RunBuilder::write_run(IndexId storage, Timestamp exact_through, ExecContext& context) {
-    const auto number = static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1)));
-    const std::string prefix = PostingPart::run(storage, number).prefix;
-    PostingBlockWriter writer;
-    TRY(read([&](std::string_view term, std::span<const std::string_view> rows) {
-        writer.add(term, rows);
-        return Status();
+Status RunBuilder::write_run(IndexId storage, Timestamp exact_through, ExecContext& context,
+                             const Crew& crew) {
+    constexpr std::size_t kRangesPerThread = 8;
+    end_pieces();
+    std::vector<std::string_view> bounds = dividing_terms((crew.threads - 1) * kRangesPerThread);
+    bounds.emplace(bounds.begin());
+    bounds.emplace_back();
+    std::vector<std::vector<PostingBlock>> ranges(bounds.size() - 1);
+    TRY(crew.run(ranges.size(), [&](std::size_t range) -> Status {
+        PostingBlockWriter writer;
+        TRY(read(bounds[range], bounds[range + 1],
+                 [&](std::string_view term, std::span<const std::string_view> rows) {
+                     writer.add(term, rows);
+                     return Status();
+                 }));
+        ranges[range] = writer.finish();
+        return {};
     }));
     pieces_.clear();
-    for (PostingBlock& next : writer.finish()) {
-        TRY(context.eval.check_interrupts());
-        const PostingBlock block = std::move(next);
-        TRY(context.transaction.put(prefix + block.last, block.bytes, PutKind::kInsertNew));
-    }
+    const auto number = static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1)));
+    for (std::vector<PostingBlock>& blocks : ranges)
+        TRY(put_blocks(PostingPart::run(storage, number), std::move(blocks), context));
     return put_run_entry(storage, number, exact_through, context.transaction);
 }
 

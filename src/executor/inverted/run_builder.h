@@ -5,6 +5,7 @@
 #include "catalog/operator_classes/terms.h"
 #include "common/arena.h"
 #include "executor/context.h"
+#include "executor/parallel/crew.h"
 
 namespace aerolith {
 
@@ -32,7 +33,8 @@ class RunBuilder {
         std::function<Status(std::string_view term, std::span<const std::string_view> rows)>;
     Status read(const Visitor& visit);
     /// A new run of the index. `exact_through`: see put_run_entry().
-    Status write_run(IndexId storage, Timestamp exact_through, ExecContext& context);
+    Status write_run(IndexId storage, Timestamp exact_through, ExecContext& context,
+                     const Crew& crew = {});
     /// REQUIRES: the rows are new.
     Status write_tail(IndexId storage, Transaction& transaction);
 
@@ -60,6 +62,7 @@ class RunBuilder {
         std::vector<std::uint32_t> starts;  // of each of them, and the end of the last
         std::string
             lists;  // ascending: size term, size of the list, steps from row number to row number
+        std::vector<std::size_t> samples = {};  // where some of the lists begin
 
         std::string_view row(std::size_t number) const {
             return {rows.data() + starts[number], starts[number + 1] - starts[number]};
@@ -69,6 +72,12 @@ class RunBuilder {
 
     std::size_t bytes() const;
     void sort_rows();
+    /// Ends the piece at hand, and sorts all by their rows.
+    void end_pieces();
+    /// So many terms that cut all into ranges of about equal size, or fewer.
+    std::vector<std::string_view> dividing_terms(std::size_t count) const;
+    /// Those from one term on and before another; empty ones are no bounds. Thread-safe.
+    Status read(std::string_view first, std::string_view end, const Visitor& visit) const;
 
     std::size_t most_bytes_;
     Arena arena_{64 * 1024};

@@ -1,6 +1,7 @@
 #include "executor/inverted/term_rows.h"
 
 #include "common/short_bytes.h"
+#include "executor/inverted/numbered_rows.h"
 #include "executor/inverted/posting_reader.h"
 #include "runtime/stack_depth.h"
 
@@ -62,8 +63,16 @@ struct CursorMaker {
 
 }  // namespace
 
-Result<RowCursorPtr> open_term_rows(TermQuery& query, const PostingParts& index, std::size_t& room,
-                                    ExecContext& context) {
+bool has_prefix(const TermQuery& query) {
+    return query.kind == TermQuery::Kind::kPrefix || std::ranges::any_of(query.parts, has_prefix);
+}
+
+Result<RowCursorPtr> open_term_rows(TermQuery& query, const PostingParts& index,
+                                    const RelationDescriptor& table, std::size_t& room,
+                                    ExecContext& context, KeptTerms* kept) {
+    const std::size_t width = row_number_bytes(table);
+    if (width > 0 && !query.is_all_rows() && !query.is_no_rows() && !has_prefix(query))
+        return open_numbered_rows(query, index, width, kept, context);
     CursorMaker maker{index, room, context};
     RowCursorPtr rows = TRY(maker.make(query));
     query.is_exact &= maker.is_whole;

@@ -7,10 +7,15 @@
 
 namespace aerolith {
 
+struct KeptTerms;
+
 /// The rows that an inverted index names for a query. Those of prefixes are gathered, in `room`
 /// bytes; one for which they do not do is left out, and `query.is_exact` then becomes false. Query,
 /// index and context outlive the cursor.
-Result<RowCursorPtr> open_term_rows(TermQuery& query, const PostingParts& index, std::size_t& room,
-                                    ExecContext& context);
+Result<RowCursorPtr> open_term_rows(TermQuery& query, const PostingParts& index,
+                                    const RelationDescriptor& table, std::size_t& room,
+                                    ExecContext& context, KeptTerms* kept = nullptr);
+
+bool has_prefix(const TermQuery& query);
 
 }  // namespace aerolith

@@ -1,6 +1,7 @@
 #include "executor/operators/row_inserter.h"
 
 #include "executor/operators/router.h"
+#include "executor/overflow/overflow_reader.h"
 
 namespace aerolith {
 
@@ -127,6 +128,8 @@ Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const
     std::string_view keys[] = {conflict.row_key}, rows[] = {buffer_.view()};
     Chunk existing;
     TRY(writer_.format().decode(keys, rows, 1, node_.row, types, existing));
+    TRY(OverflowReader(*node_.table, node_.row, context_.transaction)
+            .read_latest(existing, {&latest, 1}));
     Chunk both = existing;
     both.columns.insert(both.columns.end(), proposed.columns.begin(), proposed.columns.end());
     if (conflict_where_) {

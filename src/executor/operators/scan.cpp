@@ -16,6 +16,7 @@ class ScanOperator final : public Operator {
         : node_(node),
           format_(table_format(node.table)),
           filter_(node.filter, context),
+          overflow_(node, node.filter, filter_, context),
           context_(context) {}
 
     Status run(PushTarget& target) override {
@@ -141,7 +142,8 @@ class ScanOperator final : public Operator {
         TRY(format_->decode(keys, rows, count, node_.output, node_.types, chunk_, batch_.loan()));
         Chunk chunk = std::move(chunk_);
         chunk_ = Chunk();
-        if (filter_.is_volatile()) return filter_.push(chunk, target);
+        if (filter_.is_volatile() || overflow_.reader().has_roots(chunk))
+            return overflow_.push(chunk, target);
         TRY(filter_.filter(chunk));
         if (chunk.size == 0) {
             chunk_ = std::move(chunk);
@@ -160,6 +162,7 @@ class ScanOperator final : public Operator {
     const PhysicalScan& node_;
     TableFormatPtr format_;
     Predicate filter_;
+    OverflowScan overflow_;
     ExecContext& context_;
     KeyValueBatch batch_;
     RowBuffer row_;

@@ -70,7 +70,10 @@ std::optional<SegmentRequest> segment_request(const PhysicalScan& scan,
 
 SegmentScan::SegmentScan(const PhysicalScan& scan, const std::vector<ExprPtr>& conditions,
                          const Predicate& filter, ExecContext& context)
-    : scan_(scan), filter_(filter), context_(context) {
+    : scan_(scan),
+      filter_(filter),
+      context_(context),
+      overflow_(scan, conditions, filter, context) {
     for (const Type& type : scan.types) undecoded_.push_back(Vector::constant(Value::null(type)));
     if (filter.is_volatile()) return;
     for (const ExprPtr& condition : conditions) {
@@ -110,16 +113,17 @@ bool SegmentScan::may_match() const {
     });
 }
 
-void SegmentScan::decode(std::uint32_t slot, Chunk& chunk) const {
+void SegmentScan::decode(std::uint32_t slot, Chunk& chunk) {
     const Vector& undecoded = undecoded_[slot];
-    if (chunk.columns[slot].shares_buffer(undecoded))
-        chunk.columns[slot] =
-            batch_.column(column_of(slot), undecoded.type(), undecoded.physical());
+    if (!chunk.columns[slot].shares_buffer(undecoded)) return;
+    chunk.columns[slot] = batch_.column(column_of(slot), undecoded.type(), undecoded.physical());
+    has_roots_ = has_roots_ || overflow_.reader().has_roots(chunk, slot);
 }
 
 Status SegmentScan::narrow(Chunk& chunk) {
     for (std::size_t i = 0; i < slots_.size() && chunk.size > 0; ++i) {
         for (std::uint32_t slot : slots_[i]) decode(slot, chunk);
+        if (has_roots_) break;
         const SelectionPtr passed = TRY(filter_.matching_one(i, chunk));
         if (passed->size() == chunk.size) continue;
         batch_.select(*passed);
@@ -137,10 +141,11 @@ Result<bool> SegmentScan::push_batch(PushTarget& target) {
     }
     if (!is_read) return true;
     Chunk chunk{undecoded_, batch_.size()};
+    has_roots_ = false;
     TRY(narrow(chunk));
     if (chunk.size == 0) return true;
     for (std::uint32_t slot = 0; slot < undecoded_.size(); ++slot) decode(slot, chunk);
-    return filter_.is_volatile() ? filter_.push(chunk, target) : target.push(chunk);
+    return filter_.is_volatile() || has_roots_ ? overflow_.push(chunk, target) : target.push(chunk);
 }
 
 Result<bool> SegmentScan::run(SegmentCursor& cursor, PushTarget& target) {

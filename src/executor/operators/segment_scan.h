@@ -2,6 +2,7 @@
 
 #include "executor/expression/evaluator.h"
 #include "executor/operators/operator.h"
+#include "executor/overflow/overflow_scan.h"
 #include "storage/segments/segment_store.h"
 
 namespace aerolith {
@@ -34,7 +35,7 @@ class SegmentScan {
     bool may_match() const;
     Result<bool> push_batch(PushTarget& target);
     Status narrow(Chunk& chunk);
-    void decode(std::uint32_t slot, Chunk& chunk) const;
+    void decode(std::uint32_t slot, Chunk& chunk);
     std::size_t column_of(std::uint32_t slot) const {
         return static_cast<std::size_t>(scan_.output[slot]) - 1;
     }
@@ -46,6 +47,8 @@ class SegmentScan {
     std::vector<Bound> bounds_;
     std::vector<Vector> undecoded_;  // by slot: a constant NULL
     SegmentBatch batch_;
+    OverflowScan overflow_;
+    bool has_roots_ = false;  // in what was decoded of the batch
 };
 
 }  // namespace aerolith

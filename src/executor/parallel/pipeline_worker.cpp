@@ -106,6 +106,7 @@ std::vector<std::string> ParallelPipeline::report() {
             total.rows += counted.rows;
             total.blocks_read += counted.blocks_read;
             total.blocks_skipped += counted.blocks_skipped;
+            total.pieces_read += counted.pieces_read;
             total.nanoseconds += counted.nanoseconds;
             if (counted.loops > 0) ++total.loops;
             total.first_row_nanoseconds =

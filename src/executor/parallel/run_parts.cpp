@@ -1,6 +1,7 @@
 #include "executor/parallel/run_parts.h"
 
 #include "common/statement_boundary.h"
+#include "executor/parallel/crew.h"
 
 namespace aerolith {
 
@@ -30,6 +31,16 @@ Status run_parts_on(WorkerPool& pool, std::size_t threads, std::size_t parts, St
         pool.post([&take_turn, thread] { take_turn(thread); });
     wait_uninterrupted(done);
     return failure;
+}
+
+Status Crew::run(std::size_t parts, const std::function<Status(std::size_t part)>& work) const {
+    if (!pool || threads < 2 || parts < 2) {
+        for (std::size_t part = 0; part < parts; ++part) TRY(work(part));
+        return {};
+    }
+    std::atomic<bool> stop{false};
+    return run_parts_on(*pool, threads, parts, *use, stop,
+                        [&](std::size_t, std::size_t part) { return work(part); });
 }
 
 }  // namespace aerolith

@@ -1,4 +1,5 @@
 #include "executor/rows/row_locker.h"
+#include "executor/overflow/overflow_reader.h"
 
 namespace aerolith {
 namespace {
@@ -82,6 +83,7 @@ Result<RowLocker::Fate> RowLocker::lock_key(std::string_view key, RowLockStrengt
             SqlState::kSerializationFailure,
             "tuple to be locked was already moved to another partition due to concurrent update");
     if (moved) return Fate::kMoved;
+    changed_to_ = latest;
     return latest.exists() ? Fate::kChanged : Fate::kGone;
 }
 
@@ -121,7 +123,8 @@ Result<std::vector<RowLocker::Fate>> RowLocker::lock_all(Chunk& chunk, bool once
         }
         fates[row] = TRY(lock_one(key_, strengths.empty() ? mark_.strength : strengths[row]));
         if (fates[row] == Fate::kChanged)
-            changed.push_back({static_cast<std::uint32_t>(row), key_, std::string(buffer_.view())});
+            changed.push_back(
+                {static_cast<std::uint32_t>(row), key_, std::string(buffer_.view()), changed_to_});
     }
     if (!changed.empty()) TRY(refresh(chunk, changed, fates));
     return fates;
@@ -150,14 +153,17 @@ Status RowLocker::refresh(Chunk& chunk, const std::vector<Fresh>& changed,
         types.push_back(chunk.columns[slot].type());
     }
     std::vector<std::string_view> rows, keys;
+    std::vector<LatestVersion> versions;
     auto selection = std::make_shared<Selection>();
     for (const Fresh& fresh : changed) {
+        versions.push_back(fresh.version);
         rows.push_back(fresh.bytes);
         keys.push_back(fresh.key);
         selection->push_back(fresh.row);
     }
     Chunk decoded;
     TRY(format_->decode(keys.data(), rows.data(), rows.size(), numbers, types, decoded));
+    TRY(OverflowReader(*mark_.table, numbers, context_.transaction).read_latest(decoded, versions));
     for (std::size_t i = 0; i < slots.size(); ++i) {
         Vector& column = chunk.columns[slots[i].first];
         Vector refreshed(column.type(), column.physical(), chunk.size);

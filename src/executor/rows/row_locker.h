@@ -42,6 +42,7 @@ class RowLocker {
         std::uint32_t row;
         std::string key;
         std::string bytes;
+        LatestVersion version;
     };
     /// Asks for the locks of rows from `row` on together, as far as none has to be waited for; from
     /// which row on it has to ask again.
@@ -63,6 +64,7 @@ class RowLocker {
     ExecContext& context_;
     KeyTable seen_;
     RowBuffer buffer_;
+    LatestVersion changed_to_;  // of the row in it
     std::string key_;
 };
 

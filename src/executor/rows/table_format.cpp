@@ -4,6 +4,7 @@
 
 #include "catalog/system_columns.h"
 #include "common/bytes.h"
+#include "executor/overflow/stored_pieces.h"
 #include "executor/rows/row_place.h"
 #include "planner/logical/operators.h"
 #include "storage/crc32c.h"
@@ -106,6 +107,9 @@ TableFormat::TableFormat(RelationPtr table) : table_(std::move(table)) {
         const TypeInfo& info = type_info(column.type.oid);
         columns.push_back({layout_kind(info.physical)});
         live_position_.push_back(column.dropped ? -1 : static_cast<int>(live_.size()));
+        if (table_->overflow != 0 && holds_documents(column))
+            documents_.push_back(
+                {column.number, column.dropped ? std::nullopt : std::optional(live_.size())});
         if (!column.dropped) live_.push_back(column.number);
         Value missing = Value::null(column.type);
         if (column.missing_value) {

@@ -24,7 +24,8 @@ TableWriter::TableWriter(const RelationPtr& table, ExecContext& context)
     : format_(table_format(table)),
       context_(context),
       index_keys_(table, context),
-      claims_(*format_, context.transaction) {
+      claims_(*format_, context.transaction),
+      overflow_(*format_, context) {
     for (const IndexDescriptor& index : format_->table().indexes) {
         if (index.storage != table->storage)
             indexes_.push_back(make_index_writer(indexed(), index));
@@ -218,7 +219,7 @@ Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* ins
     for (std::size_t row = 0; row < rows.size; ++row) {
         const IndexedRow after{rows, row, keys[row]};
         if (!fresh && TRY(claims_.row_taken(keys[row]))) return duplicate_row(after);
-        format_->encode_row(rows, row, row_bytes_);
+        TRY(overflow_.encode_row(nullptr, after, row_bytes_));
         TRY(transaction.put(keys[row], row_bytes_, PutKind::kInsertNew));
         if (written_) written_->push_back({std::string(keys[row]), row_bytes_});
         TRY(note_change(keys[row]));
@@ -251,11 +252,9 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
         format_->encode_key(new_rows, row, 0, key_);
     const IndexedRow before{old_rows, row, old_key}, after{new_rows, row, key_};
     bool moved = key_ != old_key;
-    if (moved) {
-        if (TRY(claims_.row_taken(key_))) return duplicate_row(after);
-        TRY(transaction.erase(old_key, key_));
-    }
-    format_->encode_row(new_rows, row, row_bytes_);
+    if (moved && TRY(claims_.row_taken(key_))) return duplicate_row(after);
+    TRY(overflow_.encode_row(&before, after, row_bytes_));
+    if (moved) TRY(transaction.erase(old_key, key_));
     TRY(transaction.put(key_, row_bytes_, moved ? PutKind::kInsertNew : PutKind::kReplace));
     if (written_) written_->push_back({key_, row_bytes_});
     TRY(note_change(old_key));
@@ -265,9 +264,10 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
 
 Status TableWriter::erase(std::string_view key, const Chunk& rows, std::size_t row,
                           std::string_view moved_to) {
+    const IndexedRow before{rows, row, key};
+    TRY(overflow_.erase(before));
     TRY(context_.transaction.erase(key, moved_to));
     TRY(note_change(key));
-    const IndexedRow before{rows, row, key};
     return change_entries(&before, nullptr);
 }
 

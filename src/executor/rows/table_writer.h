@@ -3,6 +3,7 @@
 #include <set>
 
 #include "executor/context.h"
+#include "executor/overflow/overflow_writer.h"
 #include "executor/rows/index_writer.h"
 #include "executor/rows/unique_claims.h"
 
@@ -74,6 +75,7 @@ class TableWriter {
     ExecContext& context_;
     IndexKeys index_keys_;
     UniqueClaims claims_;
+    OverflowWriter overflow_;
     std::vector<std::unique_ptr<IndexWriter>> indexes_;
     RowBuffer buffer_;
     std::string key_, key_bytes_, row_bytes_, noted_;

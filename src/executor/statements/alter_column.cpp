@@ -2,8 +2,10 @@
 #include "executor/statements/alter_identity.h"
 #include "executor/statements/column_readers.h"
 #include "executor/statements/drop_plan.h"
+#include "executor/statements/row_places.h"
 #include "executor/statements/table_alteration.h"
 #include "executor/statements/table_builder.h"
+#include "executor/statements/table_rewrite.h"
 #include "parser/ast/alter_table.h"
 #include "planner/deparse/catalog_names.h"
 #include "types/type_info.h"
@@ -36,6 +38,7 @@ Status TableAlteration::add_column(const ast::AlterTableCommand& command) {
     TRY(fill_new_column(changed));
     TRY(builder.finish_columns());
     TRY(builder.finish_references());
+    if (TRY(provide_overflow(changed, context_))) TRY(place_rows_of(changed, context_));
     return save(changed);
 }
 

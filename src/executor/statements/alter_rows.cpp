@@ -28,6 +28,7 @@ Status TableAlteration::adopt(const RelationDescriptor& renewed) {
     RelationDescriptor placed = *table_;
     ASSERT(placed.indexes.size() == renewed.indexes.size());
     placed.storage = renewed.storage;
+    placed.overflow = renewed.overflow;
     for (std::size_t i = 0; i < placed.indexes.size(); ++i)
         placed.indexes[i].storage = renewed.indexes[i].storage;
     placed.was_copied = true;

@@ -11,6 +11,7 @@
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/table_builder.h"
 #include "executor/statements/table_like.h"
+#include "executor/statements/table_rewrite.h"
 
 namespace aerolith {
 namespace {
@@ -117,6 +118,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     builder.place_rows();
     TRY(adopt_colocation(table, context));
     if (is_foreign) TRY(become_foreign_table(table, statement, context));
+    TRY(provide_overflow(table, context));
     TRY(context.store().put(table));
     TRY(context.catalog_changed());
     if (!is_foreign) TRY(place_new_table(table, context));
@@ -158,6 +160,7 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
         TRY(become_materialized_view(table, statement, bound, context));
     TRY(claim_relation_name(table.schema, table.name, table.oid, context));
     TRY(adopt_colocation(table, context));
+    TRY(provide_overflow(table, context));
     TRY(context.store().put(table));
     TRY(context.catalog_changed());
     TRY(place_new_table(table, context));

@@ -12,7 +12,7 @@ Status build_inverted(const RelationPtr& table, const IndexDescriptor& index,
 /// Puts one run of the rows that the transaction's snapshot shows in place of all that it shows of
 /// the index. Others go on writing, and no row is locked: what a row gains after the snapshot is in
 /// the tail, and if that key is erased here, the run has it. REQUIRES: all who write to the table
-/// after the snapshot know of the index.
+/// after the snapshot know of the index, and nobody folds its pending list.
 Status renew_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context, Job& job);
 

@@ -107,10 +107,8 @@ bool OnlineAlteration::makes_sequence() const {
 }
 
 void OnlineAlteration::name_storages() {
-    storages_.storages = {renewed_->storage, places_};
-    for (const IndexDescriptor& index : renewed_->indexes) {
-        if (index.storage != renewed_->storage) storages_.storages.push_back(index.storage);
-    }
+    storages_.storages = renewed_->storages();
+    storages_.storages.insert(storages_.storages.begin() + 1, places_);
 }
 
 /// Whether the last one was ended is not known after an error: the copy follows it, too.

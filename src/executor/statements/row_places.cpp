@@ -73,11 +73,9 @@ Status place_rows_of(const RelationDescriptor& table, StatementContext& context,
     ClusterNode* cluster = context.storage().cluster();
     const bool everywhere = table.replicas == 0 && table.placement.empty();
     if (!cluster || !table.has_rows() || (everywhere && !changed)) return {};
-    std::vector<KeySpan> spans{KeySpan::of_prefix(index_prefix(table.storage))};
-    for (const IndexDescriptor& index : table.indexes) {
-        if (index.storage != table.storage)
-            spans.push_back(KeySpan::of_prefix(index_prefix(index.storage)));
-    }
+    std::vector<KeySpan> spans;
+    for (const IndexId storage : table.storages())
+        spans.push_back(KeySpan::of_prefix(index_prefix(storage)));
     PlacementOrder order;
     order.replicas = table.replicas;
     order.labels = table.placement;

@@ -81,10 +81,11 @@ Status TableCopy::copy_next(ScanCursor& rows) {
         KeyValueBatch batch;
         while (copied < kMostRows && exec.transaction.write_bytes() < kMostBytes) {
             TRY(context_.eval().check_interrupts());
-            TRY(rows.next(batch, kVectorSize));
+            // A short row may stand for a large document.
+            TRY(rows.next(batch, from_->overflow != 0 ? 16 : kVectorSize));
             is_last = batch.empty();
             if (is_last) break;
-            TRY(add(batch.keys(), batch.values(), batch.size(), exec, writer));
+            TRY(add(batch, exec, writer));
             next.assign(batch.key(batch.size() - 1)).push_back('\0');
             copied += batch.size();
         }
@@ -147,21 +148,22 @@ Status TableCopy::add_again(const Keys& changed) {
     if (batch.empty()) return {};
     return side_.run([&](ExecContext& exec) {
         TableWriter writer(to_, exec);
-        return add(batch.keys(), batch.values(), batch.size(), exec, writer);
+        return add(batch, exec, writer);
     });
 }
 
-Status TableCopy::add(const std::string_view* keys, const std::string_view* rows, std::size_t count,
-                      ExecContext& exec, TableWriter& writer) {
-    const Chunk old = TRY(decode_live(*table_format(from_), keys, rows, count));
-    const Chunk converted = TRY(rows_->convert(old));
-    TRY(rows_->check(converted));
-    std::vector<std::string_view> places;
-    Status inserted = writer.insert(converted, &places);
-    if (!inserted.ok()) return while_building(inserted.take_error(), *to_, context_);
-    for (std::size_t i = 0; i < count; ++i)
-        TRY(exec.transaction.put(place_key(keys[i]), places[i], PutKind::kInsertNew));
-    return {};
+Status TableCopy::add(const KeyValueBatch& rows, ExecContext& exec, TableWriter& writer) {
+    const auto copy = [&](const Chunk& old, const std::string_view* keys) -> Status {
+        const Chunk converted = TRY(rows_->convert(old));
+        TRY(rows_->check(converted));
+        std::vector<std::string_view> places;
+        Status inserted = writer.insert(converted, &places);
+        if (!inserted.ok()) return while_building(inserted.take_error(), *to_, context_);
+        for (std::size_t i = 0; i < old.size; ++i)
+            TRY(exec.transaction.put(place_key(keys[i]), places[i], PutKind::kInsertNew));
+        return {};
+    };
+    return decode_live(*table_format(from_), rows, *seen_, context_.transaction(), copy);
 }
 
 Status TableCopy::remove(const Keys& keys) {
@@ -190,13 +192,13 @@ Status TableCopy::remove(const Keys& keys) {
         batch.finish();
         if (batch.empty()) return {};
         TableWriter writer(to_, exec);
-        const Chunk rows =
-            TRY(decode_live(writer.format(), batch.keys(), batch.values(), batch.size()));
-        for (std::size_t i = 0; i < batch.size(); ++i) {
-            TRY(writer.erase(batch.key(i), rows, i));
-            TRY(transaction.erase(places[i]));
-        }
-        return {};
+        for (const std::string& place : places) TRY(transaction.erase(place));
+        return decode_live(writer.format(), batch, exec.snapshot, transaction,
+                           [&](const Chunk& rows, const std::string_view* row_keys) -> Status {
+                               for (std::size_t i = 0; i < rows.size; ++i)
+                                   TRY(writer.erase(row_keys[i], rows, i));
+                               return {};
+                           });
     });
 }
 

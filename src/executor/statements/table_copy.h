@@ -43,8 +43,7 @@ class TableCopy {
                                      const std::function<Status(const Keys&)>& each);
     Status copy_next(ScanCursor& rows);
     /// Rows with their keys, into the copy.
-    Status add(const std::string_view* keys, const std::string_view* rows, std::size_t count,
-               ExecContext& exec, TableWriter& writer);
+    Status add(const KeyValueBatch& rows, ExecContext& exec, TableWriter& writer);
     Status add_again(const Keys& keys);
     Status remove(const Keys& keys);
     std::string place_key(std::string_view row_key) const;

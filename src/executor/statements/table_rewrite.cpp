@@ -1,36 +1,42 @@
 #include "executor/statements/table_rewrite.h"
 
+#include "executor/overflow/overflow_reader.h"
 #include "executor/rows/table_writer.h"
 #include "executor/statements/index_build.h"
+#include "executor/statements/required_version.h"
 #include "executor/statements/sharding.h"
 
 namespace aerolith {
 
-Result<Chunk> decode_live(const TableFormat& format, const std::string_view* keys,
-                          const std::string_view* rows, std::size_t count) {
+Status decode_live(const TableFormat& format, const KeyValueBatch& rows, const Snapshot& snapshot,
+                   Transaction& transaction, const RowVisitor& each) {
     std::vector<Type> types;
     for (const std::int16_t number : format.live_columns())
         types.push_back(format.table().column(number).type);
-    Chunk decoded;
-    TRY(format.decode(keys, rows, count, format.live_columns(), types, decoded));
-    return decoded;
+    Chunk stored;
+    TRY(format.decode(rows.keys(), rows.values(), rows.size(), format.live_columns(), types,
+                      stored));
+    OverflowReader documents(format.table(), format.live_columns(), transaction);
+    TRY(documents.read(stored, snapshot, [&](Chunk& some, std::size_t first) -> Result<bool> {
+        TRY(each(some, rows.keys() + first));
+        return true;
+    }));
+    return {};
 }
 
-Status scan_rows(const RelationPtr& table, StatementContext& context,
-                 const std::function<Status(const Chunk&, const std::string_view*)>& each) {
+Status scan_rows(const RelationPtr& table, StatementContext& context, const RowVisitor& each) {
     return scan_rows(table, KeySpan::of_prefix(index_prefix(table->storage)), context, each);
 }
 
 Status scan_rows(const RelationPtr& table, KeySpan span, StatementContext& context,
-                 const std::function<Status(const Chunk&, const std::string_view*)>& each) {
+                 const RowVisitor& each) {
     const NewestRows newest(context);
     return scan_rows(table, std::move(span), newest.snapshot(), context.transaction(),
                      context.eval(), each);
 }
 
 Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapshot,
-                 Transaction& transaction, EvalContext& eval,
-                 const std::function<Status(const Chunk&, const std::string_view*)>& each) {
+                 Transaction& transaction, EvalContext& eval, const RowVisitor& each) {
     const TableFormat format(table);
     auto cursor = TRY(transaction.scan(snapshot, std::move(span)));
     KeyValueBatch batch;
@@ -38,8 +44,7 @@ Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapsho
         TRY(eval.check_interrupts());
         TRY(cursor->next(batch, kVectorSize));
         if (batch.empty()) return {};
-        const Chunk rows = TRY(decode_live(format, batch.keys(), batch.values(), batch.size()));
-        TRY(each(rows, batch.keys()));
+        TRY(decode_live(format, batch, snapshot, transaction, each));
     }
 }
 
@@ -70,24 +75,24 @@ Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
     auto cursor =
         TRY(transaction.scan(newest.snapshot(), KeySpan::of_prefix(index_prefix(order.storage))));
     constexpr std::size_t kRowsAtOnce = 64;  // they may be long
-    KeyValueBatch entries;
+    KeyValueBatch entries, rows;
+    RowBuffer row;
     for (;;) {
         TRY(context.eval().check_interrupts());
         TRY(cursor->next(entries, kRowsAtOnce));
         if (entries.empty()) break;
-        std::vector<std::string> keys(entries.size());
-        std::vector<RowBuffer> buffers(entries.size());
-        std::vector<std::string_view> key_views, rows;
+        rows.clear();
         for (std::size_t i = 0; i < entries.size(); ++i) {
-            keys[i] = TRY(format.row_key_of(entries.key(i), entries.value(i)));
-            if (!TRY(transaction.get(newest.snapshot(), keys[i], buffers[i])))
+            const std::string key = TRY(format.row_key_of(entries.key(i), entries.value(i)));
+            if (!TRY(transaction.get(newest.snapshot(), key, row)))
                 return error(SqlState::kIndexCorrupted, "index \"{}\" has an entry without a row",
                              order.name)
                     .hint("REINDEX it.");
-            key_views.push_back(keys[i]);
-            rows.push_back(buffers[i].view());
+            rows.add(key, row.view());
         }
-        TRY(writer.insert(TRY(decode_live(format, key_views.data(), rows.data(), rows.size()))));
+        rows.finish();
+        TRY(decode_live(format, rows, newest.snapshot(), transaction,
+                        [&](const Chunk& some, const auto*) { return writer.insert(some); }));
     }
     TRY(writer.end_load());
     drop_storage(*from, context);
@@ -96,13 +101,22 @@ Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
 
 void drop_storage(const RelationDescriptor& table, StatementContext& context) {
     Transaction& transaction = context.transaction();
-    transaction.drop_index_on_commit(table.storage);
-    for (const IndexDescriptor& index : table.indexes) {
-        if (index.storage != table.storage) transaction.drop_index_on_commit(index.storage);
-    }
+    for (const IndexId storage : table.storages()) transaction.drop_index_on_commit(storage);
     if (!table.copy) return;
     transaction.drop_index_on_commit(table.copy->journal);
     for (const IndexId storage : table.copy->storages) transaction.drop_index_on_commit(storage);
+}
+
+Result<bool> provide_overflow(RelationDescriptor& table, StatementContext& context) {
+    const auto has_documents = [](const ColumnDescriptor& column) {
+        return !column.dropped && holds_documents(column);
+    };
+    if (table.overflow != 0 || !table.has_rows() || table.partition_key ||
+        std::ranges::none_of(table.columns, has_documents) ||
+        !require_version(kOverflowVersion, {}, context).ok())
+        return false;
+    table.overflow = TRY(context.new_oid());
+    return true;
 }
 
 Status renew_storage(RelationDescriptor& table, StatementContext& context) {
@@ -111,6 +125,8 @@ Status renew_storage(RelationDescriptor& table, StatementContext& context) {
     for (IndexDescriptor& index : table.indexes) {
         index.storage = index.storage == old ? table.storage : TRY(context.new_oid());
     }
+    table.overflow = 0;
+    TRY(provide_overflow(table, context));
     table.copy.reset();
     table.was_copied = false;
     return place_renewed_table(table, old, context);

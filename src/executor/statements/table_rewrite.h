@@ -27,23 +27,20 @@ class NewestRows {
     Snapshot snapshot_;
 };
 
-/// Live columns of rows as they lie in the store.
-Result<Chunk> decode_live(const TableFormat& format, const std::string_view* keys,
-                          const std::string_view* rows, std::size_t count);
+using RowVisitor = std::function<Status(const Chunk& rows, const std::string_view* keys)>;
+
+/// Calls `each` with the live columns of rows that the snapshot shows, some at a time.
+Status decode_live(const TableFormat& format, const KeyValueBatch& rows, const Snapshot& snapshot,
+                   Transaction& transaction, const RowVisitor& each);
 /// Calls `each` with batches of the table's rows as they are now (live columns) and their storage
 /// keys. REQUIRES: a lock on the table that keeps writers away, unless some rows may be missed.
-Status scan_rows(
-    const RelationPtr& table, StatementContext& context,
-    const std::function<Status(const Chunk& rows, const std::string_view* keys)>& each);
+Status scan_rows(const RelationPtr& table, StatementContext& context, const RowVisitor& each);
 /// The same for those whose storage keys are in the span.
-Status scan_rows(
-    const RelationPtr& table, KeySpan span, StatementContext& context,
-    const std::function<Status(const Chunk& rows, const std::string_view* keys)>& each);
+Status scan_rows(const RelationPtr& table, KeySpan span, StatementContext& context,
+                 const RowVisitor& each);
 /// The same as a snapshot shows them.
-Status scan_rows(
-    const RelationPtr& table, KeySpan span, const Snapshot& snapshot, Transaction& transaction,
-    EvalContext& eval,
-    const std::function<Status(const Chunk& rows, const std::string_view* keys)>& each);
+Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapshot,
+                 Transaction& transaction, EvalContext& eval, const RowVisitor& each);
 /// Copies the rows of `from` into the storage of `to`, which has its own index ids; `convert` makes
 /// the new row's live columns from the old ones. The old storage is dropped at commit.
 Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementContext& context,
@@ -53,6 +50,9 @@ Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
                         const RelationPtr& to, StatementContext& context);
 /// What the table, its indexes and a copy that was not finished take goes at commit.
 void drop_storage(const RelationDescriptor& table, StatementContext& context);
+/// Gives a table that has documents a storage for the pieces of large ones; false: it needs none, or
+/// not all nodes would know of it. REQUIRES: nobody else uses the table.
+Result<bool> provide_overflow(RelationDescriptor& table, StatementContext& context);
 /// Gives a table and its indexes new storage ids.
 Status renew_storage(RelationDescriptor& table, StatementContext& context);
 

@@ -52,16 +52,18 @@ class TermGatherer {
     std::unique_ptr<RunBuilder> run_;
 };
 
-std::size_t maintenance_threads(const RelationDescriptor& table, StatementContext& context) {
+}  // namespace
+
+Crew maintenance_crew(const RelationDescriptor& table, StatementContext& context) {
     EvalContext& eval = context.eval();
     if (context.stored_bytes(table) < number_setting(eval, "min_parallel_table_scan_size"))
-        return 1;
+        return {};
     const auto more =
         static_cast<std::size_t>(number_setting(eval, "max_parallel_maintenance_workers"));
-    return std::min<std::size_t>(1 + more, std::max(2u, std::thread::hardware_concurrency()));
+    return {&context.workers(),
+            std::min<std::size_t>(1 + more, std::max(2u, std::thread::hardware_concurrency())),
+            context.make_exec_context()->use};
 }
-
-}  // namespace
 
 Result<std::unique_ptr<RunBuilder>> gather_terms(const RelationPtr& table,
                                                  const IndexDescriptor& index,
@@ -71,7 +73,7 @@ Result<std::unique_ptr<RunBuilder>> gather_terms(const RelationPtr& table,
     const std::unique_ptr<ExecContext> exec = context.make_exec_context();
     exec->snapshot = snapshot;
     const KeySpan all = KeySpan::of_prefix(index_prefix(table->storage));
-    const std::size_t threads = maintenance_threads(*table, context);
+    const std::size_t threads = maintenance_crew(*table, context).threads;
     std::mutex job_mutex;
     auto count = [&](std::size_t rows) {
         std::lock_guard lock(job_mutex);

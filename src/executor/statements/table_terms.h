@@ -6,9 +6,11 @@
 
 namespace aerolith {
 
-/// The terms that an inverted index has of all rows that a snapshot shows. A large table is read by
-/// up to max_parallel_maintenance_workers more threads, unless the index's expressions need the
-/// session.
+/// For a large table, up to max_parallel_maintenance_workers more threads.
+Crew maintenance_crew(const RelationDescriptor& table, StatementContext& context);
+
+/// The terms that an inverted index has of all rows that a snapshot shows. They are read by that crew,
+/// unless the index's expressions need the session.
 Result<std::unique_ptr<RunBuilder>> gather_terms(const RelationPtr& table,
                                                  const IndexDescriptor& index,
                                                  const Snapshot& snapshot,

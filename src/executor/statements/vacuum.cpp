@@ -80,12 +80,8 @@ std::string names_of(const std::vector<RelationPtr>& tables) {
 /// Of the tables' own keys and their indexes'; of everything when no table is named.
 Status collect_garbage(const std::vector<RelationPtr>& tables, StatementContext& context) {
     std::vector<std::string> prefixes;
-    for (const RelationPtr& table : tables) {
-        prefixes.push_back(index_prefix(table->storage));
-        for (const IndexDescriptor& index : table->indexes) {
-            if (index.storage != table->storage) prefixes.push_back(index_prefix(index.storage));
-        }
-    }
+    for (const RelationPtr& table : tables)
+        for (const IndexId storage : table->storages()) prefixes.push_back(index_prefix(storage));
     return run_as_job("VACUUM", names_of(tables), [&](Job&) -> Status {
         Status status;
         run_blocking(&context.cancel_token(), [&](std::atomic<bool>& cancelled) {

@@ -38,7 +38,8 @@ LogicalScan::LogicalScan(const LogicalScan& other)
       statistics(other.statistics),
       stored_bytes(other.stored_bytes),
       partition_condition(other.partition_condition),
-      gate(other.gate) {
+      gate(other.gate),
+      parts(other.parts) {
     for (const IndexExpressions& index : other.index_expressions)
         index_expressions.push_back(index.clone());
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -9,6 +10,7 @@
 
 #include "catalog/catalog.h"
 #include "catalog/virtual_table.h"
+#include "planner/logical/document_path.h"
 #include "planner/logical/expr.h"
 
 namespace aerolith {
@@ -112,6 +114,8 @@ struct LogicalScan : LogicalOp {
     std::shared_ptr<const Expr> partition_condition;
     /// Without columns; unless it holds, no row meets the conditions on the scan. May be null.
     std::shared_ptr<const Expr> gate;
+    /// Of columns of jsonb of which nothing else is looked at.
+    std::map<ColumnId, std::vector<DocumentPath>> parts;
 };
 
 struct LogicalVirtualScan : LogicalOp {

@@ -125,6 +125,8 @@ PhysicalBuilder::Built PhysicalBuilder::build_scan(const LogicalScan& op,
     scan->by_place = path.by_place;
     scan->reverse = chosen.reverse && chosen.ordered;
     for (const ScanColumn& column : op.columns) {
+        if (const auto paths = op.parts.find(column.id); paths != op.parts.end())
+            scan->parts.emplace(scan->output.size(), paths->second);
         scan->output.push_back(column.number);
         scan->columns.push_back(column.id);
         scan->types.push_back(column.type);

@@ -130,6 +130,8 @@ struct PhysicalScan : PhysicalNode {
     double scanned_rows = 0;                // those the filter sees
     double scanned_bytes = 0;
     ExprPtr gate;  // see LogicalScan
+    /// By slot: all that need be read of a large document. Fragments do without it.
+    std::map<std::size_t, std::vector<DocumentPath>> parts;
 };
 
 struct PhysicalVirtualScan : PhysicalNode {

@@ -20,6 +20,18 @@ bool is_steady(const ExprPtr& expr) {
                      !contains_kind(*expr, ExprKind::kSubquery));
 }
 
+/// What a key of the sort is computed as, and over the rows of which node.
+std::pair<const ExprPtr*, const PhysicalNode*> source_of(const SortKey& sort_key,
+                                                         const PhysicalSort& sort) {
+    const ExprPtr* key = &sort_key.expr;
+    const PhysicalNode* input = &sort.child();
+    while ((*key)->kind == ExprKind::kSlot && input->kind == PlanKind::kProject) {
+        key = &static_cast<const PhysicalProject&>(*input).exprs[(*key)->column()];
+        input = &input->child();
+    }
+    return {key, input};
+}
+
 /// Follows a rank down from its sort, through nodes that leave out no row.
 class RankFollower {
   public:
@@ -49,6 +61,18 @@ class RankFollower {
                                                operand.get<ParameterRef>().index == parameter_);
     }
 
+    bool first_wins_tie(const PhysicalScan& scan) const {
+        if (sort_.keys.size() == 1) return true;
+        const RelationDescriptor& table = *scan.table;
+        if (sort_.keys[1].descending || table.key_columns.size() != 1 || table.sharding.is_hashed())
+            return false;
+        const auto [key, input] = source_of(sort_.keys[1], sort_);
+        if ((*key)->kind != ExprKind::kSlot) return false;
+        const auto slot = std::ranges::find(scan.columns, input->columns[(*key)->column()]);
+        return slot != scan.columns.end() &&
+               scan.output.begin()[slot - scan.columns.begin()] == table.key_columns[0];
+    }
+
     /// The condition on the document also says that no rank is NULL.
     void mark(const PhysicalScan& scan) const {
         if (!scan.search || scan.search->rows.kind != RowSearch::Kind::kTerms) return;
@@ -66,7 +90,7 @@ class RankFollower {
             rank->children[1] = served.operand->clone();
             // The plan is still being built.
             std::const_pointer_cast<BitmapSearch>(scan.search)->ranked =
-                RankedSearch{served.column, std::move(rank), &sort_};
+                RankedSearch{served.column, std::move(rank), &sort_, first_wins_tie(scan)};
             return;
         }
     }
@@ -82,12 +106,7 @@ class RankFollower {
 void push_down_ranking(PhysicalSort& sort) {
     if (!sort.limit || sort.keys.empty() || !sort.keys[0].descending) return;
     if (!is_steady(sort.limit) || !is_steady(sort.offset)) return;
-    const ExprPtr* key = &sort.keys[0].expr;
-    const PhysicalNode* input = &sort.child();
-    while ((*key)->kind == ExprKind::kSlot && input->kind == PlanKind::kProject) {
-        key = &static_cast<const PhysicalProject&>(*input).exprs[(*key)->column()];
-        input = &input->child();
-    }
+    const auto [key, input] = source_of(sort.keys[0], sort);
     if ((*key)->kind == ExprKind::kFunction && is_steady(*key) &&
         (*key)->call().function->spec->oid == fts::kPlainRankFunction)
         RankFollower(sort, **key, *input).follow(*input);

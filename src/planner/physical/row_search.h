@@ -37,6 +37,8 @@ struct RankedSearch {
     std::size_t column = 0;  ///< of the search's one index; it has impacts
     ExprPtr rank;            ///< ts_rank() of that over the scan's slots; its query has none
     const PhysicalSort* sort = nullptr;
+    /// Of rows of one rank, those may be taken that come first in the table.
+    bool first_wins_tie = false;
 };
 
 /// Tells a search below the sort so, if it is one.

@@ -3,13 +3,47 @@
 /// Columns nobody reads are not fetched or computed. Volatile select-list items stay:
 ///   SELECT a FROM (SELECT a, nextval('s') FROM t) x
 /// must advance the sequence, as PostgreSQL does for a subquery it cannot flatten.
+/// Nor are the parts of large documents that nobody looks at.
 namespace aerolith {
 namespace {
 
-using Needed = std::set<ColumnId>;
+struct Needed {
+    std::set<ColumnId> whole;
+    std::map<ColumnId, std::vector<DocumentPath>> parts = {};
+
+    static Needed all_of(const std::vector<ColumnId>& ids) { return {{ids.begin(), ids.end()}}; }
+    bool contains(ColumnId id) const { return whole.contains(id) || parts.contains(id); }
+    void insert(ColumnId id) { whole.insert(id); }
+    /// As much of it as `above` needs of the column that it becomes.
+    void pass_on(ColumnId id, const Needed& above, ColumnId becomes) {
+        if (above.whole.contains(becomes) || !above.parts.contains(becomes)) return insert(id);
+        const std::vector<DocumentPath> paths = above.parts.at(becomes);
+        std::ranges::copy(paths, std::back_inserter(parts[id]));
+    }
+};
 
 void need(const Expr& expr, Needed& needed) {
-    collect_columns(expr, needed);
+    if (std::optional<DocumentUse> use = document_use(expr)) {
+        needed.parts[use->column].push_back(std::move(use->path));
+        for (const Expr* other : use->others) need(*other, needed);
+        return;
+    }
+    const auto* aggregate = std::get_if<AggregateCall>(&expr.payload);
+    if (expr.kind == ExprKind::kColumn || std::holds_alternative<SubqueryCall>(expr.payload) ||
+        std::holds_alternative<WindowCall>(expr.payload) ||
+        (aggregate && !aggregate->order.empty()))
+        return collect_columns(expr, needed.whole);
+    if (aggregate && aggregate->filter) need(*aggregate->filter, needed);
+    for (const ExprPtr& child : expr.children)
+        if (child) need(*child, needed);
+}
+
+void prune_scan(LogicalScan& scan, const Needed& needed) {
+    std::erase_if(scan.columns, [&](const ScanColumn& c) { return !needed.contains(c.id); });
+    scan.parts.clear();
+    for (const ScanColumn& column : scan.columns)
+        if (scan.table->overflow != 0 && !needed.whole.contains(column.id))
+            scan.parts[column.id] = needed.parts.at(column.id);
 }
 
 void prune(LogicalOp& op, Needed needed);
@@ -19,6 +53,12 @@ void prune_project(LogicalProject& project, Needed& needed) {
         return !needed.contains(item.column.id) &&
                volatility_of(*item.expr) != Volatility::kVolatile;
     });
+    for (const ProjectItem& item : project.items) {
+        if (item.expr->kind == ExprKind::kColumn)
+            needed.pass_on(item.expr->column(), needed, item.column.id);
+        else
+            need(*item.expr, needed);
+    }
 }
 
 void prune_append(LogicalSetOperation& append, const Needed& needed) {
@@ -37,16 +77,15 @@ void need_mark(const RowMark& mark, Needed& needed) {
 void prune(LogicalOp& op, Needed needed) {
     switch (op.kind) {
         case LogicalKind::kScan:
-            std::erase_if(static_cast<LogicalScan&>(op).columns,
-                          [&](const ScanColumn& c) { return !needed.contains(c.id); });
-            return;
+            return prune_scan(static_cast<LogicalScan&>(op), needed);
         case LogicalKind::kVirtualScan:
             std::erase_if(static_cast<LogicalVirtualScan&>(op).columns,
                           [&](const ScanColumn& c) { return !needed.contains(c.id); });
             return;
         case LogicalKind::kProject:
             prune_project(static_cast<LogicalProject&>(op), needed);
-            break;
+            for (LogicalPtr& child : op.children) prune(*child, needed);
+            return;
         case LogicalKind::kAggregate:
             std::erase_if(
                 static_cast<LogicalAggregate&>(op).aggregates,
@@ -56,8 +95,12 @@ void prune(LogicalOp& op, Needed needed) {
             // But for UNION ALL rows are compared whole, so that every column counts.
             auto& set = static_cast<LogicalSetOperation&>(op);
             if (set.is_append()) prune_append(set, needed);
-            for (std::size_t i = 0; i < op.children.size(); ++i)
-                prune(*op.children[i], Needed(set.inputs[i].begin(), set.inputs[i].end()));
+            for (std::size_t i = 0; i < op.children.size(); ++i) {
+                Needed of_arm = set.is_append() ? Needed() : Needed::all_of(set.inputs[i]);
+                for (std::size_t at = 0; set.is_append() && at < set.columns.size(); ++at)
+                    of_arm.pass_on(set.inputs[i][at], needed, set.columns[at].id);
+                prune(*op.children[i], std::move(of_arm));
+            }
             return;
         }
         case LogicalKind::kWindow:
@@ -68,13 +111,12 @@ void prune(LogicalOp& op, Needed needed) {
         case LogicalKind::kRecursive: {
             auto& recursive = static_cast<LogicalRecursive&>(op);
             for (std::size_t i = 0; i < 2; ++i)
-                prune(*op.children[i],
-                      Needed(recursive.inputs[i].begin(), recursive.inputs[i].end()));
+                prune(*op.children[i], Needed::all_of(recursive.inputs[i]));
             return;
         }
         case LogicalKind::kCte: {
             const auto& cte = static_cast<const LogicalCte&>(op);
-            prune(*op.children[0], Needed(cte.columns.begin(), cte.columns.end()));
+            prune(*op.children[0], Needed::all_of(cte.columns));
             prune(*op.children[1], std::move(needed));
             return;
         }
@@ -106,9 +148,7 @@ void prune(LogicalOp& op, Needed needed) {
 }  // namespace
 
 void prune_columns(LogicalPtr& root, RuleContext&) {
-    Needed needed;
-    for (ColumnId id : output_columns(*root)) needed.insert(id);
-    prune(*root, std::move(needed));
+    prune(*root, Needed::all_of(output_columns(*root)));
 }
 
 }  // namespace aerolith

@@ -98,6 +98,8 @@ std::unique_ptr<ExecContext> Backend::make_exec_context(const Snapshot& snapshot
     context->keeps_foreign_keys = settings_.hot().keeps_foreign_keys;
     context->cluster = process_.node.storage->cluster();
     context->fragments = &process_.node.fragments;
+    context->folder = process_.node.folder.get();
+    context->database = process_.database;
     return context;
 }
 

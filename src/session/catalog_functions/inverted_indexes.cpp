@@ -11,11 +11,11 @@
 namespace aerolith {
 namespace {
 
-Result<std::size_t> tail_bytes(const IndexDescriptor& index, Backend& session) {
+Result<std::size_t> posting_bytes(const IndexDescriptor& index, PostingKind kind,
+                                  Backend& session) {
     Transaction& transaction = session.transaction();
-    const auto tail =
-        TRY(transaction.scan(transaction.advance_command(),
-                             KeySpan::of_prefix(PostingPart::tail(index.storage).prefix)));
+    const auto tail = TRY(transaction.scan(
+        transaction.advance_command(), KeySpan::of_prefix(posting_prefix(index.storage, kind))));
     std::size_t bytes = 0;
     KeyValueBatch batch;
     do {
@@ -27,7 +27,7 @@ Result<std::size_t> tail_bytes(const IndexDescriptor& index, Backend& session) {
     return bytes;
 }
 
-/// What VACUUM does to it, if it has a tail; gives the size of that in PostgreSQL's pages.
+/// What VACUUM does to it, if it has a tail or a pending list; gives their size in PostgreSQL's pages.
 Result<Value> clean_pending_list(Backend& session, const std::vector<Value>& arguments) {
     constexpr std::size_t kPageBytes = 8192;
     const Oid oid = oid_at(arguments, 0);
@@ -38,7 +38,8 @@ Result<Value> clean_pending_list(Backend& session, const std::vector<Value>& arg
     if (kind_of(*place.index) != IndexKind::kInverted || place.table->partition_key)
         return error(SqlState::kWrongObjectType, "\"{}\" is not a GIN index", place.index->name);
     TRY(require_owner(place, session));
-    const std::size_t bytes = TRY(tail_bytes(*place.index, session));
+    const std::size_t bytes = TRY(posting_bytes(*place.index, PostingKind::kTail, session)) +
+                              TRY(posting_bytes(*place.index, PostingKind::kPending, session));
     if (bytes > 0) TRY(compact_inverted(place.table->oid, oid, WaitPolicy::kBlock, session));
     return Value::int8(static_cast<std::int64_t>((bytes + kPageBytes - 1) / kPageBytes));
 }

@@ -22,7 +22,8 @@ std::int64_t stored_bytes(Backend& session, IndexId index) {
 
 std::int64_t table_bytes(Backend& session, const RelationDescriptor& table) {
     if (table.sequence) return kBlockBytes;
-    return stored_bytes(session, table.storage);
+    return stored_bytes(session, table.storage) +
+           (table.overflow != 0 ? stored_bytes(session, table.overflow) : 0);
 }
 
 /// Those that do not share the table's own storage: the key of a table is where its rows lie.

@@ -7,6 +7,8 @@
 #include "types/text/utf8.h"
 #include "types/text/wire_text.h"
 
+#include <deque>
+
 namespace aerolith {
 
 CopyReader::CopyReader(CopyInput input, CopyOptions options, std::string table,
@@ -57,24 +59,65 @@ Status CopyReader::set_field(Chunk& out, std::size_t row, std::size_t column,
         vector.data<std::string_view>()[row] = vector.copy_bytes(text);
         return {};
     }
-    bytes_.clear();
-    auto parsed = info.parse(text, typmod, format_, bytes_);
-    if (!parsed.ok()) {
-        Error error = parsed.take_error();
-        std::string shown(text.substr(0, 100));
-        return std::move(error).context(fmt::format("COPY {}, line {}, column {}: \"{}\"", table_,
-                                                    line_, columns_[column].name, shown));
-    }
+    const Unparsed field{row, column, line_};
+    if (info.oid != type_oid::kJsonb || crew_.threads < 2)
+        return parse_field(vector, field, text, vector.heap(), bytes_);
+    vector.data<std::string_view>()[row] = texts_.copy(text);
+    unparsed_.push_back(field);
+    return {};
+}
+
+Status CopyReader::parse_field(Vector& out, const Unparsed& field, std::string_view text,
+                               Arena& heap, std::string& scratch) const {
+    const TypeInfo& info = *types_[field.column];
+    const CopyColumn& column = columns_[field.column];
+    scratch.clear();
+    auto parsed = info.parse(text, column.type.typmod, format_, scratch);
+    if (!parsed.ok())
+        return parsed.take_error().context(fmt::format("COPY {}, line {}, column {}: \"{}\"",
+                                                       table_, field.line, column.name,
+                                                       text.substr(0, 100)));
     if (info.physical == Physical::kBytes)
-        vector.data<std::string_view>()[row] = vector.copy_bytes(bytes_);
+        out.data<std::string_view>()[field.row] = heap.copy(scratch);
     else
-        vector.set(row, *parsed);
+        out.set(field.row, *parsed);
+    return {};
+}
+
+/// Gives the error of the first field that has one.
+Status CopyReader::parse_documents(Chunk& out) {
+    constexpr std::size_t kFieldsPerPart = 256;
+    const std::vector<Unparsed> fields = std::exchange(unparsed_, {});
+    const std::size_t parts = (fields.size() + kFieldsPerPart - 1) / kFieldsPerPart;
+    if (parts == 0) return {};
+    const auto heaps = std::make_shared<std::deque<Arena>>(parts);
+    for (Vector& column : out.columns) column.keep_alive(heaps);
+    std::vector<Status> outcomes(parts);
+    TRY(crew_.run(parts, [&](std::size_t part) {
+        std::string scratch;
+        const std::size_t end = std::min(fields.size(), (part + 1) * kFieldsPerPart);
+        for (std::size_t at = part * kFieldsPerPart; at < end && outcomes[part].ok(); ++at) {
+            Vector& column = out.columns[fields[at].column];
+            outcomes[part] =
+                parse_field(column, fields[at], column.data<std::string_view>()[fields[at].row],
+                            (*heaps)[part], scratch);
+        }
+        return Status();
+    }));
+    texts_.clear();
+    for (Status& outcome : outcomes) TRY(std::move(outcome));
     return {};
 }
 
 Status CopyReader::next(Chunk& out) {
     out = Chunk();
     for (const CopyColumn& column : columns_) out.columns.emplace_back(column.type);
+    Status read = read_rows(out);
+    TRY(parse_documents(out));
+    return read;
+}
+
+Status CopyReader::read_rows(Chunk& out) {
     // Of a slow stream rows are taken as they come: what is wrong with one is told before the end.
     constexpr std::chrono::milliseconds kPatience(50);
     const auto start = std::chrono::steady_clock::now();

@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "executor/context.h"
+#include "executor/parallel/crew.h"
 #include "session/copy/copy_decoder.h"
 #include "session/copy/copy_options.h"
 #include "types/type_info.h"
@@ -25,6 +26,8 @@ class CopyReader : public RowSource {
                std::vector<CopyColumn> columns, const FormatSettings& format);
     Status next(Chunk& out) override;
     std::uint64_t rows() const { return rows_; }
+    /// From now on they share the parsing of documents.
+    void set_crew(Crew crew) { crew_ = crew; }
 
   protected:
     /// One row into `row` of the chunk; false at the end of the data.
@@ -50,6 +53,21 @@ class CopyReader : public RowSource {
     std::uint64_t line_ = 0;
     std::uint64_t rows_ = 0;
     std::string bytes_;
+
+  private:
+    /// A field whose text stands in its place until the chunk is full.
+    struct Unparsed {
+        std::size_t row, column;
+        std::uint64_t line;
+    };
+    Status read_rows(Chunk& out);
+    Status parse_field(Vector& out, const Unparsed& field, std::string_view text, Arena& heap,
+                       std::string& scratch) const;
+    Status parse_documents(Chunk& out);
+
+    Crew crew_;
+    std::vector<Unparsed> unparsed_;
+    Arena texts_;  // of these
 };
 
 std::unique_ptr<CopyReader> make_copy_reader(CopyInput input, CopyOptions options,

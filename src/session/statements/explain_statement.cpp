@@ -107,6 +107,8 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
         if (of.blocks_read + of.blocks_skipped > 0)
             measured.notes.push_back(fmt::format("Segment Blocks: read={} skipped={}",
                                                  of.blocks_read, of.blocks_skipped));
+        if (of.pieces_read > 0)
+            measured.notes.push_back(fmt::format("Document Pieces: read={}", of.pieces_read));
         return measured;
     };
     if (request.summary.value_or(request.analyze)) {

@@ -15,6 +15,7 @@ std::map<std::string, Oid> relations_by_prefix(const Catalog& catalog) {
     for (const auto& [oid, relation] : catalog.relations()) {
         for (const IndexDescriptor& index : relation->indexes)
             relations[index_prefix(index.storage)] = index.oid;
+        if (relation->overflow != 0) relations[index_prefix(relation->overflow)] = oid;
         if (relation->storage != 0) relations[index_prefix(relation->storage)] = oid;
     }
     return relations;

@@ -1,0 +1,248 @@
+#include "executor/inverted/numbered_rows.h"
+
+#include "common/byte_numbers.h"
+#include "executor/inverted/posting_reader.h"
+#include "runtime/stack_depth.h"
+
+namespace aerolith {
+namespace {
+
+using Numbers = std::span<const std::uint64_t>;
+
+/// Fast where it is near the front.
+Numbers::iterator first_from(Numbers numbers, std::uint64_t least) {
+    std::size_t step = 8;
+    for (; step < numbers.size() && numbers[step] < least; step *= 2)
+        numbers = numbers.subspan(step);
+    if (step > 8)
+        return std::ranges::lower_bound(numbers.first(std::min(step, numbers.size())), least);
+    return std::ranges::find_if(numbers, [least](std::uint64_t number) { return number >= least; });
+}
+
+/// Ascending numbers, some at a time.
+class NumberList {
+  public:
+    virtual ~NumberList() = default;
+
+    /// The next ones from there on, until the next call; none: it has no more. Never back.
+    Result<Numbers> from(std::uint64_t least) {
+        while (!has_ended_ && (rest_.empty() || rest_.back() < least)) {
+            numbers_.clear();
+            has_ended_ = !TRY(fill(least));
+            rest_ = has_ended_ ? Numbers() : numbers_;
+        }
+        return rest_ = {first_from(rest_, least), rest_.end()};
+    }
+
+  protected:
+    /// Appends some that it has not given before, or none; false: there are none from there on.
+    virtual Result<bool> fill(std::uint64_t least) = 0;
+    std::vector<std::uint64_t> numbers_;
+    Numbers rest_;
+
+  private:
+    bool has_ended_ = false;
+};
+using NumberListPtr = std::unique_ptr<NumberList>;
+
+/// A number as a row, in its last `width` bytes.
+class RowBytes {
+  public:
+    explicit RowBytes(std::size_t width) : width_(width) {}
+    std::size_t width() const { return width_; }
+    std::uint64_t greatest() const { return UINT64_MAX >> (64 - 8 * width_); }
+    /// Until the next call.
+    std::string_view of(std::uint64_t number) {
+        store_little(bytes_, byte_swap(number));
+        return {bytes_ + 8 - width_, width_};
+    }
+    /// Of the first row that is not below the bytes; nothing: all are.
+    std::optional<std::uint64_t> first_from(std::string_view bound) const {
+        if (bound.empty()) return 0;
+        const std::uint64_t number = number_of_bytes(bound.substr(0, width_));
+        if (bound.size() <= width_) return number << 8 * (width_ - bound.size());
+        return number < greatest() ? std::optional(number + 1) : std::nullopt;
+    }
+
+  private:
+    char bytes_[8];
+    const std::size_t width_;
+};
+
+class TermNumbers final : public NumberList {
+  public:
+    TermNumbers(const PostingPart& part, std::string_view term, std::size_t width,
+                ExecContext& context)
+        : reader_(part, term, context), row_(width) {}
+
+  private:
+    Result<bool> fill(std::uint64_t least) override {
+        if (least > row_.greatest()) return false;
+        return reader_.next_numbers(row_.of(least), numbers_);
+    }
+
+    PostingReader reader_;
+    RowBytes row_;
+};
+
+class KnownNumbers final : public NumberList {
+  public:
+    explicit KnownNumbers(Numbers all) { rest_ = all; }
+
+  private:
+    Result<bool> fill(std::uint64_t) override { return false; }
+};
+
+/// AND or OR of two, as far as both are known.
+class MergedNumbers final : public NumberList {
+  public:
+    MergedNumbers(bool needs_both, NumberListPtr left, NumberListPtr right)
+        : needs_both_(needs_both), left_(std::move(left)), right_(std::move(right)) {}
+
+  private:
+    Result<bool> fill(std::uint64_t least) override {
+        if (!next_) return false;
+        least = std::max(least, *next_);
+        Numbers left = TRY(left_->from(least));
+        if (needs_both_ && left.empty()) return false;
+        Numbers right = TRY(right_->from(needs_both_ ? left.front() : least));
+        if (right.empty() && (needs_both_ || left.empty())) return false;
+        if (needs_both_ && right.front() > left.back()) {
+            next_ = right.front();
+            return true;
+        }
+        // An OR is asked for no more than is needed.
+        constexpr std::size_t kMostUnited = 1024;
+        for (Numbers* side : {&left, &right})
+            if (!needs_both_) *side = side->first(std::min(side->size(), kMostUnited));
+        const std::uint64_t last = std::min(left.empty() ? UINT64_MAX : left.back(),
+                                            right.empty() ? UINT64_MAX : right.back());
+        next_ = last < UINT64_MAX ? std::optional(last + 1) : std::nullopt;
+        for (Numbers* side : {&left, &right})
+            *side = {side->begin(), std::ranges::upper_bound(*side, last)};
+        if (left.size() > right.size()) std::swap(left, right);
+        if (needs_both_)
+            intersect(left, right);
+        else if (left.empty())
+            numbers_.assign(right.begin(), right.end());
+        else
+            std::ranges::set_union(left, right, std::back_inserter(numbers_));
+        return true;
+    }
+
+    void intersect(Numbers few, Numbers many) {
+        for (const std::uint64_t number : few) {
+            many = {first_from(many, number), many.end()};
+            if (!many.empty() && many.front() == number) numbers_.push_back(number);
+        }
+    }
+
+    const bool needs_both_;
+    const NumberListPtr left_, right_;
+    std::optional<std::uint64_t> next_ = 0;
+};
+
+class NumberedRows final : public RowCursor {
+  public:
+    NumberedRows(NumberListPtr list, std::size_t width) : list_(std::move(list)), bytes_(width) {}
+
+    Result<bool> seek(std::string_view row) override {
+        const Numbers next = TRY(from(row));
+        if (!next.empty()) row_ = bytes_.of(next.front());
+        return !next.empty();
+    }
+
+    Result<bool> read(std::string& position, std::optional<std::string_view> end, std::size_t most,
+                      RowKeys& out) override {
+        const std::optional<std::uint64_t> limit = end ? bytes_.first_from(*end) : std::nullopt;
+        while (out.size() < most) {
+            Numbers next = TRY(from(position));
+            if (next.empty()) return false;
+            if (limit) next = {next.begin(), std::ranges::lower_bound(next, *limit)};
+            if (next.empty()) break;
+            next = next.first(std::min(next.size(), most - out.size()));
+            out.add(next, bytes_.width());
+            (position = bytes_.of(next.back())) += '\0';
+        }
+        return true;
+    }
+
+  private:
+    Result<Numbers> from(std::string_view row) {
+        const std::optional<std::uint64_t> least = bytes_.first_from(row);
+        return least ? list_->from(*least) : Numbers();
+    }
+
+    const NumberListPtr list_;
+    RowBytes bytes_;
+};
+
+/// A balanced tree of them.
+NumberListPtr merge_numbers(bool needs_all, std::span<NumberListPtr> lists) {
+    if (lists.size() == 1) return std::move(lists[0]);
+    const std::size_t half = lists.size() / 2;
+    return std::make_unique<MergedNumbers>(needs_all, merge_numbers(needs_all, lists.first(half)),
+                                           merge_numbers(needs_all, lists.subspan(half)));
+}
+
+struct NumberListMaker {
+    NumberListPtr read(const std::string& term) const {
+        std::vector<NumberListPtr> lists;
+        for (const PostingPart& part : index.parts)
+            lists.push_back(std::make_unique<TermNumbers>(part, term, width, context));
+        return merge_numbers(false, lists);
+    }
+
+    /// Nothing: there is no room.
+    Result<std::optional<std::vector<std::uint64_t>>> read_whole(const std::string& term) const {
+        std::optional<std::vector<std::uint64_t>> all(std::in_place);
+        const NumberListPtr list = read(term);
+        for (Numbers some = TRY(list->from(0)); !some.empty();) {
+            if ((all->size() + some.size()) * sizeof some[0] > kept->room)
+                return all = std::nullopt;
+            all->insert(all->end(), some.begin(), some.end());
+            some = some.back() < UINT64_MAX ? TRY(list->from(some.back() + 1)) : Numbers();
+        }
+        kept->room -= all->size() * sizeof(std::uint64_t);
+        return all;
+    }
+
+    Result<NumberListPtr> make(const TermQuery& query) const {
+        TRY(check_stack_depth());
+        if (query.kind == TermQuery::Kind::kTerm) {
+            if (!kept) return read(query.term);
+            if (!kept->rows.contains(query.term))
+                kept->rows.emplace(query.term, TRY(read_whole(query.term)));
+            const auto& rows = kept->rows.at(query.term);
+            return rows ? NumberListPtr(std::make_unique<KnownNumbers>(*rows)) : read(query.term);
+        }
+        std::vector<NumberListPtr> lists;
+        for (const TermQuery& part : query.parts) lists.push_back(TRY(make(part)));
+        return merge_numbers(query.kind == TermQuery::Kind::kAnd, lists);
+    }
+
+    const PostingParts& index;
+    const std::size_t width;
+    KeptTerms* const kept;
+    ExecContext& context;
+};
+
+}  // namespace
+
+std::size_t row_number_bytes(const RelationDescriptor& table) {
+    std::size_t bytes = (table.sharding.is_hashed() ? 2 : 0) + (table.key_columns.empty() ? 8 : 0);
+    for (const std::int16_t number : table.key_columns) {
+        const Oid type = table.column(number).type.oid;
+        if (type != type_oid::kInt4 && type != type_oid::kInt8) return 0;
+        bytes += type == type_oid::kInt4 ? 4 : 8;
+    }
+    return bytes <= 8 ? bytes : 0;
+}
+
+Result<RowCursorPtr> open_numbered_rows(const TermQuery& query, const PostingParts& index,
+                                        std::size_t width, KeptTerms* kept, ExecContext& context) {
+    const NumberListMaker maker{index, width, kept, context};
+    return RowCursorPtr(std::make_unique<NumberedRows>(TRY(maker.make(query)), width));
+}
+
+}  // namespace aerolith

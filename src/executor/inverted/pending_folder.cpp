@@ -1,0 +1,119 @@
+#include "executor/inverted/pending_folder.h"
+
+#include "common/statement_boundary.h"
+#include "executor/inverted/pending_fold.h"
+#include "executor/parallel/restricted_eval.h"
+#include "txn/session_slot.h"
+
+namespace aerolith {
+namespace {
+
+class FolderEval final : public RestrictedEval {
+  public:
+    explicit FolderEval(CancelToken& stop) : stop_(stop) {}
+    std::int64_t clock_time() override { return 0; }
+    Status check_interrupts() override { return stop_.check(); }
+
+  private:
+    CancelToken& stop_;
+};
+
+bool has_valid_index(const Catalog& catalog, const PendingFolder::Index& index) {
+    const RelationPtr table = catalog.relation(index.table);
+    return table && std::ranges::any_of(table->indexes, [&](const IndexDescriptor& each) {
+               return each.storage == index.storage && each.valid;
+           });
+}
+
+}  // namespace
+
+PendingFolder::PendingFolder(Node node, Pace pace, Runtime& runtime)
+    : node_(std::move(node)),
+      pace_(pace),
+      clock_(runtime.clock),
+      service_(
+          runtime.scheduler.start_service({"fold", {}, pace.every}, [this] { return step(); })) {}
+
+PendingFolder::~PendingFolder() {
+    stop_.cancel(CancelReason::kShutdown);
+}
+
+bool PendingFolder::admits(const Index& index, std::size_t postings, std::size_t most) {
+    const std::lock_guard lock(mutex_);
+    const auto [known, is_new] = indexes_.try_emplace(index);
+    Traffic& traffic = known->second;
+    if (is_new) traffic.last_round = clock_.monotonic_nanos();
+    const bool was_due = traffic.offered >= due(traffic);
+    traffic.offered += postings;
+    if (!was_due && traffic.offered >= due(traffic)) service_->wake();
+    if (!traffic.is_open || traffic.admitted + postings > most) return false;
+    traffic.admitted += postings;
+    return true;
+}
+
+bool PendingFolder::step() {
+    std::unique_lock lock(mutex_);
+    for (auto next = indexes_.begin(); next != indexes_.end() && !stop_.is_cancelled();) {
+        const auto at = next++;
+        auto& [index, traffic] = *at;
+        const std::int64_t now = clock_.monotonic_nanos();
+        if (traffic.offered < due(traffic) &&
+            std::chrono::nanoseconds(now - traffic.last_round) < pace_.every)
+            continue;
+        const bool is_busy = std::exchange(traffic.offered, 0) >= pace_.busy;
+        if (!is_busy && !traffic.is_open && !traffic.is_unfinished) {
+            indexes_.erase(at);
+            continue;
+        }
+        const std::size_t admitted = traffic.admitted;
+        lock.unlock();
+        const bool may_open = node_.may_open();
+        const bool is_done = !may_open || run_round(index, is_busy).ok();
+        lock.lock();
+        if (is_done) traffic.admitted -= admitted;
+        traffic.is_open = is_busy && may_open;
+        traffic.is_unfinished = !is_done;
+        traffic.last_round = now;
+    }
+    return false;
+}
+
+/// It waits while it holds nothing, so nobody ever waits for it for long.
+Status PendingFolder::run_round(const Index& index, bool stays_open) {
+    std::uint64_t end_epoch = 0;
+    TRY(in_transaction(index, [&](ExecContext& context) -> Status {
+        end_epoch = TRY(turn_pending(index.storage, stays_open, context.transaction));
+        return {};
+    }));
+    if (end_epoch == 0) return {};
+    const std::unique_ptr<SessionSlot> slot = node_.transactions.attach_session(0, &stop_);
+    slot->set_database(index.database);
+    slot->set_lock_timeout(pace_.every / 4);
+    TRY(await_pending_writers(index.table, *node_.transactions.begin(*slot)));
+    TRY(in_transaction(index, [&](ExecContext& context) {
+        return fold_pending(index.storage, end_epoch, context);
+    }));
+    folds_.fetch_add(1, std::memory_order_relaxed);
+    return {};
+}
+
+Status PendingFolder::in_transaction(const Index& index,
+                                     const std::function<Status(ExecContext&)>& work) {
+    const std::unique_ptr<SessionSlot> slot = node_.transactions.attach_session(0, &stop_);
+    slot->set_database(index.database);
+    const std::unique_ptr<Transaction> transaction = node_.transactions.begin(*slot);
+    if (TRY(transaction->lock_relation(index.table, RelationLockMode::kAccessShare,
+                                       WaitPolicy::kSkipLocked)) == LockOutcome::kNotAvailable)
+        return Error(SqlState::kLockNotAvailable, "the table is being altered");
+    // DROP DATABASE locks no table: the snapshot keeps its keys from going before ours are there.
+    const Snapshot snapshot = TRY(transaction->begin_statement());
+    transaction->pin(snapshot);
+    if (!has_valid_index(*TRY(node_.catalog(index.database)), index)) return {};
+    FolderEval eval(stop_);
+    ExecContext context{*transaction, snapshot, eval, node_.row_ids, node_.temp};
+    bool threw = false;
+    TRY(guarded(threw, [&] { return work(context); }));
+    return transaction->commit({.synchronous = false});
+}
+
+}  // namespace aerolith

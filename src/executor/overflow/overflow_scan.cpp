@@ -1,0 +1,56 @@
+#include "executor/overflow/overflow_scan.h"
+
+namespace aerolith {
+
+OverflowScan::OverflowScan(const PhysicalScan& scan, const std::vector<ExprPtr>& conditions,
+                           const Predicate& filter, ExecContext& context)
+    : scan_(scan),
+      conditions_(conditions),
+      filter_(filter),
+      context_(context),
+      reader_(*scan.table, scan.output, context.transaction) {}
+
+bool OverflowScan::looks_at_documents(const Expr& condition) const {
+    bool looks = false;
+    walk(condition, [&](const Expr& part) {
+        looks |= part.kind == ExprKind::kSubquery ||
+                 (part.kind == ExprKind::kSlot && reader_.has_documents(part.column()));
+    });
+    return looks;
+}
+
+/// With the parameters of the moment.
+Status OverflowScan::choose_parts() {
+    for (const auto& [slot, paths] : scan_.parts) {
+        DocumentParts parts;
+        for (const DocumentPath& path : paths) {
+            std::vector<Value> operands;
+            for (const DocumentStep& step : path)
+                operands.push_back(TRY(evaluate_scalar(*step.operand, context_)));
+            parts.add(path, operands);
+        }
+        if (reader_.has_documents(slot)) reader_.want(slot, std::move(parts));
+    }
+    return {};
+}
+
+Result<bool> OverflowScan::push(Chunk& rows, PushTarget& target) {
+    if (!reader_.has_roots(rows)) return filter_.push(rows, target);
+    std::size_t asked = 0;
+    for (; !filter_.is_volatile() && asked < conditions_.size() && rows.size > 0 &&
+           !looks_at_documents(*conditions_[asked]);
+         ++asked)
+        rows.select(TRY(filter_.matching_one(asked, rows)));
+    TRY(choose_parts());
+    const std::uint64_t before = reader_.pieces_read();
+    Result<bool> more =
+        reader_.read(rows, context_.snapshot, [&](Chunk& some, std::size_t) -> Result<bool> {
+            TRY(context_.eval.check_interrupts());
+            return asked == conditions_.size() ? target.push(some) : filter_.push(some, target);
+        });
+    if (context_.statistics)
+        (*context_.statistics)[&scan_].pieces_read += reader_.pieces_read() - before;
+    return more;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <functional>
+
+#include "common/result.h"
+#include "common/statement_meter.h"
+#include "runtime/worker_pool.h"
+
+namespace aerolith {
+
+/// Threads that share work of a statement that needs nothing of its session.
+struct Crew {
+    WorkerPool* pool = nullptr;  ///< null: the caller does it all
+    std::size_t threads = 1;
+    StatementUse* use = nullptr;
+
+    /// See run_parts_on().
+    Status run(std::size_t parts, const std::function<Status(std::size_t part)>& work) const;
+};
+
+}  // namespace aerolith
