@@ -84,7 +84,7 @@ Status KeySet::find_in_run(const Run& run, const KeyBatch& keys, const std::vect
     std::size_t loaded = SIZE_MAX;
     Chunk block;
     for (const Probe& probe : probes) {
-        if (found[probe.row]) continue;
+        if (found[probe.row] || !run.filter.may_have(probe.hash)) continue;
         auto after = std::ranges::lower_bound(run.first_hashes, probe.hash);
         auto number = static_cast<std::size_t>(after - run.first_hashes.begin());
         std::string key = stored_key(probe.hash, keys.key(probe.row));
@@ -106,6 +106,15 @@ Status KeySet::find_in_run(const Run& run, const KeyBatch& keys, const std::vect
     return {};
 }
 
+/// A block is read for one key: they are as small as the memory for a list of them allows.
+std::size_t KeySet::block_bytes() const {
+    constexpr std::size_t kMemoryOfBlock = sizeof(RowRun::Block) + sizeof(std::uint64_t);
+    std::size_t on_disk = 0;
+    for (const Run& run : runs_)
+        for (const RowRun::Block& block : run.rows.blocks) on_disk += block.bytes;
+    return spill_block_bytes(on_disk, 1 + budget_.limit() / 4 / kMemoryOfBlock);
+}
+
 Status KeySet::make_room() {
     if (!budget_.exceeded(memory_->bytes())) return {};
     TRY(add_run(TRY(write_run())));
@@ -120,7 +129,7 @@ Result<RowRun> KeySet::write_run() {
     std::ranges::sort(order, [&](const Probe& a, const Probe& b) {
         return a.hash != b.hash ? a.hash < b.hash : memory_->key(a.row) < memory_->key(b.row);
     });
-    RowWriter writer(TRY(temp_.create()), spill_block_bytes(budget_.limit(), 16));
+    RowWriter writer(TRY(temp_.create()), block_bytes());
     for (std::size_t at = 0; at < order.size(); at += kVectorSize) {
         TRY(eval_.check_interrupts());
         std::size_t count = std::min(kVectorSize, order.size() - at);
@@ -138,22 +147,27 @@ Result<RowRun> KeySet::write_run() {
 }
 
 Status KeySet::merge_runs() {
+    const std::size_t bytes = block_bytes();
     std::vector<RowRun> rows;
     for (Run& run : runs_) rows.push_back(std::move(run.rows));
     runs_.clear();
-    TRY(reduce_runs(rows, kRunsAfterMerge, spill_block_bytes(budget_.limit(), 16), {kKeyColumnType},
-                    temp_, eval_));
+    TRY(reduce_runs(rows, kRunsAfterMerge, bytes, {kKeyColumnType}, temp_, eval_));
     for (RowRun& run : rows) TRY(add_run(std::move(run)));
     return {};
 }
 
 Status KeySet::add_run(RowRun rows) {
-    Run run{std::move(rows), {}};
+    const std::size_t filter_bytes = KeyFilter::bytes_for(static_cast<double>(rows.rows));
+    Run run{std::move(rows), {}, KeyFilter(filter_bytes <= budget_.limit() / 4 ? filter_bytes : 0)};
     for (std::size_t block = 0; block < run.rows.blocks.size(); ++block) {
         TRY(eval_.check_interrupts());
-        Chunk first = TRY(read_block(run.rows, block, {kKeyColumnType}));
-        run.first_hashes.push_back(
-            load_big<std::uint64_t>(first.columns[0].at(0).as<std::string_view>().data()));
+        const Chunk keys = TRY(read_block(run.rows, block, {kKeyColumnType}));
+        const VectorView stored = keys.columns[0].view();
+        for (std::size_t row = 0; row < run.rows.blocks[block].rows; ++row) {
+            const auto hash = load_big<std::uint64_t>(stored.get<std::string_view>(row).data());
+            if (row == 0) run.first_hashes.push_back(hash);
+            run.filter.add(hash);
+        }
     }
     runs_.push_back(std::move(run));
     return {};

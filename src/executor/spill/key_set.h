@@ -1,5 +1,6 @@
 #pragma once
 
+#include "executor/distributed/key_filter.h"
 #include "executor/spill/key_batch.h"
 #include "executor/spill/memory_budget.h"
 #include "executor/spill/row_run.h"
@@ -26,6 +27,7 @@ class KeySet {
     struct Run {
         RowRun rows;
         std::vector<std::uint64_t> first_hashes;  // of the blocks
+        KeyFilter filter;
     };
     struct Probe {
         std::uint64_t hash;
@@ -34,6 +36,7 @@ class KeySet {
     Status find_on_disk(const KeyBatch& keys, const Selection& rows, std::vector<bool>& found);
     Status find_in_run(const Run& run, const KeyBatch& keys, const std::vector<Probe>& probes,
                        std::vector<bool>& found);
+    std::size_t block_bytes() const;
     Status make_room();
     Result<RowRun> write_run();
     Status merge_runs();
