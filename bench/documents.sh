@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Measures JSON documents against PostgreSQL 15 in the same run: loading documents of 1 kB, path filters and projections over all
 # of them (the median of several runs, in milliseconds), and one path of one document by its key at 8 clients. Then GIN
-# indexes over a log of events: load, build, size, look-ups and inserts; and as many texts, ranked.
+# indexes over a log of events: load, build, size, look-ups and inserts; parts of large documents; and as many texts as events, ranked.
 #   bench/documents.sh BINARY [documents, 100000] [runs, 5] [seconds of pgbench, 5] [events, 500000]
 # With PG_BIN, the folder of the programs of a PostgreSQL 17 or later, against that, and JSON_TABLE too.
 set -euo pipefail
@@ -94,6 +94,20 @@ done
 once 'jsonb_ops: INSERT of a fifth more' "INSERT INTO event SELECT -id, doc FROM event WHERE id <= $((events / 5))"
 clients 'jsonb_ops: INSERT of a row' "\\set id random(1, $events)
 INSERT INTO event SELECT nextval('event_id'), doc FROM event WHERE id = :id;"
+PGOPTIONS='-c synchronous_commit=off' clients 'the same without a wait for the disk' "$(cat "$work/one.sql")"
+
+printf '\n%-44s %12s %12s\n' "20 documents of 40,000 keys" aerolith postgresql
+for server in pg ours; do
+    sql $server -c 'CREATE TABLE large (id int PRIMARY KEY, doc jsonb)' \
+        -c 'INSERT INTO large SELECT id, jsonb_object_agg(k, md5(id || k::text)) FROM generate_series(1, 20) id, generate_series(1, 40000) k GROUP BY id'
+done
+measure 'all of them as text' "SELECT sum(length(doc::text)) FROM large"
+keys='\set id random(1, 20)
+\set key random(1, 40000)'
+clients 'read a key' "$keys
+SELECT doc ->> :key::text FROM large WHERE id = :id;"
+clients 'change a key' "$keys
+UPDATE large SET doc[:key::text] = to_jsonb(random()) WHERE id = :id;"
 
 # Texts of 24 words out of 100,000, of which the n-th commonest comes about 1 / n as often as the first.
 awk -v n="$events" 'BEGIN {
@@ -106,7 +120,7 @@ awk -v n="$events" 'BEGIN {
 }' > "$work/texts.tsv"
 printf '\n%-44s %12s %12s\n' "Full text, $events texts" aerolith postgresql
 for server in pg ours; do
-    sql $server -c 'DROP TABLE event' -c 'CREATE TABLE article (id bigint PRIMARY KEY, words tsvector)' \
+    sql $server -c 'DROP TABLE event, large' -c 'CREATE TABLE article (id bigint PRIMARY KEY, words tsvector)' \
         -c "\copy article FROM '$work/texts.tsv'" -c 'VACUUM ANALYZE article'
 done
 once build 'CREATE INDEX article_words ON article USING gin (words)'

@@ -78,12 +78,15 @@ class BitmapScan final : public Operator {
         std::optional<SegmentRequest> request;
         SegmentPiece piece;
         std::size_t missed = 0;
-        for (std::size_t wanted = kFirstNamedRows;; wanted = std::min(kVectorSize, wanted * 8)) {
+        const std::size_t first = std::min(
+            kFirstNamedRows, is_stage ? order->likely_enough().value_or(SIZE_MAX) : SIZE_MAX);
+        for (std::size_t wanted = first;; wanted = std::min(kVectorSize, wanted * 8)) {
             TRY(context_.eval.check_interrupts());
             std::span<const std::string_view> keys = TRY(rows_->read(span, wanted));
             const bool is_last = keys.size() < wanted;
             if (order) keys = order->unseen(keys, is_stage);
-            if (wanted == kFirstNamedRows && (is_part || !is_last)) request = wanted_segments();
+            if (!request && wanted >= kFirstNamedRows && (is_part || !is_last))
+                request = wanted_segments();
             while (!keys.empty()) {
                 if (!piece.span.contains(keys[0])) piece = piece_from(keys[0], span, request);
                 const std::span<const std::string_view> some(

@@ -30,6 +30,10 @@ class ImpactOrder final : public PushTarget {
     }
     /// Whether the stage is to be broken off, as there is no room to note more rows.
     bool is_full() const { return room_ == 0; }
+    /// Where so many may well be all that is wanted of the stage.
+    std::optional<std::uint64_t> likely_enough() const {
+        return tied_rank_ ? std::optional(most_) : std::nullopt;
+    }
     /// Whether the rest of the stage would lose a tie to rows that have come.
     bool has_enough() const { return unbeaten_ >= most_; }
     /// Those that were not given before, until the next call. `notes`: they count as given.

@@ -1,5 +1,6 @@
 #include "executor/inverted/pending_list.h"
 
+#include "common/byte_numbers.h"
 #include "common/short_bytes.h"
 #include "common/stop_point.h"
 #include "executor/inverted/posting_block.h"
@@ -92,7 +93,12 @@ Status PendingPostings::add(std::string_view entry) {
 }
 
 void PendingPostings::sort(std::vector<Posting>& postings) {
+    for (Posting& posting : postings) {
+        const std::string_view head = posting.term.substr(0, 8);
+        posting.head = head.empty() ? 0 : number_of_bytes(head) << 8 * (8 - head.size());
+    }
     std::sort(postings.begin(), postings.end(), [](const Posting& left, const Posting& right) {
+        if (left.head != right.head) return left.head < right.head;
         const int order = compare_short(left.term, right.term);
         return (order != 0 ? order : compare_short(left.row, right.row)) < 0;
     });

@@ -58,6 +58,7 @@ class PendingPostings {
   private:
     struct Posting {
         std::string_view term, row;
+        std::uint64_t head = 0;  // of the term, once it is sorted
         bool operator==(const Posting&) const = default;
     };
     Status add(std::string_view entry);

@@ -1,6 +1,8 @@
 #include "executor/inverted/posting_block.h"
 
 #include <algorithm>
+#include <bit>
+#include <numeric>
 
 #include "common/byte_numbers.h"
 #include "common/bytes.h"
@@ -9,7 +11,9 @@
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kPostingBlockBytes = 1024;
+constexpr std::size_t kPostingBlockBytes = 1024, kPostingBlockRows = 2048;
+/// Of a pack. Its highs are less than twice their number, and each has a one.
+constexpr std::size_t kMostLowBytes = kRowsOfPack * 4, kMostHighBytes = kRowsOfPack * 3 / 8;
 
 /// Where the bytes begin that are taken for a number.
 std::size_t row_number_start(std::string_view row) {
@@ -76,7 +80,7 @@ Error damaged_postings() {
 void PostingBlockWriter::add(std::string_view term, std::span<const std::string_view> rows) {
     if (term != term_) end_group();
     while (!rows.empty()) {
-        if (block_.size() + group_.size() >= kPostingBlockBytes) end_block();
+        if (is_full()) end_block();
         if (block_.empty()) {
             first_row_ = rows[0];
             append_sized(block_, first_row_);
@@ -90,10 +94,10 @@ void PostingBlockWriter::add(std::string_view term, std::span<const std::string_
             before = first_row_;
         }
         do {
-            append_posted_row(group_, before, rows[0]);
+            add_row(before, rows[0]);
             before = rows[0];
             rows = rows.subspan(1);
-        } while (!rows.empty() && block_.size() + group_.size() < kPostingBlockBytes);
+        } while (!rows.empty() && !is_full());
         row_ = before;
     }
 }
@@ -104,7 +108,54 @@ bool PostingBlockWriter::add_unless_last(std::string_view term, std::string_view
     return true;
 }
 
+bool PostingBlockWriter::is_full() const {
+    return block_.size() + group_.size() >= kPostingBlockBytes || rows_ >= kPostingBlockRows;
+}
+
+void PostingBlockWriter::add_row(std::string_view before, std::string_view row) {
+    ++rows_;
+    if (packs_ && !group_.empty() && differ_in_number(before, row)) {
+        const std::uint64_t step = row_number(row) - row_number(before);
+        if (step <= UINT32_MAX) {
+            steps_.push_back(static_cast<std::uint32_t>(step));
+            if (steps_.size() == kRowsOfPack) end_pack();
+            return;
+        }
+    }
+    end_pack();
+    append_posted_row(group_, before, row);
+}
+
+void PostingBlockWriter::end_pack() {
+    constexpr std::size_t kWorthPacking = 6;
+    if (steps_.size() < kWorthPacking) {
+        for (const std::uint64_t step : steps_) append_varint(group_, step << 2);
+        return steps_.clear();
+    }
+    const std::uint32_t least = std::ranges::min(steps_);
+    const std::uint64_t mean =
+        std::accumulate(steps_.begin(), steps_.end(), std::uint64_t{0}) / steps_.size() - least;
+    const auto bits = static_cast<std::size_t>(std::bit_width(mean / 2));
+    group_ += {'\0', static_cast<char>(steps_.size()), static_cast<char>(bits)};
+    append_varint(group_, least);
+    char lows[kMostLowBytes + 8], highs[kMostHighBytes] = {};
+    std::uint64_t begun = 0;
+    std::size_t low_bit = 0, high_bit = 0;
+    for (const std::uint64_t step : steps_) {
+        const std::uint64_t high = (step - least) >> bits, low = step - least - (high << bits);
+        store_little(lows + low_bit / 8, begun |= low << low_bit % 8);
+        begun >>= (low_bit % 8 + bits) / 8 * 8;
+        low_bit += bits;
+        high_bit += high;
+        highs[high_bit / 8] |= static_cast<char>(1 << high_bit % 8);
+        ++high_bit;
+    }
+    group_.append(lows, (low_bit + 7) / 8).append(highs, (high_bit + 7) / 8);
+    steps_.clear();
+}
+
 void PostingBlockWriter::end_group() {
+    end_pack();
     if (!group_.empty()) append_sized(block_, group_);
     group_.clear();
 }
@@ -114,6 +165,7 @@ void PostingBlockWriter::end_block() {
     if (!block_.empty()) blocks_.push_back({term_ + row_, block_});
     block_.clear();
     term_.clear();
+    rows_ = 0;
 }
 
 std::vector<PostingBlock> PostingBlockWriter::finish() {
@@ -126,6 +178,7 @@ void PostingBlockReader::open(std::string_view block) {
     rows_ = {};
     term_.clear();
     is_single_ = false;
+    step_at_ = step_count_ = 0;
     if (!take_sized(rest_, first_row_)) fail();
 }
 
@@ -139,11 +192,13 @@ void PostingBlockReader::open_single(std::string_view term, std::string_view row
 bool PostingBlockReader::fail() {
     is_damaged_ = true;
     rest_ = rows_ = {};
+    step_at_ = step_count_;
     return false;
 }
 
 bool PostingBlockReader::next_term() {
     is_at_first_row_ = true;
+    step_at_ = step_count_ = 0;
     if (std::exchange(is_single_, false)) {
         rows_ = std::string_view("\0", 1);
         return true;
@@ -156,7 +211,50 @@ bool PostingBlockReader::next_term() {
            fail();
 }
 
+bool PostingBlockReader::unpack() {
+    if (rows_.size() < 3) return fail();
+    const std::size_t count = static_cast<unsigned char>(rows_[1]),
+                      bits = static_cast<unsigned char>(rows_[2]), bytes = (count * bits + 7) / 8;
+    std::uint64_t least = 0;
+    rows_.remove_prefix(3);
+    if (count == 0 || count > kRowsOfPack || bits > 32 || !take_varint(rows_, least) ||
+        bytes > rows_.size())
+        return fail();
+    // Eight bytes are read at a time.
+    char padded[kMostLowBytes + kMostHighBytes];
+    const char* lows = rows_.data();
+    if (bytes + kMostHighBytes > rows_.size()) {
+        std::fill_n(std::copy_n(lows, rows_.size(), padded), bytes + kMostHighBytes - rows_.size(),
+                    '\0');
+        lows = padded;
+    }
+    const std::uint64_t mask = (std::uint64_t{1} << bits) - 1;
+    std::size_t at = 0, high_bit = 0;
+    for (std::size_t word = 0; word < kMostHighBytes; word += 8) {
+        for (auto ones = load_little<std::uint64_t>(lows + bytes + word); ones != 0 && at < count;
+             ones &= ones - 1, ++at) {
+            const std::size_t one = word * 8 + static_cast<std::size_t>(std::countr_zero(ones));
+            const std::uint64_t high = one - std::exchange(high_bit, one + 1),
+                                low = load_little<std::uint64_t>(lows + at * bits / 8) >>
+                                          at * bits % 8 &
+                                      mask;
+            steps_[at] = static_cast<std::uint32_t>(least + (high << bits | low));
+        }
+    }
+    if (at < count) return fail();
+    rows_.remove_prefix(bytes + (high_bit + 7) / 8);
+    step_at_ = 0;
+    step_count_ = count;
+    return true;
+}
+
 bool PostingBlockReader::next_row() {
+    if (step_at_ == step_count_ && !is_at_first_row_ && rows_.starts_with('\0') && !unpack())
+        return false;
+    if (step_at_ < step_count_) {
+        add_to_row_number(row_, steps_[step_at_++]);
+        return true;
+    }
     if (rows_.empty()) return false;
     if (std::exchange(is_at_first_row_, false)) row_ = first_row_;
     std::uint64_t code = 0;
@@ -168,24 +266,15 @@ bool PostingBlockReader::next_row() {
 }
 
 void PostingBlockReader::append_numbers(std::size_t width, std::vector<std::uint64_t>& out) {
-    std::size_t size = out.size();
-    out.resize(size + rows_.size());
     while (next_row() && (row_.size() == width || fail())) {
         const std::uint64_t first = number_of_bytes(row_);
-        std::uint64_t number = out[size++] = first;
-        // Short steps forward are only added up, without a guess at how many bytes each has.
-        const auto* at = reinterpret_cast<const unsigned char*>(rows_.data());
-        const auto* const end = at + rows_.size();
-        for (std::uint64_t* const numbers = out.data(); end - at >= 2;) {
-            const unsigned more = at[0] >> 7, high = at[1] & -more;
-            if ((at[0] & 3) | (high & 0x80)) break;
-            numbers[size++] = number += (at[0] & 0x7Fu) >> 2 | high << 5;
-            at += 1 + more;
-        }
-        rows_.remove_prefix(rows_.size() - static_cast<std::size_t>(end - at));
+        std::uint64_t numbers[kRowsOfPack + 1], number = numbers[0] = first;
+        std::size_t count = 1;
+        for (std::size_t at = std::exchange(step_at_, step_count_); at < step_count_; ++at)
+            numbers[count++] = number += steps_[at];
+        out.insert(out.end(), numbers, numbers + count);
         add_to_row_number(row_, static_cast<std::int64_t>(number - first));
     }
-    out.resize(size);
 }
 
 bool PostingBlockReader::next_row_from(std::string_view row) {
@@ -194,13 +283,9 @@ bool PostingBlockReader::next_row_from(std::string_view row) {
         if (!differ_in_number(row_, row)) continue;
         // Rows on the way are only added up.
         const std::uint64_t distance = row_number(row) - row_number(row_);
-        std::uint64_t passed = 0, code = 0;
-        std::string_view unread = rows_;
-        for (std::string_view rest = unread; take_varint(rest, code); unread = rest) {
-            if ((code & 3) != 0 || passed + (code >> 2) >= distance) break;
-            passed += code >> 2;
-        }
-        rows_ = unread;
+        std::uint64_t passed = 0;
+        while (step_at_ < step_count_ && passed + steps_[step_at_] < distance)
+            passed += steps_[step_at_++];
         add_to_row_number(row_, static_cast<std::int64_t>(passed));
     }
     return false;

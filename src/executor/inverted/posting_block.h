@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <span>
 #include <string>
 #include <string_view>
@@ -17,8 +18,14 @@ namespace aerolith {
 //   row   = zigzag(difference) << 1                    the row before, with another number in its
 //                                                      last 7 bytes
 //         | shared << 1 | 1, size, rest-of-row
+//         | 00 count (u8) bits (u8) least lows highs   not as the first: a pack of up to 64 rows, each
+//                                                      a step above the last
+// Steps less `least` are Rice codes: `lows` has so many bits of each, `highs` for the rest as many
+// zeros and a one. Both fill whole bytes, from the lowest bit on.
 // A group's first row is told from the block's first, so groups are skipped without being read.
 // Rows of an integer key take about a byte.
+
+inline constexpr std::size_t kRowsOfPack = 64;
 
 /// XX002
 Error damaged_postings();
@@ -31,6 +38,9 @@ struct PostingBlock {
 /// Cuts postings into blocks.
 class PostingBlockWriter {
   public:
+    /// `packs`: false while some node would not read them.
+    explicit PostingBlockWriter(bool packs = true) : packs_(packs) {}
+
     /// REQUIRES: each comes behind the one before.
     void add(std::string_view term, std::span<const std::string_view> rows);
     /// REQUIRES: it comes behind the one before, or is that again, which gives false.
@@ -38,11 +48,17 @@ class PostingBlockWriter {
     std::vector<PostingBlock> finish();
 
   private:
+    bool is_full() const;
+    void add_row(std::string_view before, std::string_view row);
+    void end_pack();
     void end_group();
     void end_block();
 
+    const bool packs_;
     std::vector<PostingBlock> blocks_;
-    std::string block_, group_;  // group_: only its rows
+    std::size_t rows_ = 0;              // of the block
+    std::vector<std::uint32_t> steps_;  // not yet in the group
+    std::string block_, group_;         // group_: only its rows
     std::string first_row_, term_, row_;
 };
 
@@ -71,9 +87,12 @@ class PostingBlockReader {
 
   private:
     bool fail();
+    bool unpack();
 
     std::string_view rest_, rows_, first_row_;
     std::string term_, row_;
+    std::array<std::uint32_t, kRowsOfPack> steps_;
+    std::size_t step_at_ = 0, step_count_ = 0;
     bool is_single_ = false, is_at_first_row_ = false, is_damaged_ = false;
 };
 

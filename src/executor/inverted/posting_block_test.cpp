@@ -82,6 +82,36 @@ TEST_CASE("posting blocks keep their bytes") {
     CHECK(blocks.at(0).bytes == std::string_view(expected, sizeof expected - 1));
 }
 
+TEST_CASE("posting blocks pack steps of any size") {
+    std::mt19937_64 random(4);
+    for (int bits = 0; bits < 36; ++bits) {
+        TestPostings postings, read;
+        std::vector<std::uint64_t> numbers{random() >> 4}, decoded;
+        while (numbers.size() < 3000)
+            numbers.push_back(numbers.back() + 1 + (random() >> 1 >> (63 - bits)));
+        for (std::uint64_t number : numbers)
+            append_big(postings.emplace_back("term", "").second, number);
+        std::size_t bytes = 0;
+        for (const PostingBlock& block : blocks_of(postings)) {
+            bytes += block.bytes.size();
+            CHECK(read_postings(block.bytes, read).ok());
+            PostingBlockReader reader;
+            for (reader.open(block.bytes); reader.next_term();) reader.append_numbers(8, decoded);
+            const std::string& last_but_one = read.end()[-2].second;
+            reader.open(block.bytes);
+            CHECK((reader.next_term() && reader.next_row_from(last_but_one + '\0')));
+            CHECK(reader.row() == read.back().second);
+        }
+        CHECK(read == postings);
+        CHECK(decoded == numbers);
+        if (bits < 32) CHECK(bytes * 8 < numbers.size() * static_cast<std::size_t>(bits + 3));
+    }
+    TestPostings steps;
+    for (char row : {1, 3, 6, 8, 13, 15, 17}) steps.emplace_back("t", std::string{row});
+    const char expected[] = "\1\1\0\1t\7\0\0\6\0\2\x8D\3";
+    CHECK(blocks_of(steps).at(0).bytes == std::string_view(expected, sizeof expected - 1));
+}
+
 TEST_CASE("posting blocks that are damaged are read within their bytes") {
     std::mt19937_64 random(2);
     const std::string sound = blocks_of(random_postings(random, 100)).at(0).bytes;

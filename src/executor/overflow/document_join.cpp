@@ -19,6 +19,7 @@ class MemberSearch {
                  PieceSource& source)
         : source_(source), is_object_(is_object) {
         wants_all_ = parts.is_whole() || (!is_object && !parts.elements(size, wanted_));
+        if (wants_all_) found.reserve(size);
         if (!wants_all_ && is_object) parts.members(wanted_);
     }
 

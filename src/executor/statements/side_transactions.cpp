@@ -16,6 +16,7 @@ Status SideTransactions::run(const std::function<Status(ExecContext&)>& work) {
     const std::unique_ptr<ExecContext> own = context_.make_exec_context();
     ExecContext exec{*transaction, snapshot, context_.eval(), context_.row_ids(), own->temp};
     exec.catalog = own->catalog;
+    exec.cluster = own->cluster;
     TRY(work(exec));
     return transaction->commit();
 }
