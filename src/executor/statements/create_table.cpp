@@ -12,6 +12,7 @@
 #include "executor/statements/table_builder.h"
 #include "executor/statements/table_like.h"
 #include "executor/statements/table_rewrite.h"
+#include "planner/bind/variables.h"
 
 namespace aerolith {
 namespace {
@@ -139,7 +140,10 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     if (TRY(exists_already(into.relation, schema, statement.if_not_exists, context))) return tag;
     const auto bind = [&] {
         BindEnvironment environment = context.bind_environment();
-        return bind_statement(*statement.query, environment, {});
+        const bool has_parameters = environment.variables && !statement.materialized_view;
+        return bind_statement(
+            *statement.query, environment,
+            has_parameters ? environment.variables->parameter_types() : std::vector<Oid>());
     };
     BoundStatement bound =
         TRY(into.with_data ? prepare_query(bind, context) : bind_and_lock(bind, context));

@@ -2,6 +2,7 @@
 
 #include "executor/catalog/past_catalog.h"
 #include "executor/rows/table_format.h"
+#include "parser/ast/create_table.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/explain.h"
 #include "session/statements/session_statements.h"
@@ -11,12 +12,14 @@ namespace aerolith {
 namespace {
 
 /// The query of a statement that runs one with the parameters it is given itself.
-const ast::Statement* query_inside(const ast::Statement& statement) {
+const ast::Statement* query_inside(const ast::Statement& statement, bool may_have_parameters) {
     const ast::Statement* inner = nullptr;
     if (const auto* declare = statement.try_as<ast::DeclareCursorStatement>())
         inner = declare->query;
     else if (const auto* explain = statement.try_as<ast::ExplainStatement>())
         inner = explain->statement;
+    else if (const auto* create = statement.try_as<ast::CreateTableAsStatement>())
+        inner = may_have_parameters && !create->materialized_view ? create->query : nullptr;
     return inner && is_query_kind(inner->kind) ? inner : nullptr;
 }
 
@@ -73,7 +76,7 @@ Result<PreparedPtr> try_prepare(const RawStatement& raw, std::string_view sql,
         TRY(plan_prepared(*prepared, backend));
     } else {
         prepared->is_query = false;
-        if (const ast::Statement* inner = query_inside(*raw.statement)) {
+        if (const ast::Statement* inner = query_inside(*raw.statement, more_parameters)) {
             BindEnvironment environment = backend.bind_environment();
             BoundStatement bound =
                 TRY(bind_statement(*inner, environment, prepared->parameters, more_parameters));

@@ -2,6 +2,7 @@
 
 #include "common/scoped_value.h"
 #include "parser/ast/unsupported.h"
+#include "planner/bind/variables.h"
 #include "runtime/fiber.h"
 #include "session/event_triggers/event_triggers.h"
 #include "session/statements/session_statements.h"
@@ -21,11 +22,30 @@ std::string command_words(ast::StatementKind kind) {
     return words;
 }
 
+/// Those that a client has bound, for the query of CREATE TABLE AS.
+struct BoundParameters final : Variables {
+    explicit BoundParameters(std::span<const Value> given) : values(given.begin(), given.end()) {}
+    Result<std::optional<Variable>> find(std::span<const std::string_view>) override {
+        return std::optional<Variable>();
+    }
+    std::vector<Oid> parameter_types() const override {
+        std::vector<Oid> types;
+        for (const Value& value : values) types.push_back(value.type().oid);
+        return types;
+    }
+
+    const std::vector<Value> values;
+};
+
 /// What it has changed by a catalog that others have changed meanwhile is undone, and done again:
 /// to the client it has waited for them.
 Result<std::string> define(const ast::Statement& statement, UtilityHandler handler,
                            Backend& backend) {
     const SessionEval::Away away = backend.away();
+    BoundParameters bound(backend.frame().parameters);
+    const ScopedValue embedding(backend.frame().embedding, bound.values.empty()
+                                                               ? backend.frame().embedding
+                                                               : Embedding{&bound, &bound.values});
     SessionTransaction& transactions = backend.transaction_state();
     const std::uint64_t first = transactions.count();
     for (;;) {

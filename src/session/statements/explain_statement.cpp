@@ -2,6 +2,7 @@
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
 #include "planner/physical/explain_format.h"
+#include "session/run/embedded_statements.h"
 #include "session/run/prepare.h"
 #include "session/run/statement_run.h"
 #include "session/statements/session_statements.h"
@@ -76,6 +77,7 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
     const auto& statement = syntax.as<ast::ExplainStatement>();
     ExplainRequest request = TRY(read_request(statement));
     const std::span<const Value> parameters = session.frame().parameters;
+    const Embedding from = session.frame().embedding;
     PreparedPtr prepared;
     if (const auto* execute = statement.statement->try_as<ast::ExecuteStatement>()) {
         prepared = TRY(session.prepared_statements().find(execute->name));
@@ -85,7 +87,8 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
         raw.statement =
             std::shared_ptr<const ast::Statement>(std::shared_ptr<void>(), statement.statement);
         raw.kind = statement.statement->kind;
-        prepared = TRY(make_prepared(raw, "", types_of(parameters), false, session));
+        prepared = TRY(from.names ? make_embedded(raw, "", *from.names, {}, session)
+                                  : make_prepared(raw, "", types_of(parameters), false, session));
     }
     if (!prepared->is_query) return not_supported("EXPLAIN of this statement");
     std::int64_t planned = system_clock().monotonic_nanos();
@@ -93,8 +96,12 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
     std::map<const PhysicalNode*, ExecContext::NodeStatistics> statistics;
     std::int64_t started = system_clock().monotonic_nanos();
     if (request.analyze) {
-        TRY(run.open({parameters.begin(), parameters.end()}))->statistics = &statistics;
-        run.allow_workers();
+        ExecContext* context = TRY(run.open({parameters.begin(), parameters.end()}));
+        context->statistics = &statistics;
+        context->variables = from.values;
+        // What it calls does not see them.
+        const ScopedValue names(session.frame().embedding, Embedding{});
+        if (!from.values || from.values->empty()) run.allow_workers();
         DiscardTarget nowhere;
         TRY(run.run(nowhere));
     }
