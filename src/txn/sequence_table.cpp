@@ -12,6 +12,8 @@ namespace {
 
 /// PostgreSQL's SEQ_LOG_VALS: values logged ahead of use.
 constexpr std::int64_t kLogAhead = 32;
+/// All who want a value wait while a window is logged: they grow to a share of what has been used.
+constexpr std::int64_t kMostLogAhead = 4096, kUsedPerLogAhead = 32;
 
 /// The value after `state`; nothing when the sequence is exhausted.
 std::optional<std::int64_t> value_after(std::int64_t last, const SequenceOptions& options) {
@@ -81,15 +83,18 @@ Result<std::optional<SequenceValues>> SequenceTable::take(SequenceId id,
         ++values.count;
     }
     if (values.count == 0) return std::optional<SequenceValues>();
-    if (next.log_count < 0) TRY(log_window(id, options, next));
+    live->used += values.count;
+    if (next.log_count < 0)
+        TRY(log_window(id, options,
+                       std::clamp(live->used / kUsedPerLogAhead, kLogAhead, kMostLogAhead), next));
     live->state = next;
     return std::optional<SequenceValues>(values);
 }
 
-Status SequenceTable::log_window(SequenceId id, const SequenceOptions& options,
+Status SequenceTable::log_window(SequenceId id, const SequenceOptions& options, std::int64_t size,
                                  SequenceState& next) {
     std::int64_t ahead = next.last_value, count = 0;
-    for (; count < kLogAhead; ++count) {
+    for (; count < size; ++count) {
         std::optional<std::int64_t> value = value_after(ahead, options);
         if (!value || (options.increment > 0 ? *value < ahead : *value > ahead)) break;
         ahead = *value;
@@ -105,6 +110,7 @@ Status SequenceTable::set(SequenceId id, std::int64_t value, bool is_called) {
     TRY(log(id, value, is_called));
     live->state = {value, is_called, 0};
     live->loaded = true;
+    live->used = 0;
     return {};
 }
 

@@ -12,8 +12,8 @@ namespace aerolith {
 class MvccStore;
 class Replica;
 
-/// The sequences of the node that decides. Values are logged in windows of 32, so that a crash
-/// skips at most that many and repeats none.
+/// The sequences of the node that decides. Values are logged in windows, so that a crash repeats
+/// none and skips at most one: 32 values, or a 32nd of those given out, up to 4,096.
 class SequenceTable final : public SequenceSource {
   public:
     SequenceTable(MvccStore& store, Replica& replica) : store_(store), replica_(replica) {}
@@ -29,12 +29,14 @@ class SequenceTable final : public SequenceSource {
         FiberMutex mutex;  // held while a window is logged
         bool loaded = false;
         SequenceState state;
+        std::int64_t used = 0;  // values since it was loaded or set
     };
 
     std::shared_ptr<Live> find(SequenceId id);
     Status load(Live& live, SequenceId id, const SequenceOptions& options);
     Status log(SequenceId id, std::int64_t last_value, bool is_called);
-    Status log_window(SequenceId id, const SequenceOptions& options, SequenceState& next);
+    Status log_window(SequenceId id, const SequenceOptions& options, std::int64_t size,
+                      SequenceState& next);
 
     MvccStore& store_;
     Replica& replica_;
