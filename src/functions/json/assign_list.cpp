@@ -2,6 +2,7 @@
 
 #include "common/stop_point.h"
 #include "functions/families.h"
+#include "functions/json/changed_member.h"
 #include "functions/json/query_options.h"
 #include "functions/json/to_json.h"
 #include "functions/spec.h"
@@ -90,6 +91,14 @@ Status assign_jsonb(EvalContext&, std::span<const Vector> arguments, std::size_t
             }
             steps.emplace_back(step.datum().as<Bytes>());
         }
+        std::string bytes;
+        if (!arguments[0].is_null(row) && !arguments[1].is_null(row) &&
+            append_with_member(JsonbView(arguments[0].at(row).as<Bytes>()),
+                               std::vector<Bytes>(steps.begin(), steps.end()),
+                               JsonbView(arguments[1].at(row).as<Bytes>()), true, bytes)) {
+            out.set(row, Datum::of<Bytes>(bytes));
+            continue;
+        }
         JsonTree tree = arguments[0].is_null(row)
                             ? container_for(steps[0])
                             : TRY(bounded_tree(JsonbView(arguments[0].at(row).as<Bytes>())));
@@ -97,7 +106,6 @@ Status assign_jsonb(EvalContext&, std::span<const Vector> arguments, std::size_t
                              ? JsonTree::null()
                              : TRY(bounded_tree(JsonbView(arguments[1].at(row).as<Bytes>())));
         TRY(assign_at(tree, steps, std::move(value)));
-        std::string bytes;
         encode_jsonb(tree, bytes);
         out.set(row, Datum::of<Bytes>(bytes));
     }

@@ -3,6 +3,7 @@
 #include <set>
 #include "common/stop_point.h"
 #include "functions/families.h"
+#include "functions/json/changed_member.h"
 #include "functions/json/to_json.h"
 #include "functions/numeric/to_float.h"
 #include "functions/spec.h"
@@ -295,6 +296,14 @@ Status delete_path(Bytes value, Bytes path, std::string& out) {
     return change_path(value, path, Change::kDelete, {}, "cannot delete path in scalar", out);
 }
 Status set_path(Bytes value, Bytes path, Bytes replacement, bool create, std::string& out) {
+    std::vector<Bytes> steps;
+    const ArrayView array(path);
+    bool is_plain = array.dimension_count() == 1;
+    for (ArrayView::Cursor step = array.elements(); step.next() && (is_plain &= !step.is_null());)
+        steps.push_back(step.datum().as<Bytes>());
+    if (is_plain &&
+        append_with_member(JsonbView(value), steps, JsonbView(replacement), create, out))
+        return {};
     return change_path(value, path, create ? Change::kSet : Change::kReplace,
                        TRY(bounded_tree(JsonbView(replacement))), "cannot set path in scalar", out);
 }
