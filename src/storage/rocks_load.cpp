@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "common/bytes.h"
+#include "common/huge_pages.h"
 
 namespace aerolith {
 namespace {
@@ -73,7 +74,10 @@ Status RocksLoad::begin_file(std::size_t family) {
 
 Status RocksLoad::put(Family family, std::string_view key, std::string_view value) {
     std::string& gathered = files_[number(family)].gathered;
-    if (gathered.empty()) gathered.reserve(next_file_bytes(bytes_) * 17 / 16);
+    if (gathered.empty()) {
+        gathered.reserve(next_file_bytes(bytes_) * 17 / 16);
+        prefer_huge_pages(gathered.data(), gathered.capacity());
+    }
     append_little(gathered, std::uint64_t{value.size()} << 32 | key.size());
     (gathered += key) += value;
     return gathered.size() < next_file_bytes(bytes_) ? Status() : begin_file(number(family));

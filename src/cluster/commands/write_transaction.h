@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "cluster/commands/command.h"
+#include "common/huge_pages.h"
 
 namespace aerolith {
 
@@ -64,6 +65,7 @@ class WriteTransactionBuilder {
     /// Room for so many writes with so many bytes of keys and rows.
     void reserve(std::size_t writes, std::size_t bytes) {
         entry_.reserve(entry_.size() + writes * kWriteHeadBytes + bytes);
+        prefer_huge_pages(entry_.data(), entry_.capacity());
     }
     void add(WriteEffect effect, std::string_view key, std::string_view row);
     std::size_t size() const { return entry_.size(); }

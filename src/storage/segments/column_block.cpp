@@ -30,16 +30,20 @@ std::int64_t signed_integer(std::string_view bytes) {
     }
 }
 
-ColumnBlock::ColumnBlock(PhysicalKind kind, std::span<const RowValue> values) {
+bool ColumnBlock::has_integers(PhysicalKind kind) {
+    return kind != PhysicalKind::kVariable && fixed_size(kind) <= kWidestInteger;
+}
+
+ColumnBlock::ColumnBlock(PhysicalKind kind, std::span<const RowValue> values, char*& room) {
     if (std::ranges::any_of(values, &RowValue::is_null))
         for (const RowValue& value : values) nulls_.push_back(value.is_null);
-    if (kind != PhysicalKind::kVariable && fixed_size(kind) <= kWidestInteger) {
+    if (has_integers(kind)) {
         integers_ = pack_integers(values);
         return;
     }
     std::vector<std::string_view> texts(values.size());
     std::ranges::transform(values, texts.begin(), &RowValue::bytes);
-    texts_ = PackedBytes(texts);
+    texts_ = PackedBytes(texts, room);
 }
 
 void ColumnBlock::unpack(BlockRows rows, Vector& out) const {

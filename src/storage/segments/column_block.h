@@ -13,7 +13,9 @@ std::int64_t signed_integer(std::string_view bytes);
 /// signed integers, whatever they mean. Immutable.
 class ColumnBlock {
   public:
-    ColumnBlock(PhysicalKind kind, std::span<const RowValue> values);
+    /// `room`: see PackedBytes; for all values, unless they are integers.
+    ColumnBlock(PhysicalKind kind, std::span<const RowValue> values, char*& room);
+    static bool has_integers(PhysicalKind kind);
     /// Of a column that has a dictionary.
     explicit ColumnBlock(std::span<const std::int64_t> codes) : integers_(codes) {}
 

@@ -3,13 +3,12 @@
 
 namespace aerolith {
 
-PackedBytes::PackedBytes(std::span<const std::string_view> values) {
+PackedBytes::PackedBytes(std::span<const std::string_view> values, char*& room) : bytes_(room) {
     std::vector<std::int64_t> starts(values.size() + 1);
     for (std::size_t i = 0; i < values.size(); ++i)
         starts[i + 1] = starts[i] + static_cast<std::int64_t>(values[i].size());
     starts_ = PackedIntegers(starts);
-    bytes_.reserve(static_cast<std::size_t>(starts.back()));
-    for (std::string_view value : values) bytes_.insert(bytes_.end(), value.begin(), value.end());
+    for (std::string_view value : values) room += value.copy(room, value.size());
 }
 
 std::string_view PackedBytes::at(std::size_t i) const {
@@ -20,7 +19,7 @@ std::string_view PackedBytes::at(std::size_t i) const {
 
 std::pair<std::uint32_t, bool> PackedBytes::find(std::string_view value, std::uint32_t from,
                                                  std::uint32_t end) const {
-    return starts_.read([&, bytes = bytes_.data()](auto start) {
+    return starts_.read([&, bytes = bytes_](auto start) {
         auto order = [&](std::uint32_t row) {
             return compare_short({bytes + start(row), bytes + start(row + 1)}, value);
         };
@@ -38,7 +37,7 @@ std::pair<std::uint32_t, bool> PackedBytes::find(std::string_view value, std::ui
 }
 
 void PackedBytes::unpack(BlockRows rows, std::string_view* out) const {
-    starts_.read([&, bytes = bytes_.data()](auto start) {
+    starts_.read([&, bytes = bytes_](auto start) {
         for (std::size_t i = 0; i < rows.count; ++i) {
             const std::size_t row = rows[i];
             out[i] = {bytes + start(row), static_cast<std::size_t>(start(row + 1) - start(row))};

@@ -10,7 +10,8 @@ namespace aerolith {
 class PackedBytes {
   public:
     PackedBytes() = default;
-    explicit PackedBytes(std::span<const std::string_view> values);
+    /// Their bytes go to `room`, which moves behind them. It outlives this.
+    PackedBytes(std::span<const std::string_view> values, char*& room);
 
     std::string_view at(std::size_t i) const;
     /// The first of those from `from` to before `end` that is not less, and whether it is equal.
@@ -19,10 +20,12 @@ class PackedBytes {
                                         std::uint32_t end) const;
     /// Views that live as long as this does.
     void unpack(BlockRows rows, std::string_view* out) const;
-    std::size_t bytes() const { return bytes_.size() + starts_.bytes(); }
+    std::size_t bytes() const {
+        return static_cast<std::size_t>(starts_.greatest()) + starts_.bytes();
+    }
 
   private:
-    std::vector<char> bytes_;
+    const char* bytes_ = nullptr;
     PackedIntegers starts_;  // and the end of the last
 };
 

@@ -3,6 +3,7 @@
 #include <ranges>
 
 #include "common/byte_numbers.h"
+#include "common/huge_pages.h"
 #include "common/short_bytes.h"
 #include "storage/mvcc_format.h"
 
@@ -47,6 +48,12 @@ Status Segment::read(OrderedStore& store, SegmentSizes sizes, Rows& rows) {
     return stored->status();
 }
 
+char* Segment::make_room(std::size_t bytes) {
+    char* room = rooms_.emplace_back(std::make_unique_for_overwrite<char[]>(bytes)).get();
+    prefer_huge_pages(room, bytes);
+    return room;
+}
+
 void Segment::cut_into_blocks(const Rows& rows, SegmentSizes sizes) {
     std::size_t end = 0;
     do {
@@ -67,7 +74,10 @@ void Segment::cut_into_blocks(const Rows& rows, SegmentSizes sizes) {
             block.least_key = number_of_bytes(keys[0]);
             block.greatest_key = number_of_bytes(keys.back());
         }
-        block.keys = PackedBytes(keys);
+        std::size_t key_bytes = 0;
+        for (std::string_view key : keys) key_bytes += key.size();
+        char* room = make_room(key_bytes);
+        block.keys = PackedBytes(keys, room);
         bytes_ += sizeof block + block.keys.bytes();
     } while (end < rows.keys.size());
 }
@@ -81,11 +91,16 @@ void Segment::add_column(const Rows& rows, std::size_t column) {
     const std::optional<Dictionary>& dictionary = dictionaries_.emplace_back(
         kind == PhysicalKind::kVariable ? Dictionary::of(values, codes) : std::nullopt);
     if (dictionary) bytes_ += dictionary->entries().bytes_reserved();
+    std::size_t text_bytes = 0;
+    if (!dictionary && !ColumnBlock::has_integers(kind))
+        for (const RowValue& value : values) text_bytes += value.bytes.size();
+    char* room = make_room(text_bytes);
     for (Block& block : blocks_) {
         if (dictionary)
             block.columns.emplace_back(std::span(codes).subspan(block.first, block.rows));
         else
-            block.columns.emplace_back(kind, std::span(values).subspan(block.first, block.rows));
+            block.columns.emplace_back(kind, std::span(values).subspan(block.first, block.rows),
+                                       room);
         bytes_ += block.columns.back().bytes();
     }
 }

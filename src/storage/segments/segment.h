@@ -64,12 +64,14 @@ class Segment {
     Segment(KeySpan span, RowShapePtr shape) : span_(std::move(span)), shape_(std::move(shape)) {}
     Status read(OrderedStore& store, SegmentSizes sizes, Rows& rows);
     void cut_into_blocks(const Rows& rows, SegmentSizes sizes);
+    char* make_room(std::size_t bytes);
     void add_column(const Rows& rows, std::size_t column);
 
     KeySpan span_;
     RowShapePtr shape_;
     Timestamp newest_;
     std::size_t bytes_ = 0;
+    std::vector<std::unique_ptr<char[]>> rooms_;  // of the blocks' bytes
     std::vector<Block> blocks_;
     std::vector<std::optional<Dictionary>> dictionaries_;  // by column
 };
