@@ -49,6 +49,9 @@ Result<bool> matches_pattern(std::string_view text, std::string_view pattern,
                              std::string_view escape) {
     // Greedy with one point of return: after a %, only the last one need be retried.
     std::size_t at = 0, place = 0, retry_text = std::string_view::npos, retry_pattern = 0;
+    const auto is_literal = [&](char byte) {
+        return byte != '%' && byte != '_' && !escape.starts_with(byte);
+    };
     while (true) {
         if (place < pattern.size() && pattern[place] == '%') {
             retry_pattern = ++place;
@@ -56,6 +59,8 @@ Result<bool> matches_pattern(std::string_view text, std::string_view pattern,
             if (at < text.size() && ends_in_escape_after_wildcards<length_of>(
                                         text.substr(at), pattern.substr(place), escape))
                 return pattern_ends_with_escape();
+            const std::string_view rest = pattern.substr(place);
+            if (std::ranges::all_of(rest, is_literal)) return text.substr(at).ends_with(rest);
             continue;
         }
         if (at == text.size()) {
@@ -77,6 +82,8 @@ Result<bool> matches_pattern(std::string_view text, std::string_view pattern,
             place += consumed;
         } else if (retry_text != std::string_view::npos) {
             std::size_t next = retry_text + length_of(text[retry_text]);
+            if (is_literal(pattern[retry_pattern]))
+                next = std::min(text.find(pattern[retry_pattern], next), text.size());
             pass_bytes(retry_text, next);
             at = retry_text = next;
             place = retry_pattern;
