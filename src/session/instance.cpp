@@ -169,6 +169,13 @@ Status Instance::Parts::drop_left_copies() {
     return {};
 }
 
+static Status close_left_lists(Instance::Parts& parts) {
+    const CatalogPtr shared = TRY(parts.catalog(kPostgresDatabase));
+    for (const auto& [database, descriptor] : shared->databases())
+        parts.folder->close_left_lists(database, *TRY(parts.catalog(database)));
+    return {};
+}
+
 Instance::Instance(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
 Instance::~Instance() = default;
 
@@ -227,6 +234,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
                        cluster->membership().check_version(kPendingListsVersion, {}).ok();
             }},
         PendingFolder::Pace(), system_runtime());
+    (void)close_left_lists(*parts);
     return std::unique_ptr<Instance>(new Instance(std::move(parts)));
 }
 

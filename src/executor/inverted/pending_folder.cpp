@@ -1,5 +1,6 @@
 #include "executor/inverted/pending_folder.h"
 
+#include "catalog/index_methods.h"
 #include "common/statement_boundary.h"
 #include "executor/inverted/pending_fold.h"
 #include "executor/parallel/restricted_eval.h"
@@ -49,6 +50,14 @@ bool PendingFolder::admits(const Index& index, std::size_t postings, std::size_t
     if (!traffic.is_open || traffic.admitted + postings > most) return false;
     traffic.admitted += postings;
     return true;
+}
+
+void PendingFolder::close_left_lists(Oid database, const Catalog& catalog) {
+    const std::lock_guard lock(mutex_);
+    for (const auto& [oid, table] : catalog.relations())
+        for (const IndexDescriptor& index : table->indexes)
+            if (kind_of(index) == IndexKind::kInverted && !table->temporary)
+                indexes_[{database, oid, index.storage}].is_unfinished = true;
 }
 
 bool PendingFolder::step() {

@@ -41,6 +41,8 @@ class PendingFolder {
     /// A session has a new row with so many terms. Whether the pending list may take it, if it is
     /// open: it has no more than `most` of this node's postings, however far behind folds are.
     bool admits(const Index& index, std::size_t postings, std::size_t most);
+    /// At the start: the node may have ended while lists of the database were open.
+    void close_left_lists(Oid database, const Catalog& catalog);
     /// Since the start.
     std::uint64_t folds() const { return folds_.load(std::memory_order_relaxed); }
 

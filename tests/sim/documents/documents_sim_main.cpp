@@ -86,6 +86,7 @@ class DocumentStory final : RowIdSource {
                                 [] { return true; }},
             PendingFolder::Pace{10, 20 + random_.below(60), std::chrono::milliseconds(40)},
             runtime);
+        folder->close_left_lists(kInvalidOid, *catalog_);
         DocumentWorld world{table_, node->transactions(), *folder, *this, temp, random_};
         has_crashed_ = false;
         std::vector<std::unique_ptr<SessionSlot>> slots;
