@@ -90,21 +90,29 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     if (session.transaction().read_only())
         return Error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute COPY FROM in a read-only transaction");
+    std::vector<std::int16_t> numbers;
+    const auto bind = [&]() -> Result<BoundStatement> {
+        table = TRY(find_relation(statement.relation, session));
+        TRY(check_force_columns(*table, options.force_null));
+        TRY(check_force_columns(*table, options.force_not_null));
+        numbers = TRY(copy_columns(*table, statement.columns));
+        BindEnvironment environment = session.bind_environment();
+        ParameterTypes parameters({}, false);
+        Binder binder(environment, parameters);
+        std::vector<OutputColumn> inputs;
+        BoundStatement bound;
+        bound.plan =
+            TRY(binder.bind_copy_insert(table, numbers, inputs, bound.tables, statement.where));
+        bound.accesses = binder.accesses();
+        return bound;
+    };
+    // Its columns are named as they are once it is locked.
     TRY(session.transaction().lock_relation(table->oid, RelationLockMode::kRowExclusive));
     TRY(session.refresh_catalog());
-    table = TRY(find_relation(statement.relation, session));
-    TRY(check_force_columns(*table, options.force_null));
-    TRY(check_force_columns(*table, options.force_not_null));
-    std::vector<std::int16_t> numbers = TRY(copy_columns(*table, statement.columns));
-    BindEnvironment environment = session.bind_environment();
-    ParameterTypes parameters({}, false);
-    Binder binder(environment, parameters);
-    std::vector<OutputColumn> inputs;
-    std::vector<TableUse> uses;
-    LogicalPtr insert = TRY(binder.bind_copy_insert(table, numbers, inputs, uses, statement.where));
-    TRY(check_access(binder.accesses(), session));
-    TRY(check_readable(uses));
-    PhysicalPlanPtr plan = plan_query(std::move(insert), uses, session.eval());
+    BoundStatement bound = TRY(bind_and_lock(bind, session));
+    TRY(check_access(bound.accesses, session));
+    TRY(check_readable(bound.tables));
+    PhysicalPlanPtr plan = plan_query(std::move(bound.plan), bound.tables, session.eval());
     std::vector<CopyColumn> columns;
     for (std::int16_t number : numbers)
         columns.push_back({table->column(number).name, table->column(number).type});

@@ -41,7 +41,6 @@ Result<LogicalPtr> bind_copy_insert(BindContext& context, RelationPtr table,
     insert->table = table;
     insert->alias = table->name;
     context.uses.use_table(table, TableAccess::kWrite);
-    uses = context.uses.tables();
     context.uses.access(table->oid).needed |= privilege::kInsert;
     context.uses.access(table->oid).inserted.insert(columns.begin(), columns.end());
     // The child is a row source of its own, filled by the COPY stream; it stands as VALUES without
@@ -70,6 +69,7 @@ Result<LogicalPtr> bind_copy_insert(BindContext& context, RelationPtr table,
         return Error(SqlState::kFeatureNotSupported,
                      "COPY FROM not supported with row-level security")
             .hint("Use INSERT statements instead.");
+    uses = context.uses.tables();
     return insert;
 }
 
