@@ -42,7 +42,7 @@ class Client final : public BusyClient {
   private:
     std::string statement() {
         const int id = below(2 * kRows), number = below(1'000'000);
-        switch (below(9)) {
+        switch (below(8)) {
             case 0:
                 return fmt::format("INSERT INTO t VALUES ({}, {}) ON CONFLICT DO NOTHING", id,
                                    document(std::to_string(number)));
@@ -60,12 +60,6 @@ class Client final : public BusyClient {
                 return fmt::format("DELETE FROM t WHERE id = {}", id);
             case 5:
                 return fmt::format("SET read_from = '{}'", below(2) ? "follower" : "leader");
-            case 6:
-                // With so many terms that the pending list is opened.
-                return fmt::format(
-                    "INSERT INTO t VALUES ({}, {} || (SELECT jsonb_object_agg(g, g) FROM "
-                    "generate_series(1, 1500) g)) ON CONFLICT DO NOTHING",
-                    id, document(std::to_string(number)));
             default:
                 return comparison(number);
         }
@@ -95,6 +89,25 @@ void await_holders(Cluster& cluster, const char* count) {
           "t");
 }
 
+/// Rows with many terms keep it open, and the node's client then writes to it, too.
+void fold_pending_list(Cluster& cluster, int node) {
+    const auto folds = [&] {
+        return std::stoi(scalar(cluster, node,
+                                fmt::format("SELECT value FROM aerolith.node_metrics "
+                                            "WHERE name = 'index_folds' AND node = {}",
+                                            node)));
+    };
+    const int enough = folds() + 2;
+    for (int rows = 0; folds() < enough; ++rows) {
+        expect(rows < 1000, "the pending list is not folded");
+        (void)scalar(
+            cluster, node,
+            fmt::format("INSERT INTO t SELECT nextval('further_id'), {} || jsonb_object_agg(g, g) "
+                        "FROM generate_series(1, 1500) g",
+                        document(std::to_string(rows))));
+    }
+}
+
 void changes_travel_alone(Cluster& cluster) {
     constexpr int kChanges = 20;
     const int leader = cluster.leader(1);
@@ -121,9 +134,10 @@ void changes_travel_alone(Cluster& cluster) {
 void run(const std::string& binary, unsigned seed) {
     Cluster cluster(binary, kNodes, {"--shard-size", "200kB"});
     changes_travel_alone(cluster);
-    (void)scalar(cluster, 1,
-                 "CREATE TABLE t (id int PRIMARY KEY, doc jsonb); "
-                 "CREATE INDEX t_doc ON t USING gin (doc)");
+    (void)scalar(
+        cluster, 1,
+        "CREATE TABLE t (id int PRIMARY KEY, doc jsonb); "
+        "CREATE INDEX t_doc ON t USING gin (doc); CREATE SEQUENCE further_id START 100000");
     (void)scalar(cluster, 1,
                  fmt::format("INSERT INTO t SELECT 2 * g, {} FROM generate_series(1, {}) g",
                              document("g"), kRows));
@@ -139,8 +153,7 @@ void run(const std::string& binary, unsigned seed) {
     await(cluster, 1, "SELECT count(*) > 1 FROM aerolith.shards WHERE relation = 't_doc'::regclass",
           "t");
     compare_everywhere(cluster, "the index was split");
-    await(cluster, 1, "SELECT value > 1 FROM aerolith.node_metrics WHERE name = 'index_folds'",
-          "t");
+    fold_pending_list(cluster, 1);
     compare_everywhere(cluster, "its pending list was folded");
     (void)scalar(cluster, 2, "VACUUM t");
     compare_everywhere(cluster, "its tail became a run");
@@ -161,6 +174,8 @@ void run(const std::string& binary, unsigned seed) {
         await_holders(cluster, replicas);
         compare_everywhere(cluster, "the rows moved");
     }
+    fold_pending_list(cluster, 3);
+    compare_everywhere(cluster, "a fold of what lies at two nodes");
     (void)scalar(cluster, 2, "SELECT aerolith.scrub()");
     int made = 0;
     for (auto& client : clients) {

@@ -97,7 +97,8 @@ Status PendingFolder::run_round(const Index& index, bool stays_open) {
     if (end_epoch == 0) return {};
     const std::unique_ptr<SessionSlot> slot = node_.transactions.attach_session(0, &stop_);
     slot->set_database(index.database);
-    slot->set_lock_timeout(pace_.every / 4);
+    // Meanwhile no other index is folded.
+    slot->set_lock_timeout(2 * pace_.every);
     TRY(await_pending_writers(index.table, *node_.transactions.begin(*slot)));
     TRY(in_transaction(index, [&](ExecContext& context) {
         return fold_pending(index.storage, end_epoch, context);

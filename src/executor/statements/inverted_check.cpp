@@ -1,6 +1,7 @@
 #include "executor/statements/inverted_check.h"
 
 #include <list>
+#include <unordered_set>
 
 #include "executor/inverted/posting_reader.h"
 #include "executor/statements/table_rewrite.h"
@@ -57,6 +58,8 @@ class PostingCheck {
 
     /// A run keeps what a row has lost since.
     Status check_left_over(std::string_view row) {
+        // It may be at another node, and have thousands.
+        if (!changed_rows_.emplace(row).second) return {};
         const LatestVersion latest =
             TRY(context_.transaction.latest(index_prefix(table_.storage) + std::string(row), row_));
         if (!latest.exists() || latest.source == LatestVersion::Source::kOwn ||
@@ -78,6 +81,7 @@ class PostingCheck {
     const Timestamp exact_through_;
     ExecContext& context_;
     std::list<PostingReader> readers_;
+    std::unordered_set<std::string> changed_rows_;
     RowBuffer row_;
 };
 
