@@ -174,9 +174,10 @@ void run(const std::string& binary, unsigned seed) {
         await_holders(cluster, replicas);
         compare_everywhere(cluster, "the rows moved");
     }
+    (void)scalar(cluster, 2, "SELECT aerolith.scrub()");
+    std::printf("a scrub agrees\n");
     fold_pending_list(cluster, 3);
     compare_everywhere(cluster, "a fold of what lies at two nodes");
-    (void)scalar(cluster, 2, "SELECT aerolith.scrub()");
     int made = 0;
     for (auto& client : clients) {
         made += client->stop();
