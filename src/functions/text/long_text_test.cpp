@@ -33,7 +33,8 @@ bool can_be_ended(auto call) {
 TEST_CASE("long texts and arrays are worked on until the statement is to end") {
     const std::string text(10 << 20, 'a');
     CHECK(can_be_ended([&] { return find_part(text, "b"); }));
-    CHECK(can_be_ended([&] { return std::size_t{*matches_like(text, "%b", "")}; }));
+    for (const char* pattern : {"%b%", "%ab%", "%_b"})
+        CHECK(can_be_ended([&] { return std::size_t{*matches_like(text, pattern, "")}; }));
     ArrayBuilder builder(type_oid::kInt4);
     for (std::int32_t i = 0; i < 100'000; ++i) builder.add(Datum::of(i));
     std::string array;
