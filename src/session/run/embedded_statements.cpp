@@ -2,6 +2,7 @@
 
 #include "common/scoped_value.h"
 #include "parser/ast/copy.h"
+#include "parser/ast/create_table.h"
 #include "session/backend/backend.h"
 #include "session/run/prepare.h"
 #include "session/run/queries.h"
@@ -67,9 +68,11 @@ Result<std::uint64_t> run_embedded(Prepared& prepared, const std::vector<Value>&
 Result<std::string> run_embedded_utility(Prepared& prepared, Embedding from, Client& client,
                                          Backend& backend) {
     const ast::Statement& statement = *prepared.raw->statement;
+    // The query of a materialized view outlives them.
+    const auto* create = statement.try_as<ast::CreateTableAsStatement>();
     const bool reads_variables = statement.kind == ast::StatementKind::kCall ||
                                  statement.kind == ast::StatementKind::kExplain ||
-                                 statement.kind == ast::StatementKind::kCreateTableAs ||
+                                 (create && !create->materialized_view) ||
                                  statement.kind == ast::StatementKind::kSelect;
     if (statement.kind == ast::StatementKind::kTransaction)
         return Error(SqlState::kFeatureNotSupported, "unsupported transaction command in PL/pgSQL");
