@@ -28,11 +28,7 @@ struct BoundParameters final : Variables {
     Result<std::optional<Variable>> find(std::span<const std::string_view>) override {
         return std::optional<Variable>();
     }
-    std::vector<Oid> parameter_types() const override {
-        std::vector<Oid> types;
-        for (const Value& value : values) types.push_back(value.type().oid);
-        return types;
-    }
+    std::vector<Oid> parameter_types() const override { return types_of(values); }
 
     const std::vector<Value> values;
 };
