@@ -101,6 +101,7 @@ for server in pg ours; do
     sql $server -c 'CREATE TABLE large (id int PRIMARY KEY, doc jsonb)' \
         -c 'INSERT INTO large SELECT id, jsonb_object_agg(k, md5(id || k::text)) FROM generate_series(1, 20) id, generate_series(1, 40000) k GROUP BY id'
 done
+measure 'all of them put together' "SELECT sum(pg_column_size(doc || '{}')) > 0 FROM large"
 measure 'all of them as text' "SELECT sum(length(doc::text)) FROM large"
 keys='\set id random(1, 20)
 \set key random(1, 40000)'

@@ -61,7 +61,7 @@ void add_storage(Instance::Parts& parts, MetricList& list) {
     list.add("log_segments", statistics.log_segments, "", "files of the log");
     list.add("log_syncs", statistics.log_syncs, "", "times the log was made durable");
     list.add("index_folds", parts.folder ? parts.folder->folds() : 0, "",
-             "pending lists of gin indexes made into runs");
+             "folds of pending lists of gin indexes, of empty ones too");
     list.add("log_replayed", statistics.replayed_entries, "", "entries replayed at the last start");
     list.add("commits_ordered", statistics.commits, "",
              "commits that this node has ordered: as the leader, or on its own");
