@@ -8,6 +8,7 @@
 #include "harness/busy_client.h"
 #include "harness/cluster_queries.h"
 #include "harness/connection.h"
+#include "harness/seed.h"
 
 using namespace aerolith::testing;
 
@@ -204,8 +205,7 @@ void run(const std::string& binary, int rounds, unsigned seed) {
 
 int main(int argc, char** argv) {
     const int rounds = argc > 2 ? std::atoi(argv[2]) : 3;
-    const unsigned seed =
-        argc > 3 ? static_cast<unsigned>(std::atoi(argv[3])) : std::random_device()();
+    const unsigned seed = choose_seed(argc > 3 ? argv[3] : nullptr);
     std::printf("seed %u\n", seed);
     return run_test([&] { run(argv[1], rounds, seed); });
 }

@@ -14,6 +14,7 @@
 
 #include "harness/cluster_queries.h"
 #include "harness/connection.h"
+#include "harness/seed.h"
 
 using namespace aerolith::testing;
 using namespace std::chrono_literals;
@@ -321,8 +322,7 @@ void run(const std::string& binary, int rounds, unsigned seed) {
 int main(int argc, char** argv) {
     const std::string binary = argc > 1 ? argv[1] : "build/release/aerolith";
     const int rounds = argc > 2 ? std::atoi(argv[2]) : 1;
-    const unsigned seed =
-        argc > 3 ? static_cast<unsigned>(std::atol(argv[3])) : std::random_device{}();
+    const unsigned seed = choose_seed(argc > 3 ? argv[3] : nullptr);
     std::printf("seed %u\n", seed);
     try {
         run(binary, rounds, seed);

@@ -3,11 +3,11 @@
 
 #include <csignal>
 #include <cstdio>
-#include <random>
 
 #include "harness/busy_client.h"
 #include "harness/cluster_queries.h"
 #include "harness/connection.h"
+#include "harness/seed.h"
 
 using namespace aerolith::testing;
 
@@ -19,14 +19,21 @@ constexpr int kRows = 6000;
 /// Changes rows in every way.
 class Writer final : public BusyClient {
   public:
-    /// `online`: lets the others go on while it writes all rows anew.
-    Writer(unsigned seed, bool online) : BusyClient(seed), online_(online) {}
+    /// That of node 1 lets the others go on while it writes all rows anew.
+    Writer(unsigned seed, int node) : BusyClient(seed), online_(node == 1), drawn_(node) {}
     ~Writer() override { stop(); }
 
   private:
+    /// A value that no row has or will have, or a unique index could not be built. They lie
+    /// scattered: a product with an odd number modulo a power of two is a permutation.
+    int new_u() {
+        drawn_ += kNodes;
+        return 2 * kRows + 1 + static_cast<int>(drawn_ * 2654435761U % (1U << 30));
+    }
+
     std::string change() {
         const int id = below(2 * kRows), other = below(2 * kRows), n = below(500);
-        const int u = below(1'000'000'000);
+        const int u = new_u();
         // Now and then all rows are written anew.
         if (below(300) == 0)
             return fmt::format("ALTER TABLE t ALTER more TYPE {}", below(2) ? "int" : "numeric");
@@ -66,6 +73,7 @@ class Writer final : public BusyClient {
     }
 
     bool online_;
+    unsigned drawn_;
 };
 
 /// What the index finds is what is there, in one snapshot.
@@ -128,7 +136,7 @@ void run(const std::string& binary, int rounds, unsigned seed) {
                              kRows));
     std::vector<std::unique_ptr<Writer>> writers;
     for (int node = 1; node <= kNodes; ++node) {
-        writers.push_back(std::make_unique<Writer>(seed + static_cast<unsigned>(node), node == 1));
+        writers.push_back(std::make_unique<Writer>(seed + static_cast<unsigned>(node), node));
         writers.back()->start(cluster, node);
     }
     for (int round = 0; round < rounds; ++round) {
@@ -153,8 +161,7 @@ void run(const std::string& binary, int rounds, unsigned seed) {
 
 int main(int argc, char** argv) {
     const int rounds = argc > 2 ? std::atoi(argv[2]) : 5;
-    const unsigned seed =
-        argc > 3 ? static_cast<unsigned>(std::atoi(argv[3])) : std::random_device()();
+    const unsigned seed = choose_seed(argc > 3 ? argv[3] : nullptr);
     std::printf("seed %u\n", seed);
     return run_test([&] { run(argv[1], rounds, seed); });
 }

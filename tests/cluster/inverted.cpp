@@ -6,6 +6,7 @@
 
 #include "harness/busy_client.h"
 #include "harness/cluster_queries.h"
+#include "harness/seed.h"
 
 using namespace aerolith::testing;
 
@@ -189,8 +190,7 @@ void run(const std::string& binary, unsigned seed) {
 }  // namespace
 
 int main(int argc, char** argv) {
-    const unsigned seed =
-        argc > 2 ? static_cast<unsigned>(std::atoi(argv[2])) : std::random_device()();
+    const unsigned seed = choose_seed(argc > 2 ? argv[2] : nullptr);
     std::printf("seed %u\n", seed);
     return run_test([&] { run(argv[1], seed); });
 }

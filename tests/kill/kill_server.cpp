@@ -13,6 +13,7 @@
 #include <thread>
 
 #include "harness/connection.h"
+#include "harness/seed.h"
 #include "harness/server.h"
 
 using namespace aerolith::testing;
@@ -139,7 +140,7 @@ int main(int argc, char** argv) {
     }
     ServerChoice choice{"aerolith", argv[1], {argv + 3, argv + argc}};
     int rounds = std::stoi(argv[2]), round = 0;
-    unsigned seed = std::random_device{}();
+    unsigned seed = choose_seed();
     Ledger ledger;
     auto slowest = 0ms;
     try {

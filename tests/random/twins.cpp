@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "harness/cluster_queries.h"
+#include "harness/seed.h"
 #include "printed_rows.h"
 
 namespace aerolith::testing {
@@ -27,11 +28,6 @@ Answer without_trailing_zeros(Answer answer) {
         }
     }
     return answer;
-}
-
-unsigned default_seed() {
-    const char* given = std::getenv("AEROLITH_SEED");
-    return given ? static_cast<unsigned>(std::atoi(given)) : std::random_device()() >> 2;
 }
 
 /// What says nothing about the other server: there is no plan for it, or no proper error.
@@ -127,7 +123,7 @@ int run_twins(int argc, char** argv, unsigned statements,
     auto argument = [&](int at, unsigned otherwise) {
         return argc > at ? static_cast<unsigned>(std::atoi(argv[at])) : otherwise;
     };
-    const unsigned first = argument(2, default_seed()), count = argument(3, statements),
+    const unsigned first = argument(2, choose_seed()), count = argument(3, statements),
                    wanted = argument(4, 1);
     std::printf("%u statements from seed %u on\n", count, first);
     std::fflush(stdout);

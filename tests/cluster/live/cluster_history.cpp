@@ -15,6 +15,7 @@
 #include "cluster/live/list_table.h"
 #include "harness/cluster.h"
 #include "harness/node_network.h"
+#include "harness/seed.h"
 
 using namespace aerolith::testing;
 using namespace std::chrono_literals;
@@ -173,9 +174,7 @@ bool run(const std::string& binary, unsigned seed, int seconds, const std::strin
 
 int main(int argc, char** argv) {
     const std::string binary = argc > 1 ? argv[1] : "build/release/aerolith";
-    const unsigned seed = argc > 2 && std::atol(argv[2]) != 0
-                              ? static_cast<unsigned>(std::atol(argv[2]))
-                              : std::random_device{}();
+    const unsigned seed = choose_seed(argc > 2 && std::atol(argv[2]) != 0 ? argv[2] : nullptr);
     const int seconds = argc > 3 ? std::atoi(argv[3]) : 20;
     std::printf("seed %u\n", seed);
     try {
