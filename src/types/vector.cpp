@@ -1,6 +1,7 @@
 #include "types/vector.h"
 
 #include <array>
+#include <span>
 
 #include "types/type_info.h"
 
@@ -11,6 +12,33 @@ constexpr std::array<std::uint32_t, kVectorSize> kAllZero{};
 
 std::size_t null_words(std::size_t capacity) {
     return (capacity + 63) / 64;
+}
+
+/// Most are a few bytes, for which a call of memcpy costs more than two moves that overlap.
+void copy_text(char* to, const char* from, std::size_t size) {
+    if (size > 16) {
+        std::memcpy(to, from, size);
+    } else if (size >= 8) {
+        std::memcpy(to, from, 8);
+        std::memcpy(to + size - 8, from + size - 8, 8);
+    } else if (size >= 4) {
+        std::memcpy(to, from, 4);
+        std::memcpy(to + size - 4, from + size - 4, 4);
+    } else {
+        for (std::size_t at = 0; at < size; ++at) to[at] = from[at];
+    }
+}
+
+void move_into(std::span<std::string_view> texts, Arena& heap) {
+    for (std::string_view& text : texts) {
+        if (text.empty()) {
+            text = {};
+            continue;
+        }
+        char* copy = static_cast<char*>(heap.allocate(text.size(), 1));
+        copy_text(copy, text.data(), text.size());
+        text = {copy, text.size()};
+    }
 }
 
 }  // namespace
@@ -210,17 +238,14 @@ void copy_rows(const Vector& source, std::size_t from, std::size_t count, Vector
     ASSERT(source.physical() == target.physical() && at + count <= target.capacity());
     VectorView rows = source.view();
     dispatch_physical(source.physical(), [&]<class T>() {
-        T* to = target.data<T>();
-        for (std::size_t row = 0; row < count; ++row) {
-            std::size_t index = rows.index(from + row);
-            if (rows.nulls && rows.is_null_at(index)) {
-                target.set_null(at + row);
-            } else if constexpr (std::is_same_v<T, std::string_view>) {
-                to[at + row] = target.copy_bytes(rows.get_at<T>(index));
-            } else {
-                to[at + row] = rows.get_at<T>(index);
-            }
-        }
+        T* to = target.data<T>() + at;
+        if (rows.selection)
+            for (std::size_t row = 0; row < count; ++row) to[row] = rows.get<T>(from + row);
+        else if (count > 0)
+            std::memmove(to, &rows.get_at<T>(from), count * sizeof(T));
+        for (std::size_t row = 0; rows.nulls && row < count; ++row)
+            if (rows.is_null(from + row)) target.set_null(at + row);
+        if constexpr (std::is_same_v<T, std::string_view>) move_into({to, count}, target.heap());
     });
 }
 

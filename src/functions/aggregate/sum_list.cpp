@@ -106,6 +106,13 @@ struct NumericTotal {
             out.set_null(row);
             return {};
         }
+        if (!average && !sum.special() && sum.carried_size == 0 && sum.sum > INT64_MIN &&
+            sum.sum <= INT64_MAX) {
+            char room[SmallNumeric::kMostBytes];
+            const SmallNumeric small{static_cast<std::int64_t>(sum.sum), sum.scale};
+            out.data<std::string_view>()[row] = out.copy_bytes(small.encode(room));
+            return {};
+        }
         Numeric total = sum.total();
         if (average) total = TRY(divide_numerics(total, Numeric::of(sum.count)));
         set_numeric(total, out, row);

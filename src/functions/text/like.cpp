@@ -3,6 +3,7 @@
 #include "common/long_value.h"
 #include "functions/families.h"
 #include "functions/spec.h"
+#include "functions/text/like_pieces.h"
 #include "functions/text/text_functions.h"
 #include "functions/vectorise.h"
 #include "types/text/utf8.h"
@@ -110,6 +111,23 @@ Result<bool> like(std::string_view text, std::string_view pattern) {
     }
 }
 
+template <bool negate>
+Status like_rows(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
+                 Vector& out) {
+    const Vector& pattern = arguments[1];
+    const auto pieces = count > 1 && pattern.is_constant() && !pattern.is_null(0)
+                            ? LikePieces::of(pattern.view().get<std::string_view>(0))
+                            : std::nullopt;
+    if (!pieces) return vectorise<like<false, negate>>(context, arguments, count, out);
+    const bool has_nulls = detail::propagate_nulls(arguments, count, out);
+    const VectorView texts = arguments[0].view();
+    bool* results = out.data<bool>();
+    for (std::size_t row = 0; row < count; ++row)
+        if (!has_nulls || !texts.is_null(row))
+            results[row] = pieces->matches(texts.get<std::string_view>(row)) != negate;
+    return {};
+}
+
 /// Rewrites a pattern with another escape character to one with a backslash (LIKE ... ESCAPE).
 template <StepLength length_of>
 Status like_escape(std::string_view pattern, std::string_view escape, std::string& out) {
@@ -140,8 +158,7 @@ Status like_escape(std::string_view pattern, std::string_view escape, std::strin
     return {};
 }
 
-constexpr ScalarKernel kMatchesLike = vectorise<like<false, false>>,
-                       kMatchesNotLike = vectorise<like<false, true>>,
+constexpr ScalarKernel kMatchesLike = like_rows<false>, kMatchesNotLike = like_rows<true>,
                        kMatchesILike = vectorise<like<true, false>>,
                        kMatchesNotILike = vectorise<like<true, true>>;
 

@@ -1,16 +1,49 @@
 #include "types/behaviours.h"
 #include "types/numeric/numeric.h"
 #include "types/numeric/numeric_wire.h"
+#include "types/numeric/small_numeric.h"
 #include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
+
+/// Of [-]digits[.digits] that fit a word and the modifier without being rounded, as most do.
+std::optional<SmallNumeric> parse_plain_numeric(std::string_view text, std::int32_t typmod) {
+    constexpr int kMostDigits = 18;
+    const bool is_negative = text.starts_with('-');
+    text.remove_prefix(is_negative);
+    if (text.size() > kMostDigits) return std::nullopt;
+    SmallNumeric number;
+    int digits = 0, whole_digits = -1;
+    for (const char c : text) {
+        if (c >= '0' && c <= '9')
+            number.value = number.value * 10 + (c - '0'), ++digits;
+        else if (c != '.' || std::exchange(whole_digits, digits) >= 0)
+            return std::nullopt;
+    }
+    if (digits == 0) return std::nullopt;
+    if (whole_digits < 0) whole_digits = digits;
+    number.scale = digits - whole_digits;
+    if (is_negative) number.value = -number.value;
+    if (typmod < 4) return number;
+    const int precision = (typmod - 4) >> 16 & 0xFFFF;
+    SmallNumeric zero{0, (((typmod - 4) & 0x7FF) ^ 1024) - 1024};
+    if (number.scale > zero.scale || whole_digits > precision - zero.scale ||
+        whole_digits + zero.scale > kMostDigits || !align_scales(number, zero))
+        return std::nullopt;
+    return number;
+}
 
 struct NumericType {
     static Numeric of(Datum value) { return decode_numeric(value.as<std::string_view>()); }
 
     static Result<Datum> parse(std::string_view text, std::int32_t typmod, const FormatSettings&,
                                std::string& bytes) {
+        if (const std::optional<SmallNumeric> small = parse_plain_numeric(text, typmod)) {
+            char room[SmallNumeric::kMostBytes];
+            bytes += small->encode(room);
+            return Datum();
+        }
         Numeric value = TRY(parse_numeric(text));
         encode_numeric(TRY(fit_numeric(value, typmod)), bytes);
         return Datum();
