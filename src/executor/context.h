@@ -63,7 +63,15 @@ class HashJoinTable;
 class PartitionSource;
 class PendingFolder;
 class RowsAhead;
+class RuntimeFilter;
 class WorkerPool;
+
+/// Of a slot of a scan, while the join runs that has made it.
+struct PublishedFilter {
+    const PhysicalScan* scan;
+    std::uint32_t slot;
+    std::weak_ptr<const RuntimeFilter> filter;
+};
 
 /// What the workers of a parallel part of a plan share.
 struct ParallelScope {
@@ -91,14 +99,16 @@ struct ExecContext {
     /// By LogicalModify::root and operation.
     std::map<std::pair<const void*, std::uint8_t>, std::shared_ptr<TransitionRows>> transition_rows;
     RowSource* copy_source = nullptr;
-    std::size_t work_mem_bytes = 4u << 20;  // of one sort or store
-    std::size_t hash_mem_bytes = 8u << 20;  // of one hash table
+    std::size_t work_mem_bytes = 4u << 20;      // of one sort or store
+    std::size_t hash_mem_bytes = 8u << 20;      // of one hash table
+    std::size_t pending_list_bytes = 4u << 20;  // gin_pending_list_limit
     std::vector<Value> parameters;
     /// In their place: the variables of the function that runs the statement.
     const std::vector<Value>* variables = nullptr;
     std::vector<Value> correlations;  // by index - kFirstCorrelation
     /// WITH queries that what runs may read.
     std::map<std::uint32_t, WithRows*> ctes;
+    std::vector<PublishedFilter> filters;
     std::uint64_t rows_affected = 0;
     bool in_turn = false;                  // see PhysicalPlan
     WorkerPool* workers = nullptr;         // null: everything runs on the statement's fiber
@@ -123,6 +133,7 @@ struct ExecContext {
         std::int64_t first_row_nanoseconds = 0;
         std::uint64_t blocks_read = 0, blocks_skipped = 0;  // of segments, at this node
         std::uint64_t pieces_read = 0;                      // of large documents
+        std::uint64_t filtered = 0;      // rows that runtime filters have stopped
         std::vector<std::string> notes;  // lines of the operator's own, of its last run
     };
     std::map<const PhysicalNode*, NodeStatistics>* statistics = nullptr;

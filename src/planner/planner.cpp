@@ -3,6 +3,7 @@
 #include "common/stack_depth.h"
 #include "planner/cost/estimate.h"
 #include "planner/physical/builder.h"
+#include "planner/physical/node_shape.h"
 #include "planner/physical/parallel.h"
 #include "planner/rules/check_constants.h"
 #include "planner/rules/row_turns.h"
@@ -40,23 +41,7 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     PhysicalPlan built = PhysicalBuilder(estimator, plan_methods(eval)).build_plan(*plan);
     // Joins may come out in another order than written: the result's columns stay as they were
     // named.
-    if (built.root->columns != wanted && !wanted.empty()) {
-        auto project = std::make_unique<PhysicalProject>();
-        for (ColumnId id : wanted) {
-            auto at = std::ranges::find(built.root->columns, id);
-            ASSERT(at != built.root->columns.end());
-            auto slot = static_cast<std::size_t>(at - built.root->columns.begin());
-            ExprPtr expr = make_column(static_cast<ColumnId>(slot), built.root->types[slot]);
-            expr->kind = ExprKind::kSlot;
-            project->types.push_back(expr->type);
-            project->columns.push_back(id);
-            project->exprs.push_back(std::move(expr));
-        }
-        project->rows = built.root->rows;
-        project->cost = built.root->cost;
-        project->children.push_back(std::move(built.root));
-        built.root = std::move(project);
-    }
+    if (!wanted.empty()) built.root = project_columns(std::move(built.root), wanted);
     if (built.read_only) add_parallelism(built.root, parallel_settings(eval));
     built.in_turn = in_turn;
     for (const TableUse& use : tables)

@@ -263,12 +263,15 @@ Status Transaction::ensure_writable() {
         write_set_ = std::make_unique<WriteSet>();
         (void)transaction_id();
     }
-    if (write_set_->bytes() > kMaxWriteBytes) {
-        return Error(SqlState::kProgramLimitExceeded, "transaction has written too much")
-            .hint("Split it into several transactions.");
-    }
+    TRY(check_room(0));
     session_.write_bytes_.store(write_set_->bytes(), std::memory_order_relaxed);
     return check_memory();
+}
+
+Status Transaction::check_room(std::size_t bytes) const {
+    if (write_bytes() + bytes <= kMaxWriteBytes) return {};
+    return Error(SqlState::kProgramLimitExceeded, "transaction has written too much")
+        .hint("Split it into several transactions.");
 }
 
 Status Transaction::check_memory() {

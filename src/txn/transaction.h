@@ -161,6 +161,8 @@ class Transaction {
     /// more.
     void drop_index_on_commit(std::uint32_t index_id);
     std::size_t write_bytes() const;
+    /// Fails as put() would once so many more bytes were written. Parallel readers may ask.
+    Status check_room(std::size_t bytes) const;
     bool has_writes() const { return write_set_ != nullptr; }
     bool has_written_in(const KeySpan& span) const;
     bool changes_catalog() const;

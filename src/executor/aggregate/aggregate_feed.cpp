@@ -82,14 +82,24 @@ Status AggregateFeed::drop_duplicates(Input& input) {
     if (!seen_) seen_ = std::make_unique<KeyTable>();
     std::vector<bool> fresh(input.rows.size);
     Selection unknown;
-    std::string key;
+    std::string key, integers;
+    const std::size_t size =
+        step_.argument_encoder.encode_integers(input.arguments, input.rows.size, integers);
+    KeyBatch keys;
     for (std::uint32_t row = 0; row < input.rows.size; ++row) {
         key.clear();
         append_big(key, input.groups[row]);
-        step_.argument_encoder.encode(input.arguments, row, key);
+        if (size > 0)
+            key.append(integers, row * size, size);
+        else
+            step_.argument_encoder.encode(input.arguments, row, key);
+        keys.append(key, true);
+    }
+    seen_->prefetch(keys.hashes());
+    for (std::uint32_t row = 0; row < input.rows.size; ++row) {
         if (!frozen_)
-            fresh[row] = seen_->insert(key).inserted;
-        else if (seen_->find(key) == KeyTable::kNone)
+            fresh[row] = seen_->insert(keys.key(row), keys.hash(row)).inserted;
+        else if (seen_->find(keys.key(row), keys.hash(row)) == KeyTable::kNone)
             unknown.push_back(row);
     }
     if (!unknown.empty()) TRY(sort_later(input, unknown));

@@ -124,7 +124,7 @@ class AggregateOperator final : public Operator {
         TRY(std::move(status));
         std::unique_ptr<GroupTable> all = input_.new_table(0);
         for (std::unique_ptr<Partial>& partial : partials) {
-            TRY(all->combine(*partial->table));
+            TRY(all->combine(std::move(partial->table)));
             partial.reset();
         }
         if (node_.groups.empty() && all->size() == 0) all->add_empty_group();

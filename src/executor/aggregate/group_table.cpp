@@ -5,6 +5,29 @@
 #include "executor/aggregate/state_memory.h"
 
 namespace aerolith {
+namespace {
+
+/// The first rows of runs of one integer, as rows in the order of a key have them; false: there are
+/// too many for it to pay.
+bool find_runs(const std::vector<Vector>& values, std::size_t rows, Selection& firsts) {
+    if (values.size() != 1 || values[0].has_nulls() || rows == 0) return false;
+    const VectorView view = values[0].view();
+    return dispatch_physical(values[0].physical(), [&]<class T>() {
+        if constexpr (std::is_integral_v<T>) {
+            firsts.resize(rows);
+            std::size_t count = 1;
+            for (std::uint32_t row = 1; row < rows; ++row) {
+                firsts[count] = row;
+                count += view.get<T>(row) != view.get<T>(row - 1);
+            }
+            firsts.resize(count);
+            return count * 2 <= rows;
+        }
+        return false;
+    });
+}
+
+}  // namespace
 
 GroupTable::GroupTable(const AggregateSteps& steps, const std::vector<Type>& group_types,
                        const std::vector<std::uint32_t>& value_slots, int level,
@@ -13,14 +36,14 @@ GroupTable::GroupTable(const AggregateSteps& steps, const std::vector<Type>& gro
       value_slots_(value_slots),
       context_(context),
       budget_(context.hash_mem_bytes),
-      cache_(context.hash_mem_bytes / 4),
+      cache_(std::min<std::size_t>(context.hash_mem_bytes / 4, 2u << 20)),
       values_(group_types),
       spilled_(context.temp, level, context.hash_mem_bytes) {
-    for (const AggregateStep& step : steps) feeds_.emplace_back(step, arena_, context);
+    for (const AggregateStep& step : steps) feeds_.emplace_back(step, *arena_, context);
 }
 
 std::size_t GroupTable::bytes() const {
-    std::size_t bytes = keys_.bytes() + arena_.bytes_reserved() +
+    std::size_t bytes = keys_.bytes() + arena_->bytes_reserved() +
                         states_.capacity() * sizeof(std::byte*) + values_.bytes();
     for (const AggregateFeed& feed : feeds_) bytes += feed.bytes();
     return bytes;
@@ -28,6 +51,7 @@ std::size_t GroupTable::bytes() const {
 
 Result<bool> GroupTable::push(Chunk& rows, const KeyBatch& keys) {
     groups_.clear();
+    keys_.prefetch(keys.hashes());
     Selection fresh;
     auto here = std::make_shared<Selection>();
     Selection there;
@@ -38,7 +62,7 @@ Result<bool> GroupTable::push(Chunk& rows, const KeyBatch& keys) {
             continue;
         }
         if (group == states_.size()) {
-            states_.push_back(steps_.new_states(arena_));
+            states_.push_back(steps_.new_states(*arena_));
             fresh.push_back(row);
         }
         here->push_back(row);
@@ -56,19 +80,27 @@ Result<bool> GroupTable::push(Chunk& rows, const KeyBatch& keys) {
 Result<bool> GroupTable::push_values(Chunk& rows, std::vector<Vector> values,
                                      const KeyEncoder& encoder, KeyBatch& keys) {
     auto unknown = std::make_shared<Selection>();
-    if (frozen_ || !cache_.find(values, rows.size, size(), groups_, *unknown)) {
+    const bool is_cached = !frozen_ && cache_.find(values, rows.size, size(), groups_, *unknown);
+    if (!is_cached && (frozen_ || !find_runs(values, rows.size, *unknown))) {
         keys.encode(encoder, values, rows.size);
         return push(rows, keys);
     }
+    groups_.resize(rows.size);
     for (Vector& column : values) column = column.slice(unknown);
     keys.encode(encoder, values, unknown->size());
+    keys_.prefetch(keys.hashes());
     Selection fresh;
     for (std::size_t i = 0; std::uint32_t row : *unknown) {
         groups_[row] = keys_.insert(keys.key(i), keys.hash(i)).id;
-        cache_.learn(row, groups_[row]);
         ++i;
+        if (is_cached)
+            cache_.learn(row, groups_[row]);
+        else
+            std::fill(groups_.begin() + row,
+                      groups_.begin() + (i < unknown->size() ? (*unknown)[i] : std::ssize(groups_)),
+                      std::uint32_t{groups_[row]});
         if (groups_[row] < states_.size()) continue;
-        states_.push_back(steps_.new_states(arena_));
+        states_.push_back(steps_.new_states(*arena_));
         fresh.push_back(row);
     }
     keep_values(rows, std::move(fresh));
@@ -107,26 +139,34 @@ void GroupTable::keep_values(const Chunk& rows, Selection fresh) {
 
 void GroupTable::add_empty_group() {
     keys_.insert("");
-    states_.push_back(steps_.new_states(arena_));
+    states_.push_back(steps_.new_states(*arena_));
 }
 
-Status GroupTable::combine(const GroupTable& other) {
-    for (std::size_t begin = 0; begin < other.size(); begin += kVectorSize) {
+Status GroupTable::combine(std::unique_ptr<GroupTable> other) {
+    KeyBatch keys;
+    for (std::size_t begin = 0; begin < other->size(); begin += kVectorSize) {
         TRY(context_.eval.check_interrupts());
+        keys.clear();
+        for (auto from = begin; from < std::min(other->size(), begin + kVectorSize); ++from)
+            keys.append(other->keys_.key(static_cast<std::uint32_t>(from)), true);
+        keys_.prefetch(keys.hashes());
         auto fresh = std::make_shared<Selection>();
-        for (std::size_t from = begin; from < std::min(other.size(), begin + kVectorSize); ++from) {
-            std::uint32_t into = keys_.insert(other.keys_.key(static_cast<std::uint32_t>(from))).id;
-            if (into == states_.size()) {
-                states_.push_back(steps_.new_states(arena_));
-                fresh->push_back(static_cast<std::uint32_t>(from));
+        for (std::size_t i = 0; i < keys.size(); ++i) {
+            std::byte* states = other->states_[begin + i];
+            const auto [into, is_new] = keys_.insert(keys.key(i), keys.hash(i));
+            if (is_new) {
+                states_.push_back(states);
+                fresh->push_back(static_cast<std::uint32_t>(begin + i));
+                continue;
             }
             for (const AggregateStep& step : steps_) {
-                TRY(step.spec->combine(context_.eval, other.states_[from] + step.state_offset,
-                                       states_[into] + step.state_offset, arena_));
+                TRY(step.spec->combine(context_.eval, states + step.state_offset,
+                                       states_[into] + step.state_offset, *arena_));
             }
         }
-        if (!fresh->empty() && !value_slots_.empty()) values_.add(other.values_.chunk_of(fresh));
+        if (!fresh->empty() && !value_slots_.empty()) values_.add(other->values_.chunk_of(fresh));
     }
+    taken_over_.push_back(std::move(other->arena_));
     return {};
 }
 
@@ -145,7 +185,7 @@ Status GroupTable::combine_states(const Chunk& rows, const KeyBatch& keys) {
     for (std::uint32_t row = 0; row < rows.size; ++row) {
         std::uint32_t group = keys_.insert(keys.key(row), keys.hash(row)).id;
         if (group == states_.size()) {
-            states_.push_back(steps_.new_states(arena_));
+            states_.push_back(steps_.new_states(*arena_));
             fresh->push_back(row);
         }
         std::byte* received = steps_.new_states(arena);
@@ -154,7 +194,7 @@ Status GroupTable::combine_states(const Chunk& rows, const KeyBatch& keys) {
             std::string_view bytes = rows.columns[values + i].at(row).as<std::string_view>();
             TRY(step.spec->decode(bytes, received + step.state_offset, arena));
             TRY(step.spec->combine(context_.eval, received + step.state_offset,
-                                   states_[group] + step.state_offset, arena_));
+                                   states_[group] + step.state_offset, *arena_));
         }
     }
     if (!fresh->empty() && values > 0) {
@@ -164,7 +204,7 @@ Status GroupTable::combine_states(const Chunk& rows, const KeyBatch& keys) {
         values_.add(kept);
     }
     freeze_when_full();
-    return check_state_memory(arena_.bytes_reserved());
+    return check_state_memory(arena_->bytes_reserved());
 }
 
 /// A vector of groups, fewer when their states are long.

@@ -26,7 +26,7 @@ class GroupTable final : public KeyedTarget {
     std::size_t size() const { return states_.size(); }
     /// Adds the groups of another table of the same aggregation. REQUIRES: all aggregates can be
     /// combined.
-    Status combine(const GroupTable& other);
+    Status combine(std::unique_ptr<GroupTable> other);
     /// Adds rows of another node's groups: their values, then the states as bytes (emit_states).
     Status combine_states(const Chunk& rows, const KeyBatch& keys);
     /// REQUIRES: all states can travel.
@@ -54,7 +54,8 @@ class GroupTable final : public KeyedTarget {
     MemoryBudget budget_;
     KeyTable keys_;
     GroupCache cache_;
-    Arena arena_;
+    std::unique_ptr<Arena> arena_ = std::make_unique<Arena>();
+    std::vector<std::unique_ptr<Arena>> taken_over_;  // with states of other tables
     std::vector<std::byte*> states_;
     RowStore values_;
     std::vector<AggregateFeed> feeds_;

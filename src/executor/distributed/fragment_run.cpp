@@ -2,7 +2,7 @@
 
 #include "executor/aggregate/partial_aggregate.h"
 #include "executor/distributed/rows_codec.h"
-#include "executor/operators/hash_join.h"
+#include "executor/joins/hash_join.h"
 #include "executor/parallel/restricted_eval.h"
 #include "planner/fragment/fragment.h"
 #include "planner/physical/parallel.h"
@@ -129,7 +129,9 @@ Status FragmentRun::prepare(CancelToken& cancel) {
     TRY(find_source());
     Eval eval(*this, cancel, closing_);
     std::unique_ptr<ExecContext> context = make_context(eval);
-    return build_joins(pipeline_of(*plan_), *context);
+    TRY(build_joins(pipeline_of(*plan_), *context));
+    filters_ = context->filters;
+    return {};
 }
 
 Status FragmentRun::find_source() {
@@ -170,6 +172,7 @@ std::unique_ptr<ExecContext> FragmentRun::make_context(EvalContext& eval) {
     context->work_mem_bytes = request_.work_mem;
     context->hash_mem_bytes = request_.hash_mem;
     context->parameters = parameters_;
+    context->filters = filters_;
     context->shipped = &request_.shipped;
     context->cluster = host_.cluster;
     context->fragments = &service_;

@@ -3,7 +3,7 @@
 #include "executor/context.h"
 #include "executor/distributed/exchange_rows.h"
 #include "executor/distributed/partition_source.h"
-#include "executor/operators/hash_join_table.h"
+#include "executor/joins/hash_join_table.h"
 #include "executor/spill/row_spool.h"
 #include "runtime/worker_pool.h"
 #include "txn/session_slot.h"
@@ -70,6 +70,7 @@ class FragmentRun {
     std::vector<Type> types_;  // of the rows that go back
     ParallelScope scope_;
     std::vector<std::unique_ptr<HashJoinBuild>> builds_;
+    std::vector<PublishedFilter> filters_;  // of these
     std::unique_ptr<RemotePartitions> partitions_;
     KeyFiltering filtering_;
     const std::shared_ptr<ExchangeRows> exchange_rows_;

@@ -80,6 +80,13 @@ class AnyAllNode final : public Evaluator {
         Vector array = TRY(array_->evaluate(chunk));
         Vector out({type_oid::kBool});
         if (array.is_constant() && !array.is_null(0)) {
+            // What fails may be an entry that no row has.
+            if (const std::size_t entries = scalar.dictionary_size();
+                entries > 0 && entries < chunk.size && is_pure() &&
+                by_element(scalar.dictionary(), array.at(0).as<std::string_view>(), entries, out)
+                    .ok())
+                return out.slice(scalar.codes());
+            out.reset();
             TRY(by_element(scalar, array.at(0).as<std::string_view>(), chunk.size, out));
             return out;
         }
@@ -100,6 +107,11 @@ class AnyAllNode final : public Evaluator {
     }
 
   private:
+    bool is_pure() const {
+        return !call_.comparison->routine &&
+               call_.comparison->spec->volatility == Volatility::kImmutable;
+    }
+
     /// One call of the comparison per element, over the rows not decided yet.
     Status by_element(const Vector& scalar, std::string_view array, std::size_t count,
                       Vector& out) {

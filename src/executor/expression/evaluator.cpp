@@ -40,6 +40,8 @@ SelectionPtr true_rows(const Vector& truth, std::size_t count) {
     };
     if (truth.is_flat() && !view.nulls)
         gather([&](std::size_t row) { return view.get_at<bool>(row); });
+    else if (!view.nulls)
+        gather([&](std::size_t row) { return view.get_at<bool>(view.selection[row]); });
     else
         gather(
             [&](std::size_t row) { return view.is_null(row) ? 0 : view.get<std::uint8_t>(row); });

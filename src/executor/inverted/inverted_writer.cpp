@@ -8,7 +8,6 @@
 #include "executor/inverted/row_terms.h"
 #include "executor/inverted/run_builder.h"
 #include "executor/operators/lookup_ahead.h"
-#include "planner/physical/division.h"
 #include "types/boolean/boolean.h"
 
 namespace aerolith {
@@ -106,13 +105,12 @@ class InvertedWriter final : public IndexWriter {
     }
 
     /// In bytes: the index's own, else the session's.
-    double pending_limit() {
-        constexpr std::string_view kName = "gin_pending_list_limit";
-        if (pending_limit_ > 0) return pending_limit_;
-        const std::string_view own = option(kName);
-        if (own.empty()) return pending_limit_ = number_setting(context_.eval, kName);
-        std::from_chars(own.begin(), own.end(), pending_limit_);
-        return pending_limit_ *= 1024;
+    double pending_limit() const {
+        const std::string_view own = option("gin_pending_list_limit");
+        if (own.empty()) return static_cast<double>(context_.pending_list_bytes);
+        double kilobytes = 0;
+        std::from_chars(own.begin(), own.end(), kilobytes);
+        return kilobytes * 1024;
     }
 
     ExecContext& context_;
@@ -124,7 +122,6 @@ class InvertedWriter final : public IndexWriter {
     TermList old_terms_, new_terms_;
     std::optional<std::size_t> loaded_rows_;  // during a load
     std::unique_ptr<RunBuilder> gathered_;
-    double pending_limit_ = 0;
 };
 
 }  // namespace

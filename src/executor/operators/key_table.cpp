@@ -95,7 +95,9 @@ std::uint64_t hash_key(std::string_view key) {
     return XXH3_64bits(key.data(), key.size());
 }
 
-KeyTable::Insertion KeyTable::insert(std::string_view key, std::uint64_t full_hash) {
+KeyTable::Insertion KeyTable::insert(std::string_view bytes, std::uint64_t full_hash) {
+    if (slots_.empty()) rehash(kFirstSlots);
+    const PackedKey key(bytes);
     auto hash = static_cast<std::uint32_t>(full_hash);
     std::size_t mask = slots_.size() - 1;
     std::size_t at = hash & mask;
@@ -103,13 +105,15 @@ KeyTable::Insertion KeyTable::insert(std::string_view key, std::uint64_t full_ha
         if (slots_[at].hash == hash && keys_[slots_[at].id] == key) return {slots_[at].id, false};
     }
     auto id = static_cast<std::uint32_t>(keys_.size());
-    keys_.push_back(arena_.copy(key));
+    keys_.push_back(key.kept_in(arena_));
     slots_[at] = {hash, id};
     if (keys_.size() * 2 > slots_.size()) rehash(slots_.size() * 2);
     return {id, true};
 }
 
-std::uint32_t KeyTable::find(std::string_view key, std::uint64_t full_hash) const {
+std::uint32_t KeyTable::find(std::string_view bytes, std::uint64_t full_hash) const {
+    if (slots_.empty()) return kNone;
+    const PackedKey key(bytes);
     auto hash = static_cast<std::uint32_t>(full_hash);
     std::size_t mask = slots_.size() - 1;
     for (std::size_t at = hash & mask; slots_[at].id != kNone; at = (at + 1) & mask) {
@@ -119,16 +123,15 @@ std::uint32_t KeyTable::find(std::string_view key, std::uint64_t full_hash) cons
 }
 
 void KeyTable::prefetch(std::span<const std::uint64_t> hashes) const {
+    constexpr std::size_t kSlotsInCache = 16384;
+    if (slots_.size() <= kSlotsInCache) return;
     std::size_t mask = slots_.size() - 1;
     for (std::uint64_t hash : hashes)
         prefetch_memory(&slots_[static_cast<std::uint32_t>(hash) & mask]);
     for (std::uint64_t hash : hashes) {
-        std::uint32_t id = slots_[static_cast<std::uint32_t>(hash) & mask].id;
-        if (id != kNone) prefetch_memory(&keys_[id]);
-    }
-    for (std::uint64_t hash : hashes) {
-        std::uint32_t id = slots_[static_cast<std::uint32_t>(hash) & mask].id;
-        if (id != kNone) prefetch_memory(keys_[id].data());
+        const Slot slot = slots_[static_cast<std::uint32_t>(hash) & mask];
+        if (slot.id != kNone && slot.hash == static_cast<std::uint32_t>(hash))
+            prefetch_memory(&keys_[slot.id]);
     }
 }
 
@@ -147,7 +150,6 @@ void KeyTable::clear() {
     arena_.clear();
     keys_.clear();
     slots_.clear();
-    rehash(1024);
 }
 
 }  // namespace aerolith

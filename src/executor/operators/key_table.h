@@ -7,6 +7,7 @@
 
 #include "common/arena.h"
 #include "executor/expression/evaluator.h"
+#include "executor/operators/packed_key.h"
 
 namespace aerolith {
 
@@ -40,7 +41,6 @@ class KeyTable {
   public:
     static constexpr std::uint32_t kNone = UINT32_MAX;
 
-    KeyTable() { rehash(1024); }
     struct Insertion {
         std::uint32_t id;
         bool inserted;
@@ -50,19 +50,19 @@ class KeyTable {
     /// kNone when absent.
     std::uint32_t find(std::string_view key) const { return find(key, hash_key(key)); }
     std::uint32_t find(std::string_view key, std::uint64_t hash) const;
-    /// Loads what the look-ups of these hashes will touch.
+    /// Loads what the look-ups of these hashes will touch, unless it is little anyway.
     void prefetch(std::span<const std::uint64_t> hashes) const;
     /// The id of a known key, or a new key's, unless the table is full: then kNone.
     std::uint32_t find_or_insert(std::string_view key, std::uint64_t hash, bool full) {
         return full ? find(key, hash) : insert(key, hash).id;
     }
     std::size_t size() const { return keys_.size(); }
-    std::string_view key(std::uint32_t id) const { return keys_[id]; }
+    /// Until the next insertion.
+    std::string_view key(std::uint32_t id) const { return keys_[id].bytes(); }
     std::size_t bytes() const {
         return arena_.bytes_reserved() + slots_.size() * sizeof(Slot) +
-               keys_.capacity() * sizeof(std::string_view);
+               keys_.capacity() * sizeof(PackedKey);
     }
-    std::size_t slot_count() const { return slots_.size(); }
     void clear();
 
   private:
@@ -70,10 +70,11 @@ class KeyTable {
         std::uint32_t hash;
         std::uint32_t id;
     };
+    static constexpr std::size_t kFirstSlots = 64;
     void rehash(std::size_t size);
 
     Arena arena_;
-    std::vector<std::string_view> keys_;
+    std::vector<PackedKey> keys_;
     std::vector<Slot> slots_;
 };
 

@@ -16,11 +16,13 @@ class ScanOperator final : public Operator {
         : node_(node),
           format_(table_format(node.table)),
           filter_(node.filter, context),
+          runtime_filters_(node, context),
           overflow_(node, node.filter, filter_, context),
           context_(context) {}
 
     Status run(PushTarget& target) override {
         if (node_.unique_lookup) return run_lookup(target);
+        runtime_filters_.renew();
         if (!request_) request_ = segment_request(node_, context_);
         if (context_.scope && context_.scope->source == &node_) {
             TRY(run_span(*context_.part, target));
@@ -145,6 +147,7 @@ class ScanOperator final : public Operator {
         if (filter_.is_volatile() || overflow_.reader().has_roots(chunk))
             return overflow_.push(chunk, target);
         TRY(filter_.filter(chunk));
+        runtime_filters_.filter(chunk);
         if (chunk.size == 0) {
             chunk_ = std::move(chunk);
             return true;
@@ -162,6 +165,7 @@ class ScanOperator final : public Operator {
     const PhysicalScan& node_;
     TableFormatPtr format_;
     Predicate filter_;
+    ScanFilters runtime_filters_;
     OverflowScan overflow_;
     ExecContext& context_;
     KeyValueBatch batch_;

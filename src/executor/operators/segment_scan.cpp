@@ -3,6 +3,7 @@
 #include <numeric>
 
 #include "executor/rows/table_format.h"
+#include "planner/logical/comparisons.h"
 #include "types/boolean/boolean.h"
 
 namespace aerolith {
@@ -13,29 +14,11 @@ using Comparison = OperatorSpec::Kind;
 /// A range of fewer rows is read before a segment is found.
 constexpr double kLeastRangeRows = 1024;
 
-bool is_integer(Oid type) {
-    return type == type_oid::kInt2 || type == type_oid::kInt4 || type == type_oid::kInt8;
-}
-
-/// Whether the values compare as the signed integers that they are stored as.
-bool compare_as_integers(Oid left, Oid right) {
-    if (is_integer(left) && is_integer(right)) return true;
-    return left == right && (left == type_oid::kDate || left == type_oid::kTime ||
-                             left == type_oid::kTimestamp || left == type_oid::kTimestamptz);
-}
-
 std::int64_t integer_of(const Value& value) {
     if (value.type().oid == type_oid::kInt2) return value.datum().as<std::int16_t>();
     if (value.type().oid == type_oid::kInt4 || value.type().oid == type_oid::kDate)
         return value.datum().as<std::int32_t>();
     return value.datum().as<std::int64_t>();
-}
-
-Comparison mirrored(Comparison kind) {
-    if (kind == Comparison::kLess) return Comparison::kGreater;
-    if (kind == Comparison::kLessEqual) return Comparison::kGreaterEqual;
-    if (kind == Comparison::kGreater) return Comparison::kLess;
-    return kind == Comparison::kGreaterEqual ? Comparison::kLessEqual : kind;
 }
 
 std::vector<std::uint32_t> slots_read(const Expr& condition, std::size_t width) {
@@ -73,6 +56,7 @@ SegmentScan::SegmentScan(const PhysicalScan& scan, const std::vector<ExprPtr>& c
     : scan_(scan),
       filter_(filter),
       context_(context),
+      runtime_filters_(scan, context),
       overflow_(scan, conditions, filter, context) {
     for (const Type& type : scan.types) undecoded_.push_back(Vector::constant(Value::null(type)));
     if (filter.is_volatile()) return;
@@ -96,7 +80,10 @@ std::optional<SegmentScan::Bound> SegmentScan::bound_of(const Expr& condition) {
     return Bound{column->column(), is_mirrored ? mirrored(call.op->kind) : call.op->kind, value};
 }
 
-bool SegmentScan::may_match() const {
+bool SegmentScan::may_match() {
+    for (const ScanFilters::Use& use : runtime_filters_.uses())
+        if (!batch_.may_have(column_of(use.slot), use.filter->least(), use.filter->greatest()))
+            return false;
     return std::ranges::all_of(bounds_, [this](const Bound& bound) {
         const Value& value = bound.value->is_constant()
                                  ? bound.value->value()
@@ -121,16 +108,24 @@ void SegmentScan::decode(std::uint32_t slot, Chunk& chunk) {
 }
 
 Status SegmentScan::narrow(Chunk& chunk) {
+    for (ScanFilters::Use& use : runtime_filters_.uses()) {
+        if (chunk.size == 0) break;
+        decode(use.slot, chunk);
+        if (const SelectionPtr passed = runtime_filters_.matching(use, chunk)) keep(*passed, chunk);
+    }
     for (std::size_t i = 0; i < slots_.size() && chunk.size > 0; ++i) {
         for (std::uint32_t slot : slots_[i]) decode(slot, chunk);
         if (has_roots_) break;
-        const SelectionPtr passed = TRY(filter_.matching_one(i, chunk));
-        if (passed->size() == chunk.size) continue;
-        batch_.select(*passed);
-        chunk.columns = undecoded_;
-        chunk.size = batch_.size();
+        keep(*TRY(filter_.matching_one(i, chunk)), chunk);
     }
     return {};
+}
+
+void SegmentScan::keep(const Selection& rows, Chunk& chunk) {
+    if (rows.size() == chunk.size) return;
+    batch_.select(rows);
+    chunk.columns = undecoded_;
+    chunk.size = batch_.size();
 }
 
 Result<bool> SegmentScan::push_batch(PushTarget& target) {
@@ -149,6 +144,7 @@ Result<bool> SegmentScan::push_batch(PushTarget& target) {
 }
 
 Result<bool> SegmentScan::run(SegmentCursor& cursor, PushTarget& target) {
+    if (!filter_.is_volatile()) runtime_filters_.renew();
     for (;;) {
         TRY(context_.eval.check_interrupts());
         TRY(cursor.next(batch_));

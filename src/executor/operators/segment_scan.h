@@ -1,6 +1,7 @@
 #pragma once
 
 #include "executor/expression/evaluator.h"
+#include "executor/joins/runtime_filter.h"
 #include "executor/operators/operator.h"
 #include "executor/overflow/overflow_scan.h"
 #include "storage/segments/segment_store.h"
@@ -32,9 +33,10 @@ class SegmentScan {
     };
 
     static std::optional<Bound> bound_of(const Expr& condition);
-    bool may_match() const;
+    bool may_match();
     Result<bool> push_batch(PushTarget& target);
     Status narrow(Chunk& chunk);
+    void keep(const Selection& rows, Chunk& chunk);
     void decode(std::uint32_t slot, Chunk& chunk);
     std::size_t column_of(std::uint32_t slot) const {
         return static_cast<std::size_t>(scan_.output[slot]) - 1;
@@ -45,6 +47,7 @@ class SegmentScan {
     ExecContext& context_;
     std::vector<std::vector<std::uint32_t>> slots_;  // that each condition reads
     std::vector<Bound> bounds_;
+    ScanFilters runtime_filters_;
     std::vector<Vector> undecoded_;  // by slot: a constant NULL
     SegmentBatch batch_;
     OverflowScan overflow_;

@@ -8,11 +8,16 @@
 
 namespace aerolith {
 
+struct ExecContext;
+
 /// Threads that share work of a statement that needs nothing of its session.
 struct Crew {
     WorkerPool* pool = nullptr;  ///< null: the caller does it all
     std::size_t threads = 1;
     StatementUse* use = nullptr;
+
+    /// The statement's own and max_parallel_maintenance_workers more, as far as there are cores.
+    static Crew for_maintenance(WorkerPool& pool, const ExecContext& statement);
 
     /// See run_parts_on().
     Status run(std::size_t parts, const std::function<Status(std::size_t part)>& work) const;

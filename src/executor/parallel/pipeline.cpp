@@ -2,7 +2,7 @@
 
 #include "common/statement_boundary.h"
 #include "executor/distributed/rows_codec.h"
-#include "executor/operators/hash_join.h"
+#include "executor/joins/hash_join.h"
 #include "executor/parallel/morsels.h"
 #include "executor/parallel/partitioned_sides.h"
 #include "planner/fragment/fragment.h"

@@ -3,7 +3,7 @@
 #include <atomic>
 
 #include "executor/distributed/remote_fragment.h"
-#include "executor/operators/hash_join_table.h"
+#include "executor/joins/hash_join_table.h"
 #include "executor/parallel/worker_eval.h"
 #include "runtime/worker_pool.h"
 

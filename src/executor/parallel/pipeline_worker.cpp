@@ -43,6 +43,7 @@ ParallelPipeline::Worker::Worker(ParallelPipeline& pipeline, RemoteFragment* rem
     context.work_mem_bytes = pipeline.context_.work_mem_bytes;
     context.hash_mem_bytes = pipeline.context_.hash_mem_bytes;
     context.parameters = pipeline.context_.parameters;
+    context.filters = pipeline.context_.filters;
     context.cluster = pipeline.context_.cluster;
     context.fragments = pipeline.context_.fragments;
     context.scope = &pipeline.scope_;
@@ -106,6 +107,7 @@ std::vector<std::string> ParallelPipeline::report() {
             total.rows += counted.rows;
             total.blocks_read += counted.blocks_read;
             total.blocks_skipped += counted.blocks_skipped;
+            total.filtered += counted.filtered;
             total.pieces_read += counted.pieces_read;
             total.nanoseconds += counted.nanoseconds;
             if (counted.loops > 0) ++total.loops;

@@ -1,7 +1,10 @@
 #include "executor/parallel/run_parts.h"
 
+#include <thread>
+
 #include "common/statement_boundary.h"
 #include "executor/parallel/crew.h"
+#include "planner/physical/division.h"
 
 namespace aerolith {
 
@@ -31,6 +34,14 @@ Status run_parts_on(WorkerPool& pool, std::size_t threads, std::size_t parts, St
         pool.post([&take_turn, thread] { take_turn(thread); });
     wait_uninterrupted(done);
     return failure;
+}
+
+Crew Crew::for_maintenance(WorkerPool& pool, const ExecContext& statement) {
+    const auto more = static_cast<std::size_t>(
+        number_setting(statement.eval, "max_parallel_maintenance_workers"));
+    return {&pool,
+            std::min<std::size_t>(1 + more, std::max(2u, std::thread::hardware_concurrency())),
+            statement.use};
 }
 
 Status Crew::run(std::size_t parts, const std::function<Status(std::size_t part)>& work) const {

@@ -211,6 +211,14 @@ TableFormat::Entry TableFormat::index_entry(const IndexDescriptor& index, const 
                                             std::size_t row, std::string_view row_key,
                                             const std::vector<Value>& computed) const {
     Entry entry;
+    index_entry(index, chunk, row, row_key, computed, entry);
+    return entry;
+}
+
+void TableFormat::index_entry(const IndexDescriptor& index, const Chunk& chunk, std::size_t row,
+                              std::string_view row_key, const std::vector<Value>& computed,
+                              Entry& entry) const {
+    entry.key.clear();
     append_big(entry.key, index.storage);
     bool has_null = false;
     append_columns(index, chunk, row, computed, entry.key, has_null);
@@ -219,12 +227,11 @@ TableFormat::Entry TableFormat::index_entry(const IndexDescriptor& index, const 
     if (entry.unique) {
         entry.value = kKeyInValue;
         entry.value.append(suffix);
-        return entry;
+        return;
     }
     entry.key.append(suffix);
     entry.value = kKeyInKey;
     append_little(entry.value, static_cast<std::uint32_t>(suffix.size()));
-    return entry;
 }
 
 Result<std::string> TableFormat::row_key_of(std::string_view entry_key,

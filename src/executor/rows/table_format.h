@@ -49,6 +49,10 @@ class TableFormat {
     /// `computed`: values of the index's expression columns, in order.
     Entry index_entry(const IndexDescriptor& index, const Chunk& chunk, std::size_t row,
                       std::string_view row_key, const std::vector<Value>& computed) const;
+    /// The same into one whose memory is used again.
+    void index_entry(const IndexDescriptor& index, const Chunk& chunk, std::size_t row,
+                     std::string_view row_key, const std::vector<Value>& computed,
+                     Entry& entry) const;
     /// The storage key of the row an entry points to.
     Result<std::string> row_key_of(std::string_view entry_key, std::string_view entry_value) const;
 

@@ -30,6 +30,8 @@ class CatalogView {
     virtual CancelToken& cancel_token() = 0;
     /// What the rows of a table take in the store; an estimate.
     virtual double stored_bytes(const RelationDescriptor& table) = 0;
+    /// What the node's column segments may take.
+    virtual double segment_bytes() = 0;
     /// Of the function that runs a statement which may read them.
     virtual Variables* variables() = 0;
 
@@ -45,7 +47,8 @@ class CatalogView {
             current_role(),
             database(),
             [this](const RelationDescriptor& table) { return stored_bytes(table); },
-            variables()};
+            variables(),
+            segment_bytes()};
     }
 
   private:

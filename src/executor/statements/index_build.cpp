@@ -4,32 +4,86 @@
 
 #include "catalog/index_methods.h"
 #include "executor/rows/error_places.h"
-#include "executor/rows/index_writer.h"
+#include "executor/rows/ordered_writer.h"
+#include "executor/statements/gather_rows.h"
 #include "executor/statements/inverted_build.h"
 #include "executor/statements/row_places.h"
+#include "executor/statements/sorted_entries.h"
 #include "executor/statements/table_rewrite.h"
 #include "runtime/jobs.h"
 
 namespace aerolith {
 namespace {
 
+class EntryGatherer final : public RowGatherer {
+  public:
+    EntryGatherer(const IndexedTable& table, const IndexDescriptor& index, SortedEntries& entries,
+                  std::size_t threads)
+        : table_(table), index_(index), entries_(entries), threads_(threads) {}
+
+    Status add(const IndexedRow& row) override {
+        const IndexKeys::Values computed = TRY(table_.computed.compute(index_, row.rows, row.row));
+        if (!computed.included) return {};
+        table_.format.index_entry(index_, row.rows, row.row, row.key, computed.values, entry_);
+        entries_.add(entry_.key, entry_.value);
+        return table_.context.transaction.check_room(entries_.bytes() * threads_);
+    }
+
+  private:
+    const IndexedTable table_;
+    const IndexDescriptor& index_;
+    SortedEntries& entries_;
+    const std::size_t threads_;
+    TableFormat::Entry entry_;
+};
+
+/// What is said of the row of an entry whose key another one has.
+Status refuse_duplicate(const RelationPtr& table, const IndexDescriptor& index,
+                        std::string_view key, std::string_view value, const Snapshot& snapshot,
+                        StatementContext& context) {
+    const std::unique_ptr<ExecContext> exec = context.make_exec_context();
+    IndexKeys keys(table, *exec);
+    const TableFormatPtr format = table_format(table);
+    const auto refuse = [&](const Chunk& rows, const std::string_view* row_keys) -> Status {
+        const IndexKeys::Values computed = TRY(keys.compute(index, rows, 0));
+        return while_building(OrderedWriter({*format, keys, *exec}, index)
+                                  .duplicate({rows, 0, row_keys[0]}, computed.values),
+                              *table, context);
+    };
+    TRY(scan_rows(table, KeySpan::of_key(TRY(format->row_key_of(key, value))), snapshot,
+                  context.transaction(), context.eval(), refuse));
+    return Error(SqlState::kInternalError, "a row is gone while its table is locked");
+}
+
+/// Nobody else writes the index meanwhile, so its entries need no locks, and the transaction takes
+/// them much faster in their order.
 Status fill_index(const RelationPtr& table, const IndexDescriptor& index, StatementContext& context,
                   Job& job) {
-    std::unique_ptr<ExecContext> exec = context.make_exec_context();
-    IndexKeys computed(table, *exec);
-    const TableFormatPtr format = table_format(table);
-    const auto writer = make_index_writer({*format, computed, *exec}, index);
-    return scan_rows(table, context,
-                     [&](const Chunk& rows, const std::string_view* keys) -> Status {
-                         job.advance(rows.size);
-                         for (std::size_t row = 0; row < rows.size; ++row) {
-                             const IndexedRow indexed{rows, row, keys[row]};
-                             Status added = writer->change(nullptr, &indexed);
-                             if (!added.ok())
-                                 return while_building(added.take_error(), *table, context);
-                         }
-                         return {};
-                     });
+    const NewestRows newest(context);
+    std::deque<SortedEntries> parts;
+    TRY(gather_rows(table, index, newest.snapshot(), context, job,
+                    [&](const IndexedTable& indexed, std::size_t threads) {
+                        return std::make_unique<EntryGatherer>(indexed, index, parts.emplace_back(),
+                                                               threads);
+                    }));
+    TRY(maintenance_crew(*table, context).run(parts.size(), [&](std::size_t part) {
+        parts[part].sort();
+        return Status();
+    }));
+    std::string_view last;
+    std::pair<std::string_view, std::string_view> duplicate;  // the first in the table
+    std::size_t seen = 0;
+    TRY(SortedEntries::merge(parts, [&](std::string_view key, std::string_view value) -> Status {
+        if (++seen % kVectorSize == 0) TRY(context.eval().check_interrupts());
+        if (std::exchange(last, key) == key &&
+            (duplicate.first.empty() || value < duplicate.second))
+            duplicate = {key, value};
+        if (!duplicate.first.empty()) return {};
+        return context.transaction().put(key, value, PutKind::kInsertNew);
+    }));
+    if (duplicate.first.empty()) return {};
+    return refuse_duplicate(table, index, duplicate.first, duplicate.second, newest.snapshot(),
+                            context);
 }
 
 }  // namespace

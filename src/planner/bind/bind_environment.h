@@ -30,6 +30,8 @@ struct BindEnvironment {
     std::function<double(const RelationDescriptor&)> stored_bytes = {};
     /// Of the function that the SQL is of; null: of none.
     Variables* variables = nullptr;
+    /// What the node's column segments may take.
+    double segment_bytes = 0;
     /// Functions whose calls stand for the expression that is bound, the outermost first.
     std::vector<Oid> inlined = {};
     /// Of what is only looked at, and of the checks of constraints, which have to see all rows.

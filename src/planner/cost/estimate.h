@@ -2,6 +2,7 @@
 
 #include <map>
 #include <optional>
+#include <span>
 
 #include "planner/logical/operators.h"
 
@@ -21,6 +22,9 @@ class Estimator {
     /// Fraction of rows that pass.
     double selectivity(const Expr& condition) const;
     double selectivity(const std::vector<ExprPtr>& conditions) const;
+    /// One for each condition, whose product is that of all. Of those that are not independent, as
+    /// the two ends of a range and the columns of one key are, the first has it for all.
+    std::vector<double> selectivities(std::span<const Expr* const> conditions) const;
     /// Of an operator between a constant and a column with an inverted index; nothing: it is none,
     /// or there are no statistics.
     std::optional<double> term_selectivity(const Expr& condition) const;
@@ -35,11 +39,30 @@ class Estimator {
         bool unique = false;
         TableStatisticsPtr keep;
         std::shared_ptr<TermShares> terms;
+        RelationPtr table;
+        std::int16_t number = 0;
+        ColumnId scan = 0;  // the first column of its scan
+
+        bool is_known() const { return statistics || unique; }
     };
-    const ColumnFacts* facts(ColumnId id) const;
-    double comparison_selectivity(const Expr& call) const;
+    /// A column, an operator that orders, and something that is no column; in this order.
+    struct Comparison {
+        const Expr* left;
+        OperatorSpec::Kind kind;
+        const Expr* right;
+        const ColumnFacts *column, *other;  // of the two sides, or null
+
+        bool is_below() const;
+        bool is_above() const;
+    };
+    const ColumnFacts* facts(const Expr& expr) const;
+    std::optional<Comparison> comparison_of(const Expr& condition) const;
+    double call_selectivity(const Expr& call) const;
     double equal_selectivity(const ColumnFacts* column, const Expr& other) const;
-    double range_selectivity(const ColumnFacts& column, const Value& bound, bool below) const;
+    std::optional<double> bound_selectivity(const Comparison& bound) const;
+    double range_selectivity(const Comparison& one, const Comparison& other) const;
+    double key_selectivity(std::span<const Comparison> equalities) const;
+    std::optional<double> matched_share(const LogicalJoin& join, double right_rows) const;
     double join_rows(const LogicalJoin& join) const;
 
     std::map<ColumnId, ColumnFacts> columns_;

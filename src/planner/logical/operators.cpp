@@ -37,6 +37,7 @@ LogicalScan::LogicalScan(const LogicalScan& other)
       columns(other.columns),
       statistics(other.statistics),
       stored_bytes(other.stored_bytes),
+      segment_bytes(other.segment_bytes),
       partition_condition(other.partition_condition),
       gate(other.gate),
       parts(other.parts) {

@@ -109,7 +109,8 @@ struct LogicalScan : LogicalOp {
     std::string alias;
     std::vector<ScanColumn> columns;
     TableStatisticsPtr statistics;
-    double stored_bytes = 0;  // without statistics
+    double stored_bytes = 0;   // without statistics
+    double segment_bytes = 0;  // that its column segments may take
     /// Of a partition that is read with its table: what holds of all its rows.
     std::shared_ptr<const Expr> partition_condition;
     /// Without columns; unless it holds, no row meets the conditions on the scan. May be null.
@@ -190,12 +191,14 @@ struct LogicalFilter : LogicalOp {
 struct LogicalJoin : LogicalOp {
     LogicalJoin() : LogicalOp(LogicalKind::kJoin) {}
     LogicalJoin(const LogicalJoin& other)
-        : LogicalOp(other), join(other.join), lateral(other.lateral) {
+        : LogicalOp(other), join(other.join), lateral(other.lateral), needed(other.needed) {
         for (const ExprPtr& condition : other.conditions) conditions.push_back(condition->clone());
     }
     LogicalPtr clone() const override { return std::make_unique<LogicalJoin>(*this); }
     JoinKind join = JoinKind::kInner;
     bool lateral = false;  // the right side reads columns of the left
+    /// Of its sides' columns no others are read by it or above it; nothing: any may be.
+    std::optional<std::set<ColumnId>> needed;
     std::vector<ExprPtr> conditions;
 };
 

@@ -1,5 +1,6 @@
 #include "catalog/index_methods.h"
 #include "catalog/system_columns.h"
+#include "planner/logical/comparisons.h"
 #include "planner/physical/index_matching.h"
 #include "types/type_info.h"
 
@@ -14,12 +15,6 @@ struct KeyColumn {
     Type type;
     const Expr* expr = nullptr;  // of an index on an expression
 };
-
-const Expr& strip_relabels(const Expr& expr) {
-    const Expr* inner = &expr;
-    while (inner->kind == ExprKind::kRelabel) inner = inner->children.front().get();
-    return *inner;
-}
 
 std::int16_t column_number(const LogicalScan& scan, const Expr& expr) {
     const Expr& inner = strip_relabels(expr);
@@ -47,13 +42,10 @@ bool reads_scan(const LogicalScan& scan, const Expr& expr) {
 /// Whether values of `bound` compare with keys of `column` as the key bytes do. Integers of other
 /// widths are narrowed by the executor.
 bool comparable(Oid column, Oid bound) {
-    auto is_integer = [](Oid oid) {
-        return oid == type_oid::kInt2 || oid == type_oid::kInt4 || oid == type_oid::kInt8;
-    };
     auto is_text = [](Oid oid) {
         return oid == type_oid::kText || oid == type_oid::kVarchar || oid == type_oid::kName;
     };
-    return column == bound || (is_integer(column) && is_integer(bound)) ||
+    return column == bound || (is_integer_type(column) && is_integer_type(bound)) ||
            (is_text(column) && is_text(bound));
 }
 
@@ -63,22 +55,6 @@ struct Match {
     bool is_array = false;
     bool is_null = false;
 };
-
-OperatorSpec::Kind mirrored(OperatorSpec::Kind kind) {
-    using Kind = OperatorSpec::Kind;
-    switch (kind) {
-        case Kind::kLess:
-            return Kind::kGreater;
-        case Kind::kLessEqual:
-            return Kind::kGreaterEqual;
-        case Kind::kGreater:
-            return Kind::kLess;
-        case Kind::kGreaterEqual:
-            return Kind::kLessEqual;
-        default:
-            return kind;
-    }
-}
 
 /// What a condition says of one key column.
 Match match_condition(const LogicalScan& scan, const Expr& condition, const KeyColumn& column) {
@@ -125,6 +101,9 @@ class PathFinder {
         while (at < key.size() && !path.range.last_is_array && add_equal(key[at], path)) ++at;
         std::size_t prefix = at;
         if (at < key.size() && !path.range.last_is_array) add_range(key[at], path);
+        std::vector<const Expr*> consumed;
+        for (std::size_t i : path.consumed) consumed.push_back(conditions_[i].get());
+        for (double share : estimator_.selectivities(consumed)) path.selectivity *= share;
         for (std::size_t i = path.range.last_is_array ? key.size() : prefix; i < key.size(); ++i) {
             for (const ScanColumn& column : scan_.columns) {
                 if (!key[i].expr && column.number == key[i].number)
@@ -145,7 +124,6 @@ class PathFinder {
             path.range.equal.push_back(match.bound->clone());
             path.range.last_is_array = match.is_array;
             path.consumed.push_back(i);
-            path.selectivity *= estimator_.selectivity(*conditions_[i]);
             return true;
         }
         return false;
@@ -157,7 +135,7 @@ class PathFinder {
             if (match.is_null) {
                 if (path.range.low || path.range.high || path.range.next_is_null) continue;
                 path.range.next_is_null = true;
-                consume(i, path);
+                path.consumed.push_back(i);
                 return;
             }
             bool lower = match.kind == Kind::kGreater || match.kind == Kind::kGreaterEqual;
@@ -165,18 +143,14 @@ class PathFinder {
             if (lower && !path.range.low) {
                 path.range.low = match.bound->clone();
                 path.range.low_inclusive = match.kind == Kind::kGreaterEqual;
-                consume(i, path);
+                path.consumed.push_back(i);
             } else if (upper && !path.range.high) {
                 path.range.high = match.bound->clone();
                 path.range.high_inclusive = match.kind == Kind::kLessEqual;
-                consume(i, path);
+                path.consumed.push_back(i);
             }
         }
         path.range.next_not_null = path.range.low || path.range.high;
-    }
-    void consume(std::size_t i, AccessPath& path) {
-        path.consumed.push_back(i);
-        path.selectivity *= estimator_.selectivity(*conditions_[i]);
     }
 
     const LogicalScan& scan_;

@@ -2,7 +2,10 @@
 
 #include "catalog/index_methods.h"
 #include "planner/physical/builder.h"
+#include "planner/physical/node_shape.h"
 #include "planner/physical/row_search.h"
+#include "planner/physical/runtime_filters.h"
+#include "planner/physical/scan_costs.h"
 #include "types/type_info.h"
 #include "types/vector.h"
 
@@ -88,6 +91,44 @@ std::vector<ColumnId> both_sides(const PhysicalNode& left, const PhysicalNode& r
     return slots;
 }
 
+/// Rows without a partner are mostly stopped by a runtime filter, at a fraction of the cost.
+double probe_cost(const LogicalJoin& op, const PhysicalNode& left, double joined_rows) {
+    constexpr double kFilterRowCost = 0.01;
+    const bool is_filtered = op.join == JoinKind::kInner || op.join == JoinKind::kSemi;
+    const double stopped = is_filtered ? std::max(0.0, left.rows - joined_rows) : 0;
+    return (left.rows - stopped) * kHashProbeCost + stopped * kFilterRowCost;
+}
+
+/// The share of the right side that is left when the keys of the left one filter it; 1: they cannot,
+/// or it is not worth keeping the left side for it. An inner join has its smaller side right.
+double partner_share(const LogicalJoin& op, const PhysicalNode& left, const PhysicalNode& right,
+                     const Estimator& estimator) {
+    constexpr double kMostShare = 0.25;
+    if (op.join != JoinKind::kSemi && op.join != JoinKind::kAnti && op.join != JoinKind::kLeft)
+        return 1;
+    const std::set<ColumnId> left_ids = id_set(left.columns), right_ids = id_set(right.columns);
+    double share = 1;
+    for (const ExprPtr& condition : op.conditions) {
+        const EquiCondition equi = equi_condition(*condition, left_ids, right_ids);
+        if (!equi.left || !has_filter_keys(*equi.left, *equi.right)) continue;
+        const auto slot = std::ranges::find(right.columns, equi.right->column());
+        const std::optional<ScanSlot> source =
+            filterable_source(right, static_cast<std::uint32_t>(slot - right.columns.begin()));
+        // Filters do not travel to other nodes.
+        if (source && source->scan->table->replicas == 0 && source->scan->table->placement.empty())
+            share = std::min(share, left.rows / estimator.distinct(*equi.right, right.rows));
+    }
+    return share <= kMostShare && left.rows < right.rows ? share : 1;
+}
+
+/// Of a side whose rows are copied.
+PhysicalPtr without_unneeded(PhysicalPtr side, const LogicalJoin& op) {
+    if (!op.needed) return side;
+    std::vector<ColumnId> kept = side->columns;
+    std::erase_if(kept, [&](ColumnId id) { return !op.needed->contains(id); });
+    return project_columns(std::move(side), kept);
+}
+
 }  // namespace
 
 PhysicalBuilder::Built PhysicalBuilder::build_join(const LogicalJoin& op) {
@@ -122,8 +163,10 @@ PhysicalBuilder::Built PhysicalBuilder::build_join(const LogicalJoin& op) {
         return loop_over(left, by_left ? *by_left : plain);
     }
     Built right = build(op.child(1), {});
-    double hash_cost = left.node->cost + right.node->cost + right.node->rows * kHashBuildCost +
-                       left.node->rows * kHashProbeCost;
+    const double share = partner_share(op, *left.node, *right.node, estimator_);
+    double hash_cost = left.node->cost + right.node->cost +
+                       right.node->rows * share * kHashBuildCost +
+                       probe_cost(op, *left.node, estimator_.rows(op));
     if (!methods_.hash_join) hash_cost += kDisabledCost;
     if (equi > 0 && loop_kind && methods_.nested_loop) {
         const auto by_left = lookup(op, op.join, op.child(1), *left.node);
@@ -140,7 +183,7 @@ PhysicalBuilder::Built PhysicalBuilder::build_join(const LogicalJoin& op) {
         if (by_left && by_left->cost < hash_cost) return loop_over(left, *by_left);
         if (!methods_.hash_join) return loop_over(left, plain);
     }
-    return {hash_join(op, std::move(left), std::move(right)), {}};
+    return {hash_join(op, std::move(left), std::move(right), share), {}};
 }
 
 /// The right side's rows, one for each value of what they are joined by.
@@ -159,8 +202,12 @@ PhysicalBuilder::Built PhysicalBuilder::distinct_keys(const LogicalJoin& op, Bui
     return {std::move(distinct), {}};
 }
 
-PhysicalPtr PhysicalBuilder::hash_join(const LogicalJoin& op, Built left, Built right) {
+PhysicalPtr PhysicalBuilder::hash_join(const LogicalJoin& op, Built left, Built right,
+                                       double right_share) {
     auto join = std::make_unique<PhysicalHashJoin>();
+    join->left_first = right_share < 1;
+    right.node = without_unneeded(std::move(right.node), op);
+    if (join->left_first) left.node = without_unneeded(std::move(left.node), op);
     join->join = op.join;
     set_join_shape(*join, *left.node, *right.node, op.join);
     std::set<ColumnId> left_ids = id_set(left.node->columns),
@@ -177,8 +224,8 @@ PhysicalPtr PhysicalBuilder::hash_join(const LogicalJoin& op, Built left, Built 
         }
     }
     join->rows = estimator_.rows(op);
-    join->startup_cost = right.node->cost + right.node->rows * kHashBuildCost;
-    join->cost = join->startup_cost + left.node->cost + left.node->rows * kHashProbeCost +
+    join->startup_cost = right.node->cost + right.node->rows * right_share * kHashBuildCost;
+    join->cost = join->startup_cost + left.node->cost + probe_cost(op, *left.node, join->rows) +
                  join->rows * kLoopRowCost;
     join->children.push_back(std::move(left.node));
     join->children.push_back(std::move(right.node));
@@ -260,6 +307,7 @@ std::optional<PhysicalBuilder::Loop> PhysicalBuilder::lookup(const LogicalJoin& 
         double cost = path.search          ? path.search->rows.cost + matches * 2.4
                       : path.unique_lookup ? (path.index ? 4.5 : 2.5)
                                            : 4 + matches * (path.index ? 2.4 : 0.15);
+        cost *= cache_miss_factor(rows);
         if (best >= 0 && cost >= best) continue;
         best = cost;
         is_unique = path.unique_lookup;

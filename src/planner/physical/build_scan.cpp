@@ -41,8 +41,9 @@ struct Choice {
     bool ordered = false;
 };
 
+/// `by_rows`: what segments would spare counts for nothing.
 Choice cost_of(const LogicalScan& scan, AccessPath& path, double table_rows,
-               const WantedOrder& wanted) {
+               const WantedOrder& wanted, bool by_rows) {
     Choice choice;
     for (bool reverse : {false, true}) {
         std::vector<WantedOrder::Key> have = path.order;
@@ -59,9 +60,14 @@ Choice cost_of(const LogicalScan& scan, AccessPath& path, double table_rows,
     } else if (path.search) {
         choice.cost =
             path.search->rows.cost + fraction * named_rows_cost(path.selectivity, table_rows);
+    } else if (path.index) {
+        choice.cost = (kSeekCost + fraction * rows * (kRowCost + kLookupCost)) *
+                      cache_miss_factor(table_rows);
     } else {
-        const double per_row = path.index ? kRowCost + kLookupCost : kRowCost;
-        choice.cost = kSeekCost + fraction * rows * per_row;
+        choice.cost =
+            kSeekCost * cache_miss_factor(table_rows) +
+            (by_rows || choice.reverse ? fraction * rows * kRowCost
+                                       : table_scan_cost(scan, table_rows, fraction * rows));
     }
     if (!wanted.keys.empty() && !choice.ordered)
         choice.cost += rows * kSortRowCost * std::log2(rows + 2);
@@ -108,10 +114,14 @@ PhysicalBuilder::Built PhysicalBuilder::build_scan(const LogicalScan& op,
         std::erase_if(paths, [](const AccessPath& path) { return !path.search; });
         std::ranges::move(access_paths(op, {}, estimator_), std::inserter(paths, paths.begin()));
     }
+    // What an inverted index spares is to ask the rows, which costs as much in a segment.
+    const bool by_rows = std::ranges::any_of(paths, [](const AccessPath& path) {
+        return path.search && path.search->rows.kind == RowSearch::Kind::kTerms;
+    });
     std::size_t best = 0;
     Choice chosen;
     for (std::size_t i = 0; i < paths.size(); ++i) {
-        Choice choice = cost_of(op, paths[i], table_rows, wanted);
+        Choice choice = cost_of(op, paths[i], table_rows, wanted, by_rows);
         if (!is_enabled(paths[i], methods_)) choice.cost += kDisabledCost;
         // A unique lookup is taken whatever the statistics say.
         if (i == 0 || choice.cost < chosen.cost) best = i, chosen = choice;

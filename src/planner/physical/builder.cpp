@@ -422,21 +422,7 @@ PhysicalBuilder::Built PhysicalBuilder::build_cte(const LogicalCte& op, const Wa
     if (!is_constant(op.child(0))) varying_ctes_.insert(op.cte);
     Built definition = build(op.child(0), {});
     // Scans name positions of `columns`; the definition's slots are brought into that order.
-    if (definition.node->columns != op.columns) {
-        auto project = std::make_unique<PhysicalProject>();
-        for (ColumnId id : op.columns) {
-            std::uint32_t slot = slot_of(definition.node->columns, id);
-            ExprPtr expr = make_column(slot, definition.node->types[slot]);
-            expr->kind = ExprKind::kSlot;
-            project->types.push_back(expr->type);
-            project->columns.push_back(id);
-            project->exprs.push_back(std::move(expr));
-        }
-        project->rows = definition.node->rows;
-        project->cost = definition.node->cost;
-        project->children.push_back(std::move(definition.node));
-        definition.node = std::move(project);
-    }
+    definition.node = project_columns(std::move(definition.node), op.columns);
     Built body = build(op.child(1), wanted);
     if (!node->changes_data && count_cte_references(op.child(1), op.cte) == 1)
         if (PhysicalCteScan* scan = scan_run_once(*body.node, op.cte)) scan->is_only_reader = true;

@@ -47,7 +47,8 @@ class PhysicalBuilder {
     Built build_project(const LogicalProject& op, const WantedOrder& wanted,
                         const LogicalLimit* limit);
     Built build_join(const LogicalJoin& op);
-    PhysicalPtr hash_join(const LogicalJoin& op, Built left, Built right);
+    /// `right_share`: below 1, what the keys of the left side leave of the right one.
+    PhysicalPtr hash_join(const LogicalJoin& op, Built left, Built right, double right_share);
     /// A way to join by a loop over one side.
     struct Loop {
         JoinKind kind = JoinKind::kInner;

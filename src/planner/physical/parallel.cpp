@@ -104,7 +104,8 @@ const PhysicalNode* pipeline_source(const PhysicalNode& pipeline) {
         }
         case PlanKind::kHashJoin: {
             const auto& join = static_cast<const PhysicalHashJoin&>(pipeline);
-            if (!all_run_anywhere(join.left_keys) || !all_run_anywhere(join.conditions))
+            if (join.left_first || !all_run_anywhere(join.left_keys) ||
+                !all_run_anywhere(join.conditions))
                 return nullptr;
             if (is_partitioned(join)) return &join;
             const bool keeps_right = join.join == JoinKind::kRight || join.join == JoinKind::kFull;

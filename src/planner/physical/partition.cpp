@@ -43,6 +43,7 @@ void partition_joins(PhysicalNode& pipeline, EvalContext& eval) {
     if (passes_on) return partition_joins(*pipeline.children[0], eval);
     if (pipeline.kind != PlanKind::kHashJoin) return;
     auto& join = static_cast<PhysicalHashJoin&>(pipeline);
+    if (join.left_first) return;
     PhysicalPtr& left = join.children[0];
     partition_joins(*left, eval);
     if (!needs_partitions(join, eval)) return;

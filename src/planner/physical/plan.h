@@ -190,6 +190,9 @@ struct PhysicalHashJoin : PhysicalNode {
     std::vector<ExprPtr> left_keys, right_keys;  // over each side's slots
     std::vector<Oid> key_types;       // what each pair is compared as: the wider type of two
     std::vector<ExprPtr> conditions;  // the rest, over left slots followed by right slots
+    /// The left side runs first and is kept, so that its keys can filter the right one. Not of
+    /// kRight and kFull, nor in a pipeline.
+    bool left_first = false;
 };
 
 /// Divides the child's rows by the hash of their keys, for whoever joins a partition of them.

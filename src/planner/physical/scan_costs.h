@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "planner/logical/operators.h"
+
 namespace aerolith {
 
 // In microseconds of one core, from the measurements behind the storage design.
@@ -9,6 +11,14 @@ inline constexpr double kSeekCost = 4;
 inline constexpr double kRowCost = 0.12;
 inline constexpr double kLookupCost = 2.2;
 inline constexpr double kSortRowCost = 0.15;
+
+/// By how much a look-up in a large table costs more, as little of it is in the processor's caches.
+inline double cache_miss_factor(double table_rows) {
+    return std::clamp(1 + (table_rows - 1e5) / 6e5, 1.0, 2.5);
+}
+
+/// Of reading rows in the order of the table's key, from column segments as far as there will be some.
+double table_scan_cost(const LogicalScan& scan, double table_rows, double rows);
 
 /// Of rows whose keys come in their order. Many are picked out of a scan, which asks nothing of the
 /// others.

@@ -11,14 +11,13 @@ struct Part {
 
 class GreedyJoins {
   public:
-    GreedyJoins(JoinGraph& graph, const Estimator& estimator) : graph_(graph) {
+    GreedyJoins(JoinGraph& graph, const Estimator& estimator)
+        : graph_(graph), selectivity_(graph.selectivities(estimator)) {
         for (std::size_t i = 0; i < graph.relations.size(); ++i) {
             double rows = std::max(1.0, estimator.rows(*graph.relations[i]));
             parts_.push_back({std::move(graph.relations[i]), rows});
             part_of_.push_back(i);
         }
-        for (const JoinGraph::Condition& condition : graph.conditions)
-            selectivity_.push_back(estimator.selectivity(*condition.expr));
     }
 
     LogicalPtr run() {
@@ -87,9 +86,9 @@ class GreedyJoins {
     }
 
     JoinGraph& graph_;
+    std::vector<double> selectivity_;   // by condition
     std::vector<Part> parts_;           // null plans: joined into another
     std::vector<std::size_t> part_of_;  // by relation
-    std::vector<double> selectivity_;   // by condition
 };
 
 }  // namespace

@@ -12,6 +12,13 @@ struct JoinGraph {
     };
     std::vector<LogicalPtr> relations;
     std::vector<Condition> conditions;
+
+    /// By condition.
+    std::vector<double> selectivities(const Estimator& estimator) const {
+        std::vector<const Expr*> all;
+        for (const Condition& condition : conditions) all.push_back(condition.expr.get());
+        return estimator.selectivities(all);
+    }
 };
 
 /// Joins the two parts that give the fewest rows, again and again; parts without a condition

@@ -4,13 +4,14 @@
 #include "planner/rules/rule.h"
 
 /// Inner joins are put into the order that makes the smallest intermediate results: all bushy
-/// orders of connected parts up to kExhaustive relations (Moerkotte and Neumann, "Analysis of two
-/// existing and one new dynamic programming algorithm", 2006), greedily above. Outer, semi and
-/// lateral joins stay where they are: their sides are relations of their own.
+/// orders of connected parts up to kExhaustive relations (DPsub of Moerkotte and Neumann, "Analysis of
+/// two existing and one new dynamic programming algorithm", 2006), greedily above. Parts without a
+/// condition between them are joined only among up to kWithProducts relations, or greedily. Outer, semi
+/// and lateral joins stay where they are: their sides are relations of their own.
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kExhaustive = 10;
+constexpr std::size_t kExhaustive = 12, kWithProducts = 10;
 
 using JoinSet = std::uint64_t;
 
@@ -37,21 +38,21 @@ struct Partial {
 
 class JoinOrder {
   public:
-    JoinOrder(JoinGraph& graph, const Estimator& estimator) : graph_(graph) {
+    JoinOrder(JoinGraph& graph, const Estimator& estimator)
+        : graph_(graph), selectivity_(graph.selectivities(estimator)) {
         for (std::size_t i = 0; i < graph.relations.size(); ++i)
             base_rows_.push_back(std::max(1.0, estimator.rows(*graph.relations[i])));
         for (const JoinGraph::Condition& condition : graph.conditions) {
-            selectivity_.push_back(estimator.selectivity(*condition.expr));
             JoinSet needs = 0;
             for (std::size_t relation : condition.relations) needs |= JoinSet{1} << relation;
             condition_sets_.push_back(needs);
         }
     }
 
+    /// Null: the relations are not connected, and too many.
     LogicalPtr best() {
-        std::size_t count = graph_.relations.size();
-        exhaustive(count);
-        return build((JoinSet{1} << count) - 1);
+        exhaustive(graph_.relations.size());
+        return table_.back().valid ? build(table_.size() - 1) : nullptr;
     }
 
   private:
@@ -72,15 +73,18 @@ class JoinOrder {
         }
         return false;
     }
-    void consider(JoinSet left, JoinSet right) {
+    void consider(JoinSet left, JoinSet right, double rows) {
         const Partial& a = table_[left];
         const Partial& b = table_[right];
         if (!a.valid || !b.valid) return;
-        double rows = rows_of(left | right);
         double cost = a.cost + b.cost + rows + a.rows +
                       1.5 * b.rows;  // the right side is built into a hash table
-        if (!connected(left, right)) cost += a.rows * b.rows * 10;
         Partial& best = table_[left | right];
+        if (best.valid && cost >= best.cost) return;
+        if (!connected(left, right)) {
+            if (base_rows_.size() > kWithProducts) return;
+            cost += a.rows * b.rows * 10;
+        }
         if (!best.valid || cost < best.cost) best = {rows, cost, left, right, true};
     }
     void add_base(std::size_t count) {
@@ -88,13 +92,15 @@ class JoinOrder {
             table_[JoinSet{1} << i] = {base_rows_[i], 0, 0, 0, true};
     }
     void exhaustive(std::size_t count) {
+        table_.resize(JoinSet{1} << count);
         add_base(count);
         JoinSet all = (JoinSet{1} << count) - 1;
         for (JoinSet set = 1; set <= all; ++set) {
             if (std::popcount(set) < 2) continue;
+            const double rows = rows_of(set);
             // Of equal costs the first stays: the order in which they were written.
             for (JoinSet right = (set - 1) & set; right; right = (right - 1) & set)
-                consider(set & ~right, right);
+                consider(set & ~right, right, rows);
         }
     }
     LogicalPtr build(JoinSet set) {
@@ -115,9 +121,9 @@ class JoinOrder {
     }
 
     JoinGraph& graph_;
-    std::vector<double> base_rows_, selectivity_;
+    std::vector<double> selectivity_, base_rows_;
     std::vector<JoinSet> condition_sets_;  // relations each condition reads
-    std::unordered_map<JoinSet, Partial> table_;
+    std::vector<Partial> table_;           // by set
 };
 
 void reorder(LogicalPtr& op, const Estimator& estimator) {
@@ -152,8 +158,8 @@ void reorder(LogicalPtr& op, const Estimator& estimator) {
         attached.push_back(std::move(condition));
     }
     graph.conditions = std::move(attached);
-    op = graph.relations.size() <= kExhaustive ? JoinOrder(graph, estimator).best()
-                                               : join_greedily(graph, estimator);
+    if (graph.relations.size() <= kExhaustive) op = JoinOrder(graph, estimator).best();
+    if (!op) op = join_greedily(graph, estimator);
     if (unattached.empty()) return;
     auto filter = std::make_unique<LogicalFilter>();
     filter->conditions = std::move(unattached);

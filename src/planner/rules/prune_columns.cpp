@@ -142,6 +142,10 @@ void prune(LogicalOp& op, Needed needed) {
     if (op.kind == LogicalKind::kJoin && static_cast<LogicalJoin&>(op).lateral) {
         for (ColumnId id : free_columns(op.child(1))) needed.insert(id);
     }
+    if (op.kind == LogicalKind::kJoin) {
+        std::set<ColumnId>& ids = static_cast<LogicalJoin&>(op).needed.emplace(needed.whole);
+        for (const auto& [id, paths] : needed.parts) ids.insert(id);
+    }
     for (LogicalPtr& child : op.children) prune(*child, needed);
 }
 

@@ -31,6 +31,7 @@ Result<std::uint32_t> parse_rules(std::string_view names);
 
 void inline_ctes(LogicalPtr& root, RuleContext& context);
 void fold_constants(LogicalPtr& root, RuleContext& context);
+void narrow_comparisons(LogicalPtr& root, RuleContext& context);
 void simplify_sorts(LogicalPtr& root, RuleContext& context);
 void postpone_targets(LogicalPtr& root, RuleContext& context);
 void factor_disjunctions(LogicalPtr& root, RuleContext& context);
@@ -38,6 +39,7 @@ void unnest_subqueries(LogicalPtr& root, RuleContext& context);
 void simplify_outer_joins(LogicalPtr& root, RuleContext& context);
 void push_filters(LogicalPtr& root, RuleContext& context);
 void prune_partitions(LogicalPtr& root, RuleContext& context);
+void unnest_aggregates(LogicalPtr& root, RuleContext& context);
 void order_joins(LogicalPtr& root, RuleContext& context);
 void prune_columns(LogicalPtr& root, RuleContext& context);
 

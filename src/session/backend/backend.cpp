@@ -8,6 +8,7 @@
 #include "session/names.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/statement_run.h"
+#include "storage/segments/segment_store.h"
 
 namespace aerolith {
 
@@ -93,6 +94,7 @@ std::unique_ptr<ExecContext> Backend::make_exec_context(const Snapshot& snapshot
     context->work_mem_bytes = settings_.hot().work_mem_bytes;
     context->hash_mem_bytes = static_cast<std::size_t>(
         static_cast<double>(settings_.hot().work_mem_bytes) * settings_.hot().hash_mem_multiplier);
+    context->pending_list_bytes = settings_.hot().pending_list_bytes;
     context->internal = &constraints_;
     context->use = &process_.use;
     context->keeps_foreign_keys = settings_.hot().keeps_foreign_keys;
@@ -119,6 +121,10 @@ Result<Oid> Backend::new_oid() {
 
 double Backend::stored_bytes(const RelationDescriptor& table) {
     return static_cast<double>(parts().table_sizes->bytes(table.storage));
+}
+
+double Backend::segment_bytes() {
+    return static_cast<double>(storage().store().segments().most_bytes());
 }
 
 int Backend::sessions_in(Oid database) {

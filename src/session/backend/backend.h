@@ -61,6 +61,7 @@ class Backend final : public StatementContext {
     SessionEval& eval() override { return eval_; }
     CancelToken& cancel_token() override { return process_.cancel_token(); }
     double stored_bytes(const RelationDescriptor& table) override;
+    double segment_bytes() override;
     Variables* variables() override { return frame_.embedding.names; }
 
     // StatementContext

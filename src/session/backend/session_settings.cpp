@@ -68,6 +68,8 @@ void SessionSettings::refresh_hot(const SettingSpec& spec, const std::string& va
         hot_.idle_in_transaction_timeout_ms = std::stoll(value);
     if (spec.name == "work_mem")
         hot_.work_mem_bytes = static_cast<std::size_t>(std::stoll(value)) * 1024;
+    if (spec.name == "gin_pending_list_limit")
+        hot_.pending_list_bytes = static_cast<std::size_t>(std::stoll(value)) * 1024;
     if (spec.name == "hash_mem_multiplier") hot_.hash_mem_multiplier = std::stod(value);
     if (spec.name == "max_parallel_workers_per_gather") hot_.parallel = value != "0";
     if (spec.name == "read_from") hot_.reads_from_follower = value == "follower";

@@ -17,6 +17,7 @@ struct HotSettings {
     std::int64_t statement_timeout_ms = 0;
     std::int64_t idle_timeout_ms = 0, idle_in_transaction_timeout_ms = 0;
     std::size_t work_mem_bytes = 4u << 20;
+    std::size_t pending_list_bytes = 4u << 20;
     double hash_mem_multiplier = 2;
     bool synchronous_commit = true;
     bool parallel = true;

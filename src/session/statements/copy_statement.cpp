@@ -6,15 +6,12 @@
 #include "executor/statements/inner_query.h"
 #include "executor/statements/names.h"
 #include "planner/deparse/catalog_names.h"
-#include "planner/physical/division.h"
 #include "runtime/jobs.h"
 #include "session/copy/copy_file.h"
 #include "session/copy/copy_reader.h"
 #include "session/copy/copy_writer.h"
 #include "session/run/statement_run.h"
 #include "session/statements/session_statements.h"
-
-#include <thread>
 
 namespace aerolith {
 namespace {
@@ -124,11 +121,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     StatementRun run(plan, session);
     ExecContext& context = run.open_at(session.transaction().advance_command());
     context.copy_source = &counted;
-    const auto helpers = static_cast<std::size_t>(
-        number_setting(session.eval(), "max_parallel_maintenance_workers"));
-    reader->set_crew({&session.workers(),
-                      std::min<std::size_t>(1 + helpers, std::thread::hardware_concurrency()),
-                      context.use});
+    reader->set_crew(Crew::for_maintenance(session.workers(), context));
     CollectTarget none;
     TRY(run.run(none));
     return fmt::format("COPY {}", context.rows_affected);

@@ -114,6 +114,9 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
         if (of.blocks_read + of.blocks_skipped > 0)
             measured.notes.push_back(fmt::format("Segment Blocks: read={} skipped={}",
                                                  of.blocks_read, of.blocks_skipped));
+        if (of.filtered > 0)
+            measured.notes.push_back(
+                fmt::format("Rows Removed by Runtime Filter: {}", of.filtered));
         if (of.pieces_read > 0)
             measured.notes.push_back(fmt::format("Document Pieces: read={}", of.pieces_read));
         return measured;

@@ -70,6 +70,7 @@ class SegmentStore {
     };
     std::vector<Line> list() const;
     std::size_t bytes() const;
+    std::size_t most_bytes() const { return options_.memory_bytes; }
 
   private:
     struct Entry {

@@ -121,6 +121,7 @@ Status FamilyBinder::move_scan(LogicalScan& scan, const RelationPtr& child) {
     scan.table = child;
     scan.statistics = unused.tables.front().scan->statistics;
     scan.stored_bytes = unused.tables.front().scan->stored_bytes;
+    scan.segment_bytes = unused.tables.front().scan->segment_bytes;
     move_columns(scan.columns, *child);
     scan.index_expressions.clear();
     bind_scan_indexes(context_, scan);

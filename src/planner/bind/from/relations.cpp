@@ -9,6 +9,7 @@
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/query.h"
 #include "planner/bind/views/simple_view.h"
+#include "types/boolean/boolean.h"
 
 namespace aerolith {
 namespace {
@@ -75,6 +76,8 @@ LogicalPtr scan_table(BindContext& context, RelationPtr table, std::string_view 
         scan->statistics = context.environment.catalog.statistics(table->oid);
     if (!scan->statistics && context.environment.stored_bytes)
         scan->stored_bytes = context.environment.stored_bytes(*table);
+    if (parse_boolean_word(table->option("segments")).value_or(true))
+        scan->segment_bytes = context.environment.segment_bytes;
     ScopeTable entry;
     entry.alias = alias;
     entry.relation = table;

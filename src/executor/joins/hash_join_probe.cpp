@@ -1,4 +1,4 @@
-#include "executor/operators/hash_join_probe.h"
+#include "executor/joins/hash_join_probe.h"
 
 namespace aerolith {
 
@@ -15,8 +15,8 @@ Result<bool> HashJoinProbe::push(Chunk& rows, const KeyBatch& keys) {
         if (found_before_ && plan_.first_match_suffices() && (*found_before_)[rows_before_ + row])
             continue;
         std::uint32_t match = keys.complete(place) ? table_.first(keys.key(place), keys.hash(place))
-                                                   : KeyTable::kNone;
-        for (; match != KeyTable::kNone; match = table_.next(match)) {
+                                                   : HashJoinTable::kNone;
+        for (; match != HashJoinTable::kNone; match = table_.next(match)) {
             left_rows_.push_back(static_cast<std::uint32_t>(row));
             right_rows_.push_back(match);
             if (left_rows_.size() == kVectorSize && !TRY(flush(rows))) return false;
@@ -54,8 +54,10 @@ Status HashJoinProbe::set_aside(Chunk& rows, const KeyBatch& keys) {
 Result<bool> HashJoinProbe::flush(const Chunk& rows) {
     if (left_rows_.empty()) return true;
     TRY(plan_.context.eval.check_interrupts());
-    auto left = std::make_shared<Selection>(std::exchange(left_rows_, {}));
-    auto right = std::make_shared<Selection>(std::exchange(right_rows_, {}));
+    const auto left = std::make_shared<Selection>(left_rows_),
+               right = std::make_shared<Selection>(right_rows_);
+    left_rows_.clear();
+    right_rows_.clear();
     Chunk pairs = rows;
     pairs.select(left);
     table_.rows().gather(right, pairs);
@@ -65,7 +67,8 @@ Result<bool> HashJoinProbe::flush(const Chunk& rows) {
         if (passed->size() == pairs.size) passed.reset();
     }
     std::size_t count = passed ? passed->size() : pairs.size;
-    for (std::size_t i = 0; i < count; ++i) {
+    const bool notes_pairs = plan_.node.join != JoinKind::kInner;
+    for (std::size_t i = 0; notes_pairs && i < count; ++i) {
         std::size_t pair = passed ? (*passed)[i] : i;
         found_[(*left)[pair]] = true;
         if (plan_.keeps_right())

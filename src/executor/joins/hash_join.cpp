@@ -1,10 +1,11 @@
 #include <numeric>
 
 #include "executor/distributed/partition_source.h"
-#include "executor/operators/hash_join.h"
-#include "executor/operators/hash_join_probe.h"
+#include "executor/joins/hash_join.h"
+#include "executor/joins/hash_join_probe.h"
 #include "executor/operators/key_columns.h"
 #include "executor/operators/operators.h"
+#include "executor/spill/row_spool.h"
 
 namespace aerolith {
 namespace {
@@ -15,6 +16,11 @@ std::string describe_hash(std::size_t buckets, std::size_t batches, std::size_t 
         batches > planned ? fmt::format(" (originally {})", planned) : std::string();
     return fmt::format("Buckets: {}  Batches: {}{}  Memory Usage: {}kB", buckets, batches,
                        originally, kilobytes);
+}
+
+bool filters_left_side(const PhysicalHashJoin& join) {
+    return !join.left_first && (join.join == JoinKind::kInner || join.join == JoinKind::kSemi ||
+                                join.join == JoinKind::kRight);
 }
 
 /// Builds a hash table of the right side and looks the left one up in it. A right side that does
@@ -38,7 +44,7 @@ class HashJoinOperator final : public Operator {
         if (context_.scope && context_.scope->source == &plan_.node)
             return join_partition(*context_.scope->partitions, target);
         statistics_ = {};
-        TRY(join_all(target));
+        TRY(plan_.node.left_first ? join_left_first(target) : join_all(*left_, target));
         if (context_.statistics) {
             context_.note(plan_.node, {describe_hash(statistics_.buckets, statistics_.batches,
                                                      statistics_.kilobytes)});
@@ -82,7 +88,35 @@ class HashJoinOperator final : public Operator {
         };
     }
 
-    Status join_all(PushTarget& target) {
+    /// The rows of the left side, read before the join begins.
+    struct KeptSide final : RowSink, Operator {
+        KeptSide(const PhysicalHashJoin& join, ExecContext& context)
+            : rows(join.child(0).types, context.temp, context.work_mem_bytes),
+              filters(join, 0, context),
+              eval(context.eval) {}
+        Result<bool> push(Chunk& chunk) override {
+            filters.add(chunk);
+            TRY(rows.add(chunk));
+            return true;
+        }
+        Status run(PushTarget& target) override {
+            TRY(rows.read(target, eval));
+            return {};
+        }
+        RowSpool rows;
+        JoinFilters filters;
+        EvalContext& eval;
+    };
+
+    Status join_left_first(PushTarget& target) {
+        KeptSide kept(plan_.node, context_);
+        TRY(left_->run(kept));
+        TRY(kept.rows.finish());
+        kept.filters.publish();
+        return kept.rows.rows() == 0 ? Status() : join_all(kept, target);
+    }
+
+    Status join_all(Operator& left_side, PushTarget& target) {
         Source right = [&](KeyedTarget& to) -> Result<bool> {
             KeyingTarget keyed(right_keys_, encoder_, context_.eval, to);
             TRY(right_->run(keyed));
@@ -90,7 +124,7 @@ class HashJoinOperator final : public Operator {
         };
         Source left = [&](KeyedTarget& to) -> Result<bool> {
             KeyingTarget keyed(left_keys_, encoder_, context_.eval, to);
-            TRY(left_->run(keyed));
+            TRY(left_side.run(keyed));
             return true;
         };
         TRY(join(left, right, 0, target));
@@ -100,10 +134,11 @@ class HashJoinOperator final : public Operator {
     /// false: the target wants no more.
     Result<bool> join(const Source& left, const Source& right, int level, PushTarget& target) {
         HashJoinBuild build(plan_.node.child(1).types, level, plan_.keeps_right(), context_);
+        if (level == 0 && filters_left_side(plan_.node)) build.filter_left_side(plan_.node);
         TRY(right(build));
         std::uint64_t right_rows = build.rows();
         if (right_rows == 0 && !plan_.keeps_left()) return true;
-        build.table().seal();
+        build.finish();
         std::vector<RowRun> right_parts = TRY(build.spilled().finish());
         count(build);
         Partitions waiting(context_.temp, level, context_.hash_mem_bytes);
@@ -228,8 +263,9 @@ Result<std::unique_ptr<HashJoinBuild>> build_hash_join(const PhysicalHashJoin& n
     KeyEncoder encoder(key_columns(node.key_types));
     auto build = std::make_unique<HashJoinBuild>(node.child(1).types, 0, false, context);
     KeyingTarget keyed(keys, encoder, context.eval, *build);
+    if (filters_left_side(node)) build->filter_left_side(node);
     TRY(right->run(keyed));
-    build->table().seal();
+    build->finish();
     if (context.statistics) {
         context.note(node, {describe_hash(build->table().bucket_count(),
                                           1 + Partitions::kCount - build->resident(),

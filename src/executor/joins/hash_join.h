@@ -1,6 +1,6 @@
 #pragma once
 
-#include "executor/operators/hash_join_table.h"
+#include "executor/joins/hash_join_table.h"
 
 namespace aerolith {
 

@@ -1,0 +1,146 @@
+#include "executor/joins/runtime_filter.h"
+
+#include <bit>
+
+namespace aerolith {
+namespace {
+
+constexpr std::uint64_t kBloomBitsPerKey = 16, kExactBitsPerKey = 64;
+/// So many stay in the processor's cache, and are cleared in the time that a hundred rows take.
+constexpr std::uint64_t kExactBitsOfFew = 1 << 16, kExactBitsOfMany = 1 << 23, kManyKeys = 1024;
+
+std::uint64_t mixed(std::int64_t key) {
+    const std::uint64_t product = static_cast<std::uint64_t>(key) * 0x9E3779B97F4A7C15;
+    return (product ^ product >> 32) * 0xD6E8FEB86659FD93;
+}
+
+std::uint64_t bloom_bits(std::uint64_t hash) {
+    constexpr std::uint64_t kOne = 1;
+    return kOne << (hash >> 58) | kOne << (hash >> 52 & 63) | kOne << (hash >> 46 & 63);
+}
+
+std::size_t bloom_word(std::uint64_t hash, std::size_t words) {
+    return hash >> 14 & (words - 1);
+}
+
+std::uint64_t distance(std::int64_t from, std::int64_t to) {
+    return static_cast<std::uint64_t>(to) - static_cast<std::uint64_t>(from);
+}
+
+/// Calls `use(at)`, where `at(row)` is the row's integer, or any for a NULL.
+void with_integers(const Vector& values, auto use) {
+    const VectorView view = values.view();
+    dispatch_physical(values.physical(), [&]<class T>() {
+        if constexpr (!std::is_integral_v<T> || std::is_same_v<T, bool>)
+            UNREACHABLE();
+        else if (view.selection)
+            use([view](std::size_t row) -> std::int64_t { return view.get<T>(row); });
+        else
+            use([view](std::size_t row) -> std::int64_t { return view.get_at<T>(row); });
+    });
+}
+
+SelectionPtr rows_where(const Vector& values, std::size_t rows, auto is_key) {
+    auto kept = std::make_shared<Selection>(rows);
+    with_integers(values, [&kept, rows, is_key](auto at) {
+        std::uint32_t* next = kept->data();
+        for (std::uint32_t row = 0; row < rows; ++row) {
+            *next = row;
+            next += is_key(at(row));
+        }
+        kept->resize(static_cast<std::size_t>(next - kept->data()));
+    });
+    return kept;
+}
+
+}  // namespace
+
+RuntimeFilter::RuntimeFilter(std::span<const std::int64_t> keys) {
+    for (const std::int64_t key : keys)
+        least_ = std::min(least_, key), greatest_ = std::max(greatest_, key);
+    const std::uint64_t last = distance(least_, greatest_);
+    is_exact_ = last < std::max(keys.size() * kExactBitsPerKey,
+                                keys.size() < kManyKeys ? kExactBitsOfFew : kExactBitsOfMany);
+    // The last bit of an exact one stands for all that is out of range.
+    words_.resize(is_exact_ ? (last + 1) / 64 + 1
+                            : std::bit_ceil(keys.size() * kBloomBitsPerKey / 64 + 64));
+    for (const std::int64_t key : keys) {
+        if (is_exact_)
+            words_[distance(least_, key) / 64] |= std::uint64_t{1} << distance(least_, key) % 64;
+        else
+            words_[bloom_word(mixed(key), words_.size())] |= bloom_bits(mixed(key));
+    }
+}
+
+SelectionPtr RuntimeFilter::matching(const Vector& values, std::size_t rows) const {
+    const std::uint64_t* words = words_.data();
+    const std::size_t count = words_.size();
+    if (is_exact_)
+        return rows_where(
+            values, rows,
+            [ words, count, least = least_ ](std::int64_t value) __attribute__((always_inline)) {
+                const std::uint64_t bit = std::min(distance(least, value), count * 64 - 1);
+                return words[bit / 64] >> bit % 64 & 1;
+            });
+    return rows_where(
+        values, rows, [ words, count ](std::int64_t value) __attribute__((always_inline)) {
+            const std::uint64_t hash = mixed(value);
+            return (bloom_bits(hash) & ~words[bloom_word(hash, count)]) == 0;
+        });
+}
+
+JoinFilters::JoinFilters(const PhysicalHashJoin& join, std::size_t side, ExecContext& context)
+    : context_(context) {
+    const auto &own = side == 0 ? join.left_keys : join.right_keys,
+               &other = side == 0 ? join.right_keys : join.left_keys;
+    for (std::size_t i = 0; i < own.size(); ++i) {
+        if (!has_filter_keys(*own[i], *other[i])) continue;
+        if (const auto target = filterable_source(join.child(1 - side), other[i]->column()))
+            columns_.push_back({own[i]->column(), *target});
+    }
+}
+
+void JoinFilters::add(const Chunk& rows) {
+    std::size_t count = 0;
+    for (Column& column : columns_) {
+        const VectorView view = rows.columns[column.slot].view();
+        with_integers(rows.columns[column.slot], [&](auto at) {
+            for (std::size_t row = 0; row < rows.size; ++row)
+                if (!view.is_null(row)) column.keys.push_back(at(row));
+        });
+        count += column.keys.capacity();
+    }
+    if (count * sizeof(std::int64_t) > context_.hash_mem_bytes / 2) columns_.clear();
+}
+
+void JoinFilters::publish() {
+    std::erase_if(context_.filters, [](const auto& known) { return known.filter.expired(); });
+    for (const Column& column : std::exchange(columns_, {})) {
+        published_.push_back(std::make_shared<const RuntimeFilter>(column.keys));
+        context_.filters.push_back({column.target.scan, column.target.slot, published_.back()});
+    }
+}
+
+void ScanFilters::renew() {
+    uses_.clear();
+    for (const PublishedFilter& known : context_.filters)
+        if (auto filter = known.scan == &scan_ ? known.filter.lock() : nullptr)
+            uses_.push_back({known.slot, filter.get()});
+}
+
+SelectionPtr ScanFilters::matching(Use& use, const Chunk& rows) {
+    if (use.asked >= 2 * kVectorSize && use.passed * 10 > use.asked * 9) return nullptr;
+    SelectionPtr passed = use.filter->matching(rows.columns[use.slot], rows.size);
+    use.asked += rows.size;
+    use.passed += passed->size();
+    if (context_.statistics) (*context_.statistics)[&scan_].filtered += rows.size - passed->size();
+    return passed->size() == rows.size ? nullptr : passed;
+}
+
+void ScanFilters::filter(Chunk& rows) {
+    for (Use& use : uses_)
+        if (const SelectionPtr passed = rows.size > 0 ? matching(use, rows) : nullptr)
+            rows.select(passed);
+}
+
+}  // namespace aerolith

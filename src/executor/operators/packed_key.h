@@ -1,0 +1,58 @@
+#pragma once
+
+#include <string_view>
+
+#include "common/arena.h"
+#include "common/bytes.h"
+
+namespace aerolith {
+
+/// A byte string in two words: up to 15 bytes lie in them, so that comparing reads nothing else; of a
+/// longer one they say where it is.
+class PackedKey {
+  public:
+    /// Long bytes are not copied.
+    explicit PackedKey(std::string_view bytes) {
+        const char* at = bytes.data();
+        const std::size_t size = bytes.size();
+        if (size > kMostInline) {
+            low_ = reinterpret_cast<std::uintptr_t>(at);
+            high_ = size | kElsewhere << 56;
+            return;
+        }
+        // The loads overlap instead of reading beyond the end.
+        if (size >= 8) {
+            low_ = load_little<std::uint64_t>(at);
+            high_ = load_little<std::uint64_t>(at + size - 8) >> 8 >> (kMostInline - size) * 8;
+        } else if (size >= 4) {
+            low_ = load_little<std::uint32_t>(at) |
+                   std::uint64_t{load_little<std::uint32_t>(at + size - 4)} << (size - 4) * 8;
+        } else {
+            for (std::size_t i = 0; i < size; ++i)
+                low_ |= std::uint64_t{static_cast<unsigned char>(at[i])} << i * 8;
+        }
+        high_ |= size << 56;
+    }
+
+    /// One that lives as long as the arena's content.
+    PackedKey kept_in(Arena& arena) const {
+        return is_inline() ? *this : PackedKey(arena.copy(bytes()));
+    }
+    /// Of a short one, as long as this lives.
+    std::string_view bytes() const {
+        if (is_inline()) return {reinterpret_cast<const char*>(this), high_ >> 56};
+        return {reinterpret_cast<const char*>(low_), high_ << 8 >> 8};
+    }
+    bool operator==(const PackedKey& other) const {
+        return high_ == other.high_ &&
+               (is_inline() ? low_ == other.low_ : bytes() == other.bytes());
+    }
+
+  private:
+    static constexpr std::uint64_t kMostInline = 15, kElsewhere = 0xFF;
+    bool is_inline() const { return high_ >> 56 != kElsewhere; }
+
+    std::uint64_t low_ = 0, high_ = 0;
+};
+
+}  // namespace aerolith

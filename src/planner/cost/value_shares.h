@@ -1,0 +1,17 @@
+#pragma once
+
+#include <optional>
+
+#include "catalog/statistics.h"
+
+namespace aerolith {
+
+// What share of a table's rows has certain values in a column, by its common values and histogram.
+
+/// Values less than the bound, and with `or_equal` that one. Nothing: they cannot be compared with it.
+std::optional<double> share_below(const ColumnStatistics& column, const Value& bound,
+                                  bool or_equal);
+/// Texts that match a pattern of LIKE. Nothing: too few are known.
+std::optional<double> share_like(const ColumnStatistics& column, std::string_view pattern);
+
+}  // namespace aerolith

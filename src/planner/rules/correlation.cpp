@@ -1,0 +1,57 @@
+#include "planner/rules/correlation.h"
+
+namespace aerolith {
+
+bool pull_correlated(LogicalPtr& plan, std::vector<ExprPtr>& out) {
+    if (free_columns(*plan).empty()) return true;
+    LogicalPtr copy = plan->clone();
+    std::vector<ExprPtr> pulled;
+    LogicalPtr* at = &copy;
+    // Target expressions of EXISTS do not matter; those of IN are referenced by the join condition.
+    while ((*at)->kind == LogicalKind::kProject) at = &(*at)->children.front();
+    if ((*at)->kind != LogicalKind::kFilter) return false;
+    auto& filter = static_cast<LogicalFilter&>(**at);
+    if (!free_columns(filter.child()).empty()) return false;
+    std::set<ColumnId> own;
+    for (ColumnId id : output_columns(filter.child())) own.insert(id);
+    std::vector<ExprPtr> kept;
+    std::set<ColumnId> needed;
+    for (ExprPtr& condition : filter.conditions) {
+        std::set<ColumnId> read;
+        collect_columns(*condition, read);
+        bool correlated = !std::ranges::includes(own, read);
+        if (correlated) {
+            const bool has_subquery = contains_kind(*condition, ExprKind::kSubquery);
+            if (has_subquery && volatility_of(*condition) == Volatility::kVolatile) return false;
+            for (ColumnId id : read) {
+                if (!own.contains(id)) continue;
+                if (has_subquery) return false;
+                needed.insert(id);
+            }
+        }
+        (correlated ? pulled : kept).push_back(std::move(condition));
+    }
+    filter.conditions = std::move(kept);
+    // Projections above must let the columns of the pulled conditions through.
+    for (LogicalPtr* above = &copy; above != at; above = &(*above)->children.front()) {
+        auto& project = static_cast<LogicalProject&>(**above);
+        std::set<ColumnId> made;
+        for (const ProjectItem& item : project.items) made.insert(item.column.id);
+        for (ColumnId id : needed) {
+            if (made.contains(id)) continue;
+            Type type;
+            for (const ExprPtr& condition : pulled) {
+                walk(*condition, [&](const Expr& node) {
+                    if (node.kind == ExprKind::kColumn && node.column() == id) type = node.type;
+                });
+            }
+            project.items.push_back({{id, "", type}, make_column(id, type)});
+        }
+    }
+    if (!free_columns(*copy).empty()) return false;
+    plan = std::move(copy);
+    for (ExprPtr& condition : pulled) out.push_back(std::move(condition));
+    return true;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,100 @@
+#include "planner/rules/grouped_subquery.h"
+
+#include "functions/registry.h"
+#include "planner/logical/comparisons.h"
+#include "planner/rules/condition_order.h"
+#include "planner/rules/correlation.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+/// Built in, and of no rows NULL, or 0 if it counts. Sums of floats, money and intervals overflow.
+bool is_total_aggregate(const Expr& expr) {
+    const auto& call = expr.get<AggregateCall>();
+    if (Registry::instance().aggregate(call.function->spec->oid) != call.function) return false;
+    const std::string_view name = call.function->signature.name;
+    if (name == "sum" || name == "avg") {
+        const Oid of = expr.children[0]->type.oid;
+        return is_integer_type(of) || of == type_oid::kNumeric;
+    }
+    return name == "count" || name == "min" || name == "max" || name == "bool_and" ||
+           name == "bool_or";
+}
+
+bool is_total_plan(const LogicalOp& op) {
+    bool is_total = op.kind == LogicalKind::kScan || op.kind == LogicalKind::kFilter ||
+                    op.kind == LogicalKind::kProject || op.kind == LogicalKind::kJoin ||
+                    op.kind == LogicalKind::kSetOperation || op.kind == LogicalKind::kAggregate;
+    for_each_expr(op, [&](const Expr& expr) {
+        is_total = is_total && !may_fail(expr) && !contains_kind(expr, ExprKind::kSubquery) &&
+                   (expr.kind != ExprKind::kAggregate || is_total_aggregate(expr));
+    });
+    return is_total && std::ranges::all_of(op.children,
+                                           [](const auto& child) { return is_total_plan(*child); });
+}
+
+/// Makes the inner side of an equality a group, which has the id of its column.
+bool group_by(Expr& condition, const std::set<ColumnId>& outer, LogicalAggregate& aggregate) {
+    if (condition.kind != ExprKind::kFunction || !condition.call().op ||
+        condition.call().op->kind != OperatorSpec::Kind::kEqual ||
+        condition.call().function->routine)
+        return false;
+    const Expr& first = strip_relabels(*condition.children[0]);
+    const bool is_second = first.kind != ExprKind::kColumn || outer.contains(first.column());
+    ExprPtr& inner = condition.children[is_second];
+    const Expr &column = strip_relabels(*inner), &other = *condition.children[!is_second];
+    if (column.kind != ExprKind::kColumn) return false;
+    const ColumnId id = column.column();
+    const Type type = inner->type;
+    std::set<ColumnId> read;
+    collect_columns(other, read);
+    if (std::ranges::count(output_columns(aggregate.child()), id) == 0 ||
+        std::ranges::count(output_columns(aggregate), id) > 0 ||
+        !std::ranges::includes(outer, read) || may_fail(other) ||
+        !(type.oid == other.type.oid ? type_info(type.oid).hash != nullptr
+                                     : compare_as_integers(type.oid, other.type.oid)))
+        return false;
+    aggregate.groups.push_back({{id, "", type}, std::exchange(inner, make_column(id, type))});
+    return true;
+}
+
+/// Where the join finds no group the count is 0.
+void count_no_rows(ExprPtr& value, const LogicalAggregate& aggregate) {
+    rewrite(value, [&](ExprPtr& node) {
+        const auto is_count = [&](const AggregateItem& item) {
+            return item.column.id == node->column() &&
+                   item.call->get<AggregateCall>().function->signature.name == "count";
+        };
+        if (node->kind != ExprKind::kColumn || std::ranges::none_of(aggregate.aggregates, is_count))
+            return;
+        std::vector<ExprPtr> choices;
+        choices.push_back(std::move(node));
+        choices.push_back(make_constant(Value::int8(0)));
+        node = make_expr(ExprKind::kCoalesce, {type_oid::kInt8}, std::move(choices));
+    });
+}
+
+}  // namespace
+
+std::optional<GroupedSubquery> GroupedSubquery::of(const SubqueryCall& call,
+                                                   const std::set<ColumnId>& outer) {
+    if (call.kind != SubqueryKind::kScalar || call.plan->kind != LogicalKind::kProject ||
+        call.plan->child().kind != LogicalKind::kAggregate || !is_repeatable(*call.plan))
+        return std::nullopt;
+    const auto& items = static_cast<const LogicalProject&>(*call.plan).items;
+    if (items.size() != 1 || contains_kind(*items[0].expr, ExprKind::kSubquery))
+        return std::nullopt;
+    GroupedSubquery grouped{call.plan->child().clone(), {}, items[0].expr->clone()};
+    auto& aggregate = static_cast<LogicalAggregate&>(*grouped.groups);
+    if (!aggregate.groups.empty() || !aggregate.grouping_sets.empty() ||
+        !pull_correlated(aggregate.children[0], grouped.conditions) || grouped.conditions.empty() ||
+        !free_columns(aggregate).empty() || !is_total_plan(aggregate))
+        return std::nullopt;
+    for (ExprPtr& condition : grouped.conditions)
+        if (!group_by(*condition, outer, aggregate)) return std::nullopt;
+    count_no_rows(grouped.value, aggregate);
+    return grouped;
+}
+
+}  // namespace aerolith
