@@ -15,10 +15,13 @@ struct AggregateFeed::Input {
 
     template <class Keep>
     void select(Keep&& keep) {
-        auto kept = std::make_shared<Selection>();
+        auto kept = std::make_shared<Selection>(rows.size);
+        std::size_t count = 0;
         for (std::uint32_t row = 0; row < rows.size; ++row) {
-            if (keep(row)) kept->push_back(row);
+            (*kept)[count] = row;
+            count += keep(row);
         }
+        kept->resize(count);
         if (kept->size() == rows.size) return;
         for (std::size_t i = 0; i < kept->size(); ++i) groups[i] = groups[(*kept)[i]];
         groups.resize(kept->size());
@@ -55,8 +58,8 @@ Status AggregateFeed::add(const Chunk& rows, const std::vector<std::uint32_t>& g
 Status AggregateFeed::filter(Input& input) const {
     if (!step_.filter) return {};
     Vector truth = TRY(step_.filter->evaluate(input.rows));
-    input.select(
-        [&](std::uint32_t row) { return !truth.is_null(row) && truth.at(row).as<bool>(); });
+    const VectorView view = truth.view();
+    input.select([view](std::uint32_t row) { return !view.is_null(row) && view.get<bool>(row); });
     return {};
 }
 

@@ -92,11 +92,14 @@ class CaseNode final : public Evaluator {
         for (std::size_t i = 0; i + 1 < children_.size() && !open.empty(); i += 2) {
             Vector truth = TRY(children_[i]->evaluate(rows_of(chunk, open)));
             VectorView view = truth.view();
-            Rows taken, rest;
+            Rows taken(open.size()), rest(open.size());
+            std::size_t count = 0;
             for (std::size_t at = 0; at < open.size(); ++at) {
-                bool met = !view.is_null(at) && view.get<bool>(at);
-                (met ? taken : rest).push_back(open[at]);
+                taken[count] = rest[at - count] = open[at];
+                count += !view.is_null(at) && view.get<bool>(at);
             }
+            taken.resize(count);
+            rest.resize(open.size() - count);
             if (!taken.empty())
                 scatter(TRY(children_[i + 1]->evaluate(rows_of(chunk, taken))), taken, out_);
             open = std::move(rest);

@@ -39,12 +39,14 @@ std::size_t integer_width(Oid type) {
 
 /// `at`: the column's place in the first key.
 template <class To>
-void store_column(const Vector& values, std::size_t rows, char* at, std::size_t key_size) {
+void store_column(const Vector& values, std::size_t rows, bool descending, char* at,
+                  std::size_t key_size) {
+    const To flipped = descending ? -1 : 0;
     VectorView view = values.view();
     dispatch_physical(values.physical(), [&]<class From>() {
         if constexpr (std::is_integral_v<From> && sizeof(From) <= sizeof(To)) {
             for (std::size_t row = 0; row < rows; ++row, at += key_size)
-                store_integer_column(static_cast<To>(view.get<From>(row)), at);
+                store_integer_column(static_cast<To>(view.get<From>(row) ^ flipped), at);
         } else {
             UNREACHABLE();
         }
@@ -73,7 +75,7 @@ std::size_t KeyEncoder::encode_integers(const std::vector<Vector>& keys, std::si
     std::size_t size = 0;
     for (std::size_t i = 0; i < columns_.size(); ++i) {
         std::size_t width = integer_width(columns_[i].type);
-        if (width == 0 || columns_[i].descending || keys[i].has_nulls()) return 0;
+        if (width == 0 || keys[i].has_nulls()) return 0;
         size += 1 + width;
     }
     out.resize(size * rows);
@@ -81,11 +83,11 @@ std::size_t KeyEncoder::encode_integers(const std::vector<Vector>& keys, std::si
     for (std::size_t i = 0; i < columns_.size(); ++i) {
         std::size_t width = integer_width(columns_[i].type);
         if (width == 2)
-            store_column<std::int16_t>(keys[i], rows, at, size);
+            store_column<std::int16_t>(keys[i], rows, columns_[i].descending, at, size);
         else if (width == 4)
-            store_column<std::int32_t>(keys[i], rows, at, size);
+            store_column<std::int32_t>(keys[i], rows, columns_[i].descending, at, size);
         else
-            store_column<std::int64_t>(keys[i], rows, at, size);
+            store_column<std::int64_t>(keys[i], rows, columns_[i].descending, at, size);
         at += 1 + width;
     }
     return size;
@@ -128,11 +130,16 @@ void KeyTable::prefetch(std::span<const std::uint64_t> hashes) const {
     std::size_t mask = slots_.size() - 1;
     for (std::uint64_t hash : hashes)
         prefetch_memory(&slots_[static_cast<std::uint32_t>(hash) & mask]);
-    for (std::uint64_t hash : hashes) {
-        const Slot slot = slots_[static_cast<std::uint32_t>(hash) & mask];
-        if (slot.id != kNone && slot.hash == static_cast<std::uint32_t>(hash))
-            prefetch_memory(&keys_[slot.id]);
-    }
+    const auto for_likely_keys = [&](auto visit) {
+        for (std::uint64_t hash : hashes) {
+            const Slot slot = slots_[static_cast<std::uint32_t>(hash) & mask];
+            if (slot.id != kNone && slot.hash == static_cast<std::uint32_t>(hash))
+                visit(keys_[slot.id]);
+        }
+    };
+    for_likely_keys([](const PackedKey& key) { prefetch_memory(&key); });
+    if (arena_.bytes_reserved() > 0)
+        for_likely_keys([](const PackedKey& key) { prefetch_memory(key.bytes().data()); });
 }
 
 void KeyTable::rehash(std::size_t size) {

@@ -64,7 +64,9 @@ struct Extreme {
                 State& state = at(states[row]);
                 if constexpr (std::is_arithmetic_v<T>) {
                     const T number = view.get_at<T>(index), best = state.best.template as<T>();
-                    if (are_numbers && state.any && (smallest ? number > best : number < best))
+                    if (are_numbers && state.any &&
+                        ((smallest ? number > best : number < best) ||
+                         (std::is_integral_v<T> && number == best)))
                         continue;
                 }
                 Datum value = Datum::of<T>(view.get_at<T>(index));

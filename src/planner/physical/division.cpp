@@ -99,9 +99,13 @@ WorkDivision best_division(const Exchange& exchange, const PhysicalNode& fragmen
     const PhysicalNode* source = pipeline_source(exchange.pipeline);
     if (!source) return best;
     const double bytes = input_of(*source).bytes;
-    double least = exchange.pipeline.cost;
+    // The threads share an aggregation's own work, too.
+    const double own =
+        fragment.kind == PlanKind::kAggregate ? fragment.cost - exchange.pipeline.cost : 0;
+    double least = exchange.pipeline.cost + own;
     auto consider = [&](WorkDivision division) {
-        const double cost = divided_cost(exchange, division, settings);
+        const double cost =
+            divided_cost(exchange, division, settings) + own / (division.workers + 1);
         if (cost > least) return;
         best = division;
         least = cost;

@@ -4,12 +4,19 @@ namespace aerolith {
 namespace {
 
 constexpr Rule kRules[] = {
-    {"inline_ctes", inline_ctes, true},           {"fold_constants", fold_constants, true},
-    {"narrow_comparisons", narrow_comparisons},   {"simplify_sorts", simplify_sorts},
-    {"postpone_targets", postpone_targets, true}, {"factor_disjunctions", factor_disjunctions},
-    {"unnest_subqueries", unnest_subqueries},     {"simplify_outer_joins", simplify_outer_joins},
-    {"push_filters", push_filters, true},         {"prune_partitions", prune_partitions},
-    {"unnest_aggregates", unnest_aggregates},     {"order_joins", order_joins},
+    {"inline_ctes", inline_ctes, true},
+    {"fold_constants", fold_constants, true},
+    {"narrow_comparisons", narrow_comparisons},
+    {"simplify_sorts", simplify_sorts},
+    {"postpone_targets", postpone_targets, true},
+    {"factor_disjunctions", factor_disjunctions},
+    {"unnest_subqueries", unnest_subqueries},
+    {"simplify_outer_joins", simplify_outer_joins},
+    {"push_filters", push_filters, true},
+    {"prune_partitions", prune_partitions},
+    {"unnest_aggregates", unnest_aggregates},
+    {"group_distinct", group_distinct},
+    {"order_joins", order_joins},
     {"prune_columns", prune_columns, true},
 };
 

@@ -40,6 +40,7 @@ void simplify_outer_joins(LogicalPtr& root, RuleContext& context);
 void push_filters(LogicalPtr& root, RuleContext& context);
 void prune_partitions(LogicalPtr& root, RuleContext& context);
 void unnest_aggregates(LogicalPtr& root, RuleContext& context);
+void group_distinct(LogicalPtr& root, RuleContext& context);
 void order_joins(LogicalPtr& root, RuleContext& context);
 void prune_columns(LogicalPtr& root, RuleContext& context);
 

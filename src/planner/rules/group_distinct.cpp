@@ -1,0 +1,56 @@
+#include "planner/cost/estimate.h"
+#include "planner/rules/rule.h"
+
+/// Aggregates of the distinct values of one column of many rows become plain ones over a grouping by it,
+/// which threads and nodes can share. Not beside others, which would miss the duplicates:
+///   SELECT count(DISTINCT a), count(*) FROM t
+/// nor those whose input has an order, as DISTINCT sorts it:
+///   SELECT array_agg(DISTINCT a) FROM t
+namespace aerolith {
+namespace {
+
+/// Fewer are not shared.
+constexpr double kLeastDistinctRows = 20000;
+
+/// Null: they are not all of that kind, or of several columns.
+const Expr* distinct_column(const LogicalAggregate& aggregate) {
+    const Expr* column = nullptr;
+    for (const AggregateItem& item : aggregate.aggregates) {
+        const auto& call = item.call->get<AggregateCall>();
+        const std::string_view name = call.function->signature.name;
+        if (!call.distinct || call.filter || !call.order.empty() || !call.function->spec->combine ||
+            (name != "count" && name != "sum" && name != "avg") ||
+            item.call->children[0]->kind != ExprKind::kColumn ||
+            (column && !same_expr(*column, *item.call->children[0])))
+            return nullptr;
+        column = item.call->children[0].get();
+    }
+    return column;
+}
+
+}  // namespace
+
+void group_distinct(LogicalPtr& root, RuleContext& context) {
+    for (LogicalPtr& child : root->children) group_distinct(child, context);
+    if (root->kind != LogicalKind::kAggregate) return;
+    auto& outer = static_cast<LogicalAggregate&>(*root);
+    const Expr* column = distinct_column(outer);
+    if (!column || !outer.grouping_sets.empty() ||
+        std::ranges::count(output_columns(outer.child()), column->column()) == 0 ||
+        std::ranges::count(output_columns(outer), column->column()) > 0)
+        return;
+    Estimator estimator;
+    estimator.learn(outer);
+    if (estimator.rows(outer.child()) < kLeastDistinctRows) return;
+    auto inner = std::make_unique<LogicalAggregate>();
+    for (ProjectItem& group : outer.groups) {
+        ExprPtr value = make_column(group.column.id, group.expr->type);
+        inner->groups.push_back({group.column, std::exchange(group.expr, std::move(value))});
+    }
+    inner->groups.push_back({{column->column(), "", column->type}, column->clone()});
+    for (AggregateItem& item : outer.aggregates) item.call->get<AggregateCall>().distinct = false;
+    inner->children.push_back(std::move(outer.children[0]));
+    outer.children[0] = std::move(inner);
+}
+
+}  // namespace aerolith
