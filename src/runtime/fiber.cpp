@@ -9,6 +9,7 @@
 #include "common/assert.h"
 #include "common/statement_meter.h"
 #include "runtime/fault_report.h"
+#include "runtime/yielding.h"
 
 #if defined(__SANITIZE_ADDRESS__)
 #include <sanitizer/asan_interface.h>
@@ -214,9 +215,10 @@ void Fiber::run() {
             return;
         }
         if (next_executor_) {
-            executor_ = next_executor_;
-            next_executor_ = nullptr;
+            is_yielding = !caller && next_executor_ == executor_;
+            executor_ = std::exchange(next_executor_, nullptr);
             executor_->post([this] { run(); });
+            is_yielding = false;
             return;
         }
         State expected = State::kRunning;

@@ -2,7 +2,14 @@
 
 #include <pthread.h>
 
+#include "runtime/yielding.h"
+
 namespace aerolith {
+namespace {
+
+thread_local const WorkerPool* pool_of_thread = nullptr;
+
+}  // namespace
 
 WorkerPool::WorkerPool(std::string name, std::size_t threads) : name_(name.substr(0, 15)) {
     std::lock_guard lock(mutex_);
@@ -41,10 +48,11 @@ WorkerPool::~WorkerPool() {
 void WorkerPool::post(std::function<void()> task) {
     std::lock_guard lock(mutex_);
     tasks_.push_back(std::move(task));
-    wake_.notify_one();
+    if (!is_yielding || pool_of_thread != this) wake_.notify_one();
 }
 
 void WorkerPool::work() {
+    pool_of_thread = this;
     std::unique_lock lock(mutex_);
     for (;;) {
         while (tasks_.empty() && !stopping_) wake_.wait(lock);
