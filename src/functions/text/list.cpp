@@ -8,6 +8,19 @@
 namespace aerolith {
 namespace {
 
+/// Doubles it, and from about 1 MB on goes on in pieces of whole copies. REQUIRES: it is not empty.
+void append_copies(std::string_view text, std::size_t times, std::string& out) {
+    if (times == 0) return;
+    const std::size_t first = out.size(), end = first + times * text.size();
+    out.reserve(end);
+    out.append(text);
+    const std::size_t piece = std::max<std::size_t>((1 << 20) / text.size(), 1) * text.size();
+    while (out.size() < end) {
+        out.append(out, first, std::min(end - out.size(), piece));
+        stop_point();
+    }
+}
+
 Error negative_substring() {
     return Error(SqlState::kSubstringError, "negative substring length not allowed");
 }
@@ -156,12 +169,11 @@ Status pad(std::string_view text, std::int32_t length, std::string_view fill, bo
     std::string_view kept = have > wanted ? text.substr(0, character_offset(text, wanted)) : text;
     std::size_t missing = fill.empty() || have >= wanted ? 0 : wanted - have;
     if (!left) out.append(kept);
-    std::size_t fill_characters = count_characters(fill);
-    for (; missing >= fill_characters && missing; missing -= fill_characters) {
-        out.append(fill);
-        pass_bytes(out.size() - fill.size(), out.size());
+    if (missing > 0) {
+        const std::size_t fill_characters = count_characters(fill);
+        append_copies(fill, missing / fill_characters, out);
+        out.append(fill.substr(0, character_offset(fill, missing % fill_characters)));
     }
-    out.append(fill.substr(0, character_offset(fill, missing)));
     if (left) out.append(kept);
     return {};
 }
@@ -184,15 +196,7 @@ Status repeat(std::string_view text, std::int32_t times, std::string& out) {
     if (times <= 0 || text.empty()) return {};
     if (static_cast<std::uint64_t>(times) * text.size() > 0x3FFFFFF0)
         return Error(SqlState::kProgramLimitExceeded, std::string(kLengthLimit));
-    const std::size_t total = static_cast<std::size_t>(times) * text.size();
-    out.reserve(total);
-    out.append(text);
-    // Doubles it, and from about 1 MB on goes on in pieces of whole copies.
-    const std::size_t piece = std::max<std::size_t>((1 << 20) / text.size(), 1) * text.size();
-    while (out.size() < total) {
-        out.append(out, 0, std::min(total - out.size(), piece));
-        stop_point();
-    }
+    append_copies(text, static_cast<std::size_t>(times), out);
     return {};
 }
 

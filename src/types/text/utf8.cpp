@@ -2,6 +2,7 @@
 
 #include <simdjson.h>
 
+#include <bit>
 #include <cstring>
 
 namespace aerolith {
@@ -58,6 +59,10 @@ Status check_utf8(std::string_view text) {
 
 std::size_t count_characters(std::string_view text) {
     std::size_t count = 0;
+    for (std::uint64_t word; text.size() >= sizeof word; text.remove_prefix(sizeof word)) {
+        std::memcpy(&word, text.data(), sizeof word);
+        count += static_cast<std::size_t>(std::popcount((~word | word << 1) & 0x8080808080808080));
+    }
     for (char c : text) count += !is_continuation(c);
     return count;
 }
