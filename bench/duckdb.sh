@@ -1,0 +1,31 @@
+# Sourced behind servers.sh, with $runs: installs DuckDB into $work, and compares queries on all three.
+duckdb_script=$(dirname "$(realpath "${BASH_SOURCE[0]}")")/duckdb.mjs
+npm install --silent --prefix "$work" @duckdb/node-api@2.0.0-r.1
+duckdb() { (cd "$work" && node "$duckdb_script" duckdb.db "$@"); }
+
+least_time() { awk '/^Time: / && (least == "" || $2 < least) { least = $2 } END { print least }'; }
+timed() { { echo "$2"; echo '\timing on'; for _ in $(seq "$runs"); do echo "$2"; done; } | sql "$1" | least_time; }
+our_cpu_millis() { awk -v hz="$(getconf CLK_TCK)" '{ print ($14 + $15) * 1000 / hz }' "/proc/$our_pid/stat"; }
+# DuckDB divides in floating point and does not pad texts.
+rounded() { awk -F '|' '{ for (i = 1; i <= NF; i++) { sub(/ +$/, "", $i); if ($i ~ /^-?[0-9.]+$/) $i = sprintf("%.9g", $i) } print }' | sort; }
+
+begin_comparison() {
+    printf '\n%-34s %9s %9s %11s %8s %9s %8s\n' milliseconds aerolith 'its CPU' postgresql '' duckdb ''
+    : > "$work/times"
+}
+print_times() {
+    awk -F '\t' '{ printf "%-34s %9.1f %9.0f %11.1f   x %5.2f %7.1f   x %5.2f\n", $1, $2, $3, $4, $4 / $2, $5, $5 / $2 }'
+}
+compare_three() {  # name, query with its semicolon
+    local answer ours before cpu
+    answer=$(sql pg -c "$2" | sort)
+    [ "$(sql ours -c "$2" | sort)" = "$answer" ] || { echo "$1: not PostgreSQL's rows"; exit 1; }
+    [ "$(duckdb <<<"$2" | rounded)" = "$(rounded <<<"$answer")" ] || { echo "$1: DuckDB has other rows"; exit 1; }
+    before=$(our_cpu_millis) ours=$(timed ours "$2") cpu=$((($(our_cpu_millis) - before) / (runs + 1)))
+    printf '%s\t%s\t%s\t%s\t%s\n' "$1" "$ours" "$cpu" "$(timed pg "$2")" "$(duckdb "$runs" <<<"$2" | least_time)" | tee -a "$work/times" | print_times
+}
+end_comparison() {
+    awk -F '\t' -v OFS='\t' '{ for (i = 2; i <= 5; i++) { sum[i] += $i; logs[i] += log($i > 0 ? $i : 1) } }
+        END { print "total", sum[2], sum[3], sum[4], sum[5]
+              print "geometric mean", exp(logs[2] / NR), exp(logs[3] / NR), exp(logs[4] / NR), exp(logs[5] / NR) }' "$work/times" | print_times
+}

@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# Measures TPC-H against PostgreSQL 15 (tuned, two workers) and DuckDB (two threads) in the same run: loading, indexes, size, and each
+# of the 22 queries, warm, the least time of several runs. All three have to give the same rows. DuckDB makes the data and comes from npm.
+#   bench/tpch.sh BINARY [scale, 1] [runs, 3]
+set -euo pipefail
+binary=$1 scale=${2:-1} runs=${3:-3} here=$(dirname "$(realpath "$0")")
+work=$(mktemp -d /tmp/aerolith-tpch.XXXXXX)
+pg_options='-c shared_buffers=2GB -c jit=off -c random_page_cost=1.1'
+. "$here/servers.sh"
+. "$here/duckdb.sh"
+export PGOPTIONS='-c work_mem=256MB'
+
+tables='region nation supplier customer part partsupp orders lineitem'
+{
+    tr '\n' ' ' < "$here/tpch/schema.sql" | sed -E 's/, +PRIMARY KEY \([^)]*\)//g; s/ PRIMARY KEY//g'
+    echo "SET VARIABLE scale = $scale;"
+    cat "$here/tpch/generate.sql"
+    for table in $tables; do echo "COPY $table TO '$work/$table.tsv' (DELIMITER '\t', QUOTE '', HEADER false);"; done
+} | duckdb > /dev/null
+
+printf '%-28s %10s %10s %8s\n' "TPC-H, scale $scale" aerolith postgresql
+report() { awk -v name="$1" -v ours="$2" -v pg="$3" -v unit="$4" 'BEGIN { printf "%-28s %10.0f %10.0f %-2s x %.2f\n", name, ours, pg, unit, pg / ours }'; }
+once() {  # name, statements
+    local server
+    local -A took
+    for server in pg ours; do took[$server]=$(printf '\\timing on\n%s\n' "$2" | sql $server | awk '/^Time: / { sum += $2 } END { print sum }'); done
+    report "$1" "${took[ours]}" "${took[pg]}" ms
+}
+for server in pg ours; do sql $server -f "$here/tpch/schema.sql"; done
+once 'COPY FROM, with keys' "$(for table in $tables; do echo "\\copy $table FROM '$work/$table.tsv'"; done)"
+once 'CREATE INDEX' 'CREATE INDEX ON lineitem (l_partkey, l_suppkey); CREATE INDEX ON orders (o_custkey); CREATE INDEX ON partsupp (ps_suppkey);'
+once ANALYZE 'ANALYZE;'
+sql pg -c VACUUM
+once 'COPY orders TO' '\copy orders TO /dev/null'
+megabytes() { sql "$1" -c CHECKPOINT -c "SELECT sum(pg_total_relation_size(name::regclass)) / 1e6 FROM string_to_table('$tables', ' ') name"; }
+report 'size on disk' "$(megabytes ours)" "$(megabytes pg)" MB
+
+for table in $tables; do sql ours -c "ALTER TABLE $table SET (segments = on)" -c "SELECT count(*) FROM $table" -c "ALTER TABLE $table RESET (segments)"; done > /dev/null
+begin_comparison
+for number in $(seq 22); do
+    compare_three "Q$number" "$(awk -v RS= -v wanted=$((number + 1)) 'NR == wanted' "$here/tpch/queries.sql")"
+done
+end_comparison
