@@ -2,7 +2,6 @@
 
 #include <rocksdb/cache.h>
 #include <rocksdb/filter_policy.h>
-#include <rocksdb/slice_transform.h>
 #include <rocksdb/statistics.h>
 #include <rocksdb/table.h>
 #include <rocksdb/write_buffer_manager.h>
@@ -61,12 +60,10 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
     result.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
     result.write_buffer_size = options.memtable_bytes;
     if (family == Family::kRows) {
-        // Most keys that are asked for are not in the memtable, and most new ones follow the last of
-        // their index.
+        // Most keys that are asked for are not in the memtable. No hints for inserts: RocksDB 7.8 shares them with
+        // the deletions of ranges.
         result.memtable_prefix_bloom_size_ratio = 0.01;
         result.memtable_whole_key_filtering = true;
-        result.memtable_insert_with_hint_prefix_extractor.reset(
-            rocksdb::NewFixedPrefixTransform(4));
     }
     result.level_compaction_dynamic_level_bytes = true;
     // Flushes come every few megabytes of log and span all tables. The level that they are merged
