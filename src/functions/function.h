@@ -127,6 +127,11 @@ struct AggregateSpec {
     Status (*decode)(std::string_view in, std::byte* state, Arena& arena) = nullptr;
 };
 
+/// Whether the same rows in another order may give another result, as sums of floats do.
+inline bool depends_on_input_order(const AggregateSpec& aggregate, Oid result) {
+    return !aggregate.combine || result == type_oid::kFloat4 || result == type_oid::kFloat8;
+}
+
 struct AggregateFunction {
     const AggregateSpec* spec;
     Signature signature;

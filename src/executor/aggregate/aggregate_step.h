@@ -24,7 +24,10 @@ struct AggregateStep {
     std::size_t state_offset = 0;
 
     /// The order its rows come in matters: they wait until all are in.
-    bool sorted() const { return !call->order.empty() || (call->distinct && !spec->combine); }
+    bool sorted() const {
+        return !call->order.empty() ||
+               (call->distinct && depends_on_input_order(*spec, result.oid));
+    }
 };
 
 /// The steps of an aggregation and the size of one group's states.

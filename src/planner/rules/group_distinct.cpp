@@ -17,10 +17,9 @@ const Expr* distinct_column(const LogicalAggregate& aggregate) {
     const Expr* column = nullptr;
     for (const AggregateItem& item : aggregate.aggregates) {
         const auto& call = item.call->get<AggregateCall>();
-        const std::string_view name = call.function->signature.name;
-        if (!call.distinct || call.filter || !call.order.empty() || !call.function->spec->combine ||
-            (name != "count" && name != "sum" && name != "avg") ||
-            item.call->children[0]->kind != ExprKind::kColumn ||
+        if (!call.distinct || call.filter || !call.order.empty() ||
+            depends_on_input_order(*call.function->spec, item.call->type.oid) ||
+            item.call->children.size() != 1 || item.call->children[0]->kind != ExprKind::kColumn ||
             (column && !same_expr(*column, *item.call->children[0])))
             return nullptr;
         column = item.call->children[0].get();
