@@ -402,6 +402,11 @@ using SchemaPtr = std::shared_ptr<const SchemaDescriptor>;
 using RolePtr = std::shared_ptr<const RoleDescriptor>;
 using RelationPtr = std::shared_ptr<const RelationDescriptor>;
 
+/// Whether some nodes may lack rows of the table.
+inline bool may_be_away(const RelationDescriptor& table) {
+    return table.replicas != 0 || !table.placement.empty();
+}
+
 /// What PostgreSQL calls the number of a relation's file: another one once its rows are written
 /// anew.
 inline Oid file_node(const RelationDescriptor& relation) {

@@ -3,7 +3,6 @@
 #include "executor/bitmap/impact_order.h"
 #include "executor/bitmap/named_rows.h"
 #include "executor/bitmap/searched_rows.h"
-#include "executor/operators/lookup_ahead.h"
 #include "executor/operators/segment_scan.h"
 #include "executor/rows/table_format.h"
 

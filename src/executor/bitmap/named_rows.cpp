@@ -1,7 +1,5 @@
 #include "executor/bitmap/named_rows.h"
 
-#include "executor/operators/lookup_ahead.h"
-
 namespace aerolith {
 namespace {
 

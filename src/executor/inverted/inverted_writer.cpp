@@ -7,7 +7,6 @@
 #include "executor/inverted/posting_keys.h"
 #include "executor/inverted/row_terms.h"
 #include "executor/inverted/run_builder.h"
-#include "executor/operators/lookup_ahead.h"
 #include "types/boolean/boolean.h"
 
 namespace aerolith {

@@ -3,6 +3,7 @@
 #include "executor/expression/evaluator.h"
 #include "executor/rows/row_place.h"
 #include "executor/rows/table_format.h"
+#include "planner/logical/comparisons.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
 
@@ -26,10 +27,6 @@ std::vector<KeyPart> key_parts(const PhysicalScan& scan) {
     return parts;
 }
 
-bool is_integer(Oid oid) {
-    return oid == type_oid::kInt2 || oid == type_oid::kInt4 || oid == type_oid::kInt8;
-}
-
 std::int64_t integer_of(Oid type, Datum datum) {
     if (type == type_oid::kInt2) return datum.as<std::int16_t>();
     if (type == type_oid::kInt4) return datum.as<std::int32_t>();
@@ -43,7 +40,7 @@ struct Bound {
 };
 
 Bound narrow(Oid key, Oid type, Datum datum) {
-    if (key == type || !is_integer(key)) return {datum, 0};
+    if (key == type || !is_integer_type(key)) return {datum, 0};
     std::int64_t value = integer_of(type, datum);
     std::int64_t low = key == type_oid::kInt2   ? INT16_MIN
                        : key == type_oid::kInt4 ? INT32_MIN

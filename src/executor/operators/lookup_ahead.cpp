@@ -4,10 +4,6 @@
 
 namespace aerolith {
 
-bool may_be_away(const RelationDescriptor& table) {
-    return table.replicas != 0 || !table.placement.empty();
-}
-
 LookupAhead::LookupAhead(const PhysicalNode& inner, ExecContext& context) : context_(context) {
     const PhysicalNode* node = &inner;
     while (node->children.size() == 1) node = node->children[0].get();

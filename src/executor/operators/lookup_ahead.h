@@ -25,7 +25,4 @@ class LookupAhead {
     RowsAhead rows_;
 };
 
-/// Whether some nodes may lack rows of the table.
-bool may_be_away(const RelationDescriptor& table);
-
 }  // namespace aerolith

@@ -1,7 +1,6 @@
 #include "executor/bitmap/bitmap_scan.h"
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_range.h"
-#include "executor/operators/lookup_ahead.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/segment_scan.h"
 #include "executor/rows/entry_rows.h"

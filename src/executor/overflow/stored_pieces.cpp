@@ -1,7 +1,6 @@
 #include "executor/overflow/stored_pieces.h"
 
 #include "common/stop_point.h"
-#include "executor/operators/lookup_ahead.h"
 #include "types/own/own_types.h"
 
 namespace aerolith {

@@ -1,5 +1,4 @@
 #include "executor/rows/table_writer.h"
-#include "executor/operators/lookup_ahead.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/ordered_writer.h"
 

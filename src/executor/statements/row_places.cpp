@@ -64,15 +64,14 @@ Status choose_places(ast::List<ast::Option> options, RelationDescriptor& table,
             to_string(TRY(parse_labels(TRY(eval.setting("aerolith.default_placement", true)))));
     }
     TRY(read_places(options, table));
-    if (table.temporary && (table.replicas > 0 || !table.placement.empty()))
+    if (table.temporary && may_be_away(table))
         return Error(SqlState::kInvalidTableDefinition, "a temporary table has no replicas");
     return check_nodes(table, context);
 }
 
 Status place_rows_of(const RelationDescriptor& table, StatementContext& context, bool changed) {
     ClusterNode* cluster = context.storage().cluster();
-    const bool everywhere = table.replicas == 0 && table.placement.empty();
-    if (!cluster || !table.has_rows() || (everywhere && !changed)) return {};
+    if (!cluster || !table.has_rows() || (!may_be_away(table) && !changed)) return {};
     std::vector<KeySpan> spans;
     for (const IndexId storage : table.storages())
         spans.push_back(KeySpan::of_prefix(index_prefix(storage)));

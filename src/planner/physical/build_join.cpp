@@ -1,6 +1,7 @@
 #include <cmath>
 
 #include "catalog/index_methods.h"
+#include "planner/logical/comparisons.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/node_shape.h"
 #include "planner/physical/row_search.h"
@@ -44,14 +45,11 @@ std::set<ColumnId> id_set(const std::vector<ColumnId>& ids) {
 /// none.
 Oid common_key_type(Oid a, Oid b) {
     if (a == b) return type_info(a).hash ? a : kInvalidOid;
-    static constexpr Oid kIntegers[] = {type_oid::kInt2, type_oid::kInt4, type_oid::kInt8};
-    static constexpr Oid kFloats[] = {type_oid::kFloat4, type_oid::kFloat8};
-    auto both_in = [&](std::span<const Oid> family) {
-        return std::ranges::find(family, a) != family.end() &&
-               std::ranges::find(family, b) != family.end();
+    if (is_integer_type(a) && is_integer_type(b)) return type_oid::kInt8;
+    const auto is_float = [](Oid type) {
+        return type == type_oid::kFloat4 || type == type_oid::kFloat8;
     };
-    if (both_in(kIntegers)) return type_oid::kInt8;
-    return both_in(kFloats) ? type_oid::kFloat8 : kInvalidOid;
+    return is_float(a) && is_float(b) ? type_oid::kFloat8 : kInvalidOid;
 }
 
 /// left = right with one side each of the join, hashable in a common type.
@@ -115,7 +113,7 @@ double partner_share(const LogicalJoin& op, const PhysicalNode& left, const Phys
         const std::optional<ScanSlot> source =
             filterable_source(right, static_cast<std::uint32_t>(slot - right.columns.begin()));
         // Filters do not travel to other nodes.
-        if (source && source->scan->table->replicas == 0 && source->scan->table->placement.empty())
+        if (source && !may_be_away(*source->scan->table))
             share = std::min(share, left.rows / estimator.distinct(*equi.right, right.rows));
     }
     return share <= kMostShare && left.rows < right.rows ? share : 1;
@@ -314,8 +312,7 @@ std::optional<PhysicalBuilder::Loop> PhysicalBuilder::lookup(const LogicalJoin& 
     }
     if (best < 0) return {};
     found.cost = outer.cost + outer.rows * best;
-    const bool is_everywhere = scan.table->replicas == 0 && scan.table->placement.empty();
-    if (!is_everywhere)
+    if (may_be_away(*scan.table))
         found.cost += is_unique ? outer.rows * kAwayRowCost +
                                       std::ceil(outer.rows / kVectorSize) * 2 * kAwayCost
                                 : outer.rows * kAwayCost;

@@ -1,5 +1,6 @@
 #include "functions/misc/hash_partition.h"
 #include "functions/registry.h"
+#include "planner/logical/comparisons.h"
 #include "planner/rules/rule.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
@@ -180,16 +181,13 @@ class Judge {
     }
 
     ExprPtr hash_test(const Expr& bound) {
-        const auto is_integer = [](Oid type) {
-            return type == type_oid::kInt2 || type == type_oid::kInt4 || type == type_oid::kInt8;
-        };
         ExprPtr gate = bound.clone();
         for (ExprPtr& key : std::span(gate->children).subspan(3)) {
             const Oid type = key->type.oid;
             const auto equal = std::ranges::find_if(known_, [&](const Comparison& known) {
                 const Oid other = known.value->type.oid;
                 return known.op->kind == Order::kEqual && same_expr(bare(*known.key), *key) &&
-                       (other == type || (is_integer(type) && is_integer(other)) ||
+                       (other == type || (is_integer_type(type) && is_integer_type(other)) ||
                         (type == type_oid::kVarchar && other == type_oid::kText));
             });
             if (equal == known_.end()) return unknown();

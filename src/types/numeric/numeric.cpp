@@ -425,8 +425,7 @@ NumericWeight numeric_weight(const Numeric& value) {
 
 Result<Numeric> fit_numeric(const Numeric& value, std::int32_t typmod) {
     if (typmod < 4 || value.nan) return value;
-    int precision = (typmod - 4) >> 16 & 0xFFFF;
-    int scale = (((typmod - 4) & 0x7FF) ^ 1024) - 1024;
+    const auto [precision, scale] = NumericModifier(typmod);
     auto overflow = [&](std::string detail) {
         return Error(SqlState::kNumericValueOutOfRange, "numeric field overflow")
             .detail(std::move(detail));

@@ -77,6 +77,15 @@ NumericWeight numeric_weight(const Numeric& value);
 /// Number of decimal digits of the unscaled magnitude.
 int digit_count(const Numeric& value);
 
+/// What numeric(precision, scale) says. The scale may be negative.
+struct NumericModifier {
+    /// REQUIRES: typmod >= 4; below that there is none.
+    explicit NumericModifier(std::int32_t typmod)
+        : precision((typmod - 4) >> 16 & 0xFFFF), scale((((typmod - 4) & 0x7FF) ^ 1024) - 1024) {}
+
+    int precision, scale;
+};
+
 Result<Numeric> fit_numeric(const Numeric& value, std::int32_t typmod);
 double numeric_to_double(const Numeric& value);
 Numeric double_to_numeric(double value, int significant_digits);

@@ -26,10 +26,10 @@ std::optional<SmallNumeric> parse_plain_numeric(std::string_view text, std::int3
     number.scale = digits - whole_digits;
     if (is_negative) number.value = -number.value;
     if (typmod < 4) return number;
-    const int precision = (typmod - 4) >> 16 & 0xFFFF;
-    SmallNumeric zero{0, (((typmod - 4) & 0x7FF) ^ 1024) - 1024};
-    if (number.scale > zero.scale || whole_digits > precision - zero.scale ||
-        whole_digits + zero.scale > kMostDigits || !align_scales(number, zero))
+    const auto [precision, scale] = NumericModifier(typmod);
+    SmallNumeric zero{0, scale};
+    if (number.scale > scale || whole_digits > precision - scale ||
+        whole_digits + scale > kMostDigits || !align_scales(number, zero))
         return std::nullopt;
     return number;
 }
@@ -70,8 +70,8 @@ struct NumericType {
     }
     static std::string print_modifier(std::int32_t typmod) {
         if (typmod < 4) return "";
-        int scale = (((typmod - 4) & 0x7FF) ^ 1024) - 1024;
-        return fmt::format("({},{})", (typmod - 4) >> 16 & 0xFFFF, scale);
+        const auto [precision, scale] = NumericModifier(typmod);
+        return fmt::format("({},{})", precision, scale);
     }
     static Result<std::int32_t> parse_modifier(std::span<const std::int32_t> numbers) {
         if (numbers.empty() || numbers.size() > 2)
