@@ -89,12 +89,30 @@ std::vector<ColumnId> both_sides(const PhysicalNode& left, const PhysicalNode& r
     return slots;
 }
 
+/// The equalities of a join that runtime filters can serve.
+std::vector<EquiCondition> filter_keys(const LogicalJoin& op, const PhysicalNode& left,
+                                       const PhysicalNode& right) {
+    const std::set<ColumnId> left_ids = id_set(left.columns), right_ids = id_set(right.columns);
+    std::vector<EquiCondition> keys;
+    for (const ExprPtr& condition : op.conditions) {
+        const EquiCondition equi = equi_condition(*condition, left_ids, right_ids);
+        if (equi.left && has_filter_keys(*equi.left, *equi.right)) keys.push_back(equi);
+    }
+    return keys;
+}
+
+double build_cost(const PhysicalNode& right, double share) {
+    return right.cost + right.rows * share * kHashBuildCost;
+}
+
 /// Rows without a partner are mostly stopped by a runtime filter, at a fraction of the cost.
-double probe_cost(const LogicalJoin& op, const PhysicalNode& left, double joined_rows) {
+double probe_cost(const LogicalJoin& op, const PhysicalNode& left, const PhysicalNode& right,
+                  double joined_rows) {
     constexpr double kFilterRowCost = 0.01;
-    const bool is_filtered = op.join == JoinKind::kInner || op.join == JoinKind::kSemi;
+    const bool is_filtered = (op.join == JoinKind::kInner || op.join == JoinKind::kSemi) &&
+                             !filter_keys(op, left, right).empty();
     const double stopped = is_filtered ? std::max(0.0, left.rows - joined_rows) : 0;
-    return (left.rows - stopped) * kHashProbeCost + stopped * kFilterRowCost;
+    return left.cost + (left.rows - stopped) * kHashProbeCost + stopped * kFilterRowCost;
 }
 
 /// The share of the right side that is left when the keys of the left one filter it; 1: they cannot,
@@ -104,11 +122,8 @@ double partner_share(const LogicalJoin& op, const PhysicalNode& left, const Phys
     constexpr double kMostShare = 0.25;
     if (op.join != JoinKind::kSemi && op.join != JoinKind::kAnti && op.join != JoinKind::kLeft)
         return 1;
-    const std::set<ColumnId> left_ids = id_set(left.columns), right_ids = id_set(right.columns);
     double share = 1;
-    for (const ExprPtr& condition : op.conditions) {
-        const EquiCondition equi = equi_condition(*condition, left_ids, right_ids);
-        if (!equi.left || !has_filter_keys(*equi.left, *equi.right)) continue;
+    for (const EquiCondition& equi : filter_keys(op, left, right)) {
         const auto slot = std::ranges::find(right.columns, equi.right->column());
         const std::optional<ScanSlot> source =
             filterable_source(right, static_cast<std::uint32_t>(slot - right.columns.begin()));
@@ -162,9 +177,8 @@ PhysicalBuilder::Built PhysicalBuilder::build_join(const LogicalJoin& op) {
     }
     Built right = build(op.child(1), {});
     const double share = partner_share(op, *left.node, *right.node, estimator_);
-    double hash_cost = left.node->cost + right.node->cost +
-                       right.node->rows * share * kHashBuildCost +
-                       probe_cost(op, *left.node, estimator_.rows(op));
+    double hash_cost = build_cost(*right.node, share) +
+                       probe_cost(op, *left.node, *right.node, estimator_.rows(op));
     if (!methods_.hash_join) hash_cost += kDisabledCost;
     if (equi > 0 && loop_kind && methods_.nested_loop) {
         const auto by_left = lookup(op, op.join, op.child(1), *left.node);
@@ -222,8 +236,8 @@ PhysicalPtr PhysicalBuilder::hash_join(const LogicalJoin& op, Built left, Built 
         }
     }
     join->rows = estimator_.rows(op);
-    join->startup_cost = right.node->cost + right.node->rows * right_share * kHashBuildCost;
-    join->cost = join->startup_cost + left.node->cost + probe_cost(op, *left.node, join->rows) +
+    join->startup_cost = build_cost(*right.node, right_share);
+    join->cost = join->startup_cost + probe_cost(op, *left.node, *right.node, join->rows) +
                  join->rows * kLoopRowCost;
     join->children.push_back(std::move(left.node));
     join->children.push_back(std::move(right.node));
