@@ -2,7 +2,7 @@
 
 #include <bit>
 
-#include "executor/joins/runtime_filter.h"
+#include "executor/joins/join_filters.h"
 #include "executor/operators/row_store.h"
 #include "executor/spill/memory_budget.h"
 #include "executor/spill/partitions.h"

@@ -89,58 +89,12 @@ SelectionPtr RuntimeFilter::matching(const Vector& values, std::size_t rows) con
         });
 }
 
-JoinFilters::JoinFilters(const PhysicalHashJoin& join, std::size_t side, ExecContext& context)
-    : context_(context) {
-    const auto &own = side == 0 ? join.left_keys : join.right_keys,
-               &other = side == 0 ? join.right_keys : join.left_keys;
-    for (std::size_t i = 0; i < own.size(); ++i) {
-        if (!has_filter_keys(*own[i], *other[i])) continue;
-        if (const auto target = filterable_source(join.child(1 - side), other[i]->column()))
-            columns_.push_back({own[i]->column(), *target});
-    }
-}
-
-void JoinFilters::add(const Chunk& rows) {
-    std::size_t count = 0;
-    for (Column& column : columns_) {
-        const VectorView view = rows.columns[column.slot].view();
-        with_integers(rows.columns[column.slot], [&](auto at) {
-            for (std::size_t row = 0; row < rows.size; ++row)
-                if (!view.is_null(row)) column.keys.push_back(at(row));
-        });
-        count += column.keys.capacity();
-    }
-    if (count * sizeof(std::int64_t) > context_.hash_mem_bytes / 2) columns_.clear();
-}
-
-void JoinFilters::publish() {
-    std::erase_if(context_.filters, [](const auto& known) { return known.filter.expired(); });
-    for (const Column& column : std::exchange(columns_, {})) {
-        published_.push_back(std::make_shared<const RuntimeFilter>(column.keys));
-        context_.filters.push_back({column.target.scan, column.target.slot, published_.back()});
-    }
-}
-
-void ScanFilters::renew() {
-    uses_.clear();
-    for (const PublishedFilter& known : context_.filters)
-        if (auto filter = known.scan == &scan_ ? known.filter.lock() : nullptr)
-            uses_.push_back({known.slot, filter.get()});
-}
-
-SelectionPtr ScanFilters::matching(Use& use, const Chunk& rows) {
-    if (use.asked >= 2 * kVectorSize && use.passed * 10 > use.asked * 9) return nullptr;
-    SelectionPtr passed = use.filter->matching(rows.columns[use.slot], rows.size);
-    use.asked += rows.size;
-    use.passed += passed->size();
-    if (context_.statistics) (*context_.statistics)[&scan_].filtered += rows.size - passed->size();
-    return passed->size() == rows.size ? nullptr : passed;
-}
-
-void ScanFilters::filter(Chunk& rows) {
-    for (Use& use : uses_)
-        if (const SelectionPtr passed = rows.size > 0 ? matching(use, rows) : nullptr)
-            rows.select(passed);
+void append_filter_keys(const Vector& values, std::size_t rows, std::vector<std::int64_t>& keys) {
+    const VectorView view = values.view();
+    with_integers(values, [&](auto at) {
+        for (std::size_t row = 0; row < rows; ++row)
+            if (!view.is_null(row)) keys.push_back(at(row));
+    });
 }
 
 }  // namespace aerolith

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "executor/expression/evaluator.h"
-#include "executor/joins/runtime_filter.h"
+#include "executor/joins/join_filters.h"
 #include "executor/operators/operator.h"
 #include "executor/overflow/overflow_scan.h"
 #include "storage/segments/segment_store.h"

@@ -5,7 +5,7 @@
 namespace aerolith {
 
 // Where the keys that one side of a hash join has turned out to have may filter the other side
-// (executor/joins/runtime_filter.h).
+// (executor/joins/join_filters.h).
 
 struct ScanSlot {
     const PhysicalScan* scan;
