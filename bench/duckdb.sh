@@ -1,7 +1,10 @@
-# Sourced behind servers.sh, with $runs: installs DuckDB into $work, and compares queries on all three.
-duckdb_script=$(dirname "$(realpath "${BASH_SOURCE[0]}")")/duckdb.mjs
+# Sourced in place of servers.sh, with $here and $runs too: sets both servers up for analytics, installs DuckDB into $work, and compares
+# queries on all three.
+pg_options="-c shared_buffers=2GB -c jit=off ${pg_options:-}"
+. "$here/servers.sh"
+export PGOPTIONS='-c work_mem=256MB'
 npm install --silent --prefix "$work" @duckdb/node-api@2.0.0-r.1
-duckdb() { (cd "$work" && node "$duckdb_script" duckdb.db "$@"); }
+duckdb() { (cd "$work" && node "$here/duckdb.mjs" duckdb.db "$@"); }
 
 least_time() { awk '/^Time: / && (least == "" || $2 < least) { least = $2 } END { print least }'; }
 timed() { { echo "$2"; echo '\timing on'; for _ in $(seq "$runs"); do echo "$2"; done; } | sql "$1" | least_time; }

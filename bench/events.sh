@@ -5,10 +5,7 @@
 set -euo pipefail
 binary=$1 rows=${2:-2000000} runs=${3:-3} here=$(dirname "$(realpath "$0")")
 work=$(mktemp -d /tmp/aerolith-events.XXXXXX)
-pg_options='-c shared_buffers=2GB -c jit=off'
-. "$here/servers.sh"
 . "$here/duckdb.sh"
-export PGOPTIONS='-c work_mem=256MB'
 
 columns='happened timestamp, day date, visitor bigint, site int, region int, width smallint, mobile boolean, browser text, phrase text, url text,
     millis int, price numeric(10, 2)'

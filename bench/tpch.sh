@@ -5,10 +5,8 @@
 set -euo pipefail
 binary=$1 scale=${2:-1} runs=${3:-3} here=$(dirname "$(realpath "$0")")
 work=$(mktemp -d /tmp/aerolith-tpch.XXXXXX)
-pg_options='-c shared_buffers=2GB -c jit=off -c random_page_cost=1.1'
-. "$here/servers.sh"
+pg_options='-c random_page_cost=1.1'
 . "$here/duckdb.sh"
-export PGOPTIONS='-c work_mem=256MB'
 
 tables='region nation supplier customer part partsupp orders lineitem'
 {
