@@ -12,7 +12,7 @@ inline constexpr double kRowCost = 0.12;
 inline constexpr double kLookupCost = 2.2;
 inline constexpr double kSortRowCost = 0.15;
 
-/// By how much a look-up in a large table costs more, as little of it is in the processor's caches.
+/// An estimate of how much more a look-up costs in a large table, as little of it is in the processor's caches.
 inline double cache_miss_factor(double table_rows) {
     return std::clamp(1 + (table_rows - 1e5) / 6e5, 1.0, 2.5);
 }

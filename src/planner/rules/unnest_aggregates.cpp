@@ -12,7 +12,7 @@
 namespace aerolith {
 namespace {
 
-/// Operators that work on single rows take about three times what their costs say.
+/// An estimate: costs are those of full chunks, and a subquery runs on single rows.
 constexpr double kSubqueryRunFactor = 3, kJoinedRowCost = 0.3;
 constexpr double kLeastOuterRows = 4;
 
