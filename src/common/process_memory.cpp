@@ -14,7 +14,17 @@ namespace {
 
 std::atomic<std::int64_t> limit{INT64_MAX};
 
-/// 0 where the system does not say.
+void purge_allocator() {
+    constexpr const char* kAllArenas = "arena.4096.purge";  // MALLCTL_ARENAS_ALL
+    if (mallctl) mallctl(kAllArenas, nullptr, nullptr, nullptr, 0);
+}
+
+}  // namespace
+
+void set_limit(std::int64_t bytes) {
+    limit.store(bytes, std::memory_order_relaxed);
+}
+
 std::int64_t resident_bytes() {
     static const int file = open("/proc/self/statm", O_RDONLY | O_CLOEXEC);
     static const std::int64_t page = sysconf(_SC_PAGESIZE);
@@ -26,15 +36,8 @@ std::int64_t resident_bytes() {
     return resident * page;
 }
 
-void purge_allocator() {
-    constexpr const char* kAllArenas = "arena.4096.purge";  // MALLCTL_ARENAS_ALL
-    if (mallctl) mallctl(kAllArenas, nullptr, nullptr, nullptr, 0);
-}
-
-}  // namespace
-
-void set_limit(std::int64_t bytes) {
-    limit.store(bytes, std::memory_order_relaxed);
+std::int64_t limit_bytes() {
+    return limit.load(std::memory_order_relaxed);
 }
 
 std::int64_t room() {

@@ -6,6 +6,9 @@ namespace aerolith::process_memory {
 
 /// What the process may have resident, in bytes; nothing is refused before it is said.
 void set_limit(std::int64_t bytes);
+std::int64_t limit_bytes();
+/// 0 where the system does not say.
+std::int64_t resident_bytes();
 
 /// Bytes left below the limit, measured now. Cheap enough for some hundred calls a second.
 std::int64_t room();

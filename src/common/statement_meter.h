@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "common/stop_request.h"
+#include "common/wait_event.h"
 
 namespace aerolith {
 
@@ -20,6 +21,7 @@ struct StatementUse {
     std::string_view text{};  // of the statement, while it runs
     /// Types that its transaction has changed; null: none.
     std::atomic<const DraftTypes*> draft_types{nullptr};
+    mutable std::atomic<WaitEvent> wait_event{WaitEvent::kNone};
 };
 
 /// Counts what a fiber allocates for a statement, and ends it in the middle of whatever it does

@@ -58,12 +58,14 @@ using RunningPlans =
     boost::intrusive::list<RunningPlan, boost::intrusive::constant_time_size<false>>;
 
 class ClusterNode;
+class CountTable;
 class FragmentService;
 class HashJoinTable;
 class PartitionSource;
 class PendingFolder;
 class RowsAhead;
 class RuntimeFilter;
+class TransactionCounts;
 class WorkerPool;
 
 /// Of a slot of a scan, while the join runs that has made it.
@@ -115,7 +117,9 @@ struct ExecContext {
     ClusterNode* cluster = nullptr;        // null: no other nodes may help
     FragmentService* fragments = nullptr;  // in a cluster
     PendingFolder* folder = nullptr;       // null: no pending list is written to
-    Oid database = kInvalidOid;            // with it
+    CountTable* counts = nullptr;          // null: scans are not counted
+    TransactionCounts* changes = nullptr;  // null: nor is what plans write
+    Oid database = kInvalidOid;
     const ParallelScope* scope = nullptr;  // in a worker
     const KeySpan* part = nullptr;         // in a worker: what `scope->source` reads now
     std::size_t partition = 0;             // or joins

@@ -5,6 +5,7 @@
 #include "parser/antlr/lexer_tables.h"
 #include "parser/antlr/prediction_tables.h"
 #include "parser/antlr/tokenizer.h"
+#include "parser/build/shape_finder.h"
 #include "parser/build/tree_builder.h"
 
 namespace aerolith {
@@ -114,9 +115,10 @@ class Parser::Impl {
             std::uint32_t next = nodes[node].end;
             const SqlToken& first = stream_.tokens[nodes[node].token];
             const SqlToken& last = stream_.tokens[nodes[next].token - 1];
+            const StatementShape shape = shapes_.find(sql, node, *arena);
             result.push_back({std::shared_ptr<const ast::Statement>(std::move(arena), statement),
                               statement->kind, static_cast<int>(first.begin),
-                              static_cast<int>(last.end() - first.begin)});
+                              static_cast<int>(last.end() - first.begin), shape});
         }
         return result;
     }
@@ -136,6 +138,7 @@ class Parser::Impl {
     SqlTokenStream stream_;
     antlr_glue::Tokenizer tokenizer_;
     parser_detail::SqlParserWithTables parser_;
+    build::ShapeFinder shapes_{stream_.tokens, parser_.nodes()};
 };
 
 Parser::Parser() : impl_(std::make_unique<Impl>()) {}

@@ -8,6 +8,7 @@
 #include "parser/ast/expr.h"
 #include "parser/ast/statement.h"
 #include "parser/ast/type_name.h"
+#include "parser/statement_shape.h"
 
 namespace aerolith {
 
@@ -18,6 +19,7 @@ struct RawStatement {
     ast::StatementKind kind;
     int begin = 0;   ///< Byte offset of the statement in the parsed text,
     int length = 0;  ///< without the semicolon and the space around it.
+    StatementShape shape = {};
 };
 
 /// SQL text to syntax trees. Reusable, and worth reusing: keep one per session. Not thread-safe;

@@ -5,6 +5,12 @@ aerolith_package(pq HEADER libpq-fe.h SUFFIXES postgresql LIBRARIES pq)
 target_link_libraries(aerolith_server PRIVATE pkg_cli11 pkg_pq)
 target_compile_definitions(aerolith_server PRIVATE AEROLITH_VERSION="${PROJECT_VERSION}")
 
+# The console is one page in the program.
+file(READ http/console.html console_page)
+file(CONFIGURE OUTPUT generated/console_page.inc CONTENT "R\"page(@console_page@)page\"\n" @ONLY)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS http/console.html)
+target_include_directories(aerolith_server PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
+
 add_executable(aerolith main.cpp)
 target_link_libraries(aerolith PRIVATE aerolith_server)
 if(NOT AEROLITH_SANITIZE)  # sanitizers bring an allocator of their own

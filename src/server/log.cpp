@@ -1,34 +1,110 @@
 #include "server/log.h"
 
-#include <spdlog/sinks/stdout_color_sinks.h>
+#include <spdlog/sinks/rotating_file_sink.h>
+#include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
+#include <filesystem>
+
+#include "runtime/clock.h"
+#include "server/log_format.h"
+#include "session/setting_files.h"
+
 namespace aerolith {
+namespace {
+
+/// Beside the one that is written.
+constexpr std::size_t kOlderLogFiles = 9;
+
+struct LogFile {
+    std::string path;  // empty: standard error
+    std::size_t most_bytes = 0;
+    bool operator==(const LogFile&) const = default;
+};
+
+std::shared_ptr<spdlog::logger> open_logger(const LogFile& file) {
+    spdlog::sink_ptr sink = std::make_shared<spdlog::sinks::stderr_sink_mt>();
+    if (!file.path.empty())
+        sink = std::make_shared<spdlog::sinks::rotating_file_sink_mt>(file.path, file.most_bytes,
+                                                                      kOlderLogFiles);
+    auto logger = std::make_shared<spdlog::logger>("aerolith", std::move(sink));
+    logger->set_pattern("%v");
+    logger->flush_on(spdlog::level::info);
+    return logger;
+}
+
+struct LogTarget {
+    LogFile file;
+    std::shared_ptr<spdlog::logger> logger = open_logger({});
+    bool is_json = false;
+    std::string prefix = "%m [%p] ";
+};
+
+struct ServerLog {
+    std::shared_ptr<const LogTarget> current() {
+        const std::lock_guard lock(mutex);
+        return target;
+    }
+
+    std::atomic<Severity> least = Severity::kLog;
+    std::mutex mutex;
+    std::shared_ptr<const LogTarget> target = std::make_shared<LogTarget>();
+};
+
+/// Never destroyed: threads may log while the process ends.
+ServerLog& server_log() {
+    static ServerLog& log = *new ServerLog;
+    return log;
+}
+
+}  // namespace
 
 void start_log(const std::string& level) {
-    auto logger = spdlog::stderr_color_mt("aerolith");
-    logger->set_pattern("%Y-%m-%d %H:%M:%S.%e %^%-7l%$ %v");
-    logger->set_level(spdlog::level::from_str(level));
-    logger->flush_on(spdlog::level::info);
-    spdlog::set_default_logger(std::move(logger));
+    server_log().least = level == "debug"     ? Severity::kDebug
+                         : level == "warning" ? Severity::kWarning
+                         : level == "error"   ? Severity::kError
+                                              : Severity::kLog;
+}
+
+void configure_log(const SettingFiles& settings, const std::string& data_directory) {
+    LogTarget target = *server_log().current();
+    target.is_json = settings.value("log_destination") == "jsonlog";
+    target.prefix = settings.value("log_line_prefix");
+    LogFile file;
+    if (settings.value("logging_collector") == "on") {
+        file.path = std::filesystem::path(data_directory) / settings.value("log_directory") /
+                    (target.is_json ? "aerolith.json" : "aerolith.log");
+        const auto kilobytes = static_cast<std::size_t>(settings.integer("log_rotation_size"));
+        file.most_bytes = kilobytes == 0 ? SIZE_MAX : kilobytes * 1024;
+    }
+    if (file != target.file) {
+        try {
+            target.logger = open_logger(file);
+            target.file = file;
+            write_log(Severity::kLog,
+                      "the log goes on in " + (file.path.empty() ? "standard error" : file.path));
+        } catch (const spdlog::spdlog_ex& failure) {
+            write_log(Severity::kError, fmt::format("the log stays here: {}", failure.what()));
+        }
+    }
+    const std::lock_guard lock(server_log().mutex);
+    server_log().target = std::make_shared<LogTarget>(std::move(target));
 }
 
 void write_log(Severity severity, const std::string& text) {
-    switch (severity) {
-        case Severity::kDebug:
-            return spdlog::debug(text);
-        case Severity::kLog:
-        case Severity::kInfo:
-        case Severity::kNotice:
-            return spdlog::info(text);
-        case Severity::kWarning:
-            return spdlog::warn(text);
-        case Severity::kError:
-        case Severity::kFatal:
-            return spdlog::error("{}: {}", severity_name(severity), text);
-        case Severity::kPanic:
-            return spdlog::critical("{}: {}", severity_name(severity), text);
-    }
+    if (severity < server_log().least) return;
+    const SqlState state = severity >= Severity::kError     ? SqlState::kSystemError
+                           : severity == Severity::kWarning ? SqlState::kWarning
+                                                            : SqlState::kSuccessfulCompletion;
+    write_log_message({{.severity = severity, .state = state, .message = text}});
+}
+
+void write_log_message(const LogMessage& record) {
+    const std::shared_ptr<const LogTarget> target = server_log().current();
+    const std::int64_t now = system_clock().wall_micros();
+    const std::string text =
+        target->is_json ? json_log_line(record, now) : text_log_lines(record, target->prefix, now);
+    target->logger->log(spdlog::level::info, spdlog::string_view_t(text));
 }
 
 }  // namespace aerolith

@@ -11,6 +11,7 @@
 #include "parser/parser.h"
 #include "runtime/clock.h"
 #include "runtime/fault_report.h"
+#include "server/http/routes.h"
 #include "server/instance_backend.h"
 #include "server/log.h"
 #include "server/restart.h"
@@ -105,6 +106,14 @@ InstanceOptions instance_options(const ServerOptions& options) {
     instance.storage.scrub_interval = std::chrono::seconds(options.scrub_seconds);
     instance.storage.report = write_log;
     instance.storage.restart = request_restart;
+    for (const std::string& setting : options.settings) {
+        const std::size_t equals = setting.find('=');
+        instance.settings[setting.substr(0, equals)] = setting.substr(equals + 1);
+    }
+    instance.settings_loaded = [directory = options.data_directory](const SettingFiles& settings) {
+        configure_log(settings, directory);
+    };
+    instance.log = write_log_message;
     instance.keep_waiting = [] { return !stop_requested(); };
     instance.reload = [] { kill(getpid(), SIGHUP); };
     instance.access_rules = [file = hba_file(options)] { return list_access_rules(file); };
@@ -115,6 +124,22 @@ InstanceOptions instance_options(const ServerOptions& options) {
         instance.storage.flush_after_log_bytes = 256 << 10;
     }
     return instance;
+}
+
+/// Null: there is none. A port that nobody has asked for keeps no server from starting.
+Result<std::unique_ptr<HttpServer>> start_http(const ServerOptions& options,
+                                               const std::atomic<Instance*>& instance) {
+    const int port = options.http_port.value_or(kDefaultHttpPort);
+    if (port == 0) return std::unique_ptr<HttpServer>();
+    auto started = HttpServer::start(options.http_listen, port, http_routes(instance));
+    if (started.ok()) {
+        write_log(Severity::kLog, fmt::format("console, /metrics, /health and /ready on {} port {}",
+                                              options.http_listen, port));
+    } else if (!options.http_port) {
+        write_log(Severity::kWarning, started.error().message() + "; see --http-port");
+        return std::unique_ptr<HttpServer>();
+    }
+    return started;
 }
 
 void announce(const ServerOptions& options, const WireServer& wire, double seconds) {
@@ -179,9 +204,13 @@ Status run_server(ServerOptions options) {
     // Beside the opening of the data, so that the first statement is as quick as the second.
     const std::jthread parser_tables(Parser::warm_up);
     install_system_views();
+    std::unique_ptr<Instance> instance;
+    std::atomic<Instance*> open_instance = nullptr;
+    // First, since recovery and the wait for other nodes may take long.
+    std::unique_ptr<HttpServer> http = TRY(start_http(options, open_instance));
     Result<std::unique_ptr<Instance>> opened = Instance::open(instance_options(options));
     if (restart_requested()) return restart_process();
-    std::unique_ptr<Instance> instance = TRY(std::move(opened));
+    instance = TRY(std::move(opened));
     uid_t owner = TRY(owner_of(options.data_directory));
     std::vector<std::pair<std::string, std::string>> defaults;
     if (options.work_mem_bytes > 0) {
@@ -190,6 +219,7 @@ Status run_server(ServerOptions options) {
     InstanceBackend backend(*instance, std::move(defaults));
     std::unique_ptr<WireServer> wire =
         TRY(WireServer::start(wire_options(options, owner), backend));
+    open_instance = instance.get();
     double seconds = static_cast<double>(system_clock().monotonic_nanos() - begin) / 1e9;
     announce(options, *wire, seconds);
 
@@ -206,6 +236,7 @@ Status run_server(ServerOptions options) {
                   fmt::format("{} connections did not end in time", wire->connection_count()));
         std::_Exit(0);
     }
+    http.reset();
     wire.reset();
     instance.reset();
     write_log(Severity::kLog, "stopped");

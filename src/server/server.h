@@ -3,10 +3,13 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "common/result.h"
 
 namespace aerolith {
+
+inline constexpr int kDefaultHttpPort = 9433;
 
 struct ServerOptions {
     std::string data_directory;
@@ -14,6 +17,9 @@ struct ServerOptions {
     int port = 5433;
     std::string socket_directory;  // empty: the data directory, or /tmp when its path is too long
                                    // for a socket
+    std::string http_listen = "127.0.0.1";
+    std::optional<int> http_port;       // 0: none; nothing: kDefaultHttpPort, if it is free
+    std::vector<std::string> settings;  // "name=value"
     std::string certificate_file;
     std::string key_file;
     std::string log_level = "info";

@@ -41,6 +41,16 @@ void add_network_options(CLI::App& command, ServerOptions& options) {
     command.add_option(
         "--socket-dir", options.socket_directory,
         "Directory of the Unix socket (default: the data directory, /tmp if its path is too long)");
+    command
+        .add_option("--http-port", options.http_port,
+                    fmt::format("Port of the console, /metrics, /health and /ready; 0: none "
+                                "(default: {}, if it is free)",
+                                kDefaultHttpPort))
+        ->check(CLI::Range(0, 65535));
+    command
+        .add_option("--http-listen", options.http_listen,
+                    "IP address for that; it asks nobody for a password")
+        ->capture_default_str();
     auto* certificate =
         command.add_option("--certificate", options.certificate_file,
                            "Certificate in PEM form: turns TLS on (`aerolith cert` makes one)");
@@ -116,7 +126,16 @@ void add_start_command(CLI::App& app, int& exit_code) {
         ->capture_default_str();
     add_network_options(*command, *options);
     add_resource_options(*command, *options);
-    command->add_option("--log-level", options->log_level, "debug, info, warning or error")
+    command
+        ->add_option("-c,--set", options->settings,
+                     "A setting as name=value, whatever postgresql.conf says; may be repeated")
+        ->allow_extra_args(false)
+        ->check([](const std::string& setting) {
+            return setting.find('=') == setting.npos ? "write it as name=value" : "";
+        });
+    command
+        ->add_option("--log-level", options->log_level,
+                     "Of what the server says of itself: debug, info, warning or error")
         ->check(CLI::IsMember({"debug", "info", "warning", "error"}))
         ->capture_default_str();
     command->callback([options, &exit_code] {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <mutex>
 
 #include "session/session.h"
@@ -19,6 +20,7 @@ struct Activity {
     std::int64_t state_change = 0;
     std::string state = "idle";
     std::string query;
+    std::atomic<std::uint64_t> fingerprint{0};  ///< of the statement that runs; needs no mutex
 };
 
 /// One line of pg_stat_activity, as nodes tell it each other. Times are microseconds of Unix, 0:

@@ -41,6 +41,9 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
     if (spec.name == "backslash_quote" && same_setting_word(value, "off"))
         return not_supported("backslash_quote = off");
     if (spec.name == "restrict_nonsystem_relation_kind") return check_relation_kinds(spec, value);
+    if (spec.name == "log_destination" && value != "stderr" && value != "jsonlog")
+        return not_supported(fmt::format("log_destination = '{}'", value))
+            .hint("There are stderr, for text, and jsonlog: one of them at a time.");
     if (spec.name == "aerolith.default_placement") TRY(parse_labels(value));
     if (spec.name == "aerolith.disabled_rules") TRY(parse_rules(value));
     return {};

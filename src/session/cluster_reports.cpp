@@ -4,6 +4,27 @@
 #include "session/instance_parts.h"
 
 namespace aerolith {
+namespace {
+
+/// Nodes of other versions may know more counts, or fewer.
+struct CountRecord {
+    CountedObject object;
+    std::vector<std::int64_t> values;
+
+    template <class Archive>
+    void fields(Archive& archive) {
+        archive(object.database, object.relation, values);
+    }
+};
+
+std::vector<CountRecord> count_records(const CountTable& table) {
+    std::vector<CountRecord> records;
+    for (const auto& [object, counts] : table.read())
+        records.push_back({object, {counts.values.begin(), counts.values.end()}});
+    return records;
+}
+
+}  // namespace
 
 template <class Record>
 ClusterSessions::FromNodes<Record> ClusterSessions::ask_all(SessionRequest what,
@@ -48,14 +69,97 @@ ClusterSessions::FromNodes<EncryptedSession> ClusterSessions::all_encrypted(Canc
     return ask_all(SessionRequest::kEncrypted, own_encrypted(), cancel);
 }
 
-std::string ClusterSessions::own_report(SessionRequest what) {
+ClusterSessions::FromNodes<SessionSample> ClusterSessions::all_samples(CancelToken& cancel) {
+    return ask_all(SessionRequest::kSamples, parts_.sample_sessions(), cancel);
+}
+
+ClusterSessions::FromNodes<SessionSample> ClusterSessions::all_history(CancelToken& cancel) {
+    return ask_all(SessionRequest::kHistory, parts_.history.read(), cancel);
+}
+
+ClusterSessions::FromNodes<StatementRecord> ClusterSessions::all_statements(CancelToken& cancel) {
+    return ask_all(SessionRequest::kStatements, parts_.statements.read(), cancel);
+}
+
+CountsByObject ClusterSessions::summed_counts(CancelToken& cancel) {
+    CountsByObject sums;
+    for (const auto& [node, records] :
+         ask_all(SessionRequest::kCounts, count_records(parts_.counts), cancel)) {
+        for (const auto& [object, values] : records) {
+            Counts counts;
+            std::copy_n(values.begin(), std::min(values.size(), counts.values.size()),
+                        counts.values.begin());
+            sums[object].add(counts);
+            if (object.relation != kInvalidOid) sums[{object.database}].add(counts, kRowCounts);
+        }
+    }
+    return sums;
+}
+
+void ClusterSessions::tell_others(SessionRequest what, const auto& body) {
+    CancelToken never;
+    for (RaftNode node : other_nodes()) {
+        FieldWriter request;
+        request(what, body);
+        (void)ask(*node_, node, request.take(), never);
+    }
+}
+
+void ClusterSessions::reset_counts_elsewhere(const std::vector<CountReset>& resets) {
+    if (!resets.empty()) tell_others(SessionRequest::kResetCounts, resets);
+}
+
+void ClusterSessions::reset_statements(const StatementRecord::Key& pattern) {
+    parts_.statements.reset(pattern);
+    tell_others(SessionRequest::kResetStatements, pattern);
+}
+
+Result<std::string> ClusterSessions::answer_report(SessionRequest what, std::string_view body) {
+    FieldReader request(body);
     FieldWriter answer;
-    if (what == SessionRequest::kJobs)
-        answer(jobs().list());
-    else if (what == SessionRequest::kEncrypted)
-        answer(own_encrypted());
-    else
-        answer(node_metrics(parts_));
+    switch (what) {
+        case SessionRequest::kJobs:
+            answer(jobs().list());
+            break;
+        case SessionRequest::kMetrics: {
+            const std::lock_guard lock(parts_.open_mutex);
+            if (!parts_.is_open) return Error(SqlState::kCannotConnectNow, "the node is not open");
+            answer(node_metrics(parts_));
+            break;
+        }
+        case SessionRequest::kEncrypted:
+            answer(own_encrypted());
+            break;
+        case SessionRequest::kSamples:
+            answer(parts_.sample_sessions());
+            break;
+        case SessionRequest::kHistory:
+            answer(parts_.history.read());
+            break;
+        case SessionRequest::kStatements:
+            answer(parts_.statements.read());
+            break;
+        case SessionRequest::kCounts:
+            answer(count_records(parts_.counts));
+            break;
+        case SessionRequest::kResetCounts: {
+            std::vector<CountReset> resets;
+            request(resets);
+            TRY(request.finish());
+            for (const CountReset& reset : resets)
+                parts_.counts.reset({reset.database, reset.relation}, reset.which);
+            break;
+        }
+        case SessionRequest::kResetStatements: {
+            StatementRecord::Key pattern;
+            request(pattern);
+            TRY(request.finish());
+            parts_.statements.reset(pattern);
+            break;
+        }
+        default:
+            return Error(SqlState::kProtocolViolation, "unknown request between nodes");
+    }
     return answer.take();
 }
 

@@ -124,11 +124,8 @@ Result<std::string> ClusterSessions::answer(std::string_view request) {
         answer(own());
         return answer.take();
     }
-    if (kind == SessionRequest::kJobs || kind == SessionRequest::kMetrics ||
-        kind == SessionRequest::kEncrypted)
-        return own_report(kind);
     if (kind != SessionRequest::kCancel && kind != SessionRequest::kTerminate)
-        return Error(SqlState::kProtocolViolation, "unknown request between nodes");
+        return answer_report(kind, reader.rest());
     const bool stopped = stop_own(TRY(reader.get<std::int32_t>()),
                                   kind == SessionRequest::kCancel ? CancelReason::kUserRequest
                                                                   : CancelReason::kAdministrator);

@@ -2,25 +2,35 @@
 
 #include <optional>
 
+#include "executor/counts/transaction_counts.h"
 #include "runtime/jobs.h"
 #include "session/activity.h"
 #include "session/instance.h"
+#include "session/monitor/session_history.h"
+#include "session/monitor/statement_table.h"
 #include "session/node_metrics.h"
 #include "txn/session_requests.h"
 
 namespace aerolith {
 
-//   request = kind(u8) [process id(i32) of kCancel and kTerminate]
-//   answer  = kCancel, kTerminate: there was such a session(u8)
-//           | kList, kJobs, kMetrics, kEncrypted:
-//             count(u32) { ActivityRecord | JobRecord | NodeMetric | EncryptedSession }*
+//   request = kind(u8) [process id(i32) of kCancel and kTerminate
+//                       | count(u32) CountReset* of kResetCounts
+//                       | StatementRecord::Key of kResetStatements]
+//   answer  = kCancel, kTerminate: there was such a session(u8) | of resets: nothing
+//           | of the others: count(u32) and so many of their records
 enum class SessionRequest : std::uint8_t {
     kList = 1,
     kCancel = 2,
     kTerminate = 3,
     kJobs = 4,
     kMetrics = 5,
-    kEncrypted = 6
+    kEncrypted = 6,
+    kSamples = 7,
+    kHistory = 8,
+    kStatements = 9,
+    kCounts = 10,
+    kResetCounts = 11,
+    kResetStatements = 12
 };
 
 /// The sessions of all nodes, as those of this node see and stop them; what other nodes ask about
@@ -44,11 +54,19 @@ class ClusterSessions final : public SessionRequests {
     FromNodes<JobRecord> all_jobs(CancelToken& cancel);
     FromNodes<NodeMetric> all_metrics(CancelToken& cancel);
     FromNodes<EncryptedSession> all_encrypted(CancelToken& cancel);
+    FromNodes<SessionSample> all_samples(CancelToken& cancel);
+    FromNodes<SessionSample> all_history(CancelToken& cancel);
+    FromNodes<StatementRecord> all_statements(CancelToken& cancel);
+    /// A database has the kRowCounts of its relations, too.
+    CountsByObject summed_counts(CancelToken& cancel);
+    void reset_counts_elsewhere(const std::vector<CountReset>& resets);
+    void reset_statements(const StatementRecord::Key& pattern);
 
   private:
     template <class Record>
     FromNodes<Record> ask_all(SessionRequest what, std::vector<Record> own, CancelToken& cancel);
-    std::string own_report(SessionRequest what);
+    void tell_others(SessionRequest what, const auto& body);
+    Result<std::string> answer_report(SessionRequest what, std::string_view body);
     Result<std::string> answer(std::string_view request) override;
     std::vector<ActivityRecord> own();
     std::vector<EncryptedSession> own_encrypted();

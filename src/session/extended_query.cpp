@@ -1,4 +1,5 @@
 #include "common/scoped_value.h"
+#include "session/counted_answer.h"
 #include "session/delayed_answer.h"
 #include "session/run/prepare.h"
 #include "session/run/queries.h"
@@ -227,6 +228,7 @@ Status SessionImpl::bind(std::string_view portal_name, std::string_view statemen
                          std::span<const ValueFormat> result_formats) {
     auto add = [&]() -> Status {
         const PreparedPtr prepared = TRY(backend_.prepared_statements().find(statement_name));
+        at_hand_ = prepared;
         if (parameters.size() != prepared->parameters.size() && prepared->raw) {
             return error(
                 SqlState::kProtocolViolation,
@@ -240,6 +242,7 @@ Status SessionImpl::bind(std::string_view portal_name, std::string_view statemen
         portal->name = portal_name;
         TRY(transaction_.ensure());
         backend_.portals().add(std::move(portal));
+        at_hand_.reset();
         return {};
     };
     Status added = add();
@@ -284,9 +287,25 @@ Result<bool> SessionImpl::run_any_portal(Portal& portal, std::uint64_t max_rows,
     return false;
 }
 
+/// One whose rows are fetched in parts counts once, when it has given its last.
+Result<bool> SessionImpl::run_counted(Portal& portal, std::uint64_t max_rows, Client& client) {
+    const Prepared& prepared = *portal.statement;
+    if (!prepared.raw || portal.done) return run_any_portal(portal, max_rows, client);
+    backend_.statistics().begin_statement(prepared.raw->shape);
+    CountedAnswer answer(client);
+    const bool is_suspended = TRY(run_any_portal(portal, max_rows, answer));
+    const StatementTable::Run run = answer.run();
+    portal.nanos += run.nanos;
+    if (portal.done)
+        backend_.statistics().end_statement(
+            *prepared.raw, prepared.text,
+            {portal.nanos, run.rows + static_cast<std::int64_t>(portal.rows_sent)});
+    return is_suspended;
+}
+
 Result<bool> SessionImpl::run_to_end(Portal& portal, std::uint64_t max_rows, bool ends,
                                      Client& client) {
-    const bool is_suspended = TRY(run_any_portal(portal, max_rows, client));
+    const bool is_suspended = TRY(run_counted(portal, max_rows, client));
     TRY(check_end());
     // COPY takes a Sync that comes before its data for none.
     if (ends && portal.statement->is_query && !is_suspended &&
@@ -301,6 +320,10 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
     if (!found.ok()) return fail(found.take_error());
     const PortalPtr portal = std::move(*found);
     const CancelTimer timer = begin_message("active", portal->statement->text);
+    const std::int64_t begin = system_clock().monotonic_nanos();
+    at_hand_ = portal->statement;
+    const SessionLog::Request request{.portal = portal.get()};
+    if (at_hand_->raw) backend_.log().begins(request, {&*at_hand_->raw, 1});
     const bool is_first = executed_in_ != transaction_.count();
     // Nothing else is known to follow: no other portal waits.
     const bool is_alone = is_first && transaction_.state() == TransactionState::kImplicit &&
@@ -325,8 +348,11 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
     // Of a statement that did what it was to do, too, when only its transaction fails.
     Status told = answer.release();
     if (suspended.ok() && !told.ok()) suspended = told.take_error();
-    if (!suspended.ok()) transaction_.abort_statement();
-    show_idle();
+    if (suspended.ok())
+        at_hand_.reset();
+    else
+        transaction_.abort_statement();
+    end_request(request, begin, suspended.ok());
     return suspended;
 }
 

@@ -176,8 +176,15 @@ static Status close_left_lists(Instance::Parts& parts) {
     return {};
 }
 
-Instance::Instance(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
-Instance::~Instance() = default;
+Instance::Instance(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {
+    const std::lock_guard lock(parts_->open_mutex);
+    parts_->is_open = true;
+}
+
+Instance::~Instance() {
+    const std::lock_guard lock(parts_->open_mutex);
+    parts_->is_open = false;
+}
 
 Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     Registry::instance();  // brings type jsonpath its language
@@ -202,8 +209,13 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     parts->temp =
         std::make_unique<TempDirectory>(system_disk(), parts->options.data_directory + "/tmp");
     TRY(parts->temp->prepare());
-    parts->setting_files =
-        std::make_unique<SettingFiles>(system_disk(), parts->options.data_directory);
+    parts->setting_files = std::make_unique<SettingFiles>(
+        system_disk(), parts->options.data_directory, parts->options.settings,
+        [parts = parts.get()](const SettingFiles& settings) {
+            parts->statements.set_capacity(
+                static_cast<std::size_t>(settings.integer("pg_stat_statements.max")));
+            parts->options.settings_loaded(settings);
+        });
     TRY(parts->setting_files->open());
     parts->workers =
         std::make_unique<WorkerPool>("worker", std::max(2u, std::thread::hardware_concurrency()));
@@ -222,7 +234,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     parts->fragments.start(
         {parts->storage->transactions(), *parts->row_ids, *parts->temp, *parts->workers,
          parts->storage->cluster(),
-         [parts = parts.get()](Oid database) { return parts->catalog(database); }});
+         [parts = parts.get()](Oid database) { return parts->catalog(database); }, &parts->counts});
     parts->running_fragments.reset(&parts->fragments);
     parts->folder_temp = std::make_unique<TempSpace>(*parts->temp);
     parts->folder = std::make_unique<PendingFolder>(
@@ -235,7 +247,33 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
             }},
         PendingFolder::Pace(), system_runtime());
     (void)close_left_lists(*parts);
+    parts->sampler = thread_scheduler().start_service(
+        {"sample", {}, std::chrono::seconds(1)}, [parts = parts.get()] {
+            parts->history.add(parts->sample_sessions(), system_clock().wall_micros());
+            return false;
+        });
+    parts->analyzer = std::make_unique<AutoAnalyzer>(*parts);
     return std::unique_ptr<Instance>(new Instance(std::move(parts)));
+}
+
+bool Instance::Parts::leads() const {
+    const ClusterNode* cluster = storage->cluster();
+    return !cluster || cluster->replica().leadership().leader == cluster->configuration().node;
+}
+
+std::vector<SessionSample> Instance::Parts::sample_sessions() {
+    std::vector<SessionSample> samples;
+    const std::int64_t now = system_clock().wall_micros();
+    const std::lock_guard lock(sessions_mutex);
+    for (const auto& [process_id, entry] : sessions) {
+        Activity& activity = *entry.activity;
+        const std::lock_guard inner(activity.mutex);
+        if (activity.state == "active")
+            samples.push_back({now, process_id, activity.database, activity.role,
+                               entry.use->wait_event.load(std::memory_order_relaxed),
+                               activity.fingerprint.load(std::memory_order_relaxed)});
+    }
+    return samples;
 }
 
 void Instance::Parts::watch_memory() {
@@ -326,6 +364,8 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
         return fatal(counted.take_error());
     }
     NodeCounters::count(parts_->counters.sessions);
+    parts_->counts.add({database->oid}, {{Count::kSessions, 1}});
+    session->backend().log().connected();
     return std::unique_ptr<Session>(std::move(session));
 }
 
@@ -388,6 +428,15 @@ void Instance::Parts::end_sessions(CancelReason reason) {
 
 Status Instance::reload_settings() {
     return parts_->setting_files->reload();
+}
+
+Status Instance::check_ready() {
+    if (const std::lock_guard lock(parts_->sessions_mutex); parts_->terminating)
+        return Error(SqlState::kCannotConnectNow, "the database system is shutting down");
+    const ClusterNode* cluster = parts_->storage->cluster();
+    if (cluster && cluster->replica().leadership().leader == 0)
+        return Error(SqlState::kCannotConnectNow, "this node knows of no leader");
+    return parts_->takes_clients(RoleDescriptor());
 }
 
 int Instance::session_count() const {

@@ -1,10 +1,12 @@
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
 
 #include "common/result.h"
+#include "session/monitor/log_message.h"
 #include "session/session.h"
 #include "txn/node_storage.h"
 
@@ -18,6 +20,8 @@ struct AccessRule {
     std::string address, netmask, method, error;
 };
 
+class SettingFiles;
+
 struct InstanceOptions {
     std::string data_directory;
     NodeStorageOptions storage;
@@ -29,6 +33,12 @@ struct InstanceOptions {
     std::function<bool()> keep_waiting = [] { return true; };
     /// Has the server read its files again; null: it has none.
     std::function<void()> reload;
+    /// Name and value; they outrank those of the files.
+    std::map<std::string, std::string> settings;
+    /// Hears of the node's settings at its start and after each reload.
+    std::function<void(const SettingFiles&)> settings_loaded = [](const SettingFiles&) {};
+    /// What sessions have to tell. Thread-safe.
+    std::function<void(const LogMessage&)> log = [](const LogMessage&) {};
     /// Reads that file; null: there is none.
     std::function<Result<std::vector<AccessRule>>()> access_rules;
 };
@@ -62,6 +72,8 @@ class Instance {
     void terminate_sessions();
     /// See SettingFiles::reload().
     Status reload_settings();
+    /// 57P03 with the reason why a client had better go to another node. Asks nobody.
+    Status check_ready();
     int session_count() const;
     const InstanceOptions& options() const;
     NodeStorage& storage();

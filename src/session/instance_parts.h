@@ -14,6 +14,7 @@
 #include "session/catalog_cache.h"
 #include "session/cluster_sessions.h"
 #include "session/instance.h"
+#include "session/monitor/auto_analyzer.h"
 #include "session/node_counters.h"
 #include "session/notifications.h"
 #include "session/setting_files.h"
@@ -57,6 +58,12 @@ struct Instance::Parts {
     ClusterSessions cluster_sessions{*this};
     FragmentService fragments;
     NodeCounters counters;
+    CountTable counts;
+    StatementTable statements;
+    SessionHistory history;
+    /// Other nodes ask while this one starts and stops: they may look at what follows only under it.
+    std::mutex open_mutex;
+    bool is_open = false;
 
     std::unique_ptr<NodeStorage> storage;
     std::unique_ptr<SettingFiles> setting_files;
@@ -75,6 +82,8 @@ struct Instance::Parts {
     std::int64_t start_time = 0;
     std::uint32_t next_process_id = 1000;
     bool terminating = false;
+    std::unique_ptr<Service> sampler;  // for the history
+    std::unique_ptr<AutoAnalyzer> analyzer;
 
     /// The catalog as committed now, read through a transaction of its own when it is not cached.
     Result<CatalogPtr> catalog(Oid database);
@@ -82,6 +91,10 @@ struct Instance::Parts {
     /// moment's row versions.
     Result<std::shared_ptr<Catalog>> read_catalog(Oid database, Timestamp moment);
     Status await_first_catalog();
+    /// Whether this node leads the cluster, or is on its own.
+    bool leads() const;
+    /// Of its sessions that run a statement now.
+    std::vector<SessionSample> sample_sessions();
     /// 57P03: operators have said that this node takes none.
     Status takes_clients(const RoleDescriptor& role) const;
     /// 53300: there are more sessions than the role or the database may have.

@@ -1,5 +1,8 @@
 #include "session/node_metrics.h"
 
+#include <filesystem>
+
+#include "common/process_memory.h"
 #include "runtime/jobs.h"
 #include "session/instance_parts.h"
 #include "txn/cluster_node.h"
@@ -15,20 +18,18 @@ class MetricList {
         metrics_.push_back({std::string(name), std::move(label), static_cast<std::int64_t>(value),
                             std::string(unit), std::string(help)});
     }
+    /// Of what only grows.
+    void count(std::string_view name, std::uint64_t value, std::string_view unit,
+               std::string_view help, std::string label = {},
+               NodeMetric::Kind kind = NodeMetric::Kind::kCounter) {
+        add(name, value, unit, help, std::move(label));
+        metrics_.back().kind = kind;
+    }
     std::vector<NodeMetric> take() { return std::move(metrics_); }
 
   private:
     std::vector<NodeMetric> metrics_;
 };
-
-std::size_t active_sessions(Instance::Parts& parts) {
-    std::lock_guard lock(parts.sessions_mutex);
-    return static_cast<std::size_t>(std::ranges::count_if(parts.sessions, [](const auto& session) {
-        Activity& activity = *session.second.activity;
-        std::lock_guard inner(activity.mutex);
-        return activity.state == "active";
-    }));
-}
 
 std::size_t open_sessions(Instance::Parts& parts) {
     std::lock_guard lock(parts.sessions_mutex);
@@ -41,13 +42,23 @@ void add_sessions(Instance::Parts& parts, MetricList& list) {
     list.add("uptime", static_cast<std::uint64_t>(std::max<std::int64_t>(up, 0) / 1000000), "s",
              "since the node started; what is counted begins with it");
     list.add("sessions", open_sessions(parts), "", "clients that are connected");
-    list.add("sessions_active", active_sessions(parts), "", "those that run a statement");
-    list.add("sessions_opened", counters.sessions, "", "clients that were let in");
-    list.add("sessions_refused", counters.sessions_refused, "",
-             "clients that were not, after they had authenticated");
-    list.add("statements", counters.statements, "", "that clients have sent");
-    list.add("transactions_committed", counters.commits, "", "of this node's clients");
-    list.add("transactions_rolled_back", counters.rollbacks, "", "of this node's clients");
+    const std::vector<SessionSample> active = parts.sample_sessions();
+    const auto is_blocked = [](const SessionSample& each) {
+        return name_of(each.wait_event).type == "Lock";
+    };
+    list.add("sessions_active", active.size(), "", "those that run a statement");
+    list.add("sessions_blocked",
+             static_cast<std::uint64_t>(std::ranges::count_if(active, is_blocked)), "",
+             "those that wait for a lock");
+    list.add("sessions_allowed", static_cast<std::uint64_t>(parts.options.max_connections), "",
+             "max_connections");
+    list.count("sessions_opened", counters.sessions, "", "clients that were let in");
+    list.count("sessions_refused", counters.sessions_refused, "",
+               "clients that were not, after they had authenticated");
+    list.count("statements", counters.statements, "", "that clients have sent");
+    list.count("errors", counters.errors, "", "that clients have been told of");
+    list.count("transactions_committed", counters.commits, "", "of this node's clients");
+    list.count("transactions_rolled_back", counters.rollbacks, "", "of this node's clients");
     const std::vector<JobRecord> all = jobs().list();
     list.add(
         "jobs_running",
@@ -55,16 +66,57 @@ void add_sessions(Instance::Parts& parts, MetricList& list) {
         "", "see aerolith.jobs");
 }
 
+void add_durations(const NodeCounters& counters, MetricList& list) {
+    std::uint64_t statements = 0;
+    for (std::size_t i = 0; i < counters.durations.size(); ++i) {
+        statements += counters.durations[i];
+        const std::string bound =
+            i < NodeCounters::kDurationMicros.size()
+                ? fmt::format("le {}", static_cast<double>(NodeCounters::kDurationMicros[i]) / 1e6)
+                : "le +Inf";
+        list.count("statement_duration", statements, "",
+                   "statements that have taken at most so many seconds", bound,
+                   NodeMetric::Kind::kBucket);
+    }
+    list.count("statement_duration_sum", counters.duration_nanos / 1000, "us",
+               "what they have taken together");
+}
+
+void add_machine(Instance::Parts& parts, MetricList& list) {
+    list.add("memory_bytes", static_cast<std::uint64_t>(process_memory::resident_bytes()), "B",
+             "that the process has");
+    list.add("memory_limit_bytes", static_cast<std::uint64_t>(process_memory::limit_bytes()), "B",
+             "that it may have");
+    std::error_code failure;
+    const auto disk = std::filesystem::space(parts.options.data_directory, failure);
+    if (failure) return;
+    list.add("disk_bytes", disk.capacity, "B", "of the file system that has the data");
+    list.add("disk_free_bytes", disk.available, "B", "that are left of it");
+}
+
+void add_members(ClusterNode& cluster, MetricList& list) {
+    const RaftStatus status = cluster.replica().status();
+    std::uint64_t voters = 0, reached = 0;
+    for (const RaftMember& member : status.configuration) {
+        if (member.role != RaftRole::kVoter) continue;
+        ++voters;
+        reached += member.id == cluster.configuration().node || cluster.connected(member.id);
+    }
+    list.add("leader", status.leader, "", "the node that this one follows, or is; 0: none");
+    list.add("voters", voters, "", "nodes of which a majority is needed");
+    list.add("voters_reached", reached, "", "those that this node reaches, or is");
+}
+
 void add_storage(Instance::Parts& parts, MetricList& list) {
     const NodeStorage::Statistics statistics = parts.storage->statistics();
     list.add("log_bytes", statistics.log_bytes, "B", "of the log that a recovery would read");
     list.add("log_segments", statistics.log_segments, "", "files of the log");
-    list.add("log_syncs", statistics.log_syncs, "", "times the log was made durable");
-    list.add("index_folds", parts.folder ? parts.folder->folds() : 0, "",
-             "folds of pending lists of gin indexes, of empty ones too");
+    list.count("log_syncs", statistics.log_syncs, "", "times the log was made durable");
+    list.count("index_folds", parts.folder ? parts.folder->folds() : 0, "",
+               "folds of pending lists of gin indexes, of empty ones too");
     list.add("log_replayed", statistics.replayed_entries, "", "entries replayed at the last start");
-    list.add("commits_ordered", statistics.commits, "",
-             "commits that this node has ordered: as the leader, or on its own");
+    list.count("commits_ordered", statistics.commits, "",
+               "commits that this node has ordered: as the leader, or on its own");
     list.add("store_table_bytes", statistics.table_file_bytes, "B", "of RocksDB's files");
     list.add("store_memtable_bytes", statistics.memtable_bytes, "B", "of rows not in files yet");
     list.add("store_cache_bytes", statistics.block_cache_bytes, "B", "of RocksDB's block cache");
@@ -94,10 +146,10 @@ void add_peers(ClusterNode& cluster, MetricList& list) {
     for (const auto& [node, traffic] : cluster.traffic()) {
         const std::string label = fmt::format("node {}", node);
         list.add("peer_connected", cluster.connected(node), "", "1: this node reaches it", label);
-        list.add("peer_frames_sent", traffic.frames_sent, "", "messages to it", label);
-        list.add("peer_bytes_sent", traffic.bytes_sent, "B", "to it, before encryption", label);
-        list.add("peer_frames_received", traffic.frames_received, "", "messages from it", label);
-        list.add("peer_bytes_received", traffic.bytes_received, "B", "from it, decrypted", label);
+        list.count("peer_frames_sent", traffic.frames_sent, "", "messages to it", label);
+        list.count("peer_bytes_sent", traffic.bytes_sent, "B", "to it, before encryption", label);
+        list.count("peer_frames_received", traffic.frames_received, "", "messages from it", label);
+        list.count("peer_bytes_received", traffic.bytes_received, "B", "from it, decrypted", label);
         list.add("peer_round_trip", traffic.round_trip_micros, "us", "of the last ping", label);
     }
 }
@@ -107,8 +159,11 @@ void add_peers(ClusterNode& cluster, MetricList& list) {
 std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     MetricList list;
     add_sessions(parts, list);
+    add_durations(parts.counters, list);
+    add_machine(parts, list);
     add_storage(parts, list);
     if (ClusterNode* cluster = parts.storage->cluster()) {
+        add_members(*cluster, list);
         add_groups(*cluster, list);
         add_peers(*cluster, list);
     }

@@ -8,9 +8,11 @@ namespace aerolith {
 /// A number that a node counts or measures, as nodes tell it each other.
 struct NodeMetric {
     std::string name;
-    std::string label;  ///< which of several; empty: there is one
+    std::string label;  ///< which of several, "node 2"; empty: there is one
     std::int64_t value = 0;
     std::string unit, help;
+    /// Known only at the node itself. The buckets of a histogram have labels "le 0.001", in seconds.
+    enum class Kind : std::uint8_t { kGauge, kCounter, kBucket } kind = Kind::kGauge;
 
     template <class Archive>
     void fields(Archive& archive) {

@@ -72,6 +72,7 @@ struct Portal {
     bool is_read_by_loop = false;  // of a procedure, which may end the transaction meanwhile
     bool scrollable = false;
     std::uint64_t rows_sent = 0;
+    std::int64_t nanos = 0;    // that it has run
     std::uint64_t number = 0;  // ascending in the order of their making
     std::int64_t creation_time = 0;
     /// In each of the statement's `positioned`, of the row that it is on; nothing: it is on none.

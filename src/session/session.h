@@ -94,6 +94,10 @@ class Session {
     /// hear.
     virtual Error recover(Error failure) noexcept = 0;
 
+    /// The client is told of it: for the log. `statement`: of the message that has failed, if it had
+    /// one.
+    virtual void report(const Error&, std::string_view /*statement*/) {}
+
     virtual TransactionStatus transaction_status() const = 0;
     virtual CancelToken& cancel_token() = 0;
     virtual std::int32_t process_id() const = 0;

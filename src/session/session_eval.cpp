@@ -83,6 +83,7 @@ Status SessionEval::sleep(double seconds) {
     if (!(seconds > 0)) return {};
     Event never;
     auto nanos = std::chrono::nanoseconds(static_cast<std::int64_t>(std::min(seconds, 1e9) * 1e9));
+    const Waiting waiting(WaitEvent::kSleep);
     if (wait(never, Deadline::after(nanos), &session_.cancel_token()) == WaitResult::kCancelled)
         return session_.cancel_token().check();
     return {};

@@ -31,6 +31,20 @@ void SessionImpl::show_idle() {
                           transaction_.is_open() ? transaction_.current().start_wall_micros() : 0);
 }
 
+void SessionImpl::end_request(const SessionLog::Request& request, std::int64_t begin,
+                              bool has_succeeded) {
+    const std::int64_t nanos = system_clock().monotonic_nanos() - begin;
+    if (has_succeeded) backend_.log().ended(request, nanos);
+    backend_.statistics().end_request(nanos);
+    show_idle();
+}
+
+void SessionImpl::report(const Error& error, std::string_view statement) {
+    const PreparedPtr failed = std::exchange(at_hand_, nullptr);
+    backend_.statistics().count_error(error.diagnostic());
+    backend_.log().report(error.diagnostic(), failed ? std::string_view(failed->text) : statement);
+}
+
 Error SessionImpl::fail(Error error) {
     transaction_.abort_statement();
     return error;
@@ -98,13 +112,6 @@ void SessionImpl::set_notification_listener(std::function<void()> listener) {
 
 /// What belongs to the statement that ran is as unwinding has left it.
 Error SessionImpl::recover(Error failure) noexcept {
-    if (failure.state() == SqlState::kInternalError) {
-        std::lock_guard lock(process_.activity->mutex);
-        if (process_.node.options.storage.report)
-            process_.node.options.storage.report(
-                Severity::kError,
-                fmt::format("{} in: {}", failure.message(), process_.activity->query));
-    }
     if (Fiber* fiber = Fiber::current()) fiber->close_reserve();
     backend_.constraints().forget_statements();
     parser_ = Parser();

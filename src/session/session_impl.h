@@ -38,6 +38,7 @@ class SessionImpl final : public Session {
     Status sync(bool failed, Client& client) override;
     StatementMeter& meter() override { return process_.meter; }
     Error recover(Error failure) noexcept override;
+    void report(const Error& error, std::string_view statement) override;
     TransactionStatus transaction_status() const override;
     CancelToken& cancel_token() override { return process_.cancel_token(); }
     std::int32_t process_id() const override { return process_.id; }
@@ -56,6 +57,8 @@ class SessionImpl final : public Session {
     /// Tells pg_stat_activity; statement_timeout counts while the result lives.
     CancelTimer begin_message(std::string_view state, std::string_view query);
     void show_idle();
+    /// Of a Query or an Execute that has begun at this monotonic time.
+    void end_request(const SessionLog::Request& request, std::int64_t begin, bool has_succeeded);
     /// Does to the transaction what an error does.
     Error fail(Error error);
     Result<std::vector<RawStatement>> parse_text(std::string_view sql);
@@ -71,6 +74,7 @@ class SessionImpl final : public Session {
     // simple_query.cpp
     Status run_string(std::string_view sql, Client& client);
     Status run_statement(const RawStatement& raw, std::string_view sql, Client& client);
+    Status run_counted(const RawStatement& raw, std::string_view sql, Client& client);
     Status run_last(const RawStatement& raw, std::string_view sql, Client& client);
 
     // extended_query.cpp
@@ -81,6 +85,7 @@ class SessionImpl final : public Session {
     Status decode_parameters(std::span<const ParameterValue> parameters, Portal& portal);
     /// These give whether there may be more rows.
     Result<bool> run_to_end(Portal& portal, std::uint64_t max_rows, bool ends, Client& client);
+    Result<bool> run_counted(Portal& portal, std::uint64_t max_rows, Client& client);
     Result<bool> run_any_portal(Portal& portal, std::uint64_t max_rows, Client& client);
 
     Backend backend_;
@@ -90,6 +95,7 @@ class SessionImpl final : public Session {
     Parser parser_;
     std::int32_t cancel_key_ = 0;
     std::optional<std::uint64_t> executed_in_;  // the last transaction, by count, that ran a portal
+    PreparedPtr at_hand_;  // of the Bind or Execute that runs, or has just failed
 };
 
 }  // namespace aerolith

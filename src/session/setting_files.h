@@ -1,6 +1,7 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -22,8 +23,10 @@ struct FileSetting {
 
 /// name = value, as the PostgreSQL 15 manual has it (20.1.2); names and values are not looked at.
 std::vector<FileSetting> parse_setting_file(const std::string& file, std::string_view text);
-/// Fails for those that say how the server was started.
+/// Fails for those that say how the server was started, and for those that it does not follow.
 Status check_may_be_in_files(std::string_view name);
+/// try_setting() for the files, which may also have what no session can set.
+Result<std::string> try_file_setting(std::string_view name, std::optional<std::string_view> value);
 
 /// postgresql.conf in a node's data directory, and postgresql.auto.conf, which ALTER SYSTEM writes
 /// and which has the last word. Thread-safe.
@@ -31,7 +34,9 @@ class SettingFiles {
   public:
     using Values = std::map<std::string, std::string>;
 
-    SettingFiles(Disk& disk, const std::string& directory);
+    /// `given`: on the command line; they outrank both files. `loaded` hears of each reload.
+    SettingFiles(Disk& disk, const std::string& directory, Values given = {},
+                 std::function<void(const SettingFiles&)> loaded = {});
 
     /// Writes the first of them if it is not there, and reloads.
     Status open();
@@ -47,6 +52,9 @@ class SettingFiles {
     /// Another one with each reload.
     std::uint64_t generation() const { return generation_.load(std::memory_order_acquire); }
     Values values() const;
+    /// As Settings has them, for what the server does beside its sessions. REQUIRES: it is known.
+    std::string value(std::string_view name) const;
+    std::int64_t integer(std::string_view name) const { return std::stoll(value(name)); }
 
   private:
     Result<std::vector<FileSetting>> lines_of(const std::string& file) const;
@@ -54,6 +62,8 @@ class SettingFiles {
 
     Disk& disk_;
     const std::string main_file_, altered_file_;
+    const Values given_;
+    const std::function<void(const SettingFiles&)> loaded_;
     std::mutex files_mutex_;    // of who writes or reloads; taken first
     mutable std::mutex mutex_;  // of the values
     Values values_;

@@ -1,4 +1,5 @@
 #include "common/scoped_value.h"
+#include "session/counted_answer.h"
 #include "session/delayed_answer.h"
 #include "session/run/prepare.h"
 #include "session/run/queries.h"
@@ -11,14 +12,16 @@ Status SessionImpl::simple_query(std::string_view sql, Client& client) {
     const ScopedValue hears(process_.client, &client);
     if (!transaction_.is_open()) settings_.follow_files();
     const CancelTimer timer = begin_message("active", sql);
+    const std::int64_t begin = system_clock().monotonic_nanos();
     Status ran = run_string(sql, client);
     if (!ran.ok()) transaction_.abort_statement();
-    show_idle();
+    end_request({sql}, begin, ran.ok());
     return ran;
 }
 
 Status SessionImpl::run_string(std::string_view sql, Client& client) {
     const std::vector<RawStatement> statements = TRY(parse_text(sql));
+    backend_.log().begins({sql}, statements);
     if (statements.empty()) return client.empty_query();
     const bool is_idle = transaction_.state() == TransactionState::kIdle;
     const ScopedValue frame(
@@ -26,7 +29,7 @@ Status SessionImpl::run_string(std::string_view sql, Client& client) {
         StatementFrame{.is_in_string = statements.size() > 1,
                        .is_whole_transaction = is_idle && statements.size() == 1});
     for (std::size_t i = 0; i + 1 < statements.size(); ++i)
-        TRY(run_statement(statements[i], sql, client));
+        TRY(run_counted(statements[i], sql, client));
     const RawStatement& last = statements.back();
     const bool is_alone =
         transaction_.state() == TransactionState::kIdle && is_query_kind(last.kind);
@@ -61,10 +64,18 @@ Status SessionImpl::run_statement(const RawStatement& raw, std::string_view sql,
     return run_query(portal, true, client, backend_);
 }
 
+Status SessionImpl::run_counted(const RawStatement& raw, std::string_view sql, Client& client) {
+    backend_.statistics().begin_statement(raw.shape);
+    CountedAnswer answer(client);
+    TRY(run_statement(raw, sql, answer));
+    backend_.statistics().end_statement(raw, sql, answer.run());
+    return {};
+}
+
 /// The last statement of a string, and the end of the implicit transaction around it. A COMMIT
 /// inside the string has ended what came before it.
 Status SessionImpl::run_last(const RawStatement& raw, std::string_view sql, Client& client) {
-    TRY(run_statement(raw, sql, client));
+    TRY(run_counted(raw, sql, client));
     TRY(check_end());
     return transaction_.state() == TransactionState::kImplicit ? transaction_.commit() : Status();
 }

@@ -18,4 +18,11 @@ std::uint64_t TableSizes::bytes(IndexId index) {
     return bytes;
 }
 
+void TableSizes::rows_written(std::int64_t rows) {
+    constexpr std::int64_t kRowsThatMatter = 100;
+    if (rows < kRowsThatMatter) return;
+    std::lock_guard lock(mutex_);
+    sizes_.clear();
+}
+
 }  // namespace aerolith

@@ -10,13 +10,15 @@
 
 namespace aerolith {
 
-/// What tables and indexes take in the store, asked of it at most once a second each: plans of
-/// tables without statistics go by it. Thread-safe.
+/// What tables and indexes take in the store: plans of tables without statistics go by it. The store
+/// is asked at most once a second for each, and after many rows were written. Thread-safe.
 class TableSizes {
   public:
     TableSizes(NodeStorage& storage, Clock& clock) : storage_(storage), clock_(clock) {}
 
     std::uint64_t bytes(IndexId index);
+    /// A transaction has committed so many rows, of whatever tables.
+    void rows_written(std::int64_t rows);
 
   private:
     struct Size {

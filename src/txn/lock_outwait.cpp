@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "txn/lock_table.h"
+#include "txn/lock_wait_event.h"
 
 namespace aerolith {
 
@@ -28,6 +29,7 @@ Result<LockOutcome> LockTable::outwait(LockOwner& owner, const LockTag& tag, std
     }
     const Deadline give_up =
         owner.lock_timeout.count() > 0 ? Deadline::after(owner.lock_timeout) : Deadline::never();
+    const Waiting waiting(wait_event_of(tag.lock_class));
     const WaitResult result = wait(waiter.event, give_up, &cancel);
     if (result != WaitResult::kReady) {
         std::unique_lock lock(partition.mutex);

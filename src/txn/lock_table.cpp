@@ -4,6 +4,7 @@
 
 #include "common/assert.h"
 #include "txn/deadlock.h"
+#include "txn/lock_wait_event.h"
 
 namespace aerolith {
 
@@ -231,6 +232,7 @@ void LockTable::release_claims(LockOwner& owner, std::size_t kept) {
 
 Result<LockOutcome> LockTable::await(LockWaiter& waiter, CancelToken& cancel) {
     const LockOwner& owner = *waiter.owner;
+    const Waiting waiting(wait_event_of(waiter.tag.lock_class));
     Deadline give_up =
         owner.lock_timeout.count() > 0 ? Deadline::after(owner.lock_timeout) : Deadline::never();
     Deadline check =

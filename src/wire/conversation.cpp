@@ -47,12 +47,14 @@ void Conversation::handle(const Frame& frame) {
 }
 
 void Conversation::report(const Error& error) {
+    session_.report(error, statement_text_);
     append_diagnostic(output(), error.diagnostic(), session_.client_encoding(), statement_text_);
     if (error.diagnostic().severity >= Severity::kFatal) ended_ = true;
     channel_.send_soon();
 }
 
 void Conversation::end_with(const Error& error) {
+    session_.report(error, {});
     append_diagnostic(output(), error.diagnostic(), session_.client_encoding());
     ended_ = true;
 }

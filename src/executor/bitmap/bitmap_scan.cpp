@@ -22,9 +22,11 @@ class BitmapScan final : public Operator {
           format_(table_format(node.table)),
           unsure_(node, node.filter, context),
           sure_(node, node.search->other_conditions, context),
-          context_(context) {}
+          context_(context),
+          counter_(node, context) {}
 
     Status run(PushTarget& target) override {
+        counter_.begin_run();
         const bool is_part = context_.scope && context_.scope->source == &node_;
         const KeySpan span =
             is_part ? *context_.part : KeySpan::of_prefix(index_prefix(node_.table->storage));
@@ -126,7 +128,8 @@ class BitmapScan final : public Operator {
             return push_all(named, target, kVectorSize);
         }
         Conditions& asked = is_sure ? sure_ : unsure_;
-        if (!asked.segments) asked.segments.emplace(node_, asked.exprs, asked.filter, context_);
+        if (!asked.segments)
+            asked.segments.emplace(node_, asked.exprs, asked.filter, counter_, context_);
         return asked.segments->run(*piece.cursor, keys, target);
     }
 
@@ -141,6 +144,7 @@ class BitmapScan final : public Operator {
     }
 
     Result<bool> push_batch(PushTarget& target) {
+        counter_.read(batch_.size());
         Chunk chunk;
         TRY(format_->decode(batch_.keys(), batch_.values(), batch_.size(), node_.output,
                             node_.types, chunk));
@@ -173,6 +177,7 @@ class BitmapScan final : public Operator {
     TableFormatPtr format_;
     Conditions unsure_, sure_;  // for those that are known to meet what was searched for
     ExecContext& context_;
+    ScanCounter counter_;
     std::unique_ptr<SearchedRows> rows_;
     std::string searched_to_;
     KeyValueBatch batch_;

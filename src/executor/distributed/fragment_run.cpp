@@ -176,6 +176,8 @@ std::unique_ptr<ExecContext> FragmentRun::make_context(EvalContext& eval) {
     context->shipped = &request_.shipped;
     context->cluster = host_.cluster;
     context->fragments = &service_;
+    context->counts = host_.counts;
+    context->database = request_.database;
     return context;
 }
 

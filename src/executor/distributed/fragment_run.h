@@ -20,6 +20,7 @@ struct FragmentHost {
     ClusterNode* cluster;  ///< null: nobody asks
     /// The catalog of a database as committed now.
     std::function<Result<CatalogPtr>(Oid database)> catalog;
+    CountTable* counts = nullptr;
 };
 
 /// A fragment of another node's plan, run here part by part. It reads at the snapshot of the

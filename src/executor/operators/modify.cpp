@@ -17,6 +17,7 @@ ModifyBase::ModifyBase(const PhysicalModify& node, ExecContext& context, RowOrig
       returning_(make_evaluators(node.returning, context)) {
     if (origin) as_origin_.emplace(*node.table, *origin->change.modify_.table);
     if (node.route) router_ = std::make_unique<Router>(*node.route, *this, *node.table, context);
+    writer_.count_in(context.changes);
     if (!node.system.empty()) writer_.record(written_);
     for (const auto& [position, value] : node.generated)
         generated_.push_back(make_evaluator(*value, context));

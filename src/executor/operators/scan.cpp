@@ -17,9 +17,11 @@ class ScanOperator final : public Operator {
           filter_(node.filter, context),
           runtime_filters_(node, context),
           overflow_(node, node.filter, filter_, context),
-          context_(context) {}
+          context_(context),
+          counter_(node, context) {}
 
     Status run(PushTarget& target) override {
+        counter_.begin_run();
         if (node_.unique_lookup) return run_lookup(target);
         runtime_filters_.renew();
         if (!request_) request_ = segment_request(node_, context_);
@@ -61,7 +63,7 @@ class ScanOperator final : public Operator {
         while (span.start < span.end) {
             SegmentPiece piece = transaction.first_piece(context_.snapshot, *request_, span);
             if (piece.cursor) {
-                if (!segments_) segments_.emplace(node_, node_.filter, filter_, context_);
+                if (!segments_) segments_.emplace(node_, node_.filter, filter_, counter_, context_);
                 if (!TRY(segments_->run(*piece.cursor, target))) return false;
             } else {
                 rows_read_ = 0;
@@ -140,6 +142,7 @@ class ScanOperator final : public Operator {
 
     Result<bool> push_rows(const std::string_view* keys, const std::string_view* rows,
                            std::size_t count, PushTarget& target) {
+        counter_.read(count);
         TRY(format_->decode(keys, rows, count, node_.output, node_.types, chunk_, batch_.loan()));
         Chunk chunk = std::move(chunk_);
         chunk_ = Chunk();
@@ -167,6 +170,7 @@ class ScanOperator final : public Operator {
     ScanFilters runtime_filters_;
     OverflowScan overflow_;
     ExecContext& context_;
+    ScanCounter counter_;
     KeyValueBatch batch_;
     RowBuffer row_;
     Chunk chunk_;

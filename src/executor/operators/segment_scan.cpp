@@ -52,9 +52,10 @@ std::optional<SegmentRequest> segment_request(const PhysicalScan& scan,
 }
 
 SegmentScan::SegmentScan(const PhysicalScan& scan, const std::vector<ExprPtr>& conditions,
-                         const Predicate& filter, ExecContext& context)
+                         const Predicate& filter, ScanCounter& counter, ExecContext& context)
     : scan_(scan),
       filter_(filter),
+      counter_(counter),
       context_(context),
       runtime_filters_(scan, context),
       overflow_(scan, conditions, filter, context) {
@@ -135,6 +136,7 @@ Result<bool> SegmentScan::push_batch(PushTarget& target) {
         ++(is_read ? counted.blocks_read : counted.blocks_skipped);
     }
     if (!is_read) return true;
+    counter_.read(batch_.size());
     Chunk chunk{undecoded_, batch_.size()};
     has_roots_ = false;
     TRY(narrow(chunk));

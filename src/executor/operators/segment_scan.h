@@ -1,5 +1,6 @@
 #pragma once
 
+#include "executor/counts/scan_counter.h"
 #include "executor/expression/evaluator.h"
 #include "executor/joins/join_filters.h"
 #include "executor/operators/operator.h"
@@ -17,7 +18,7 @@ class SegmentScan {
   public:
     /// `filter`: of these conditions over the scan's slots.
     SegmentScan(const PhysicalScan& scan, const std::vector<ExprPtr>& conditions,
-                const Predicate& filter, ExecContext& context);
+                const Predicate& filter, ScanCounter& counter, ExecContext& context);
     /// false: the target wants no more.
     Result<bool> run(SegmentCursor& cursor, PushTarget& target);
     /// The same for the rows of some keys; see SegmentCursor::pick().
@@ -44,6 +45,7 @@ class SegmentScan {
 
     const PhysicalScan& scan_;
     const Predicate& filter_;
+    ScanCounter& counter_;
     ExecContext& context_;
     std::vector<std::vector<std::uint32_t>> slots_;  // that each condition reads
     std::vector<Bound> bounds_;

@@ -1,6 +1,7 @@
 #include "executor/overflow/stored_pieces.h"
 
 #include "common/stop_point.h"
+#include "executor/rows/table_format.h"
 #include "types/own/own_types.h"
 
 namespace aerolith {

@@ -46,6 +46,8 @@ ParallelPipeline::Worker::Worker(ParallelPipeline& pipeline, RemoteFragment* rem
     context.filters = pipeline.context_.filters;
     context.cluster = pipeline.context_.cluster;
     context.fragments = pipeline.context_.fragments;
+    context.counts = pipeline.context_.counts;
+    context.database = pipeline.context_.database;
     context.scope = &pipeline.scope_;
     if (pipeline.context_.statistics) context.statistics = &statistics;
     if (!remote) tree = make_operator_tree(pipeline.divided_.pipeline, context);

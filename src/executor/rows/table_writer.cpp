@@ -1,4 +1,5 @@
 #include "executor/rows/table_writer.h"
+#include "executor/counts/transaction_counts.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/ordered_writer.h"
 
@@ -224,6 +225,7 @@ Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* ins
         TRY(note_change(keys[row]));
         TRY(change_entries(nullptr, &after));
     }
+    if (counts_) counts_->wrote(format_->table().oid, Count::kInserted, std::ssize(keys));
     if (inserted) *inserted = std::move(keys);
     return {};
 }
@@ -258,6 +260,7 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
     if (written_) written_->push_back({key_, row_bytes_});
     TRY(note_change(old_key));
     if (moved) TRY(note_change(key_));
+    if (counts_) counts_->wrote(format_->table().oid, Count::kUpdated, 1);
     return change_entries(&before, &after);
 }
 
@@ -267,6 +270,7 @@ Status TableWriter::erase(std::string_view key, const Chunk& rows, std::size_t r
     TRY(overflow_.erase(before));
     TRY(context_.transaction.erase(key, moved_to));
     TRY(note_change(key));
+    if (counts_) counts_->wrote(format_->table().oid, Count::kDeleted, 1);
     return change_entries(&before, nullptr);
 }
 

@@ -24,6 +24,8 @@ class TableWriter {
     const TableFormat& format() const { return *format_; }
     /// What is inserted or updated from now on goes there, too.
     void record(std::vector<WrittenRow>& rows) { written_ = &rows; }
+    /// For what statements write; not for rows that are only written anew.
+    void count_in(TransactionCounts* counts) { counts_ = counts; }
 
     /// Where an insert collided: which constraint, and the storage key of the row in the way.
     struct Conflict {
@@ -80,6 +82,7 @@ class TableWriter {
     RowBuffer buffer_;
     std::string key_, key_bytes_, row_bytes_, noted_;
     std::vector<WrittenRow>* written_ = nullptr;
+    TransactionCounts* counts_ = nullptr;
     std::set<std::string, std::less<>> taken_;  // keys of rows that are in the way for sure
 };
 

@@ -15,6 +15,11 @@ Result<std::shared_ptr<TempFile>> TempSpace::create() {
     return std::make_shared<TempFile>(*this, std::move(file), std::move(path));
 }
 
+TempSpace::Written TempSpace::take_written() {
+    if (written_files_.load(std::memory_order_relaxed) == 0) return {};
+    return {written_files_.exchange(0), written_bytes_.exchange(0)};
+}
+
 Status TempSpace::take(std::uint64_t bytes) {
     std::uint64_t used = used_.fetch_add(bytes, std::memory_order_relaxed) + bytes;
     std::int64_t limit = limit_kilobytes_.load(std::memory_order_relaxed);
@@ -26,6 +31,8 @@ Status TempSpace::take(std::uint64_t bytes) {
 
 TempFile::~TempFile() {
     space_.used_.fetch_sub(size_, std::memory_order_relaxed);
+    space_.written_bytes_ += static_cast<std::int64_t>(size_);
+    ++space_.written_files_;
     file_.reset();
     // A file that stays behind is removed at the next start.
     space_.directory_.disk_.remove(path_).ok();

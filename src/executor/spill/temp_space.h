@@ -40,6 +40,12 @@ class TempSpace {
     std::int64_t limit() const { return limit_kilobytes_.load(std::memory_order_relaxed); }
     std::uint64_t used() const { return used_.load(std::memory_order_relaxed); }
 
+    struct Written {
+        std::int64_t files = 0, bytes = 0;
+    };
+    /// Since the last call.
+    Written take_written();
+
   private:
     friend class TempFile;
     Status take(std::uint64_t bytes);
@@ -47,6 +53,7 @@ class TempSpace {
     TempDirectory& directory_;
     std::atomic<std::int64_t> limit_kilobytes_{-1};
     std::atomic<std::uint64_t> used_{0};
+    std::atomic<std::int64_t> written_files_{0}, written_bytes_{0};
 };
 
 /// A file that is appended to and read back at will; it is gone when its last holder is. One thread

@@ -150,60 +150,94 @@ ColumnStatistics summarise(ColumnSample sample, std::size_t sampled_rows, double
     return statistics;
 }
 
-/// Also those of its partitions, with the columns in its own order.
-Status scan_family(const RelationPtr& table, StatementContext& context,
-                   const std::function<void(const Chunk&)>& each) {
-    std::vector<RelationPtr> members{table};
-    if (table->partition_key)
-        members = TRY(lock_descendants(table->oid, RelationLockMode::kAccessShare, context));
-    for (const RelationPtr& member : members) {
-        const ColumnOrder in_order(*member, *table);
-        TRY(scan_rows(member, context, [&](const Chunk& rows, const std::string_view*) {
-            each(in_order(rows));
-            return Status();
-        }));
+/// Draws evenly from all rows that it reads (Vitter's algorithm R), and decodes only those drawn.
+class RowSample {
+  public:
+    /// `job`: null, and no terms are counted.
+    RowSample(RelationPtr table, EvalContext& eval, Job* job)
+        : table_(std::move(table)),
+          eval_(eval),
+          job_(job),
+          live_(TableFormat(table_).live_columns()),
+          most_(sample_rows(*table_, eval)),
+          random_(table_->oid) {
+        for (std::int16_t number : live_)
+            classes_.push_back(default_class_of(table_->column(number)));
     }
-    return {};
+
+    /// `member`: the table, or one of its partitions.
+    Status read(const RelationPtr& member, const Snapshot& snapshot, Transaction& transaction);
+    Result<TableStatistics> finish();
+
+  private:
+    void keep(const Chunk& rows, std::size_t row, std::size_t place);
+
+    const RelationPtr table_;
+    EvalContext& eval_;
+    Job* const job_;
+    const std::vector<std::int16_t> live_;
+    const std::size_t most_;
+    std::mt19937_64 random_;  // with a fixed seed: the same rows give the same plans
+    std::vector<const OperatorClass*> classes_;
+    std::vector<std::vector<SampledValue>> rows_;
+    std::uint64_t seen_ = 0;
+};
+
+Status RowSample::read(const RelationPtr& member, const Snapshot& snapshot,
+                       Transaction& transaction) {
+    const TableFormat format(member);
+    const ColumnOrder in_order(*member, *table_);
+    const auto cursor =
+        TRY(transaction.scan(snapshot, KeySpan::of_prefix(index_prefix(member->storage))));
+    KeyValueBatch batch, drawn;
+    for (;;) {
+        TRY(eval_.check_interrupts());
+        TRY(cursor->next(batch, kVectorSize));
+        if (batch.empty()) return {};
+        if (job_) job_->advance(batch.size());
+        std::vector<std::size_t> places;
+        drawn.clear();
+        for (std::size_t row = 0; row < batch.size(); ++row, ++seen_) {
+            const std::uint64_t place =
+                seen_ < most_ ? seen_
+                              : std::uniform_int_distribution<std::uint64_t>(0, seen_)(random_);
+            if (place >= most_) continue;
+            places.push_back(place);
+            drawn.add(batch.key(row), batch.value(row));
+        }
+        if (places.empty()) continue;
+        drawn.finish();
+        auto place = places.begin();
+        TRY(decode_live(format, drawn, snapshot, transaction,
+                        [&](const Chunk& some, const std::string_view*) {
+                            const Chunk rows = in_order(some);
+                            for (std::size_t row = 0; row < rows.size; ++row)
+                                keep(rows, row, *place++);
+                            return Status();
+                        }));
+    }
 }
 
-Result<TableStatistics> learn(const RelationPtr& table, StatementContext& context, Job* job) {
-    TableFormat format(table);
-    const std::vector<std::int16_t>& live = format.live_columns();
-    std::vector<std::vector<SampledValue>> sample;  // rows
-    const std::size_t most = sample_rows(*table, context.eval());
-    std::vector<const OperatorClass*> classes;
-    for (std::int16_t number : live) classes.push_back(default_class_of(table->column(number)));
-    std::uint64_t seen = 0;
-    double bytes = 0;
-    // A fixed seed: the same rows give the same plans.
-    std::mt19937_64 random(table->oid);
-    TRY(scan_family(table, context, [&](const Chunk& rows) {
-        if (job) job->advance(rows.size);
-        for (std::size_t row = 0; row < rows.size; ++row) {
-            std::size_t place = sample.size();
-            if (++seen > most) {
-                place = std::uniform_int_distribution<std::uint64_t>(0, seen - 1)(random);
-                if (place >= most) continue;
-            } else {
-                sample.emplace_back(rows.columns.size());
-            }
-            for (std::size_t i = 0; i < rows.columns.size(); ++i)
-                sample[place][i] = sampled(
-                    rows.columns[i], row,
-                    classes[i] && has_terms_counted(place) ? kWidestWithTerms : kWidestValue);
-        }
-    }));
+void RowSample::keep(const Chunk& rows, std::size_t row, std::size_t place) {
+    if (place == rows_.size()) rows_.emplace_back(rows.columns.size());
+    for (std::size_t i = 0; i < rows.columns.size(); ++i)
+        rows_[place][i] =
+            sampled(rows.columns[i], row,
+                    classes_[i] && has_terms_counted(place) ? kWidestWithTerms : kWidestValue);
+}
+
+Result<TableStatistics> RowSample::finish() {
     TableStatistics statistics;
-    statistics.rows = static_cast<double>(seen);
-    for (std::size_t i = 0; i < live.size(); ++i) {
-        TRY(context.eval().check_interrupts());
-        const std::size_t target = target_of(table->column(live[i]), context.eval());
+    statistics.rows = static_cast<double>(seen_);
+    for (std::size_t i = 0; i < live_.size(); ++i) {
+        TRY(eval_.check_interrupts());
+        const std::size_t target = target_of(table_->column(live_[i]), eval_);
         if (target == 0) continue;
-        const TypeInfo& info = type_info(table->column(live[i]).type.oid);
+        const TypeInfo& info = type_info(table_->column(live_[i]).type.oid);
         CommonTerms terms;
-        if (classes[i] && job) terms = common_terms(sample, i, *classes[i], target);
+        if (classes_[i] && job_) terms = common_terms(rows_, i, *classes_[i], target);
         ColumnSample column;
-        for (std::vector<SampledValue>& row : sample) {
+        for (std::vector<SampledValue>& row : rows_) {
             SampledValue& value = row[i];
             column.width += static_cast<double>(value.width);
             if (value.width == 0)
@@ -214,13 +248,24 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
                 column.values.push_back(std::move(value.value));
         }
         ColumnStatistics summary =
-            summarise(std::move(column), sample.size(), statistics.rows, target, info);
+            summarise(std::move(column), rows_.size(), statistics.rows, target, info);
         summary.terms = std::move(terms);
-        bytes += summary.average_width * statistics.rows;
-        statistics.columns[live[i]] = std::move(summary);
+        statistics.bytes += summary.average_width * statistics.rows;
+        statistics.columns[live_[i]] = std::move(summary);
     }
-    statistics.bytes = bytes;
     return statistics;
+}
+
+/// Of a partitioned table from all its partitions.
+Result<TableStatistics> learn(const RelationPtr& table, StatementContext& context, Job* job) {
+    std::vector<RelationPtr> members{table};
+    if (table->partition_key)
+        members = TRY(lock_descendants(table->oid, RelationLockMode::kAccessShare, context));
+    RowSample sample(table, context.eval(), job);
+    const NewestRows newest(context);
+    for (const RelationPtr& member : members)
+        TRY(sample.read(member, newest.snapshot(), context.transaction()));
+    return sample.finish();
 }
 
 }  // namespace
@@ -229,6 +274,13 @@ Status analyze_table(const RelationPtr& table, StatementContext& context) {
     return run_as_job("ANALYZE", table->name, [&](Job& job) -> Status {
         return context.store().put(table->oid, TRY(learn(table, context, &job)));
     });
+}
+
+Result<TableStatistics> gather_statistics(const RelationPtr& table, const Snapshot& snapshot,
+                                          Transaction& transaction, EvalContext& eval, Job& job) {
+    RowSample sample(table, eval, &job);
+    TRY(sample.read(table, snapshot, transaction));
+    return sample.finish();
 }
 
 Status count_rows(const RelationPtr& table, StatementContext& context) {

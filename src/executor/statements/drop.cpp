@@ -93,7 +93,10 @@ Status drop_relations(const DropKind& kind, const ast::DropStatement& statement,
             relations.push_back(std::move(relation));
     }
     DropPlan plan(context);
-    for (const RelationPtr& relation : relations) TRY(check_not_identity(*relation, context));
+    for (const RelationPtr& relation : relations) {
+        TRY(check_not_identity(*relation, context));
+        TRY(check_not_of_extension(relation->oid, plan.describe(*relation), context));
+    }
     for (const RelationPtr& relation : relations) plan.add_relation(relation);
     std::string what = relations.size() == 1 ? plan.describe(*relations[0]) : std::string();
     TRY(plan.settle(statement.behavior == ast::DropBehavior::kCascade, what));
@@ -145,7 +148,7 @@ Result<std::string> drop_objects(const ast::DropStatement& statement, StatementC
                          written_name(reference.name))
                 .hint("Use DROP AGGREGATE to drop aggregate functions.");
         TRY(require_owner_of((*object)->head, (*object)->kind, context));
-        TRY(check_not_of_extension(**object, context));
+        TRY(check_not_of_extension((*object)->head.oid, (*object)->text(), context));
         found.push_back(std::move(**object));
     }
     DropPlan plan(context);

@@ -76,11 +76,11 @@ Status put_extensions(std::vector<ExtensionDescriptor> extensions, StatementCont
     return context.catalog_changed();
 }
 
-Status check_not_of_extension(const SchemaObject& object, StatementContext& context) {
+Status check_not_of_extension(Oid object, std::string_view described, StatementContext& context) {
     for (const ExtensionDescriptor& extension : extensions_of(context))
-        if (std::ranges::count(extension.members, object.head.oid) > 0)
+        if (std::ranges::count(extension.members, object) > 0)
             return error(SqlState::kDependentObjectsStillExist,
-                         "cannot drop {} because extension {} requires it", object.text(),
+                         "cannot drop {} because extension {} requires it", described,
                          extension.name)
                 .hint(fmt::format("You can drop extension {} instead.", extension.name));
     return {};
@@ -136,8 +136,12 @@ Status drop_extension(std::string_view name, bool if_exists, bool cascade,
         found != all.end()) {
         TRY(require_owner(*found, context));
         DropPlan plan(context);
-        for (Oid member : found->members)
-            if (context.catalog().catalog_of(member)) plan.add_object(object_of(member, context));
+        for (Oid member : found->members) {
+            if (const RelationPtr view = context.catalog().relation(member))
+                plan.add_relation(view);
+            else if (context.catalog().catalog_of(member))
+                plan.add_object(object_of(member, context));
+        }
         TRY(plan.settle(cascade, "extension " + found->name));
         all.erase(found);
         TRY(put_extensions(std::move(all), context));

@@ -12,8 +12,8 @@ bool has_plpgsql(CatalogView& context);
 /// Of this database, without plpgsql.
 std::vector<ExtensionDescriptor> extensions_of(CatalogView& context);
 Status put_extensions(std::vector<ExtensionDescriptor> extensions, StatementContext& context);
-/// 2BP01 for a member of one.
-Status check_not_of_extension(const SchemaObject& object, StatementContext& context);
+/// 2BP01 for a member of one. `described`: "function f()"
+Status check_not_of_extension(Oid object, std::string_view described, StatementContext& context);
 
 /// 42704 for one that was not made.
 Status drop_extension(std::string_view name, bool if_exists, bool cascade,

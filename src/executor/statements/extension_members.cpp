@@ -2,6 +2,7 @@
 
 #include <boost/algorithm/string/replace.hpp>
 
+#include "executor/statements/names.h"
 #include "executor/statements/objects.h"
 #include "functions/text/text_functions.h"
 
@@ -26,6 +27,7 @@ class MemberMaker {
             dictionary.source = *source.dictionary;
             TRY(add(dictionary));
         }
+        for (const auto& view : source.views) TRY(add_view(view));
         return std::move(members_);
     }
 
@@ -115,6 +117,18 @@ class MemberMaker {
         method.transition =
             functions_.at({source.transition, std::vector(2, AvailableExtension::kOwnType)});
         return add(function);
+    }
+
+    Status add_view(const AvailableExtension::View& source) {
+        const std::string name =
+            quoted_name(context_.catalog().schema(schema_)->name) + "." + quoted_name(source.name);
+        for (const RawStatement& raw : TRY(Parser().parse(fmt::format(
+                 "CREATE VIEW {0} AS {1}; GRANT SELECT ON {0} TO PUBLIC", name, source.query)))) {
+            Result<std::string> done = find_utility(raw.kind)(*raw.statement, context_);
+            if (!done.ok()) return without_position(done.take_error());
+        }
+        members_.push_back(context_.catalog().find_relation(schema_, source.name)->oid);
+        return {};
     }
 
     const Oid schema_;

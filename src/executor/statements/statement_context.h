@@ -28,6 +28,7 @@ class StatementContext : public CatalogView {
     virtual RowIdSource& row_ids() = 0;
     virtual WorkerPool& workers() = 0;
     virtual CatalogStore& store() = 0;
+    virtual TransactionCounts& counts() = 0;
     /// Catalog rows changed: `catalog()` is read again, and what other sessions cache is dropped at
     /// commit.
     virtual Status catalog_changed() = 0;

@@ -12,7 +12,7 @@ namespace {
 /// Bounds and default of one storage parameter; PostgreSQL 15 manual, CREATE TABLE and CREATE
 /// INDEX, "Storage Parameters".
 struct Parameter {
-    enum class Kind : std::uint8_t { kInteger, kBoolean, kSharding, kSegments, kOther };
+    enum class Kind : std::uint8_t { kInteger, kReal, kBoolean, kSharding, kSegments, kOther };
     std::string_view name;
     Kind kind;
     std::int64_t lowest = 0, highest = 0;
@@ -24,7 +24,7 @@ constexpr Parameter kTableParameters[] = {
     {"fillfactor", Parameter::Kind::kInteger, 10, 100, 100},
     {"parallel_workers", Parameter::Kind::kInteger, 0, 1024, -1},
     {"toast_tuple_target", Parameter::Kind::kInteger, 128, 8160, 2032},
-    {"autovacuum_enabled", Parameter::Kind::kBoolean, 0, 1, 1},
+    {"autovacuum_enabled", Parameter::Kind::kBoolean, 0, 1, 1, true},
     {"user_catalog_table", Parameter::Kind::kBoolean, 0, 1, 0},
     {"vacuum_truncate", Parameter::Kind::kBoolean, 0, 1, 1},
     {"vacuum_index_cleanup", Parameter::Kind::kOther},
@@ -33,8 +33,8 @@ constexpr Parameter kTableParameters[] = {
     {"autovacuum_vacuum_scale_factor", Parameter::Kind::kOther},
     {"autovacuum_vacuum_insert_threshold", Parameter::Kind::kOther},
     {"autovacuum_vacuum_insert_scale_factor", Parameter::Kind::kOther},
-    {"autovacuum_analyze_threshold", Parameter::Kind::kOther},
-    {"autovacuum_analyze_scale_factor", Parameter::Kind::kOther},
+    {"autovacuum_analyze_threshold", Parameter::Kind::kInteger, 0, INT32_MAX, -1, true},
+    {"autovacuum_analyze_scale_factor", Parameter::Kind::kReal, 0, 100, -1, true},
     {"autovacuum_vacuum_cost_delay", Parameter::Kind::kOther},
     {"autovacuum_vacuum_cost_limit", Parameter::Kind::kOther},
     {"autovacuum_freeze_min_age", Parameter::Kind::kOther},
@@ -69,18 +69,20 @@ constexpr Parameter kBrinParameters[] = {
     {"autosummarize", Parameter::Kind::kBoolean, 0, 1, 0},
 };
 
-Result<std::int64_t> integer_value(const Parameter& parameter, const std::string& text) {
-    std::int64_t value = 0;
+template <class Number>
+Result<Number> number_value(const Parameter& parameter, const std::string& text) {
+    constexpr bool kIsInteger = std::is_integral_v<Number>;
+    Number value = 0;
     auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (problem != std::errc{} || end != text.data() + text.size()) {
-        return error(SqlState::kInvalidParameterValue,
-                     "invalid value for integer option \"{}\": {}", parameter.name, text);
+    if (problem != std::errc{} || end != text.data() + text.size() || value != value) {
+        return error(SqlState::kInvalidParameterValue, "invalid value for {} option \"{}\": {}",
+                     kIsInteger ? "integer" : "floating point", parameter.name, text);
     }
     if (value < parameter.lowest || value > parameter.highest) {
         return error(SqlState::kInvalidParameterValue, "value {} out of bounds for option \"{}\"",
                      text, parameter.name)
-            .detail(fmt::format("Valid values are between \"{}\" and \"{}\".", parameter.lowest,
-                                parameter.highest));
+            .detail(fmt::format("Valid values are between \"{0}{2}\" and \"{1}{2}\".",
+                                parameter.lowest, parameter.highest, kIsInteger ? "" : ".000000"));
     }
     return value;
 }
@@ -89,7 +91,9 @@ Result<std::int64_t> integer_value(const Parameter& parameter, const std::string
 Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
     switch (parameter.kind) {
         case Parameter::Kind::kInteger:
-            return TRY(integer_value(parameter, text)) == parameter.standard;
+            return TRY(number_value<std::int64_t>(parameter, text)) == parameter.standard;
+        case Parameter::Kind::kReal:
+            return TRY(number_value<double>(parameter, text)) == parameter.standard;
         case Parameter::Kind::kBoolean: {
             std::optional<bool> value = parse_boolean_word(text);
             if (!value) {

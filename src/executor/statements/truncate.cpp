@@ -1,5 +1,6 @@
 #include "parser/ast/truncate.h"
 #include "catalog/inheritance.h"
+#include "executor/counts/transaction_counts.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
@@ -94,6 +95,8 @@ Result<std::string> execute_truncate(const ast::Statement& syntax, StatementCont
     const std::vector<RelationPtr> tables = TRY(tables_to_truncate(statement, context));
     TRY(fire_triggers(tables, &Triggers::before_statement, context));
     for (const RelationPtr& table : tables) {
+        const TableStatisticsPtr known = context.catalog().statistics(table->oid);
+        context.counts().truncated(table->oid, known ? static_cast<std::int64_t>(known->rows) : 0);
         drop_storage(*table, context);
         RelationDescriptor changed = *table;
         TRY(renew_storage(changed, context));

@@ -2,6 +2,7 @@
 #include "catalog/index_methods.h"
 #include "catalog/inheritance.h"
 #include "catalog/virtual_table.h"
+#include "executor/counts/transaction_counts.h"
 #include "executor/rows/table_format.h"
 #include "executor/statements/analyze.h"
 #include "executor/statements/authorize.h"
@@ -188,13 +189,16 @@ Result<std::vector<RelationPtr>> renew_statistics(const std::vector<RelationPtr>
             context.notice(Severity::kInfo,
                            fmt::format("vacuuming \"{}.{}\"", context.database_name(),
                                        qualified_name(*table, context)));
+        const bool counts_rows = !statement.relations.empty() && !table->partition_key;
+        if (statement.is_vacuum) context.counts().vacuumed(table->oid, counts_rows);
         if (options.analyze) {
             if (options.verbose)
                 context.notice(Severity::kInfo,
                                fmt::format("analyzing \"{}\"", qualified_name(*table, context)));
             TRY(analyze_table(table, context));
+            context.counts().analyzed(table->oid, false);
             TRY(context.catalog_changed());
-        } else if (!statement.relations.empty() && !table->partition_key) {
+        } else if (counts_rows) {
             TRY(count_rows(table, context));
         }
     }

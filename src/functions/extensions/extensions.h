@@ -42,6 +42,11 @@ struct AvailableExtension {
         std::string_view transition;  // one of `functions`
     };
 
+    /// All may read it.
+    struct View {
+        std::string_view name, query;
+    };
+
     std::string_view name, version, comment;
     std::vector<Function> functions;
     std::string_view type = {};  // see TypeDescriptor::implementation; empty: it has none
@@ -50,12 +55,14 @@ struct AvailableExtension {
     std::vector<Aggregate> aggregates = {};
     std::vector<Conversion> conversions = {};
     std::optional<fts::DictionarySource> dictionary = {};  // has the extension's name
+    std::vector<View> views = {};
 };
 
 AvailableExtension bloom_extension();
 AvailableExtension btree_gin_extension();
 AvailableExtension btree_gist_extension();
 AvailableExtension unaccent_extension();
+AvailableExtension pg_stat_statements_extension();
 AvailableExtension pg_trgm_extension();
 AvailableExtension pgcrypto_extension();
 AvailableExtension uuid_ossp_extension();

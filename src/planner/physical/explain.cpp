@@ -209,14 +209,12 @@ class Explainer {
             names.push_back(column == kRowKeyColumn ? "ctid"
                             : column < 0            ? std::string(system_column(column).name)
                                                     : node.table->column(column).name);
-        const bool ranged = !node.range.equal.empty() || node.range.low || node.range.high ||
-                            node.range.next_is_null;
         if (node.search) {
             name_node(out, "Bitmap Heap Scan", {}, divided_.contains(&node));
             out.children.push_back(search(node.search->rows, node, names));
         } else if (node.by_place) {
             name_node(out, "Tid Scan");
-        } else if (node.index || ranged || node.reverse) {
+        } else if (node.uses_index()) {
             const IndexDescriptor* index = node.index ? node.index : node.table->primary_key();
             const std::string name = index ? index->name : "row id";
             name_node(out, "Index Scan");

@@ -132,6 +132,12 @@ struct PhysicalScan : PhysicalNode {
     ExprPtr gate;  // see LogicalScan
     /// By slot: all that need be read of a large document. Fragments do without it.
     std::map<std::size_t, std::vector<DocumentPath>> parts;
+
+    /// What EXPLAIN calls an index scan, unless it has a search or goes by place.
+    bool uses_index() const {
+        return index || reverse || !range.equal.empty() || range.low || range.high ||
+               range.next_is_null;
+    }
 };
 
 struct PhysicalVirtualScan : PhysicalNode {

@@ -31,6 +31,7 @@ Backend::~Backend() {
         else
             transaction_.rollback();
     }
+    log_.disconnected();
     std::lock_guard lock(process_.node.sessions_mutex);
     process_.node.sessions.erase(process_.id);
 }
@@ -69,7 +70,9 @@ Status Backend::catalog_changed() {
 }
 
 void Backend::notice(Diagnostic diagnostic) {
-    if (!process_.client || !settings_.client_hears(diagnostic.severity)) return;
+    if (!process_.client) return;
+    log_.report(diagnostic, process_.use.text);
+    if (!settings_.client_hears(diagnostic.severity)) return;
     eval_.return_home();
     process_.client->notice(diagnostic);
 }
@@ -102,6 +105,10 @@ std::unique_ptr<ExecContext> Backend::make_exec_context(const Snapshot& snapshot
     context->fragments = &process_.node.fragments;
     context->folder = process_.node.folder.get();
     context->database = process_.database;
+    if (settings_.hot().counts_tables) {
+        context->counts = &process_.node.counts;
+        context->changes = &statistics_.counts();
+    }
     return context;
 }
 

@@ -6,9 +6,11 @@
 #include "session/backend/constraint_queries.h"
 #include "session/backend/portals.h"
 #include "session/backend/session_catalog.h"
+#include "session/backend/session_log.h"
 #include "session/backend/session_notifications.h"
 #include "session/backend/session_roles.h"
 #include "session/backend/session_settings.h"
+#include "session/backend/session_statistics.h"
 #include "session/backend/session_transaction.h"
 #include "session/run/statement_frame.h"
 #include "session/session_eval.h"
@@ -35,6 +37,8 @@ class Backend final : public StatementContext {
     SessionRoles& roles() { return roles_; }
     SessionTransaction& transaction_state() { return transaction_; }
     SessionNotifications& notifications() { return notifications_; }
+    SessionStatistics& statistics() { return statistics_; }
+    SessionLog& log() { return log_; }
     ConstraintQueries& constraints() { return constraints_; }
     PreparedStatements& prepared_statements() { return statements_; }
     Portals& portals() { return portals_; }
@@ -68,6 +72,7 @@ class Backend final : public StatementContext {
     RowIdSource& row_ids() override { return *process_.node.row_ids; }
     WorkerPool& workers() override { return *process_.node.workers; }
     CatalogStore& store() override { return catalog_.store(); }
+    TransactionCounts& counts() override { return statistics_.counts(); }
     Status catalog_changed() override;
     Status refresh_catalog() override { return catalog_.load(); }
     const std::string& data_directory() override { return process_.node.options.data_directory; }
@@ -108,6 +113,8 @@ class Backend final : public StatementContext {
     SessionNotifications notifications_{process_};
     SessionEval eval_{*this};
     TempSpace temp_{*process_.node.temp};
+    SessionStatistics statistics_{process_, settings_, temp_};
+    SessionLog log_{*this};
     TablesInUse tables_in_use_;
     SystemViewContext view_context_{*this, *this};
     SequenceCache sequence_cache_, system_sequences_;

@@ -1,4 +1,5 @@
 #include "session/backend/backend_process.h"
+#include "common/clip_text.h"
 
 namespace aerolith {
 
@@ -27,7 +28,7 @@ void BackendProcess::set_activity(std::string_view state, std::string_view query
     activity->state = state;
     activity->state_change = now;
     if (!query.empty()) {
-        activity->query = query.substr(0, 1024);
+        activity->query = clip_text(query, 1024);
         activity->query_start = now;
     }
     activity->transaction_start = transaction_start;

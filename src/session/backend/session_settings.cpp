@@ -77,6 +77,12 @@ void SessionSettings::refresh_hot(const SettingSpec& spec, const std::string& va
     if (spec.name == "row_security") hot_.row_security = value == "on";
     if (spec.name == "standard_conforming_strings") hot_.strings_have_escapes = value == "off";
     if (spec.name == "client_encoding") hot_.client_encoding = find_encoding(value);
+    if (spec.name == "track_counts") hot_.counts_tables = value == "on";
+    if (spec.name == "pg_stat_statements.track") hot_.counts_statements = value != "none";
+    if (spec.name == "log_statement") hot_.logs_statements = value != "none";
+    if (spec.name == "log_duration") hot_.logs_durations = value == "on";
+    if (spec.name == "log_min_duration_statement") hot_.logged_statement_ms = std::stoll(value);
+    if (spec.name == "auto_explain.log_min_duration") hot_.logged_plan_ms = std::stoll(value);
     if (spec.name == "synchronous_commit") hot_.synchronous_commit = value != "off";
 }
 

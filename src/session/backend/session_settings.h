@@ -25,6 +25,9 @@ struct HotSettings {
     bool keeps_foreign_keys = true;
     bool row_security = true;
     bool strings_have_escapes = false;
+    bool counts_tables = true, counts_statements = true;
+    bool logs_statements = false, logs_durations = false;  // some; all
+    std::int64_t logged_statement_ms = -1, logged_plan_ms = -1;
     const Encoding* client_encoding = find_encoding("UTF8");
 };
 

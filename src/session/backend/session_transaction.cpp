@@ -43,8 +43,6 @@ Status SessionTransaction::set_options(const TransactionOptions& options,
 
 void SessionTransaction::finish(bool committed) noexcept {
     BackendProcess& process = backend_.process();
-    NodeCounters::count(committed ? process.node.counters.commits
-                                  : process.node.counters.rollbacks);
     backend_.settings().end_transaction(committed);
     savepoints_.clear();
     large_objects_.clear();
@@ -56,6 +54,7 @@ void SessionTransaction::finish(bool committed) noexcept {
     state_ = TransactionState::kIdle;
     process.meter.restart();
     process.meter.disarm();
+    backend_.statistics().end_transaction(committed);
 }
 
 Status SessionTransaction::ready_to_commit() {
@@ -81,6 +80,7 @@ Status SessionTransaction::commit_written() noexcept {
     const bool changes_catalog =
         backend_.catalog_state().has_own_changes() || !catalog_keys.empty();
     if (changes_catalog) backend_.parts().catalogs.begin_change(&catalog_keys);
+    const Waiting waiting(transaction_->has_writes() ? WaitEvent::kCommit : WaitEvent::kNone);
     Status committed = transaction_->commit(options);
     if (committed.ok() && transaction_->log_index() != 0)
         last_log_index_ = transaction_->log_index();
@@ -159,6 +159,7 @@ Status SessionTransaction::roll_back_to(std::size_t position) {
     if (state_ == TransactionState::kFailed) state_ = TransactionState::kBlock;
     const NamedSavepoint& savepoint = savepoints_[position];
     backend_.portals().close_after(savepoint.last_portal);
+    backend_.counts().roll_back_to(position);
     large_objects_.roll_back(position, *transaction_);
     transaction_->rollback_to(savepoint.id);
     SessionCatalog& catalog = backend_.catalog_state();
@@ -176,6 +177,7 @@ void SessionTransaction::release(std::size_t position) {
     transaction_->release(savepoints_[position].id);
     backend_.settings().show_transaction(transaction_->options());
     large_objects_.release(position);
+    backend_.counts().release(position);
     savepoints_.resize(position);
 }
 
@@ -184,6 +186,7 @@ std::size_t SessionTransaction::add_savepoint(std::string_view name) {
         {std::string(name), transaction_->savepoint(), backend_.settings().savepoint_depth(),
          backend_.notifications().pending().position(), forgotten_sequences_.size(),
          backend_.portals().last_number(), backend_.constraints().deferred().mark()});
+    backend_.counts().add_savepoint();
     return savepoints_.size() - 1;
 }
 

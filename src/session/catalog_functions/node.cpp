@@ -137,9 +137,6 @@ Result<Value> my_temp_schema(Backend& session, const std::vector<Value>&) {
     return Value::of<std::int32_t>({type_oid::kOid},
                                    schema ? static_cast<std::int32_t>(schema->oid) : 0);
 }
-Result<Value> nothing_done(Backend&, const std::vector<Value>&) {
-    return Value::of<std::string_view>({type_oid::kVoid}, "");
-}
 Result<Value> is_false(Backend&, const std::vector<Value>&) {
     return Value::boolean(false);
 }
@@ -152,14 +149,10 @@ Result<Value> reload_configuration(Backend& session, const std::vector<Value>&) 
     if (reload) reload();
     return Value::boolean(reload != nullptr);
 }
-/// There is no logging collector.
+/// Files of the log are rotated by their size alone.
 Result<Value> rotate_log(Backend& session, const std::vector<Value>&) {
     TRY(require_superuser(session, "pg_rotate_logfile"));
     return Value::boolean(false);
-}
-Result<Value> reset_statistics(Backend& session, const std::vector<Value>& arguments) {
-    TRY(require_superuser(session, "pg_stat_reset"));
-    return nothing_done(session, arguments);
 }
 Result<Value> empty_text(Backend&, const std::vector<Value>&) {
     return Value::text("");
@@ -209,8 +202,6 @@ constexpr CatalogFunction kNodeFunctions[] = {
     {"pg_reload_conf", reload_configuration},
     {"pg_rotate_logfile", rotate_log},
     {"pg_my_temp_schema", my_temp_schema},
-    {"pg_stat_reset", reset_statistics},
-    {"pg_stat_clear_snapshot", nothing_done},
     {"txid_current", transaction_number},
     {"pg_current_xact_id", transaction_number},
     {"txid_current_if_assigned", assigned_transaction_number},

@@ -4,33 +4,116 @@
 namespace aerolith {
 namespace {
 
-Oid object_of(const std::vector<Value>& arguments) {
-    return static_cast<Oid>(arguments[0].as<std::int32_t>());
+Counts of_relation(Backend& session, const std::vector<Value>& arguments) {
+    const Oid relation = oid_at(arguments, 0);
+    return relation == kInvalidOid ? Counts()
+                                   : session.statistics().seen({session.database(), relation});
 }
 
-/// As ANALYZE has found them.
+Counts of_database(Backend& session, const std::vector<Value>& arguments) {
+    return session.statistics().seen({oid_at(arguments, 0)});
+}
+
+template <auto of, Count count>
+Result<Value> counted(Backend& session, const std::vector<Value>& arguments) {
+    return Value::int8(of(session, arguments)[count]);
+}
+
+template <auto of, Count count>
+Result<Value> last_time(Backend& session, const std::vector<Value>& arguments) {
+    constexpr std::int64_t kUnixMicrosOf2000 = 946684800LL * 1000000;
+    const std::int64_t time = of(session, arguments)[count];
+    if (time == 0) return Value::null({type_oid::kTimestamptz});
+    return Value::of<std::int64_t>({type_oid::kTimestamptz}, time - kUnixMicrosOf2000);
+}
+
+template <Count count>
+Result<Value> written_in_transaction(Backend& session, const std::vector<Value>& arguments) {
+    return Value::int8(session.counts().written(oid_at(arguments, 0), count));
+}
+
 Result<Value> live_rows(Backend& session, const std::vector<Value>& arguments) {
-    const TableStatisticsPtr statistics = session.catalog().statistics(object_of(arguments));
-    return Value::int8(statistics ? static_cast<std::int64_t>(statistics->rows) : 0);
+    const TableStatisticsPtr known = session.catalog().statistics(oid_at(arguments, 0));
+    const std::int64_t rows = (known ? static_cast<std::int64_t>(known->rows) : 0) +
+                              of_relation(session, arguments)[Count::kGrowth];
+    return Value::int8(std::max<std::int64_t>(rows, 0));
+}
+
+Result<Value> active_time(Backend& session, const std::vector<Value>& arguments) {
+    const std::int64_t micros = of_database(session, arguments)[Count::kActiveMicros];
+    return Value::of<double>({type_oid::kFloat8}, static_cast<double>(micros) / 1000);
 }
 
 Result<Value> sessions_in(Backend& session, const std::vector<Value>& arguments) {
-    return Value::int4(session.sessions_in(object_of(arguments)));
+    return Value::int4(session.sessions_in(oid_at(arguments, 0)));
 }
 
-/// The node counts for all databases together; the one that asks gets it.
-template <std::atomic<std::uint64_t> NodeCounters::*counter>
-Result<Value> counted(Backend& session, const std::vector<Value>& arguments) {
-    if (object_of(arguments) != session.database()) return Value::int8(0);
-    return Value::int8(static_cast<std::int64_t>((session.parts().counters.*counter).load()));
+Result<Value> nothing_to_do(Backend&, const std::vector<Value>&) {
+    return Value::of<std::string_view>({type_oid::kVoid}, "");
+}
+
+Result<Value> clear_snapshot(Backend& session, const std::vector<Value>& arguments) {
+    session.statistics().forget_seen();
+    return nothing_to_do(session, arguments);
+}
+
+Result<Value> reset_database(Backend& session, const std::vector<Value>& arguments) {
+    TRY(require_superuser(session, "pg_stat_reset"));
+    session.statistics().reset(kInvalidOid);
+    return nothing_to_do(session, arguments);
+}
+
+Result<Value> reset_relation(Backend& session, const std::vector<Value>& arguments) {
+    TRY(require_superuser(session, "pg_stat_reset_single_table_counters"));
+    if (oid_at(arguments, 0) != kInvalidOid) session.statistics().reset(oid_at(arguments, 0));
+    return nothing_to_do(session, arguments);
+}
+
+Result<Value> reset_statements(Backend& session, const std::vector<Value>& arguments) {
+    TRY(require_superuser(session, "pg_stat_statements_reset"));
+    session.parts().cluster_sessions.reset_statements(
+        {oid_at(arguments, 0), oid_at(arguments, 1),
+         static_cast<std::uint64_t>(arguments[2].as<std::int64_t>())});
+    return nothing_to_do(session, arguments);
 }
 
 constexpr CatalogFunction kStatistics[] = {
+    {"pg_stat_get_numscans", counted<of_relation, Count::kScans>},
+    {"pg_stat_get_tuples_returned", counted<of_relation, Count::kReturned>},
+    {"pg_stat_get_tuples_fetched", counted<of_relation, Count::kFetched>},
+    {"pg_stat_get_tuples_inserted", counted<of_relation, Count::kInserted>},
+    {"pg_stat_get_tuples_updated", counted<of_relation, Count::kUpdated>},
+    {"pg_stat_get_tuples_deleted", counted<of_relation, Count::kDeleted>},
+    {"pg_stat_get_mod_since_analyze", counted<of_relation, Count::kChanged>},
+    {"pg_stat_get_vacuum_count", counted<of_relation, Count::kVacuums>},
+    {"pg_stat_get_analyze_count", counted<of_relation, Count::kAnalyses>},
+    {"pg_stat_get_autoanalyze_count", counted<of_relation, Count::kAutoAnalyses>},
     {"pg_stat_get_live_tuples", live_rows},
+    {"pg_stat_get_last_vacuum_time", last_time<of_relation, Count::kLastVacuum>},
+    {"pg_stat_get_last_analyze_time", last_time<of_relation, Count::kLastAnalysis>},
+    {"pg_stat_get_last_autoanalyze_time", last_time<of_relation, Count::kLastAutoAnalysis>},
+    {"pg_stat_get_xact_tuples_inserted", written_in_transaction<Count::kInserted>},
+    {"pg_stat_get_xact_tuples_updated", written_in_transaction<Count::kUpdated>},
+    {"pg_stat_get_xact_tuples_deleted", written_in_transaction<Count::kDeleted>},
     {"pg_stat_get_db_numbackends", sessions_in},
-    {"pg_stat_get_db_xact_commit", counted<&NodeCounters::commits>},
-    {"pg_stat_get_db_xact_rollback", counted<&NodeCounters::rollbacks>},
-    {"pg_stat_get_db_sessions", counted<&NodeCounters::sessions>},
+    {"pg_stat_get_db_xact_commit", counted<of_database, Count::kCommits>},
+    {"pg_stat_get_db_xact_rollback", counted<of_database, Count::kRollbacks>},
+    {"pg_stat_get_db_sessions", counted<of_database, Count::kSessions>},
+    {"pg_stat_get_db_tuples_returned", counted<of_database, Count::kReturned>},
+    {"pg_stat_get_db_tuples_fetched", counted<of_database, Count::kFetched>},
+    {"pg_stat_get_db_tuples_inserted", counted<of_database, Count::kInserted>},
+    {"pg_stat_get_db_tuples_updated", counted<of_database, Count::kUpdated>},
+    {"pg_stat_get_db_tuples_deleted", counted<of_database, Count::kDeleted>},
+    {"pg_stat_get_db_temp_files", counted<of_database, Count::kTempFiles>},
+    {"pg_stat_get_db_temp_bytes", counted<of_database, Count::kTempBytes>},
+    {"pg_stat_get_db_deadlocks", counted<of_database, Count::kDeadlocks>},
+    {"pg_stat_get_db_active_time", active_time},
+    {"pg_stat_get_db_stat_reset_time", last_time<of_database, Count::kLastReset>},
+    {"pg_stat_clear_snapshot", clear_snapshot},
+    {"pg_stat_force_next_flush", nothing_to_do},
+    {"pg_stat_reset", reset_database},
+    {"pg_stat_reset_single_table_counters", reset_relation},
+    {"aerolith.reset_statements", reset_statements},
 };
 
 }  // namespace

@@ -1,6 +1,9 @@
 #include "session/run/queries.h"
 
+#include "common/scoped_value.h"
+#include "planner/physical/explain_format.h"
 #include "session/backend/backend.h"
+#include "session/run/measured_plan.h"
 #include "session/run/statement_run.h"
 #include "txn/recent_commits.h"
 
@@ -27,19 +30,39 @@ class ClientTarget final : public RowSink {
     SessionEval& eval_;
 };
 
+/// Logs the plan of a run that takes long (PostgreSQL manual, F.4 auto_explain).
+Status run_explained(StatementRun& run, ExecContext& context, const Prepared& prepared,
+                     PushTarget& target, Backend& backend) {
+    const std::int64_t least_millis = backend.settings().hot().logged_plan_ms;
+    const PhysicalPlanPtr plan = prepared.plan;
+    PlanStatistics statistics;
+    const ScopedValue measured(
+        context.statistics,
+        backend.settings().boolean("auto_explain.log_analyze") ? &statistics : nullptr);
+    const std::int64_t begin = system_clock().monotonic_nanos();
+    TRY(run.run(target));
+    const std::int64_t nanos = system_clock().monotonic_nanos() - begin;
+    if (milliseconds(nanos) >= static_cast<double>(least_millis))
+        backend.log().plan(prepared.text,
+                           format_plan(measured_plan(*plan, false, context.statistics), {}), nanos);
+    return {};
+}
+
 }  // namespace
 
 Status run_query(Portal& portal, bool describes, Client& client, Backend& backend) {
     Prepared& prepared = *portal.statement;
     StatementRun run = TRY(StatementRun::begin(prepared, backend));
     if (describes && prepared.returns_rows) TRY(client.describe_rows(prepared.fields, {}));
-    const ExecContext* context = TRY(run.open(portal.parameters));
+    ExecContext* context = TRY(run.open(portal.parameters));
     run.allow_workers();
     ClientTarget target(client, portal.formats, backend.eval());
     Status ran;
     {
         const SessionEval::Away away = backend.away();
-        ran = run.run(target);
+        ran = backend.settings().hot().logged_plan_ms < 0
+                  ? run.run(target)
+                  : run_explained(run, *context, prepared, target, backend);
     }
     if (!ran.ok()) {
         // Who has looked for a key and not found it is to try again, rather than hear that it is taken.

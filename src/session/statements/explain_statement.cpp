@@ -3,6 +3,7 @@
 #include "parser/ast/prepare.h"
 #include "planner/physical/explain_format.h"
 #include "session/run/embedded_statements.h"
+#include "session/run/measured_plan.h"
 #include "session/run/prepare.h"
 #include "session/run/statement_run.h"
 #include "session/statements/session_statements.h"
@@ -51,10 +52,6 @@ Result<ExplainRequest> read_request(const ast::ExplainStatement& statement) {
     return request;
 }
 
-double milliseconds(std::int64_t nanoseconds) {
-    return static_cast<double>(nanoseconds) / 1e6;
-}
-
 /// Rows of an analysed statement go nowhere.
 class DiscardTarget final : public RowSink {
   public:
@@ -93,7 +90,7 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
     if (!prepared->is_query) return not_supported("EXPLAIN of this statement");
     std::int64_t planned = system_clock().monotonic_nanos();
     StatementRun run = TRY(StatementRun::begin(*prepared, session));
-    std::map<const PhysicalNode*, ExecContext::NodeStatistics> statistics;
+    PlanStatistics statistics;
     std::int64_t started = system_clock().monotonic_nanos();
     if (request.analyze) {
         ExecContext* context = TRY(run.open({parameters.begin(), parameters.end()}));
@@ -106,27 +103,13 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
         TRY(run.run(nowhere));
     }
     std::int64_t ended = system_clock().monotonic_nanos();
-    auto measure = [&](const PhysicalNode& node) -> std::optional<Measured> {
-        if (!request.analyze) return std::nullopt;
-        const ExecContext::NodeStatistics& of = statistics[&node];
-        Measured measured{of.rows, of.loops, milliseconds(of.first_row_nanoseconds),
-                          milliseconds(of.nanoseconds), of.notes};
-        if (of.blocks_read + of.blocks_skipped > 0)
-            measured.notes.push_back(fmt::format("Segment Blocks: read={} skipped={}",
-                                                 of.blocks_read, of.blocks_skipped));
-        if (of.filtered > 0)
-            measured.notes.push_back(
-                fmt::format("Rows Removed by Runtime Filter: {}", of.filtered));
-        if (of.pieces_read > 0)
-            measured.notes.push_back(fmt::format("Document Pieces: read={}", of.pieces_read));
-        return measured;
-    };
     if (request.summary.value_or(request.analyze)) {
         request.output.planning_time = milliseconds(started - planned);
         if (request.analyze) request.output.execution_time = milliseconds(ended - started);
     }
-    const std::vector<std::string> lines =
-        format_plan(explain_plan(*prepared->plan, request.verbose, measure), request.output);
+    const std::vector<std::string> lines = format_plan(
+        measured_plan(*prepared->plan, request.verbose, request.analyze ? &statistics : nullptr),
+        request.output);
     Session::StatementDescription description;
     describe_session_statement(syntax, session, description);
     TRY(client.describe_rows(description.fields, {}));

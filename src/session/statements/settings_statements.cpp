@@ -137,13 +137,21 @@ Result<std::string> execute_set(const ast::Statement& syntax, std::string_view, 
     UNREACHABLE();
 }
 
-Result<SettingChange> Backend::read_setting(const ast::SetStatement& statement) {
-    (void)settings_.find_or_declare(statement.name);  // as in PostgreSQL
-    SettingChange change;
+/// Nothing: RESET.
+static Result<std::optional<std::string>> value_to_keep(const ast::SetStatement& statement,
+                                                        Backend& session) {
+    (void)session.settings().find_or_declare(statement.name);  // as in PostgreSQL
+    std::optional<std::string> value;
     if (statement.set_kind == ast::SetKind::kCurrent)
-        change.value = settings_.show(*TRY(setting_named(statement.name, *this)));
+        value = session.settings().show(*TRY(setting_named(statement.name, session)));
     else if (statement.set_kind == ast::SetKind::kValue)
-        change.value = list_text(statement);
+        value = list_text(statement);
+    return value;
+}
+
+Result<SettingChange> Backend::read_setting(const ast::SetStatement& statement) {
+    SettingChange change;
+    change.value = TRY(value_to_keep(statement, *this));
     change.name = TRY(try_setting(statement.name, change.value, settings_.boolean("is_superuser")));
     return change;
 }
@@ -166,9 +174,8 @@ Result<std::string> execute_alter_system(const ast::Statement& syntax, std::stri
     if (is_all) {
         TRY(files.reset_all());
     } else {
-        TRY(check_may_be_in_files(statement.name));
-        const SettingChange change = TRY(session.read_setting(statement));
-        TRY(files.alter(change.name, change.value));
+        const std::optional<std::string> value = TRY(value_to_keep(statement, session));
+        TRY(files.alter(TRY(try_file_setting(statement.name, value)), value));
     }
     return std::string("ALTER SYSTEM");
 }

@@ -1,5 +1,5 @@
 #include "catalog/authority.h"
-#include "runtime/jobs.h"
+#include "runtime/job_names.h"
 #include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -8,18 +8,6 @@ namespace aerolith {
 namespace {
 
 constexpr std::int64_t kUnixMicrosOfPostgresEpoch = 946684800LL * 1000000;
-
-std::string_view job_word(JobState state) {
-    switch (state) {
-        case JobState::kRunning:
-            return "running";
-        case JobState::kDone:
-            return "done";
-        case JobState::kFailed:
-            return "failed";
-    }
-    return "";
-}
 
 }  // namespace
 
@@ -33,7 +21,7 @@ Status produce_jobs(SystemViewContext& context, const VirtualTable::Emit& emit) 
          context.backend.parts().cluster_sessions.all_jobs(session.cancel_token())) {
         for (const JobRecord& job : jobs) {
             row.set("node", node).set("job", job.number).set("kind", job.kind);
-            row.set("target", job.target).set("state", job_word(job.state));
+            row.set("target", job.target).set("state", name_of(job.state));
             row.set("started", job.started - kUnixMicrosOfPostgresEpoch);
             if (job.finished != 0) row.set("finished", job.finished - kUnixMicrosOfPostgresEpoch);
             row.set("done", job.done);

@@ -208,9 +208,13 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
     for (const ExtensionDescriptor& extension : extensions_of(context.session)) {
         TRY(emit_dependency(
             row, {kClassOfExtensions, extension.oid, extension.schema, 0, 'n', kClassOfSchemas}));
-        for (Oid member : extension.members)
-            TRY(emit_dependency(row, {context.session.catalog().catalog_of(member), member,
-                                      extension.oid, 0, 'e', kClassOfExtensions}));
+        for (Oid member : extension.members) {
+            const Catalog& catalog = context.session.catalog();
+            const Oid listed_in =
+                catalog.relation(member) ? kClassOfRelations : catalog.catalog_of(member);
+            TRY(emit_dependency(row,
+                                {listed_in, member, extension.oid, 0, 'e', kClassOfExtensions}));
+        }
     }
     const Catalog& catalog = context.session.catalog();
     for (const auto& [oid, relation] : catalog.relations()) {

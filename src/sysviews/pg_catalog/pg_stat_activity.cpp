@@ -1,7 +1,8 @@
-#include "executor/statements/authorize.h"
 #include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
+#include "sysviews/sampled_session.h"
 #include "sysviews/sources.h"
+#include "sysviews/statistics_rights.h"
 
 namespace aerolith {
 namespace {
@@ -20,7 +21,7 @@ void set_session(RowBuilder& row, const ActivityRecord& session, bool is_shown) 
     row.set("usesysid", session.role).set("usename", session.role_name);
     row.set("application_name", session.application_name);
     if (!is_shown) {
-        row.set("query", "<insufficient privilege>");
+        row.set("query", StatisticsRights::kHidden);
         return;
     }
     if (session.client_port >= 0) {
@@ -44,13 +45,15 @@ void set_session(RowBuilder& row, const ActivityRecord& session, bool is_shown) 
 Status produce_pg_stat_activity(SystemViewContext& context, const VirtualTable::Emit& emit) {
     CatalogView& session = context.session;
     RowBuilder row("pg_catalog", "pg_stat_activity", emit);
-    const Authority authority = authority_of(session);
-    const Oid role = session.current_role();
-    const bool sees_all =
-        authority.is_superuser(role) || authority.acts_as(role, kReadAllStatsRole);
-    for (const ActivityRecord& record :
-         context.backend.parts().cluster_sessions.list(session.cancel_token())) {
-        set_session(row, record, sees_all || authority.acts_as(role, record.role));
+    const StatisticsRights rights(session);
+    ClusterSessions& sessions = context.backend.parts().cluster_sessions;
+    std::map<std::int32_t, SessionSample> active;
+    for (const auto& [node, samples] : sessions.all_samples(session.cancel_token()))
+        for (const SessionSample& sample : samples) active[sample.process_id] = sample;
+    for (const ActivityRecord& record : sessions.list(session.cancel_token())) {
+        set_session(row, record, rights.sees(record.role));
+        if (rights.sees(record.role) && record.state == "active")
+            set_sample(row, active[record.process_id]);
         TRY(row.emit());
     }
     return {};

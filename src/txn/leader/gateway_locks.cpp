@@ -6,6 +6,7 @@
 #include "cluster/cluster_version.h"
 #include "common/assert.h"
 #include "txn/leader/leader_errors.h"
+#include "txn/lock_wait_event.h"
 
 namespace aerolith {
 
@@ -108,6 +109,7 @@ Result<LockOutcome> GatewayLocks::acquire_as(LockOwner& owner, AcquireKind kind,
                                              CancelToken& cancel) {
     GatewaySession& session = session_of(owner);
     LockOutcome outcome = LockOutcome::kNotAvailable;
+    const Waiting waiting(wait_event_of(tag.lock_class));
     TRY(ask(
         session, cancel,
         [&](const RequestHead& head, const SessionHead& of_session, std::uint64_t number) {
@@ -174,6 +176,7 @@ Result<std::optional<Timestamp>> GatewayLocks::acquire_all(LockOwner& owner,
     if (names.empty()) return newest;
     if (!client_.saves_trips(kTablesTogetherVersion))
         return LockManager::acquire_all(owner, wanted, cancel);
+    const Waiting waiting(wait_event_of(names.front().tag().lock_class));
     TRY(ask_for_many<AcquireAllRequest>(session, names, cancel,
                                         [&](const Reply& reply) -> Result<std::size_t> {
                                             const auto answer = TRY(reply.as<AcquireAllAnswer>());

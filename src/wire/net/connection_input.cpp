@@ -1,6 +1,7 @@
 #include <boost/asio/post.hpp>
 
 #include "common/statement_boundary.h"
+#include "common/wait_event.h"
 #include "runtime/fiber.h"
 #include "wire/net/connection.h"
 
@@ -132,6 +133,7 @@ Result<std::optional<Frame>> Connection::wait_for_input(CancelToken* token) {
         if (!incoming_.empty() || closed_) continue;
         Event arrived;
         input_event_ = &arrived;
+        const Waiting waiting(WaitEvent::kClientRead);
         WaitResult result = wait(arrived, Deadline::never(), token);
         input_event_ = nullptr;
         if (result == WaitResult::kCancelled) return token->error();

@@ -1,4 +1,5 @@
 #include "common/statement_boundary.h"
+#include "common/wait_event.h"
 #include "runtime/fiber.h"
 #include "wire/net/connection.h"
 
@@ -95,6 +96,7 @@ bool Connection::wait_until_sent(CancelToken* token, Deadline deadline) {
     if (unsent() == 0) return true;
     Event sent;
     output_event_ = &sent;
+    const Waiting waiting(WaitEvent::kClientWrite);
     (void)wait(sent, deadline, token);
     output_event_ = nullptr;
     return unsent() == 0;

@@ -1,0 +1,51 @@
+#include "executor/counts/scan_counter.h"
+
+#include "executor/counts/count_table.h"
+#include "planner/physical/row_search.h"
+
+namespace aerolith {
+namespace {
+
+void add_searched_indexes(const RowSearch& search, const RelationDescriptor& table, auto& indexes) {
+    for (const RowSearch& part : search.parts) add_searched_indexes(part, table, indexes);
+    const IndexDescriptor* index = search.index ? search.index : table.primary_key();
+    if (search.parts.empty() && index) indexes.push_back(index->oid);
+}
+
+}  // namespace
+
+ScanCounter::ScanCounter(const PhysicalScan& scan, const ExecContext& context)
+    : scan_(scan),
+      context_(context),
+      counts_(scan.by_place ? nullptr : context.counts),
+      database_(context.database),
+      table_(scan.table->oid) {
+    if (scan.search) {
+        access_ = Access::kBitmap;
+        add_searched_indexes(scan.search->rows, *scan.table, indexes_);
+    } else if (const IndexDescriptor* index = scan.index ? scan.index : scan.table->primary_key();
+               index && scan.uses_index()) {
+        access_ = Access::kIndex;
+        indexes_.push_back(index->oid);
+    }
+}
+
+ScanCounter::~ScanCounter() {
+    if (!counts_ || runs_ + rows_ == 0) return;
+    switch (access_) {
+        case Access::kSequential:
+            counts_->add({database_, table_}, {{Count::kScans, runs_}, {Count::kReturned, rows_}});
+            break;
+        case Access::kIndex:
+            counts_->add(
+                {database_, indexes_.front()},
+                {{Count::kScans, runs_}, {Count::kReturned, rows_}, {Count::kFetched, rows_}});
+            break;
+        case Access::kBitmap:
+            counts_->add({database_, table_}, {{Count::kFetched, rows_}});
+            for (const Oid index : indexes_)
+                counts_->add({database_, index}, {{Count::kScans, runs_}});
+    }
+}
+
+}  // namespace aerolith

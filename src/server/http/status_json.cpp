@@ -1,0 +1,85 @@
+#include "cluster/shard_map.h"
+#include "common/clip_text.h"
+#include "runtime/job_names.h"
+#include "server/http/routes.h"
+#include "server/json_writer.h"
+#include "session/instance_parts.h"
+
+namespace aerolith {
+namespace {
+
+/// Members that do not answer have no metrics.
+void write_nodes(Instance::Parts& node, CancelToken& cancel, JsonWriter& json) {
+    auto metrics = node.cluster_sessions.all_metrics(cancel);
+    if (const ClusterNode* cluster = node.storage->cluster()) {
+        const RaftStatus status = cluster->replica().status();
+        for (const RaftMember& member : status.configuration) metrics.try_emplace(member.id);
+    }
+    json.open('[', "nodes");
+    for (const auto& [number, all] : metrics) {
+        json.open('{').member("node", number).member("answers", !all.empty()).open('{', "metrics");
+        for (const NodeMetric& metric : all)
+            json.member(metric.label.empty() ? metric.name : metric.name + " " + metric.label,
+                        metric.value);
+        json.close('}').close('}');
+    }
+    json.close(']');
+}
+
+/// Without their errors, which may quote somebody's data.
+void write_jobs(Instance::Parts& node, CancelToken& cancel, JsonWriter& json) {
+    json.open('[', "jobs");
+    for (const auto& [number, jobs] : node.cluster_sessions.all_jobs(cancel)) {
+        for (const JobRecord& job : jobs) {
+            json.open('{').member("node", number).member("kind", job.kind);
+            json.member("target", job.target).member("state", name_of(job.state));
+            json.member("started", job.started).member("finished", job.finished);
+            json.member("done", job.done).member("total", job.total).close('}');
+        }
+    }
+    json.close(']');
+}
+
+/// Those that have taken most time together.
+void write_statements(Instance::Parts& node, CancelToken& cancel, JsonWriter& json) {
+    constexpr std::size_t kShown = 10, kShownBytes = 300;
+    std::map<std::uint64_t, StatementRecord> by_fingerprint;
+    for (auto& [number, records] : node.cluster_sessions.all_statements(cancel)) {
+        for (StatementRecord& record : records) {
+            StatementRecord& sum = by_fingerprint[record.key.fingerprint];
+            sum.text = std::move(record.text);
+            sum.calls += record.calls;
+            sum.total_nanos += record.total_nanos;
+            sum.max_nanos = std::max(sum.max_nanos, record.max_nanos);
+        }
+    }
+    std::vector<const StatementRecord*> sums;
+    for (const auto& [fingerprint, sum] : by_fingerprint) sums.push_back(&sum);
+    std::ranges::sort(sums, std::greater(), &StatementRecord::total_nanos);
+    sums.resize(std::min(sums.size(), kShown));
+    json.open('[', "statements");
+    for (const StatementRecord* sum : sums) {
+        json.open('{')
+            .member("query", clip_text(sum->text, kShownBytes))
+            .member("calls", sum->calls);
+        json.member("total_nanos", sum->total_nanos).member("max_nanos", sum->max_nanos).close('}');
+    }
+    json.close(']');
+}
+
+}  // namespace
+
+std::string status_json(Instance::Parts& node) {
+    CancelToken never;
+    JsonWriter json;
+    const ClusterNode* cluster = node.storage->cluster();
+    json.open('{').member("version", AEROLITH_VERSION).member("time", system_clock().wall_micros());
+    json.member("self", cluster ? cluster->configuration().node : 1);
+    json.member("shards", node.storage->shard_map().shards()->size());
+    write_nodes(node, never, json);
+    write_jobs(node, never, json);
+    write_statements(node, never, json);
+    return json.close('}').take();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,184 @@
+#include "session/backend/session_log.h"
+
+#include <boost/algorithm/string/replace.hpp>
+
+#include "common/clip_text.h"
+#include "executor/statements/storage_clauses.h"
+#include "parser/ast/copy.h"
+#include "parser/ast/explain.h"
+#include "parser/ast/prepare.h"
+#include "session/backend/backend.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+/// The values of log_statement: each logs what those before it do.
+enum class StatementLevel : std::uint8_t { kDdl, kMod, kAll };
+
+StatementLevel level_of(const ast::Statement& statement, Backend& backend) {
+    using Kind = ast::StatementKind;
+    switch (statement.kind) {
+        case Kind::kSelect:
+            return statement.as<ast::SelectStatement>().into ? StatementLevel::kDdl
+                                                             : StatementLevel::kAll;
+        case Kind::kInsert:
+        case Kind::kUpdate:
+        case Kind::kDelete:
+        case Kind::kMerge:
+        case Kind::kTruncate:
+            return StatementLevel::kMod;
+        case Kind::kCopy:
+            return statement.as<ast::CopyStatement>().is_from ? StatementLevel::kMod
+                                                              : StatementLevel::kAll;
+        case Kind::kPrepare:
+            return level_of(*statement.as<ast::PrepareStatement>().query, backend);
+        case Kind::kExecute: {
+            const Result<PreparedPtr> found =
+                backend.prepared_statements().find(statement.as<ast::ExecuteStatement>().name);
+            return found.ok() && (*found)->is_query ? level_of(*(*found)->raw->statement, backend)
+                                                    : StatementLevel::kAll;
+        }
+        case Kind::kExplain: {
+            const auto& explain = statement.as<ast::ExplainStatement>();
+            const bool runs = std::ranges::any_of(explain.options, [](const ast::Option& option) {
+                return option.name == "analyze" && option_is_on(option);
+            });
+            return runs ? level_of(*explain.statement, backend) : StatementLevel::kAll;
+        }
+        case Kind::kAlterSystem:
+            return StatementLevel::kDdl;
+        case Kind::kVacuum:
+        case Kind::kCheckpoint:
+        case Kind::kReindex:
+            return StatementLevel::kAll;
+        default:
+            return find_utility(statement.kind) ? StatementLevel::kDdl : StatementLevel::kAll;
+    }
+}
+
+std::string duration_text(std::int64_t nanos) {
+    return fmt::format("duration: {:.3f} ms", static_cast<double>(nanos) / 1e6);
+}
+
+bool has_taken(std::int64_t nanos, std::int64_t least_millis) {
+    return least_millis >= 0 && nanos >= least_millis * 1'000'000;
+}
+
+}  // namespace
+
+bool SessionLog::passes(Severity severity, std::string_view setting) {
+    // In the log LOG ranks above ERROR.
+    constexpr std::string_view kLevels[] = {"debug5", "debug4", "debug3", "debug2",
+                                            "debug1", "info",   "notice", "warning",
+                                            "error",  "log",    "fatal",  "panic"};
+    constexpr std::ptrdiff_t kRanks[] = {4, 9, 5, 6, 7, 8, 10, 11};  // by Severity
+    return kRanks[static_cast<std::size_t>(severity)] >=
+           std::ranges::find(kLevels, backend_.settings().value(setting)) - std::begin(kLevels);
+}
+
+void SessionLog::report(const Diagnostic& diagnostic, std::string_view statement) {
+    if (!passes(diagnostic.severity, "log_min_messages")) return;
+    const BackendProcess& process = backend_.process();
+    const SessionOptions& options = process.options;
+    const LogOrigin origin{process.id,
+                           options.user,
+                           options.database,
+                           backend_.settings().value("application_name"),
+                           options.client_address,
+                           options.client_port,
+                           process.activity->backend_start,
+                           ++lines_};
+    if (!passes(diagnostic.severity, "log_min_error_statement")) statement = {};
+    process.node.options.log({diagnostic, statement, &origin});
+}
+
+void SessionLog::note(std::string message, std::string detail) {
+    report({.severity = Severity::kLog,
+            .state = SqlState::kSuccessfulCompletion,
+            .message = std::move(message),
+            .detail = std::move(detail)},
+           {});
+}
+
+void SessionLog::connected() {
+    is_connected_ = true;
+    if (!backend_.settings().boolean("log_connections")) return;
+    const SessionOptions& options = backend_.process().options;
+    note(fmt::format(
+        "connection authorized: user={} database={}{}", options.user, options.database,
+        options.application_name.empty() ? "" : " application_name=" + options.application_name));
+}
+
+void SessionLog::disconnected() {
+    if (!is_connected_ || !backend_.settings().boolean("log_disconnections")) return;
+    const BackendProcess& process = backend_.process();
+    const std::int64_t millis =
+        (system_clock().wall_micros() - process.activity->backend_start) / 1000;
+    note(fmt::format(
+        "disconnection: session time: {}:{:02}:{:02}.{:03} user={} database={} host={}{}",
+        millis / 3'600'000, millis / 60'000 % 60, millis / 1000 % 60, millis % 1000,
+        process.options.user, process.options.database, process.options.client_address,
+        process.options.client_port < 0 ? ""
+                                        : fmt::format(" port={}", process.options.client_port)));
+}
+
+std::string SessionLog::parameters_of(const Portal& portal) {
+    const std::int64_t longest = backend_.settings().integer("log_parameter_max_length");
+    std::string all;
+    for (std::size_t i = 0; i < portal.parameters.size() && longest != 0; ++i) {
+        all += fmt::format("{}${} = ", i == 0 ? "parameters: " : ", ", i + 1);
+        const Value& value = portal.parameters[i];
+        if (value.is_null()) {
+            all += "NULL";
+            continue;
+        }
+        std::string text;
+        // Not by the session's formats: those look names up in a transaction, which may have ended.
+        type_info(value.type().oid).print(value.datum(), FormatSettings(), text);
+        const std::string shown(clip_text(text, static_cast<std::size_t>(longest)));
+        all += fmt::format("'{}{}'", boost::replace_all_copy(shown, "'", "''"),
+                           shown.size() < text.size() ? "..." : "");
+    }
+    return all;
+}
+
+void SessionLog::note_request(std::string_view before, const Request& request) {
+    if (!request.portal) return note(fmt::format("{}statement: {}", before, request.text));
+    const Portal& portal = *request.portal;
+    const Prepared& prepared = *portal.statement;
+    note(fmt::format("{}execute {}{}{}: {}", before,
+                     prepared.name.empty() ? "<unnamed>" : prepared.name,
+                     portal.name.empty() ? "" : "/", portal.name, prepared.text),
+         parameters_of(portal));
+}
+
+void SessionLog::begins(const Request& request, std::span<const RawStatement> statements) {
+    is_request_logged_ = false;
+    if (!backend_.settings().hot().logs_statements) return;
+    const std::string& wanted = backend_.settings().value("log_statement");
+    const StatementLevel logged = wanted == "ddl"   ? StatementLevel::kDdl
+                                  : wanted == "mod" ? StatementLevel::kMod
+                                                    : StatementLevel::kAll;
+    is_request_logged_ = std::ranges::any_of(statements, [&](const RawStatement& raw) {
+        return level_of(*raw.statement, backend_) <= logged;
+    });
+    if (is_request_logged_) note_request({}, request);
+}
+
+void SessionLog::ended(const Request& request, std::int64_t nanos) {
+    const HotSettings& settings = backend_.settings().hot();
+    const bool is_slow = has_taken(nanos, settings.logged_statement_ms);
+    if (is_slow && !is_request_logged_)
+        note_request(duration_text(nanos) + "  ", request);
+    else if (is_slow || settings.logs_durations)
+        note(duration_text(nanos));
+}
+
+void SessionLog::plan(std::string_view query, std::span<const std::string> plan,
+                      std::int64_t nanos) {
+    note(fmt::format("{}  plan:\nQuery Text: {}\n{}", duration_text(nanos), query,
+                     fmt::join(plan, "\n")));
+}
+
+}  // namespace aerolith

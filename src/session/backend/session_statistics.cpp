@@ -1,0 +1,61 @@
+#include "session/backend/session_statistics.h"
+
+namespace aerolith {
+
+void SessionStatistics::end_transaction(bool committed) {
+    seen_.reset();
+    const TempSpace::Written temp = temp_.take_written();
+    process_.node.counts.add({process_.database},
+                             {{committed ? Count::kCommits : Count::kRollbacks, 1},
+                              {Count::kActiveMicros, active_nanos_ / 1000},
+                              {Count::kTempFiles, temp.files},
+                              {Count::kTempBytes, temp.bytes}});
+    active_nanos_ %= 1000;
+    NodeCounters& counters = process_.node.counters;
+    NodeCounters::count(committed ? counters.commits : counters.rollbacks);
+    if (committed) process_.node.table_sizes->rows_written(counts_.all_written());
+    process_.node.cluster_sessions.reset_counts_elsewhere(counts_.end(committed));
+}
+
+void SessionStatistics::begin_statement(const StatementShape& shape) {
+    process_.activity->fingerprint.store(shape.fingerprint, std::memory_order_relaxed);
+    if (seen_ && settings_.value("stats_fetch_consistency") == "none") seen_.reset();
+}
+
+void SessionStatistics::end_statement(const RawStatement& raw, std::string_view sql,
+                                      StatementTable::Run run) {
+    if (!settings_.hot().counts_statements || raw.shape.fingerprint == 0) return;
+    const std::string_view text =
+        sql.substr(static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length));
+    process_.node.statements.add(process_.role, process_.database, raw.shape, text, run);
+}
+
+void SessionStatistics::end_request(std::int64_t nanos) {
+    process_.activity->fingerprint.store(0, std::memory_order_relaxed);
+    process_.node.counters.count_duration(nanos);
+    active_nanos_ += nanos;
+}
+
+void SessionStatistics::count_error(const Diagnostic& error) {
+    NodeCounters::count(process_.node.counters.errors);
+    if (error.state == SqlState::kDeadlockDetected)
+        process_.node.counts.add({process_.database}, {{Count::kDeadlocks, 1}});
+}
+
+Counts SessionStatistics::seen(const CountedObject& object) {
+    if (!seen_) seen_ = process_.node.cluster_sessions.summed_counts(process_.cancel_token());
+    const auto found = seen_->find(object);
+    return found == seen_->end() ? Counts() : found->second;
+}
+
+void SessionStatistics::reset(Oid relation) {
+    // How tables differ from their statistics is still so.
+    const CountSet which = ~(bit_of(Count::kGrowth) | bit_of(Count::kChanged));
+    process_.node.counts.reset({process_.database, relation}, which);
+    process_.node.cluster_sessions.reset_counts_elsewhere({{process_.database, relation, which}});
+    process_.node.counts.add({process_.database},
+                             {{Count::kLastReset, system_clock().wall_micros()}});
+    seen_.reset();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <charconv>
+
+#include "runtime/clock.h"
+#include "session/forwarding_client.h"
+#include "session/monitor/statement_table.h"
+
+namespace aerolith {
+
+/// Takes the time of a statement from its making on, and the rows that its tag tells of.
+class CountedAnswer final : public ForwardingClient {
+  public:
+    using ForwardingClient::ForwardingClient;
+
+    StatementTable::Run run() const { return {system_clock().monotonic_nanos() - begin_, rows_}; }
+
+    Status complete(std::string_view tag) override {
+        const std::string_view count = tag.substr(tag.rfind(' ') + 1);
+        std::from_chars(count.data(), count.data() + count.size(), rows_);
+        return client_.complete(tag);
+    }
+
+  private:
+    const std::int64_t begin_ = system_clock().monotonic_nanos();
+    std::int64_t rows_ = 0;
+};
+
+}  // namespace aerolith

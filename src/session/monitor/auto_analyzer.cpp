@@ -1,0 +1,167 @@
+#include "session/monitor/auto_analyzer.h"
+
+#include "common/statement_boundary.h"
+#include "executor/parallel/restricted_eval.h"
+#include "executor/statements/analyze.h"
+#include "session/instance_parts.h"
+#include "types/boolean/boolean.h"
+
+namespace aerolith {
+namespace {
+
+class AnalyzerEval final : public RestrictedEval {
+  public:
+    AnalyzerEval(const SettingFiles& settings, CancelToken& stop)
+        : settings_(settings), stop_(stop) {}
+    std::int64_t clock_time() override { return 0; }
+    Status check_interrupts() override { return stop_.check(); }
+    Result<std::string> setting(std::string_view name, bool) override {
+        return settings_.value(name);
+    }
+
+  private:
+    const SettingFiles& settings_;
+    CancelToken& stop_;
+};
+
+}  // namespace
+
+AutoAnalyzer::AutoAnalyzer(Instance::Parts& node)
+    : node_(node),
+      last_round_(system_clock().monotonic_nanos()),
+      service_(thread_scheduler().start_service({"analyze", {}, std::chrono::milliseconds(250)},
+                                                [this] { return step(); })) {}
+
+AutoAnalyzer::~AutoAnalyzer() {
+    stop_.cancel(CancelReason::kShutdown);
+}
+
+void AutoAnalyzer::report(Severity severity, const std::string& text) const {
+    if (node_.options.storage.report && !stop_.is_cancelled())
+        node_.options.storage.report(severity, text);
+}
+
+bool AutoAnalyzer::step() {
+    const SettingFiles& settings = *node_.setting_files;
+    const std::chrono::nanoseconds since(system_clock().monotonic_nanos() - last_round_);
+    if (since < std::chrono::seconds(settings.integer("autovacuum_naptime"))) return false;
+    last_round_ += since.count();
+    Status done = forget_dropped();
+    if (done.ok() && settings.value("autovacuum") == "on" && node_.leads())
+        done = analyze_changed();
+    if (!done.ok()) report(Severity::kWarning, "automatic analyze: " + done.error().message());
+    return false;
+}
+
+Status AutoAnalyzer::forget_dropped() {
+    // In this order: what is counted has been in the catalog before, or is not committed yet.
+    const CountsByObject counted = node_.counts.read();
+    const CatalogPtr shared = TRY(node_.catalog(kPostgresDatabase));
+    for (const auto& [object, counts] : counted) {
+        if (shared->databases().contains(object.database)) {
+            if (object.relation == kInvalidOid) continue;
+            const CatalogPtr catalog = TRY(node_.catalog(object.database));
+            if (catalog->relation(object.relation) || catalog->index(object.relation).index)
+                continue;
+        }
+        node_.counts.forget(object);
+    }
+    return {};
+}
+
+Status AutoAnalyzer::analyze_changed() {
+    CountsByObject counted = node_.cluster_sessions.summed_counts(stop_);
+    const CatalogPtr shared = TRY(node_.catalog(kPostgresDatabase));
+    for (const auto& [database, descriptor] : shared->databases()) {
+        const CatalogPtr catalog = TRY(node_.catalog(database));
+        for (const auto& [oid, table] : catalog->relations()) {
+            TRY(stop_.check());
+            if (!is_due(*table, catalog->statistics(oid).get(), counted[{database, oid}])) continue;
+            const std::string name = fmt::format("{}.{}.{}", descriptor->name,
+                                                 catalog->schema(table->schema)->name, table->name);
+            const std::int64_t begin = system_clock().monotonic_nanos();
+            const Status analyzed = analyze(database, table);
+            const std::int64_t millis = (system_clock().monotonic_nanos() - begin) / 1'000'000;
+            const std::int64_t logged = node_.setting_files->integer("log_autovacuum_min_duration");
+            if (!analyzed.ok())
+                report(Severity::kWarning, fmt::format("automatic analyze of table \"{}\": {}",
+                                                       name, analyzed.error().message()));
+            else if (logged >= 0 && millis >= logged)
+                report(Severity::kLog,
+                       fmt::format("automatic analyze of table \"{}\": {} ms", name, millis));
+        }
+    }
+    return {};
+}
+
+bool AutoAnalyzer::is_due(const RelationDescriptor& table, const TableStatistics* known,
+                          const Counts& counts) {
+    if (!table.has_rows() || table.partition_key || table.temporary ||
+        !parse_boolean_word(table.option("autovacuum_enabled")).value_or(true))
+        return false;
+    const auto number = [&](std::string_view name) {
+        const std::string_view own = table.option(name);
+        return std::atof(
+            (own.empty() ? node_.setting_files->value(name) : std::string(own)).c_str());
+    };
+    const double threshold = number("autovacuum_analyze_threshold") +
+                             number("autovacuum_analyze_scale_factor") * (known ? known->rows : 0);
+    if (static_cast<double>(counts[Count::kChanged]) > threshold) return true;
+    // Counts are lost with their node, and so may those of a table's first load be.
+    constexpr std::uint64_t kBytesWorthStatistics = 64 << 10;
+    return !known && counts[Count::kChanged] == 0 &&
+           node_.table_sizes->bytes(table.storage) >= kBytesWorthStatistics;
+}
+
+Result<bool> AutoAnalyzer::is_unchanged(Oid database, const RelationDescriptor& table) {
+    const CatalogPtr catalog = TRY(node_.catalog(database));
+    const RelationPtr now = catalog->relation(table.oid);
+    return catalog->databases().contains(database) && now &&
+           encode_descriptor(*now) == encode_descriptor(table);
+}
+
+Status AutoAnalyzer::analyze(Oid database, const RelationPtr& table) {
+    TransactionManager& transactions = node_.storage->transactions();
+    const std::unique_ptr<SessionSlot> slot = transactions.attach_session(0, &stop_);
+    const std::unique_ptr<Transaction> reader = transactions.begin(*slot, {.read_only = true});
+    const Snapshot snapshot = TRY(reader->begin_statement());
+    // As it was before the snapshot and after it, so it was then. The snapshot keeps its rows.
+    if (!TRY(is_unchanged(database, *table))) return {};
+    return run_as_job("AUTO ANALYZE", table->name, [&](Job& job) -> Status {
+        AnalyzerEval eval(*node_.setting_files, stop_);
+        StatementUse use{stop_};
+        StatementMeter meter(use);
+        bool threw = false;
+        const TableStatistics statistics = TRY(guarded(threw, [&] {
+            const StatementMeter::Scope metered(meter);
+            return gather_statistics(table, snapshot, *reader, eval, job);
+        }));
+        if (!TRY(store(database, *table, statistics))) return {};
+        TransactionCounts counts(node_.counts, database);
+        counts.analyzed(table->oid, true);
+        node_.cluster_sessions.reset_counts_elsewhere(counts.end(true));
+        return {};
+    });
+}
+
+Result<bool> AutoAnalyzer::store(Oid database, const RelationDescriptor& table,
+                                 const TableStatistics& statistics) {
+    TransactionManager& transactions = node_.storage->transactions();
+    const std::unique_ptr<SessionSlot> slot = transactions.attach_session(0, &stop_);
+    slot->set_database(database);
+    const std::unique_ptr<Transaction> transaction = transactions.begin(*slot);
+    if (TRY(transaction->lock_relation(table.oid, RelationLockMode::kShareUpdateExclusive,
+                                       WaitPolicy::kSkipLocked)) == LockOutcome::kNotAvailable)
+        return false;
+    TRY(transaction->begin_statement());
+    if (!TRY(is_unchanged(database, table))) return false;
+    TRY(CatalogStore(*transaction, database, node_.storage->cluster()).put(table.oid, statistics));
+    const std::vector<std::string> keys = transaction->catalog_keys();
+    node_.catalogs.begin_change(&keys);
+    Status committed = transaction->commit();
+    node_.catalogs.end_change();
+    TRY(std::move(committed));
+    return true;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,43 @@
+#pragma once
+
+#include <memory>
+
+#include "catalog/catalog.h"
+#include "executor/counts/count_table.h"
+#include "runtime/scheduler.h"
+#include "runtime/wait.h"
+#include "session/instance.h"
+
+namespace aerolith {
+
+/// Renews the statistics of tables that have changed enough, by the rule and the settings of
+/// PostgreSQL's autovacuum (manual, 25.1.6); in a cluster at the node that leads. It reads a table
+/// without a lock, and locks it only to store what it has found, if nobody is in the way: no
+/// statement waits for its scan. At every node it forgets the counts of what was dropped.
+class AutoAnalyzer {
+  public:
+    /// REQUIRES: all other parts are there, and outlive it.
+    explicit AutoAnalyzer(Instance::Parts& node);
+    ~AutoAnalyzer();
+
+  private:
+    bool step();
+    Status forget_dropped();
+    Status analyze_changed();
+    bool is_due(const RelationDescriptor& table, const TableStatistics* known,
+                const Counts& counts);
+    /// Nothing happens to a table that is being altered or analyzed.
+    Status analyze(Oid database, const RelationPtr& table);
+    Result<bool> is_unchanged(Oid database, const RelationDescriptor& table);
+    /// Whether it was stored.
+    Result<bool> store(Oid database, const RelationDescriptor& table,
+                       const TableStatistics& statistics);
+    void report(Severity severity, const std::string& text) const;
+
+    Instance::Parts& node_;
+    CancelToken stop_;
+    std::int64_t last_round_;  // monotonic nanoseconds
+    std::unique_ptr<Service> service_;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,82 @@
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <bit>
+#include <boost/unordered/unordered_flat_map.hpp>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "common/oid.h"
+#include "parser/statement_shape.h"
+
+namespace aerolith {
+
+/// All runs of a statement that have succeeded at a node, as nodes tell it each other.
+struct StatementRecord {
+    struct Key {
+        Oid role = kInvalidOid, database = kInvalidOid;
+        std::uint64_t fingerprint = 0;
+
+        bool operator==(const Key&) const = default;
+        /// What is 0 in `pattern` may be anything.
+        bool matches(const Key& pattern) const;
+        template <class Archive>
+        void fields(Archive& archive) {
+            archive(role, database, fingerprint);
+        }
+    };
+
+    Key key;
+    std::string text;  ///< see StatementShape::normalize()
+    std::int64_t calls = 0, rows = 0;
+    std::int64_t total_nanos = 0, min_nanos = INT64_MAX, max_nanos = 0;
+    double squared_nanos = 0;  ///< the sum of the squares
+
+    template <class Archive>
+    void fields(Archive& archive) {
+        auto squared = std::bit_cast<std::uint64_t>(squared_nanos);
+        archive(key, text, calls, rows, total_nanos, min_nanos, max_nanos, squared);
+        squared_nanos = std::bit_cast<double>(squared);
+    }
+};
+
+/// What pg_stat_statements shows of a node. When it is full, what has been used least of late makes
+/// room. Thread-safe.
+class StatementTable {
+  public:
+    struct Run {
+        std::int64_t nanos = 0, rows = 0;
+    };
+
+    void set_capacity(std::size_t statements) { stripe_capacity_ = statements / kStripes; }
+    void add(Oid role, Oid database, const StatementShape& shape, std::string_view text, Run run);
+    void reset(const StatementRecord::Key& pattern);
+    std::vector<StatementRecord> read() const;
+
+  private:
+    static constexpr std::size_t kStripes = 8;
+
+    struct Entry {
+        StatementRecord record;
+        double usage = 0;  // calls, fading whenever room is made
+    };
+    struct KeyHash {
+        std::size_t operator()(const StatementRecord::Key& key) const {
+            return key.fingerprint ^ (std::uint64_t{key.role} << 32 | key.database);
+        }
+    };
+    using Entries = boost::unordered_flat_map<StatementRecord::Key, Entry, KeyHash>;
+    struct alignas(64) Stripe {
+        mutable std::mutex mutex;
+        Entries entries;
+    };
+
+    static void make_room(Entries& entries, std::size_t capacity);
+
+    std::atomic<std::size_t> stripe_capacity_{5000 / kStripes};
+    std::array<Stripe, kStripes> stripes_;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,50 @@
+#include "session/backend/backend.h"
+#include "sysviews/sampled_session.h"
+#include "sysviews/sources.h"
+#include "sysviews/statistics_rights.h"
+
+namespace aerolith {
+
+Status produce_statements(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("aerolith", "statements", emit);
+    const StatisticsRights rights(context.session);
+    const auto millis = [](std::int64_t nanos) { return static_cast<double>(nanos) / 1e6; };
+    // Tells apart statements whose queryid is hidden, and nothing of what they are.
+    std::map<std::uint64_t, std::size_t> numbers;
+    for (const auto& [node, records] :
+         context.backend.parts().cluster_sessions.all_statements(context.session.cancel_token())) {
+        for (const StatementRecord& record : records) {
+            const auto& [role, database, fingerprint] = record.key;
+            row.set("node", node).set("userid", role).set("dbid", database);
+            row.set("statement", numbers.emplace(fingerprint, numbers.size() + 1).first->second);
+            if (rights.sees(role))
+                row.set("queryid", fingerprint).set("query", record.text);
+            else
+                row.set("query", StatisticsRights::kHidden);
+            row.set("calls", record.calls).set("rows", record.rows);
+            row.set("total_time", millis(record.total_nanos));
+            row.set("min_time", millis(record.min_nanos)).set("max_time", millis(record.max_nanos));
+            TRY(row.set("squared_time", record.squared_nanos / 1e12).emit());
+        }
+    }
+    return {};
+}
+
+Status produce_session_history(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    constexpr std::int64_t kUnixMicrosOfPostgres = 946684800LL * 1000000;
+    RowBuilder row("aerolith", "session_history", emit);
+    const StatisticsRights rights(context.session);
+    for (const auto& [node, samples] :
+         context.backend.parts().cluster_sessions.all_history(context.session.cancel_token())) {
+        for (const SessionSample& sample : samples) {
+            if (!rights.sees(sample.role)) continue;
+            row.set("sample_time", sample.time - kUnixMicrosOfPostgres).set("node", node);
+            row.set("pid", sample.process_id).set("datid", sample.database);
+            set_sample(row.set("usesysid", sample.role), sample);
+            TRY(row.emit());
+        }
+    }
+    return {};
+}
+
+}  // namespace aerolith
