@@ -40,4 +40,6 @@ target_compile_definitions(pkg_spdlog INTERFACE SPDLOG_SHARED_LIB SPDLOG_COMPILE
 target_link_libraries(pkg_spdlog INTERFACE fmt::fmt)
 aerolith_package(jemalloc LIBRARIES jemalloc)
 aerolith_package(doctest HEADER doctest/doctest.h)
+aerolith_package(zstd HEADER zstd.h LIBRARIES zstd)
+aerolith_package(curl HEADER curl/curl.h LIBRARIES curl)
 aerolith_package(sodium HEADER sodium.h LIBRARIES sodium)

@@ -21,6 +21,7 @@ add_subdirectory(examples)
 add_subdirectory(kill)
 add_subdirectory(limits)
 add_subdirectory(demo)
+add_subdirectory(operations)
 # It looks for costly decisions in the generated parser.
 set_source_files_properties(${CMAKE_SOURCE_DIR}/src/parser/antlr/prediction_test.cpp PROPERTIES COMPILE_DEFINITIONS
   "AEROLITH_GENERATED_SQL_PARSER=\"${CMAKE_BINARY_DIR}/src/parser/antlr/aerolith_sql_grammar/SqlParser.cpp\"")

@@ -23,5 +23,6 @@ resetStatement
     ;
 alterSystem : K_SYSTEM (K_SET settingClause | resetStatement) ;
 showStatement
-    : K_SHOW (K_ALL | K_TIME K_ZONE | K_TRANSACTION K_ISOLATION K_LEVEL | K_SESSION K_AUTHORIZATION | settingName)
+    : K_SHOW (K_ALL | K_TIME K_ZONE | K_TRANSACTION K_ISOLATION K_LEVEL | K_SESSION K_AUTHORIZATION
+             | settingName (K_IN STRING withOptions?)?)
     ;

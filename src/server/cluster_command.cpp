@@ -2,6 +2,7 @@
 #include <charconv>
 #include <filesystem>
 
+#include "server/client_options.h"
 #include "server/cluster/cluster_report.h"
 #include "server/cluster/node_setup.h"
 #include "server/commands.h"
@@ -148,19 +149,6 @@ CLI::Option* add_number_option(CLI::App& command, std::uint64_t& node, const cha
     return command.add_option("--node", node, text)
         ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1} << 32, "number"))
         ->required();
-}
-
-void add_client_options(CLI::App& command, NodeClientOptions& options) {
-    command
-        .add_option("--host", options.host,
-                    "Address of any node for clients, or the directory of its Unix socket")
-        ->capture_default_str();
-    command.add_option("--port", options.port, "Its port for clients")
-        ->check(CLI::Range(1, 65535))
-        ->capture_default_str();
-    command
-        .add_option("--user", options.user, "Role, a superuser; PGPASSWORD may hold its password")
-        ->capture_default_str();
 }
 
 void add_init_command(CLI::App& parent, int& exit_code) {

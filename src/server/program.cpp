@@ -15,6 +15,7 @@ constexpr const char* kExamples = R"(Examples:
   aerolith start --data-dir /srv/db --port 6000   another place, another port
   aerolith demo --nodes 3                         a cluster of three nodes on this machine
   aerolith cluster init --data-dir /srv/db --cluster prod --listen 10.0.0.1:7433    the first node of a cluster
+  aerolith backup file:///srv/backups             a backup of all that a running node's cluster has
   aerolith cert --out /srv/tls                    a self-signed certificate and its key
   aerolith start --listen '*' --certificate /srv/tls/server.crt --key /srv/tls/server.key
 
@@ -29,6 +30,7 @@ int run_program(int argc, char** argv) {
     app.require_subcommand(1);
     int exit_code = 0;
     add_start_command(app, exit_code);
+    add_backup_commands(app, exit_code);
     add_certificate_command(app, exit_code);
     add_cluster_command(app, exit_code);
     add_demo_command(app, exit_code);

@@ -150,7 +150,14 @@ void announce(const ServerOptions& options, const WireServer& wire, double secon
                           kReadyMark, choose_socket_directory(options), options.port));
 }
 
-void wait_for_stop(WireServer& wire, Instance& instance) {
+void reload_certificate(WireServer& wire) {
+    if (const Status read = wire.reload_certificate(); read.ok())
+        write_log(Severity::kLog, "read the certificate again");
+    else
+        write_log(Severity::kError, "kept the old certificate: " + read.error().message());
+}
+
+void wait_for_stop(const ServerOptions& options, WireServer& wire, Instance& instance) {
     sigset_t signals = watched_signals();
     for (;;) {
         int signal = 0;
@@ -168,6 +175,7 @@ void wait_for_stop(WireServer& wire, Instance& instance) {
         }
         if (Status read = instance.reload_settings(); !read.ok())
             write_log(Severity::kError, "kept the old settings: " + read.error().message());
+        if (!options.certificate_file.empty()) reload_certificate(wire);
         Status reloaded = wire.reload();
         if (reloaded.ok()) {
             write_log(Severity::kLog, "read pg_hba.conf again");
@@ -223,7 +231,7 @@ Status run_server(ServerOptions options) {
     double seconds = static_cast<double>(system_clock().monotonic_nanos() - begin) / 1e9;
     announce(options, *wire, seconds);
 
-    wait_for_stop(*wire, *instance);
+    wait_for_stop(options, *wire, *instance);
     if (restart_requested()) return begin_anew(*wire, *instance);
     if (const std::uint64_t next = instance->step_down(); next != 0)
         write_log(Severity::kLog, fmt::format("node {} leads from here on", next));

@@ -46,14 +46,15 @@ void add_network_options(CLI::App& command, ServerOptions& options) {
                     fmt::format("Port of the console, /metrics, /health and /ready; 0: none "
                                 "(default: {}, if it is free)",
                                 kDefaultHttpPort))
+        ->envname("AEROLITH_HTTP_PORT")
         ->check(CLI::Range(0, 65535));
     command
         .add_option("--http-listen", options.http_listen,
                     "IP address for that; it asks nobody for a password")
         ->capture_default_str();
-    auto* certificate =
-        command.add_option("--certificate", options.certificate_file,
-                           "Certificate in PEM form: turns TLS on (`aerolith cert` makes one)");
+    auto* certificate = command.add_option(
+        "--certificate", options.certificate_file,
+        "Certificate in PEM form: turns TLS on (`aerolith cert` makes one); read again on SIGHUP");
     auto* key = command.add_option("--key", options.key_file, "Its private key in PEM form");
     certificate->needs(key)->check(CLI::ExistingFile);
     key->needs(certificate)->check(CLI::ExistingFile);
@@ -129,6 +130,7 @@ void add_start_command(CLI::App& app, int& exit_code) {
     command
         ->add_option("-c,--set", options->settings,
                      "A setting as name=value, whatever postgresql.conf says; may be repeated")
+        ->envname("AEROLITH_SET")
         ->allow_extra_args(false)
         ->check([](const std::string& setting) {
             return setting.find('=') == setting.npos ? "write it as name=value" : "";

@@ -1,3 +1,3 @@
-aerolith_library(session DEPENDS aerolith_executor OpenSSL::Crypto)
+aerolith_library(session DEPENDS aerolith_backup aerolith_executor OpenSSL::Crypto)
 # A few branches that are foreseen cost less than a jump through a table.
 set_source_files_properties(routines/scalar_code.cpp PROPERTIES COMPILE_OPTIONS -fno-jump-tables)

@@ -9,6 +9,7 @@
 #include "catalog/authority.h"
 #include "common/process_memory.h"
 #include "executor/catalog/catalog_store.h"
+#include "executor/catalog/system_sequences.h"
 #include "executor/statements/row_copy.h"
 #include "session/instance_parts.h"
 #include "session/session_impl.h"
@@ -17,7 +18,7 @@
 namespace aerolith {
 
 Result<std::int64_t> RowIdAllocator::next_row_ids(std::size_t count) {
-    constexpr std::int64_t kBlock = 4096;
+    constexpr std::int64_t kBlock = kRowIdOptions.increment;
     const auto wanted = static_cast<std::int64_t>(count);
     ASSERT(wanted <= kBlock);
     for (;;) {
@@ -28,9 +29,8 @@ Result<std::int64_t> RowIdAllocator::next_row_ids(std::size_t count) {
         // The mutex is not held: reading the sequence may park the fiber. A block that loses the
         // race is skipped.
         SequenceCache cache;
-        SequenceOptions options;
-        options.increment = kBlock;
-        std::int64_t start = TRY(sequences_.nextval(cache, kRowIdSequence, options, "row ids"));
+        std::int64_t start =
+            TRY(sequences_.nextval(cache, kRowIdSequence, kRowIdOptions, "row ids"));
         std::lock_guard lock(mutex_);
         if (next_ + wanted > end_ && start >= end_) {
             next_ = start;
@@ -176,6 +176,11 @@ static Status close_left_lists(Instance::Parts& parts) {
     return {};
 }
 
+void Instance::Parts::clear_up_after_crash() {
+    (void)drop_left_copies();
+    (void)close_left_lists(*this);
+}
+
 Instance::Instance(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {
     const std::lock_guard lock(parts_->open_mutex);
     parts_->is_open = true;
@@ -229,8 +234,6 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     parts->table_sizes = std::make_unique<TableSizes>(*parts->storage, system_clock());
     parts->start_time = system_clock().wall_micros();
     TRY(parts->await_first_catalog());
-    // What cannot be done now VACUUM does.
-    (void)parts->drop_left_copies();
     parts->fragments.start(
         {parts->storage->transactions(), *parts->row_ids, *parts->temp, *parts->workers,
          parts->storage->cluster(),
@@ -246,7 +249,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
                        cluster->membership().check_version(kPendingListsVersion, {}).ok();
             }},
         PendingFolder::Pace(), system_runtime());
-    (void)close_left_lists(*parts);
+    parts->clear_up_after_crash();
     parts->sampler = thread_scheduler().start_service(
         {"sample", {}, std::chrono::seconds(1)}, [parts = parts.get()] {
             parts->history.add(parts->sample_sessions(), system_clock().wall_micros());

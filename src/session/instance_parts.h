@@ -35,10 +35,6 @@ class RowIdAllocator final : public RowIdSource {
     std::int64_t end_ = 0;
 };
 
-/// Sequences of the system itself, by OID.
-inline constexpr SequenceId kOidSequence{1, 0};
-inline constexpr SequenceId kRowIdSequence{2, 0};
-
 struct SessionEntry {
     std::int32_t process_id = 0;
     std::int32_t cancel_key = 0;
@@ -102,6 +98,8 @@ struct Instance::Parts {
     Status bootstrap();
     /// Copies of tables that ALTER TABLE was making when a node ended.
     Status drop_left_copies();
+    /// That, and pending lists that were open. What cannot be done now VACUUM does.
+    void clear_up_after_crash();
     void end_sessions(CancelReason reason);
     /// Ends the statement that has most, when the process comes to the limit of its memory.
     void watch_memory();

@@ -15,25 +15,34 @@ namespace aerolith {
 class HbaRules;
 class TlsContext;
 
-/// What all connections of a server share. Immutable but for the rules, which a reload replaces.
+/// What all connections of a server share. Immutable but for the rules and the certificate, which a reload replaces.
 struct WireShared {
     WireShared(WireOptions options, WireBackend& backend)
         : options(std::move(options)), backend(backend) {}
 
     WireOptions options;
     WireBackend& backend;
-    std::shared_ptr<TlsContext> tls;  // null: none
     std::string mock_secret;
     std::atomic<int> connections{0};
     std::atomic<bool> stopping{false};
 
     std::shared_ptr<const HbaRules> rules() const {
-        std::lock_guard lock(rules_mutex_);
+        std::lock_guard lock(mutex_);
         return rules_;
     }
     void set_rules(std::shared_ptr<const HbaRules> rules) {
-        std::lock_guard lock(rules_mutex_);
+        std::lock_guard lock(mutex_);
         rules_ = std::move(rules);
+    }
+
+    /// Null: none. Connections keep the one that they began with.
+    std::shared_ptr<TlsContext> tls() const {
+        std::lock_guard lock(mutex_);
+        return tls_;
+    }
+    void set_tls(std::shared_ptr<TlsContext> tls) {
+        std::lock_guard lock(mutex_);
+        tls_ = std::move(tls);
     }
 
     void log(Severity severity, const std::string& text) const {
@@ -41,8 +50,9 @@ struct WireShared {
     }
 
   private:
-    mutable std::mutex rules_mutex_;
+    mutable std::mutex mutex_;
     std::shared_ptr<const HbaRules> rules_;
+    std::shared_ptr<TlsContext> tls_;
 };
 
 }  // namespace aerolith

@@ -53,7 +53,7 @@ class StartUp {
 
     Status answer_tls_request() {
         asked_tls_ = true;
-        if (!shared_.tls || peer_.address().is_local) return answer('N');
+        if (!shared_.tls() || peer_.address().is_local) return answer('N');
         // Bytes sent before the answer could not be encrypted: somebody in between may have added
         // them.
         if (peer_.has_buffered_input()) {

@@ -93,7 +93,7 @@ Result<std::unique_ptr<WireServer>> WireServer::start(WireOptions options, WireB
     parts.shared.set_rules(TRY(load_rules(settings.hba_file)));
     parts.shared.mock_secret = secure_random_bytes(32);
     if (!settings.certificate_file.empty()) {
-        parts.shared.tls = TRY(TlsContext::load(settings.certificate_file, settings.key_file));
+        parts.shared.set_tls(TRY(TlsContext::load(settings.certificate_file, settings.key_file)));
     }
     int count = settings.io_threads > 0
                     ? settings.io_threads
@@ -110,6 +110,12 @@ WireServer::~WireServer() {
     if (!parts_) return;
     for (auto& thread : parts_->threads) thread->stop();
     parts_->listeners.clear();
+}
+
+Status WireServer::reload_certificate() {
+    const WireOptions& options = parts_->shared.options;
+    parts_->shared.set_tls(TRY(TlsContext::load(options.certificate_file, options.key_file)));
+    return {};
 }
 
 Status WireServer::reload() {

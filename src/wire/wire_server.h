@@ -42,6 +42,8 @@ class WireServer {
 
     /// Reads the rules again; on an error the old ones stay.
     Status reload();
+    /// For new connections; the old one stays when this fails. REQUIRES: it was started with one.
+    Status reload_certificate();
     /// Takes no more connections and closes those that have no session.
     void stop_accepting();
     /// Waits until every connection has ended; false: some have not.

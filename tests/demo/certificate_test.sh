@@ -54,5 +54,21 @@ check "a password" psql "host=$scratch" -qc "ALTER ROLE postgres PASSWORD 'secre
 check "by the socket" is 'f||' encryption "host=$scratch"
 check "encrypted" is 't|TLSv1.3|t' encryption "host=localhost sslmode=verify-full sslrootcert=$scratch/served/server.crt"
 
+# A reload takes a renewed one, and none that does not fit its key.
+reload() {  # reload <what the log is to say>
+    kill -HUP $server
+    until grep -q "$1" "$scratch/log" || ! kill -0 $server; do sleep 0.1; done
+}
+trusting() { encryption "host=localhost sslmode=verify-full sslrootcert=$scratch/$1"; }
+cp "$scratch/served/server.crt" "$scratch/old.crt"
+"$aerolith" cert --out "$scratch/renewed" >/dev/null
+cp "$scratch/renewed/server.crt" "$scratch/served"
+reload 'the.* certificate'
+check "half renewed" is 't|TLSv1.3|t' trusting old.crt
+cp "$scratch/renewed/server.key" "$scratch/served"
+reload 'read the certificate again'
+check "renewed" is 't|TLSv1.3|t' trusting renewed/server.crt
+check "the old one is gone" refused trusting old.crt
+
 echo "$passed passed, $failed failed"
 [[ $failed -eq 0 ]]

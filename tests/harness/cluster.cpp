@@ -82,6 +82,10 @@ int Cluster::add_node(int told_of) {
 }
 
 void Cluster::start(int node) {
+    start(node, {});
+}
+
+void Cluster::start(int node, const std::vector<std::string>& options) {
     Node& started = nodes_[static_cast<std::size_t>(node - 1)];
     std::vector<std::string> command =
         network_ ? network_->enter(node) : std::vector<std::string>{};
@@ -90,6 +94,7 @@ void Cluster::start(int node) {
                                     std::string("--socket-dir"), directory_.path()})
         command.push_back(word);
     command.insert(command.end(), options_.begin(), options_.end());
+    command.insert(command.end(), options.begin(), options.end());
     started.process = spawn(command, log(node), false);
 }
 

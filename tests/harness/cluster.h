@@ -29,6 +29,8 @@ class Cluster {
     /// knows at first; 0: all.
     int add_node(int told_of = 0);
     void start(int node);
+    /// With more options, this once.
+    void start(int node, const std::vector<std::string>& options);
     /// What is started from here on is this program.
     void upgrade_to(std::string binary) { binary_ = std::move(binary); }
     /// Throws when it ended though nobody asked it to.

@@ -12,6 +12,9 @@ namespace aerolith::testing {
 
 pid_t spawn(const std::vector<std::string>& command, const std::string& log, bool drop_root) {
     passwd* user = drop_root && geteuid() == 0 ? getpwnam("postgres") : nullptr;
+    // No plan changes with the time that a test takes, and no port is everybody's. Options outrank it.
+    [[maybe_unused]] static const int is_set =
+        setenv("AEROLITH_SET", "autovacuum=off", 0) + setenv("AEROLITH_HTTP_PORT", "0", 0);
     pid_t parent = getpid();
     pid_t child = fork();
     if (child != 0) return child;

@@ -122,7 +122,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     TRY(provide_overflow(table, context));
     TRY(context.store().put(table));
     TRY(context.catalog_changed());
-    if (!is_foreign) TRY(place_new_table(table, context));
+    if (!is_foreign) TRY(place_new_table(table, context.catalog(), context));
     return tag;
 }
 
@@ -167,7 +167,7 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     TRY(provide_overflow(table, context));
     TRY(context.store().put(table));
     TRY(context.catalog_changed());
-    TRY(place_new_table(table, context));
+    TRY(place_new_table(table, context.catalog(), context));
     if (!into.with_data) return tag;
     const RelationPtr made = context.catalog().relation(table.oid);
     return fmt::format("SELECT {}", TRY(fill_table(made, std::move(bound), context)));

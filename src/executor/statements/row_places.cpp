@@ -37,6 +37,8 @@ Status read_places(ast::List<ast::Option> options, RelationDescriptor& table) {
     return {};
 }
 
+}  // namespace
+
 Status check_nodes(const RelationDescriptor& table, StatementContext& context) {
     if (table.placement.empty()) return {};
     const NodeLabels wanted = TRY(parse_labels(table.placement));
@@ -52,8 +54,6 @@ Status check_nodes(const RelationDescriptor& table, StatementContext& context) {
         .detail(fmt::format("The table needs {}; there are {}.", needed, found))
         .hint("ALTER NODE ... SET (...) says what a node has; aerolith.nodes shows it.");
 }
-
-}  // namespace
 
 Status choose_places(ast::List<ast::Option> options, RelationDescriptor& table,
                      StatementContext& context) {

@@ -12,6 +12,8 @@ struct Shard;
 /// there are too few such nodes.
 Status choose_places(ast::List<ast::Option> options, RelationDescriptor& table,
                      StatementContext& context);
+/// 55000: too few nodes have the labels of its placement.
+Status check_nodes(const RelationDescriptor& table, StatementContext& context);
 /// Has the leader place the rows of the table and its indexes, at once and for good, whatever
 /// becomes of the transaction. Nothing for tables that all nodes have, unless `changed`, and on a
 /// node on its own.

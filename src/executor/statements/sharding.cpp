@@ -110,12 +110,12 @@ Status adopt_colocation(RelationDescriptor& table, StatementContext& context) {
         .detail(std::move(why));
 }
 
-Status place_new_table(const RelationDescriptor& table, StatementContext& context) {
+Status place_new_table(const RelationDescriptor& table, const Catalog& catalog,
+                       StatementContext& context) {
     TRY(place_rows_of(table, context));
     SlotRanges ranges(context);
     if (!ranges.has_cluster()) return {};
-    if (table.sharding.colocated_with != kInvalidOid) {
-        const RelationPtr other = context.catalog().relation(table.sharding.colocated_with);
+    if (const RelationPtr other = catalog.relation(table.sharding.colocated_with)) {
         ranges.lay_like(table, other->storage);
     } else if (table.sharding.shards > 0) {
         ranges.lay_evenly(table, table.sharding.shards);

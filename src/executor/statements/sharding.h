@@ -13,8 +13,9 @@ Result<Sharding> table_sharding(ast::List<ast::Option> options, bool temporary,
 /// when the two do not fit.
 Status adopt_colocation(RelationDescriptor& table, StatementContext& context);
 /// Gives a new table its shards, at once and for good, whatever becomes of the transaction; nothing
-/// on a node on its own.
-Status place_new_table(const RelationDescriptor& table, StatementContext& context);
+/// on a node on its own. `catalog`: has the table that it is colocated with.
+Status place_new_table(const RelationDescriptor& table, const Catalog& catalog,
+                       StatementContext& context);
 /// The table's rows get new storage: it is cut as the old one was, with the same groups.
 Status place_renewed_table(const RelationDescriptor& table, IndexId before,
                            StatementContext& context);

@@ -11,8 +11,9 @@ SELECT userid, dbid, true AS toplevel, min(queryid) AS queryid, min(query) AS qu
 0::float8 AS max_plan_time, 0::float8 AS mean_plan_time, 0::float8 AS stddev_plan_time,
 sum(calls)::bigint AS calls, sum(total_time) AS total_exec_time, min(min_time) AS min_exec_time,
 max(max_time) AS max_exec_time, sum(total_time) / sum(calls)::float8 AS mean_exec_time,
+CASE WHEN min(min_time) = max(max_time) THEN 0 ELSE
 sqrt(greatest(0, sum(squared_time) / sum(calls)::float8 - (sum(total_time) / sum(calls)::float8) ^ 2))
-AS stddev_exec_time, sum(rows)::bigint AS rows,
+END AS stddev_exec_time, sum(rows)::bigint AS rows,
 0::bigint AS shared_blks_hit, 0::bigint AS shared_blks_read, 0::bigint AS shared_blks_dirtied,
 0::bigint AS shared_blks_written, 0::bigint AS local_blks_hit, 0::bigint AS local_blks_read,
 0::bigint AS local_blks_dirtied, 0::bigint AS local_blks_written, 0::bigint AS temp_blks_read,

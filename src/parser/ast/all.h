@@ -4,6 +4,7 @@
 #include "parser/ast/administration.h"
 #include "parser/ast/alter_object.h"
 #include "parser/ast/alter_table.h"
+#include "parser/ast/backup.h"
 #include "parser/ast/call.h"
 #include "parser/ast/comment.h"
 #include "parser/ast/copy.h"

@@ -161,6 +161,7 @@ const ast::SetStatement* TreeBuilder::reset(Cursor c) {
 }
 
 const ast::Statement* TreeBuilder::show(Cursor c) {
+    const Cursor whole = c;
     auto* show = make<ast::ShowStatement>(place(c.token()));
     c.accept(sql::K_SHOW);
     show->name = c.is(sql::K_ALL)           ? "all"
@@ -170,6 +171,8 @@ const ast::Statement* TreeBuilder::show(Cursor c) {
     if (c.is_rule()) {
         Cursor name = c.enter();
         show->name = setting_name(name);
+        if (c.is(sql::K_IN) && show->name == "backups") return backup(whole);
+        if (c.is(sql::K_IN)) syntax_error(c.token());
     }
     return show;
 }

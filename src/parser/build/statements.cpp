@@ -23,6 +23,8 @@ const ast::Statement* TreeBuilder::statement(std::uint32_t node) {
             return set(body);
         case sql::RuleResetStatement:
             return reset(body);
+        case sql::RuleBackupStatement:
+            return backup(body);
         case sql::RuleShowStatement:
             return show(body);
         case sql::RuleCopyStatement:

@@ -337,6 +337,7 @@ class TreeBuilder {
     const ast::Statement* alter_node(Cursor c, int location);
     const ast::Statement* alter_shard(Cursor c, int location);
     const ast::Statement* alter_cluster(Cursor c, int location);
+    const ast::Statement* backup(Cursor c);
     const ast::Statement* alter_relation(ast::ObjectType type, const ast::RelationRef& relation,
                                          bool if_exists, Cursor& c);
     const ast::Statement* rename_relation(ast::ObjectType type, const ast::RelationRef& relation,

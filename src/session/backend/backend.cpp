@@ -2,6 +2,7 @@
 
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
+#include "executor/catalog/system_sequences.h"
 #include "runtime/fiber.h"
 #include "session/backend/temporary_tables.h"
 #include "session/cancel_timer.h"
@@ -118,12 +119,8 @@ std::unique_ptr<ExecContext> Backend::make_exec_context() {
 }
 
 Result<Oid> Backend::new_oid() {
-    SequenceOptions options;
-    options.start = kFirstUserOid;
-    options.max = UINT32_MAX;
-    options.cycle = true;
     return static_cast<Oid>(TRY(process_.node.storage->sequences().nextval(
-        system_sequences_, kOidSequence, options, "oids")));
+        system_sequences_, kOidSequence, kOidOptions, "oids")));
 }
 
 double Backend::stored_bytes(const RelationDescriptor& table) {

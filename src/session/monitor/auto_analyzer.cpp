@@ -121,6 +121,7 @@ Result<bool> AutoAnalyzer::is_unchanged(Oid database, const RelationDescriptor& 
 }
 
 Status AutoAnalyzer::analyze(Oid database, const RelationPtr& table) {
+    if (!TRY(store(database, *table, nullptr))) return {};
     TransactionManager& transactions = node_.storage->transactions();
     const std::unique_ptr<SessionSlot> slot = transactions.attach_session(0, &stop_);
     const std::unique_ptr<Transaction> reader = transactions.begin(*slot, {.read_only = true});
@@ -136,7 +137,7 @@ Status AutoAnalyzer::analyze(Oid database, const RelationPtr& table) {
             const StatementMeter::Scope metered(meter);
             return gather_statistics(table, snapshot, *reader, eval, job);
         }));
-        if (!TRY(store(database, *table, statistics))) return {};
+        if (!TRY(store(database, *table, &statistics))) return {};
         TransactionCounts counts(node_.counts, database);
         counts.analyzed(table->oid, true);
         node_.cluster_sessions.reset_counts_elsewhere(counts.end(true));
@@ -145,7 +146,7 @@ Status AutoAnalyzer::analyze(Oid database, const RelationPtr& table) {
 }
 
 Result<bool> AutoAnalyzer::store(Oid database, const RelationDescriptor& table,
-                                 const TableStatistics& statistics) {
+                                 const TableStatistics* statistics) {
     TransactionManager& transactions = node_.storage->transactions();
     const std::unique_ptr<SessionSlot> slot = transactions.attach_session(0, &stop_);
     slot->set_database(database);
@@ -153,9 +154,10 @@ Result<bool> AutoAnalyzer::store(Oid database, const RelationDescriptor& table,
     if (TRY(transaction->lock_relation(table.oid, RelationLockMode::kShareUpdateExclusive,
                                        WaitPolicy::kSkipLocked)) == LockOutcome::kNotAvailable)
         return false;
+    if (!statistics) return true;
     TRY(transaction->begin_statement());
     if (!TRY(is_unchanged(database, table))) return false;
-    TRY(CatalogStore(*transaction, database, node_.storage->cluster()).put(table.oid, statistics));
+    TRY(CatalogStore(*transaction, database, node_.storage->cluster()).put(table.oid, *statistics));
     const std::vector<std::string> keys = transaction->catalog_keys();
     node_.catalogs.begin_change(&keys);
     Status committed = transaction->commit();

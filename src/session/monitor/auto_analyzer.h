@@ -29,9 +29,9 @@ class AutoAnalyzer {
     /// Nothing happens to a table that is being altered or analyzed.
     Status analyze(Oid database, const RelationPtr& table);
     Result<bool> is_unchanged(Oid database, const RelationDescriptor& table);
-    /// Whether it was stored.
+    /// Whether it was stored. Null: whether it could be.
     Result<bool> store(Oid database, const RelationDescriptor& table,
-                       const TableStatistics& statistics);
+                       const TableStatistics* statistics);
     void report(Severity severity, const std::string& text) const;
 
     Instance::Parts& node_;

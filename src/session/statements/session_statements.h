@@ -48,6 +48,10 @@ Result<std::string> execute_copy(const ast::Statement& statement, std::string_vi
 Oid explained_type(const ast::Statement& statement);
 Result<std::string> execute_explain(const ast::Statement& statement, std::string_view text,
                                     Backend& session, Client& client);
+/// The columns that BACKUP and its kin answer with.
+std::vector<ResultField> backup_fields();
+Result<std::string> execute_backup(const ast::Statement& statement, std::string_view text,
+                                   Backend& session, Client& client);
 Result<std::string> execute_lock(const ast::Statement& statement, std::string_view text,
                                  Backend& session, Client& client);
 Result<std::string> execute_notify(const ast::Statement& statement, std::string_view text,

@@ -232,6 +232,9 @@ void describe_session_statement(const ast::Statement& statement, Backend& sessio
     } else if (const auto* fetch = statement.try_as<ast::FetchStatement>()) {
         const auto found = session.portals().find(fetch->cursor);
         if (found.ok() && !fetch->is_move) use(*(*found)->statement);
+    } else if (statement.kind == ast::StatementKind::kBackup) {
+        description.returns_rows = true;
+        description.fields = backup_fields();
     } else if (statement.kind == ast::StatementKind::kExplain) {
         description.returns_rows = true;
         description.fields = {text_field("QUERY PLAN")};

@@ -90,6 +90,13 @@ Status produce_pg_locks(SystemViewContext& context, const VirtualTable::Emit& em
     });
     if (!is_listed) holders.insert({context.backend.process().id, 0});
     for (const Holder& holder : holders) TRY(rows.own(holder));
+    // System tables need no locks; tools count on the one that PostgreSQL has for reading this one.
+    const Holder own = *holders.lower_bound({context.backend.process().id, 0});
+    TRY(rows.relation_or_object(
+        {LockClass::kRelation, 0, VirtualTables::find("pg_catalog", "pg_locks")->oid,
+         static_cast<std::uint8_t>(RelationLockMode::kAccessShare), true, true, own.first,
+         own.second},
+        session.database()));
     for (const LockInfo* lock : waiting) {
         const auto [first, last] = row_holders.equal_range(lock->low);
         const auto other = std::find_if(

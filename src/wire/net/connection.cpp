@@ -70,7 +70,7 @@ bool Connection::has_buffered_input() const {
 }
 
 void Connection::start_tls() {
-    transport_.start_tls(shared_.tls);
+    transport_.start_tls(shared_.tls());
 }
 
 void Connection::start_fiber() {

@@ -1,0 +1,7 @@
+parser grammar Backup;
+
+// None of it is PostgreSQL's. SHOW BACKUPS IN is a showStatement.
+backupStatement
+    : (K_BACKUP backupScope K_TO | K_RESTORE backupScope K_FROM | K_VERIFY K_BACKUP K_IN) STRING withOptions?
+    ;
+backupScope : K_CLUSTER | (K_DATABASE | K_TABLE) nameList ;

@@ -1,0 +1,44 @@
+# For a Prometheus that scrapes /metrics of every node as the job "aerolith".
+groups:
+  - name: aerolith
+    rules:
+      - alert: AerolithNodeDown
+        expr: up{job="aerolith"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} does not answer"}
+      - alert: AerolithNoLeader
+        expr: aerolith_leader == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} knows of no leader: nothing can be written there"}
+      - alert: AerolithVoterUnreachable
+        expr: aerolith_voters_reached < aerolith_voters
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} reaches only {{ $value }} voters: see aerolith cluster status"}
+      - alert: AerolithDiskLow
+        expr: aerolith_disk_free_bytes / aerolith_disk_bytes < 0.1
+        for: 5m
+        labels: {severity: critical}
+        annotations: {summary: "less than a tenth of the disk of {{ $labels.instance }} is free"}
+      - alert: AerolithDiskFilling
+        expr: predict_linear(aerolith_disk_free_bytes[6h], 24 * 3600) < 0
+        for: 1h
+        labels: {severity: warning}
+        annotations: {summary: "the disk of {{ $labels.instance }} will be full within a day"}
+      - alert: AerolithMemoryHigh
+        expr: aerolith_memory_bytes / aerolith_memory_limit_bytes > 0.9
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} is near its memory limit, where statements are ended"}
+      - alert: AerolithSessionsHigh
+        expr: aerolith_sessions / aerolith_sessions_allowed > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} is near max_connections"}
+      - alert: AerolithFallingBehind
+        expr: aerolith_entries_unapplied > 10000
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} applies the log more slowly than it grows"}

@@ -1,0 +1,54 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/oid.h"
+#include "txn/leader/fields.h"
+
+// What a backup consists of. On disk: never change, but with a new format of the repository.
+namespace aerolith {
+
+/// A file of rows (layer.h).
+struct LayerFile {
+    std::string name;
+    std::string checksum;     ///< SHA-256 of the file
+    std::uint64_t bytes = 0;  ///< of the file
+    std::uint64_t plain_bytes = 0;
+
+    void fields(auto& archive) { archive(name, checksum, bytes, plain_bytes); }
+};
+
+/// The rows of a span of keys within one storage: what its layers say, the later over the earlier.
+struct BackupPart {
+    KeySpan span;
+    std::uint64_t entries = 0;
+    std::vector<LayerFile> layers;
+
+    void fields(auto& archive) { archive(span.start, span.end, entries, layers); }
+};
+
+struct BackupSequence {
+    Oid oid = kInvalidOid;
+    std::uint64_t generation = 0;
+    std::int64_t last_value = 0;
+    bool is_called = false;
+
+    void fields(auto& archive) { archive(oid, generation, last_value, is_called); }
+};
+
+/// One backup. It needs no other manifest, though earlier backups may have written some of its layers.
+struct Manifest {
+    std::string name;           ///< "20261227T031500.123Z": they sort by their time
+    std::int64_t taken_at = 0;  ///< microseconds of Unix; what was acknowledged by then is in it
+    Timestamp snapshot;
+    std::uint32_t cluster_version = 0;  ///< the newest that the writing program knew
+    std::vector<BackupSequence> sequences;
+    std::vector<BackupPart> parts;  ///< ascending; those of a storage cover all of it
+
+    void fields(auto& archive) {
+        archive(name, taken_at, snapshot, cluster_version, sequences, parts);
+    }
+};
+
+}  // namespace aerolith

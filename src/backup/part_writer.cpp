@@ -1,0 +1,67 @@
+#include "backup/part_writer.h"
+
+#include "backup/cluster_contents.h"
+
+namespace aerolith {
+
+Status PartWriter::add_layer(BackupPart& part, std::string_view layer) {
+    if (layer.empty()) return {};
+    part.layers.push_back(
+        TRY(repository_.write_layer(fmt::format("{}-{}", backup_, ++layers_), layer)));
+    return {};
+}
+
+Result<std::vector<BackupPart>> PartWriter::write_whole(const KeySpan& span) {
+    std::vector<BackupPart> parts{{span}};
+    std::string layer;
+    TRY(scan_entries(transaction_, snapshot_, span, cancel_,
+                     [&](std::string_view key, std::string_view row) -> Result<bool> {
+                         if (layer.size() >= kPartBytes) {
+                             TRY(add_layer(parts.back(), layer));
+                             layer.clear();
+                             parts.back().span.end = key;
+                             parts.push_back({{std::string(key), span.end}});
+                         }
+                         append_to_layer(layer, key, row);
+                         ++parts.back().entries;
+                         return true;
+                     }));
+    TRY(add_layer(parts.back(), layer));
+    return parts;
+}
+
+Result<std::optional<BackupPart>> PartWriter::write_changes(BackupPart part,
+                                                            const LayeredRows& rows) {
+    constexpr std::size_t kMostLayers = 32;
+    // The changes of all backups together may be half of what the part began with.
+    std::int64_t room = 0;
+    for (const LayerFile& layer : part.layers) {
+        const auto bytes = static_cast<std::int64_t>(layer.plain_bytes);
+        room += &layer == &part.layers.front() ? bytes / 2 : -bytes;
+    }
+    if (room < 0 || part.layers.size() >= kMostLayers) room = 0;
+    std::string layer;
+    auto old = rows.entries().begin();
+    const auto end = rows.entries().end();
+    part.entries = 0;
+    std::uint64_t live_bytes = 0;
+    TRY(scan_entries(transaction_, snapshot_, part.span, cancel_,
+                     [&](std::string_view key, std::string_view row) -> Result<bool> {
+                         for (; old != end && old->key < key; ++old)
+                             append_to_layer(layer, old->key, std::nullopt);
+                         const bool was_there = old != end && old->key == key;
+                         if (!was_there || old->row != row) append_to_layer(layer, key, row);
+                         old += was_there;
+                         ++part.entries;
+                         live_bytes += key.size() + row.size() + 3;  // about, as in a layer
+                         return std::ssize(layer) <= room;
+                     }));
+    for (; old != end; ++old) append_to_layer(layer, old->key, std::nullopt);
+    const bool has_shrunk =
+        !layer.empty() && !part.layers.empty() && live_bytes < part.layers.front().plain_bytes / 2;
+    if (std::ssize(layer) > room || has_shrunk) return std::optional<BackupPart>();
+    TRY(add_layer(part, layer));
+    return std::optional(std::move(part));
+}
+
+}  // namespace aerolith

@@ -1,0 +1,41 @@
+#pragma once
+
+#include <atomic>
+
+#include "backup/repository.h"
+#include "txn/transaction.h"
+
+namespace aerolith {
+
+/// Writes what a snapshot shows of spans of keys as parts of one backup. Thread-safe.
+class PartWriter {
+  public:
+    /// A part is in memory as a whole, when it is written and when it is read.
+    static constexpr std::size_t kPartBytes = 8 << 20;
+
+    PartWriter(const Repository& repository, std::string backup, Transaction& transaction,
+               Snapshot snapshot, CancelToken& cancel)
+        : repository_(repository),
+          backup_(std::move(backup)),
+          transaction_(transaction),
+          snapshot_(snapshot),
+          cancel_(cancel) {}
+
+    /// Parts that cover the span, each with one layer, or none if it has no rows.
+    Result<std::vector<BackupPart>> write_whole(const KeySpan& span);
+    /// The part with one more layer for what differs from its rows, if anything does. Nothing: so much
+    /// differs by now that it is better written whole.
+    Result<std::optional<BackupPart>> write_changes(BackupPart part, const LayeredRows& rows);
+
+  private:
+    Status add_layer(BackupPart& part, std::string_view layer);
+
+    const Repository& repository_;
+    const std::string backup_;
+    Transaction& transaction_;
+    const Snapshot snapshot_;
+    CancelToken& cancel_;
+    std::atomic<std::uint64_t> layers_{0};
+};
+
+}  // namespace aerolith

@@ -1,0 +1,164 @@
+#include "backup/repository.h"
+
+#include <fmt/chrono.h>
+#include <zstd.h>
+
+#include "security/digest.h"
+#include "security/hash.h"
+#include "security/secure_random.h"
+
+namespace aerolith {
+namespace {
+
+const std::string kHeadFile = "repository";
+constexpr std::string_view kHeadLine = "AerolithDB backups 1\n";
+
+Error damaged_file(std::string_view file) {
+    return error(SqlState::kDataCorrupted, "file \"{}\" of the backup is damaged", file);
+}
+
+bool is_backup_name(std::string_view name) {
+    constexpr std::string_view kForm = "00000000T000000.000Z";
+    return std::ranges::equal(name, kForm, [](char c, char form) {
+        return form == '0' ? c >= '0' && c <= '9' : c == form;
+    });
+}
+
+}  // namespace
+
+std::string backup_name(std::int64_t taken_at) {
+    return fmt::format("{:%Y%m%dT%H%M%S}.{:03}Z", fmt::gmtime(std::time_t{taken_at / 1'000'000}),
+                       taken_at / 1000 % 1000);
+}
+
+Result<Repository> Repository::open(std::unique_ptr<ObjectStore> store,
+                                    const std::optional<std::string>& passphrase, bool may_create) {
+    Repository repository(std::move(store));
+    Result<std::string> head = repository.store_->get(kHeadFile);
+    if (head.ok())
+        TRY(repository.unlock(*head, passphrase));
+    else if (head.error().state() != SqlState::kUndefinedFile)
+        return head.take_error();
+    else if (may_create && TRY(repository.backups()).empty())
+        TRY(repository.create(passphrase));
+    else
+        return Error(SqlState::kUndefinedFile, "there is no repository of backups")
+            .detail(head.error().message())
+            .hint("It is looked for by the node that this session is connected to.");
+    return repository;
+}
+
+Status Repository::create(const std::optional<std::string>& passphrase) {
+    std::string head(kHeadLine);
+    if (passphrase) {
+        const std::string salt = secure_random_bytes(SecretBox::kSaltBytes);
+        box_ = TRY(SecretBox::derive(*passphrase, salt));
+        head += salt + box_->seal({}, kHeadFile);
+    }
+    return store_->put(kHeadFile, head);
+}
+
+Status Repository::unlock(std::string_view head, const std::optional<std::string>& passphrase) {
+    if (!head.starts_with(kHeadLine))
+        return damaged_file(kHeadFile).hint("Or a newer version of AerolithDB has written it.");
+    head.remove_prefix(kHeadLine.size());
+    if (head.empty() && !passphrase) return {};
+    if (head.empty())
+        return Error(SqlState::kInvalidPassword, "these backups are not encrypted")
+            .hint("Leave out the passphrase, or begin at another place with it.");
+    if (!passphrase)
+        return Error(SqlState::kInvalidPassword, "these backups are encrypted")
+            .hint("Add WITH (passphrase_file = '/path/at/the/server').");
+    if (head.size() < SecretBox::kSaltBytes) return damaged_file(kHeadFile);
+    box_ = TRY(SecretBox::derive(*passphrase, head.substr(0, SecretBox::kSaltBytes)));
+    if (box_->open(head.substr(SecretBox::kSaltBytes), kHeadFile)) return {};
+    return Error(SqlState::kInvalidPassword, "the passphrase is not that of these backups");
+}
+
+Result<std::string> Repository::pack(std::string_view plain, const std::string& file) const {
+    constexpr int kLevel = 1;
+    std::string packed(ZSTD_compressBound(plain.size()), '\0');
+    const std::size_t size =
+        ZSTD_compress(packed.data(), packed.size(), plain.data(), plain.size(), kLevel);
+    if (ZSTD_isError(size))
+        return error(SqlState::kSystemError, "could not compress: {}", ZSTD_getErrorName(size));
+    packed.resize(size);
+    if (box_) return box_->seal(packed, file);
+    return packed;
+}
+
+Result<std::string> Repository::unpack(std::string_view packed, const std::string& file) const {
+    constexpr unsigned long long kMostBytes = 4ull << 30;
+    const std::optional<std::string> opened = box_ ? box_->open(packed, file) : std::nullopt;
+    if (box_ && !opened) return damaged_file(file);
+    if (opened) packed = *opened;
+    const unsigned long long size = ZSTD_getFrameContentSize(packed.data(), packed.size());
+    if (size > kMostBytes) return damaged_file(file);
+    std::string plain(size, '\0');
+    if (ZSTD_decompress(plain.data(), plain.size(), packed.data(), packed.size()) != size)
+        return damaged_file(file);
+    return plain;
+}
+
+Result<std::vector<std::string>> Repository::backups() const {
+    std::vector<std::string> names = TRY(store_->list("backups"));
+    std::erase_if(names, std::not_fn(is_backup_name));
+    return names;
+}
+
+Result<Manifest> Repository::read_manifest(std::string name) const {
+    const std::vector<std::string> names = TRY(backups());
+    if (names.empty())
+        return Error(SqlState::kUndefinedObject, "no backup has been completed there");
+    if (name.empty()) name = names.back();
+    if (!std::ranges::binary_search(names, name))
+        return error(SqlState::kUndefinedObject, "backup \"{}\" does not exist", name)
+            .hint("SHOW BACKUPS IN lists those that do.");
+    const std::string file = "backups/" + name, bytes = TRY(store_->get(file));
+    const std::string_view packed(bytes.data(),
+                                  std::max(bytes.size(), kSha256Bytes) - kSha256Bytes);
+    if (sha256(packed) != std::string_view(bytes).substr(packed.size())) return damaged_file(file);
+    const std::string plain = TRY(unpack(packed, file));
+    FieldReader reader(plain);
+    Manifest manifest;
+    reader(manifest);
+    if (!reader.finish().ok() || manifest.name != name) return damaged_file(file);
+    return manifest;
+}
+
+Status Repository::write_manifest(const Manifest& manifest) const {
+    const std::string file = "backups/" + manifest.name;
+    FieldWriter writer;
+    writer(manifest);
+    const std::string packed = TRY(pack(writer.take(), file));
+    return store_->put(file, packed + sha256(packed));
+}
+
+Status Repository::remove_manifest(const std::string& name) const {
+    return store_->remove("backups/" + name);
+}
+
+Result<LayerFile> Repository::write_layer(std::string name, std::string_view layer) const {
+    const std::string file = "layers/" + name, packed = TRY(pack(layer, file));
+    TRY(store_->put(file, packed));
+    return LayerFile{std::move(name), sha256(packed), packed.size(), layer.size()};
+}
+
+Result<LayeredRows> Repository::read_part(const BackupPart& part) const {
+    LayeredRows rows;
+    std::string file;
+    for (const LayerFile& layer : part.layers) {
+        file = "layers/" + layer.name;
+        const std::string packed = TRY(store_->get(file));
+        if (sha256(packed) != layer.checksum || !rows.add(TRY(unpack(packed, file))).ok())
+            return damaged_file(file);
+    }
+    const auto& entries = rows.entries();
+    if (entries.size() != part.entries ||
+        (!entries.empty() &&
+         !(part.span.contains(entries.front().key) && part.span.contains(entries.back().key))))
+        return damaged_file(file);
+    return rows;
+}
+
+}  // namespace aerolith

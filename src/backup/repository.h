@@ -1,0 +1,54 @@
+#pragma once
+
+#include <optional>
+
+#include "backup/layer.h"
+#include "backup/manifest.h"
+#include "backup/object_store.h"
+#include "security/secret_box.h"
+
+// On disk: never change, but with a new number in the first line.
+//   repository        "AerolithDB backups 1\n" [salt, nothing sealed]     the latter if it is encrypted
+//   backups/NAME      packed(Manifest) SHA-256 of that                    written last: it is the backup
+//   layers/NAME-n     packed(layer)                                       NAME: of the backup that wrote it
+//   packed(x)         a frame of zstd; if it is encrypted, sealed under the file's name
+namespace aerolith {
+
+/// A place with backups. What is damaged in it is XX001, with the name of the file. Calls block their
+/// thread. Thread-safe.
+class Repository {
+  public:
+    /// 58P01: there is none, unless it `may_create` one, which a passphrase makes encrypted for good.
+    /// 28P01: the passphrase is wrong, missing or not wanted.
+    static Result<Repository> open(std::unique_ptr<ObjectStore> store,
+                                   const std::optional<std::string>& passphrase, bool may_create);
+
+    /// The oldest first.
+    Result<std::vector<std::string>> backups() const;
+    /// `name`: empty for the newest. 42704: there is none.
+    Result<Manifest> read_manifest(std::string name) const;
+    Status write_manifest(const Manifest& manifest) const;
+    Status remove_manifest(const std::string& name) const;
+
+    Result<std::vector<std::string>> layers() const { return store_->list("layers"); }
+    Result<LayerFile> write_layer(std::string name, std::string_view layer) const;
+    Status remove_layer(const std::string& name) const { return store_->remove("layers/" + name); }
+    /// Checks all that the manifest says of it.
+    Result<LayeredRows> read_part(const BackupPart& part) const;
+
+  private:
+    explicit Repository(std::unique_ptr<ObjectStore> store) : store_(std::move(store)) {}
+
+    Status create(const std::optional<std::string>& passphrase);
+    Status unlock(std::string_view head, const std::optional<std::string>& passphrase);
+    Result<std::string> pack(std::string_view plain, const std::string& file) const;
+    Result<std::string> unpack(std::string_view packed, const std::string& file) const;
+
+    std::unique_ptr<ObjectStore> store_;
+    std::optional<SecretBox> box_;
+};
+
+/// Of a backup that was taken then, in microseconds of Unix.
+std::string backup_name(std::int64_t taken_at);
+
+}  // namespace aerolith

@@ -1,0 +1,201 @@
+// Amazon S3's REST API: PutObject, GetObject, DeleteObject, ListObjectsV2. libcurl signs (Signature Version 4).
+#include <curl/curl.h>
+
+#include "backup/object_store.h"
+#include "security/digest.h"
+#include "security/hash.h"
+
+namespace aerolith {
+namespace {
+
+std::string environment(const char* name, std::string_view otherwise = {}) {
+    const char* value = std::getenv(name);
+    return std::string(value && *value ? value : otherwise);
+}
+
+/// As the signature has it; libcurl signs a URL as it is.
+std::string uri_encoded(std::string_view text, bool keeps_slashes) {
+    std::string encoded;
+    for (const unsigned char c : text) {
+        const bool stays = (c < 0x80 && std::isalnum(c)) || c == '-' || c == '_' || c == '.' ||
+                           c == '~' || (c == '/' && keeps_slashes);
+        encoded += stays ? std::string(1, static_cast<char>(c)) : fmt::format("%{:02X}", c);
+    }
+    return encoded;
+}
+
+/// The texts of all elements of that name; those that are asked for have no attributes.
+std::vector<std::string_view> xml_texts(std::string_view xml, std::string_view element) {
+    const std::string tag = fmt::format("<{}>", element);
+    std::vector<std::string_view> texts;
+    for (std::size_t at = xml.find(tag); at != xml.npos; at = xml.find(tag)) {
+        xml.remove_prefix(at + tag.size());
+        texts.push_back(xml.substr(0, xml.find('<')));
+    }
+    return texts;
+}
+
+class S3Store final : public ObjectStore {
+  public:
+    S3Store(std::string_view bucket, std::string prefix, CancelToken& cancel)
+        : prefix_(std::move(prefix)), cancel_(cancel) {
+        std::string endpoint = environment("AWS_ENDPOINT_URL");
+        while (endpoint.ends_with('/')) endpoint.pop_back();
+        bucket_url_ = endpoint.empty()
+                          ? fmt::format("https://{}.s3.{}.amazonaws.com/",
+                                        uri_encoded(bucket, false), region_)
+                          : fmt::format("{}/{}/", endpoint, uri_encoded(bucket, false));
+    }
+
+    bool has_credentials() const { return !key_id_.empty() && !secret_.empty(); }
+
+    Status put(const std::string& name, std::string_view bytes) override {
+        TRY(ask("PUT", uri_encoded(prefix_ + name, true), bytes));
+        return {};
+    }
+
+    Result<std::string> get(const std::string& name) override {
+        return ask("GET", uri_encoded(prefix_ + name, true));
+    }
+
+    Result<std::vector<std::string>> list(const std::string& folder) override {
+        const std::string prefix = prefix_ + folder + "/";
+        std::vector<std::string> names;
+        for (;;) {
+            // The parameters in the order in which they are signed.
+            std::string query = "?list-type=2&prefix=" + uri_encoded(prefix, false);
+            if (!names.empty())
+                query += "&start-after=" + uri_encoded(prefix + names.back(), false);
+            const std::string page = TRY(ask("GET", query));
+            const std::size_t before = names.size();
+            for (const std::string_view key : xml_texts(page, "Key"))
+                if (!key.ends_with('/')) names.emplace_back(key.substr(key.rfind('/') + 1));
+            const std::vector<std::string_view> is_truncated = xml_texts(page, "IsTruncated");
+            if (!is_truncated.empty() && is_truncated.front() == "false") break;
+            if (names.size() == before || (before > 0 && names.back() <= names[before - 1]))
+                return error(SqlState::kIoError, "{} does not list its files as S3 does",
+                             bucket_url_);
+        }
+        std::ranges::sort(names);
+        return names;
+    }
+
+    Status remove(const std::string& name) override {
+        TRY(ask("DELETE", uri_encoded(prefix_ + name, true)));
+        return {};
+    }
+
+  private:
+    struct Answer {
+        long status = 0;  // 0: there was none, and `body` says why
+        std::string body;
+    };
+
+    /// Again, for about half a minute, while the fault is the server's or the network's.
+    Result<std::string> ask(std::string_view method, const std::string& target,
+                            std::string_view body = {}) const {
+        constexpr int kAttempts = 7;
+        for (int attempt = 1;; ++attempt) {
+            Answer answer = ask_once(method, bucket_url_ + target, body);
+            TRY(cancel_.check());
+            if (answer.status / 100 == 2) return std::move(answer.body);
+            const bool may_pass =
+                answer.status == 0 || answer.status == 429 || answer.status >= 500;
+            if (!may_pass || attempt == kAttempts) return failure_of(method, target, answer);
+            Event never;
+            (void)wait(never, Deadline::after(std::chrono::milliseconds(200 << attempt)), &cancel_);
+        }
+    }
+
+    Error failure_of(std::string_view method, const std::string& target,
+                     const Answer& answer) const {
+        const std::vector<std::string_view> codes = xml_texts(answer.body, "Code");
+        const bool is_missing = !codes.empty() && codes.front() == "NoSuchKey";
+        return error(is_missing ? SqlState::kUndefinedFile : SqlState::kIoError,
+                     "could not {} {}{}: {}", method, bucket_url_, target,
+                     answer.status == 0
+                         ? answer.body
+                         : fmt::format("status {} {}", answer.status,
+                                       uri_encoded(codes.empty() ? "" : codes.front(), false)));
+    }
+
+    Answer ask_once(std::string_view method, const std::string& url, std::string_view body) const {
+        const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> owned(curl_easy_init(),
+                                                                        curl_easy_cleanup);
+        CURL* curl = owned.get();
+        if (!curl) return {0, "out of memory"};
+        std::vector<std::string> lines{"x-amz-content-sha256: " +
+                                       to_hex(bytes_of(digest_of(body)))};
+        if (!token_.empty()) lines.push_back("x-amz-security-token: " + token_);
+        if (method == "PUT") lines.emplace_back("Content-Type: application/octet-stream");
+        std::unique_ptr<curl_slist, decltype(&curl_slist_free_all)> headers(nullptr,
+                                                                            curl_slist_free_all);
+        for (const std::string& line : lines)
+            headers.reset(curl_slist_append(headers.release(), line.c_str()));
+        Answer answer;
+        curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
+        curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
+        curl_easy_setopt(curl, CURLOPT_CUSTOMREQUEST, std::string(method).c_str());
+        curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers.get());
+        curl_easy_setopt(curl, CURLOPT_AWS_SIGV4, fmt::format("aws:amz:{}:s3", region_).c_str());
+        curl_easy_setopt(curl, CURLOPT_USERNAME, key_id_.c_str());
+        curl_easy_setopt(curl, CURLOPT_PASSWORD, secret_.c_str());
+        if (method == "PUT") {
+            curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE,
+                             static_cast<curl_off_t>(body.size()));
+            curl_easy_setopt(curl, CURLOPT_POSTFIELDS, body.data());
+        }
+        curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+        curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, 10L);
+        curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 1L);
+        curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, 60L);
+        curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, receive);
+        curl_easy_setopt(curl, CURLOPT_WRITEDATA, &answer.body);
+        curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
+        curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, is_cancelled);
+        curl_easy_setopt(curl, CURLOPT_XFERINFODATA, &cancel_);
+        if (const CURLcode done = curl_easy_perform(curl); done != CURLE_OK)
+            return {0, curl_easy_strerror(done)};
+        curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &answer.status);
+        return answer;
+    }
+
+    /// Nothing may be thrown through libcurl.
+    static std::size_t receive(char* bytes, std::size_t, std::size_t size, void* body) noexcept {
+        try {
+            static_cast<std::string*>(body)->append(bytes, size);
+            return size;
+        } catch (...) {
+            return 0;
+        }
+    }
+    static int is_cancelled(void* cancel, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
+        return static_cast<const CancelToken*>(cancel)->is_cancelled();
+    }
+
+    const std::string key_id_ = environment("AWS_ACCESS_KEY_ID");
+    const std::string secret_ = environment("AWS_SECRET_ACCESS_KEY");
+    const std::string token_ = environment("AWS_SESSION_TOKEN");
+    const std::string region_ = environment("AWS_REGION", "us-east-1");
+    const std::string prefix_;  // empty, or it ends in a slash
+    std::string bucket_url_;    // ends in a slash
+    CancelToken& cancel_;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<ObjectStore>> open_s3_store(std::string_view place, CancelToken& cancel) {
+    static const CURLcode started = curl_global_init(CURL_GLOBAL_DEFAULT);
+    if (started != CURLE_OK) return Error(SqlState::kSystemError, curl_easy_strerror(started));
+    const std::string_view bucket = place.substr(0, place.find('/'));
+    std::string prefix(place.substr(std::min(bucket.size() + 1, place.size())));
+    if (!prefix.empty() && !prefix.ends_with('/')) prefix += '/';
+    auto store = std::make_unique<S3Store>(bucket, std::move(prefix), cancel);
+    if (!store->has_credentials())
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "the server has no credentials for S3")
+            .hint("Start it with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in its environment.");
+    return std::unique_ptr<ObjectStore>(std::move(store));
+}
+
+}  // namespace aerolith

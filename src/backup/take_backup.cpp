@@ -1,0 +1,170 @@
+#include <set>
+
+#include "backup/backup.h"
+#include "backup/cluster_contents.h"
+#include "backup/part_writer.h"
+#include "cluster/cluster_version.h"
+#include "executor/catalog/catalog_store.h"
+#include "executor/catalog/large_object_store.h"
+#include "executor/catalog/system_sequences.h"
+#include "executor/rows/table_format.h"
+#include "txn/prepared/prepared_transaction.h"
+
+namespace aerolith {
+namespace {
+
+/// With the value that each begins with.
+std::map<SequenceId, std::int64_t> sequences_of(const std::vector<CatalogPtr>& catalogs) {
+    std::map<SequenceId, std::int64_t> starts{{kOidSequence, kOidOptions.start},
+                                              {kRowIdSequence, kRowIdOptions.start}};
+    for (const auto& [relation, catalog] : lasting_relations(catalogs))
+        if (const std::optional<SequenceDescriptor>& sequence = relation->sequence)
+            starts[{relation->oid, sequence->generation}] =
+                sequence->restart.value_or(sequence->start);
+    return starts;
+}
+
+std::set<IndexId> storages_of(const std::vector<CatalogPtr>& catalogs) {
+    std::set<IndexId> storages{kDescriptorIndex, kNameIndex, kLargeObjectIndex,
+                               kLargeObjectPageIndex};
+    for (const auto& [relation, catalog] : lasting_relations(catalogs))
+        if (relation->has_rows())
+            for (const IndexId storage : relation->storages()) storages.insert(storage);
+    return storages;
+}
+
+class BackupTaker {
+  public:
+    explicit BackupTaker(BackupRun& run) : run_(run) {}
+
+    Result<Manifest> take(bool is_full) {
+        const std::vector<std::string> names = TRY(run_.repository.backups());
+        if (!is_full && !names.empty()) read_previous(names.back());
+        TRY(choose_moment());
+        if (!names.empty() && manifest_.name <= names.back())
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "backup \"{}\" is not older than this one would be", names.back())
+                .hint("Look at the clock of this node, and of the one that took it.");
+        TRY(write_parts(TRY(plan_spans())));
+        // A node that takes over another's state ends its sessions: rows may have been missed.
+        TRY(run_.cancel.check());
+        TRY(run_.repository.write_manifest(manifest_));
+        return std::move(manifest_);
+    }
+
+  private:
+    /// What one thread does at a time.
+    struct Span {
+        KeySpan keys;
+        const BackupPart* previous = nullptr;
+    };
+
+    void read_previous(const std::string& name) {
+        Result<Manifest> read = run_.repository.read_manifest(name);
+        if (read.ok())
+            previous_ = std::move(read->parts);
+        else
+            run_.warnings.push_back("this backup is a full one: " + read.error().message());
+    }
+
+    Status choose_moment() {
+        constexpr int kAttempts = 100;
+        for (int attempt = 0; attempt < kAttempts; ++attempt) {
+            manifest_.taken_at = system_clock().wall_micros() / 1000 * 1000;
+            manifest_.name = backup_name(manifest_.taken_at);
+            manifest_.cluster_version = kNewestClusterVersion;
+            transaction_.reset();
+            transaction_ = transactions_.begin(
+                *slot_, {.isolation = IsolationLevel::kRepeatableRead, .read_only = true});
+            snapshot_ = TRY(transaction_->begin_statement());
+            manifest_.snapshot = snapshot_.timestamp;
+            catalogs_ = TRY(load_catalogs(*transaction_, snapshot_.timestamp));
+            if (!TRY(read_sequences())) continue;
+            if (!TRY(read_prepared_transactions(run_.storage.store())).empty())
+                run_.warnings.emplace_back(
+                    "transactions that are only prepared are not in the backup");
+            return {};
+        }
+        return Error(SqlState::kSerializationFailure,
+                     "sequences are dropped or restarted faster than they can be read");
+    }
+
+    /// They know no snapshots; read later, they are at least as far as the rows need. False: one has
+    /// gone meanwhile, and what it was is lost.
+    Result<bool> read_sequences() {
+        const std::map<SequenceId, std::int64_t> starts = sequences_of(catalogs_);
+        manifest_.sequences.clear();
+        for (const auto& [id, start] : starts) {
+            TRY(run_.cancel.check());
+            const SequenceState state = TRY(run_.storage.sequences().state(id, {.start = start}));
+            manifest_.sequences.push_back(
+                {id.oid, id.generation, state.last_value, state.is_called});
+        }
+        TRY(transactions_.catch_up(run_.cancel));
+        const auto now = sequences_of(TRY(load_catalogs(*transaction_, transactions_.visible())));
+        return std::ranges::all_of(starts,
+                                   [&](const auto& each) { return now.contains(each.first); });
+    }
+
+    Result<std::vector<Span>> plan_spans() {
+        std::vector<Span> spans;
+        for (const IndexId storage : storages_of(catalogs_)) {
+            const KeySpan all = KeySpan::of_prefix(index_prefix(storage));
+            const std::size_t before = spans.size();
+            auto part = std::ranges::lower_bound(
+                previous_, all.start, {},
+                [](const BackupPart& each) -> const std::string& { return each.span.start; });
+            for (; part != previous_.end() && all.contains(part->span.start); ++part)
+                spans.push_back({part->span, &*part});
+            if (spans.size() > before) continue;
+            const std::size_t count =
+                1 + run_.storage.approximate_bytes(all) / PartWriter::kPartBytes;
+            for (KeySpan& keys : TRY(transaction_->divide(all, count)))
+                spans.push_back({std::move(keys)});
+        }
+        return spans;
+    }
+
+    Status write_parts(const std::vector<Span>& spans) {
+        PartWriter writer(run_.repository, manifest_.name, *transaction_, snapshot_, run_.cancel);
+        std::vector<std::vector<BackupPart>> written(spans.size());
+        TRY(run_.for_each_part(spans.size(), [&](std::size_t i) -> Status {
+            written[i] = TRY(write_span(spans[i], writer));
+            return {};
+        }));
+        for (std::vector<BackupPart>& parts : written)
+            std::ranges::move(parts, std::back_inserter(manifest_.parts));
+        return {};
+    }
+
+    /// What cannot be read of the previous backup is written anew: no backup inherits damage.
+    Result<std::vector<BackupPart>> write_span(const Span& span, PartWriter& writer) {
+        if (!span.previous) return writer.write_whole(span.keys);
+        if (const Result<LayeredRows> rows = run_.repository.read_part(*span.previous); rows.ok()) {
+            if (std::optional<BackupPart> part = TRY(writer.write_changes(*span.previous, *rows)))
+                return std::vector{std::move(*part)};
+        } else {
+            const std::lock_guard lock(warnings_mutex_);
+            run_.warnings.push_back("of the previous backup: " + rows.error().message());
+        }
+        return writer.write_whole(span.keys);
+    }
+
+    BackupRun& run_;
+    TransactionManager& transactions_ = run_.storage.transactions();
+    const std::unique_ptr<SessionSlot> slot_ = transactions_.attach_session(0, &run_.cancel);
+    std::unique_ptr<Transaction> transaction_;
+    Snapshot snapshot_;
+    std::vector<CatalogPtr> catalogs_;
+    std::vector<BackupPart> previous_;
+    Manifest manifest_;
+    std::mutex warnings_mutex_;
+};
+
+}  // namespace
+
+Result<Manifest> take_backup(BackupRun& run, bool is_full) {
+    return BackupTaker(run).take(is_full);
+}
+
+}  // namespace aerolith

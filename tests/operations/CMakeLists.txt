@@ -1,0 +1,10 @@
+# What those need who run it: see README.md.
+add_executable(operations operations.cpp backup_files.cpp backup_faults.cpp monitoring.cpp server_log.cpp)
+target_link_libraries(operations PRIVATE test_harness pkg_curl)
+target_compile_definitions(operations PRIVATE AEROLITH_TESTS="${CMAKE_SOURCE_DIR}/tests")
+target_compile_options(operations PRIVATE -O0)
+if(TARGET aerolith)
+  foreach(name backup_files backup_faults monitoring server_log)
+    add_test(NAME operations.${name} COMMAND operations $<TARGET_FILE:aerolith> ${name})
+  endforeach()
+endif()

@@ -1,0 +1,177 @@
+// All kinds of objects there and back, and what becomes of files that are damaged, old or encrypted.
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+
+#include "operations.h"
+
+namespace aerolith::testing {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::string dump_of(const Server& server) {
+    return output_of(
+        fmt::format("/usr/lib/postgresql/15/bin/pg_dumpall -d '{}' | grep -vE '^.(un)?restrict '",
+                    server.conninfo()));
+}
+
+void fill(const Server& server) {
+    Client(server.conninfo()).ask("CREATE DATABASE shop");
+    output_of(
+        fmt::format("psql -Xq -v ON_ERROR_STOP=1 -d '{0} dbname=shop' -f {1}/psql/schema.sql "
+                    "-f {1}/dump/data.sql -f {1}/dump/programs.sql",
+                    server.conninfo(), AEROLITH_TESTS));
+    Client(server.conninfo()).ask(R"(
+        CREATE ROLE ann LOGIN PASSWORD 'secret';
+        CREATE TABLE wide (id serial PRIMARY KEY, note text);
+        INSERT INTO wide (note) SELECT 'needle ' || repeat(md5(g::text), 8) FROM generate_series(1, 40000) g;
+        CREATE TABLE keyless AS SELECT g FROM generate_series(1, 5000) g;
+        CREATE TABLE documents (id int PRIMARY KEY, doc jsonb);
+        INSERT INTO documents SELECT g, jsonb_build_object('k', g % 10) FROM generate_series(1, 2000) g;
+        INSERT INTO documents SELECT 0, jsonb_object_agg(g, md5(g::text)) FROM generate_series(1, 5000) g;
+        CREATE INDEX ON documents USING gin (doc);
+        UPDATE documents SET doc = '{"k": 11}' WHERE id = 3;
+        SELECT lo_from_bytea(0, 'large'))");
+}
+
+/// What no dump shows: indexes find their rows, and new rows get keys of their own.
+void expect_usable(const Server& server) {
+    Client client(server.conninfo());
+    client.ask("SET enable_seqscan = off");
+    client.expect_rows(R"(SELECT count(*) FROM documents WHERE doc @> '{"k": 3}')", "199");
+    client.expect_rows("INSERT INTO wide DEFAULT VALUES RETURNING id", "40001");
+    client.ask("INSERT INTO keyless SELECT generate_series(1, 5000); CREATE TABLE later (a int)");
+    client.expect_rows("SELECT count(*), (SELECT count(*) FROM later) FROM keyless", "10000|0");
+}
+
+struct Taken {
+    std::string name;
+    long long bytes, own_bytes;
+};
+
+Taken take(Client& client, const std::string& sql) {
+    const Answer answer = client.connection().execute(sql);
+    expect(answer.ok(), sql + ": " + answer.summary());
+    const Answer::Row& row = answer.rows.at(0);
+    return {*row[0], std::stoll(*row[3]), std::stoll(*row[4])};
+}
+
+void expect_restored(const std::string& binary, const std::string& restore,
+                     const std::string& dump) {
+    const auto target = start_server({.binary = binary});
+    Client client(target->conninfo());
+    client.ask(restore);
+    client.expect_rows("SELECT count(*) FROM keyless", "5000");
+    client.expect_error(restore, "55000");
+    target->restart(true);
+    expect(dump_of(*target) == dump, restore + " gives another dump");
+    expect_usable(*target);
+}
+
+void round_trips(const std::string& binary, Server& source, const std::string& place) {
+    Client client(source.conninfo());
+    const std::string backup = fmt::format("BACKUP CLUSTER TO '{}'", place);
+    const std::string restore = fmt::format("RESTORE CLUSTER FROM '{}'", place);
+    client.expect_error(restore, "58P01");
+    const std::string first_dump = dump_of(source);
+    const Taken first = take(client, backup);
+    expect(take(client, backup).own_bytes == 0, "a backup of no change has rows");
+
+    client.ask(
+        R"(UPDATE wide SET note = 'new' || note WHERE id % 200 = 0; DELETE FROM wide WHERE id % 200 = 1;
+                  DELETE FROM wide WHERE id = 40000; CREATE TABLE added AS SELECT 1 AS a)");
+    const Taken changed = take(client, backup);
+    expect(changed.own_bytes > 0 && changed.own_bytes < first.bytes / 20,
+           fmt::format("1 % of the rows take {} of {} bytes", changed.own_bytes, first.bytes));
+    expect_restored(binary, fmt::format("{} WITH (backup = '{}')", restore, first.name),
+                    first_dump);
+    expect_restored(binary, restore, dump_of(source));
+
+    client.ask("DELETE FROM wide WHERE id > 100; DROP TABLE added");
+    const Taken last = take(client, backup + " WITH (keep = 1)");
+    expect(last.bytes < first.bytes / 2, "rows that are gone take room");
+    expect(take(client, fmt::format("SHOW BACKUPS IN '{}'", place)).name == last.name,
+           "not expired");
+    client.expect_error(fmt::format("{} WITH (backup = '{}')", restore, first.name), "42704");
+    expect_restored(binary, restore, dump_of(source));
+}
+
+std::vector<fs::path> files_in(const fs::path& folder) {
+    std::vector<fs::path> files{fs::directory_iterator(folder), {}};
+    std::ranges::sort(files);
+    return files;
+}
+
+void flip_a_bit(const fs::path& path) {
+    std::fstream file(path, std::ios::in | std::ios::out | std::ios::binary);
+    const auto middle = static_cast<std::streamoff>(fs::file_size(path) / 2);
+    const int byte = file.seekg(middle).get();
+    file.seekp(middle).put(static_cast<char>(byte ^ 1));
+}
+
+void damage(const std::string& binary, Server& source, const fs::path& folder) {
+    Client client(source.conninfo());
+    const std::string place = fmt::format("'file://{}'", folder.string());
+    client.ask("BACKUP CLUSTER TO " + place);
+    std::vector<fs::path> files = files_in(folder / "layers");
+    files.push_back(files_in(folder / "backups").at(0));
+    for (const fs::path& file : files) {
+        flip_a_bit(file);
+        client.expect_error("VERIFY BACKUP IN " + place, "XX001");
+        flip_a_bit(file);
+    }
+    client.ask("VERIFY BACKUP IN " + place);
+
+    files.pop_back();
+    fs::remove(*std::ranges::max_element(files, {},
+                                         [](const fs::path& file) { return fs::file_size(file); }));
+    const auto target = start_server({.binary = binary});
+    Client restorer(target->conninfo());
+    restorer.expect_error("RESTORE CLUSTER FROM " + place, "58P01");
+    restorer.expect_rows("SELECT count(*) FROM pg_tables WHERE schemaname = 'public'", "0");
+
+    const Taken healed = take(client, "BACKUP CLUSTER TO " + place + " WITH (keep = 1)");
+    client.ask("VERIFY BACKUP IN " + place);
+    long long stored = 0;
+    for (const fs::path& file : files_in(folder / "layers")) stored += fs::file_size(file);
+    expect(stored == healed.bytes, "layers are left that no backup needs");
+}
+
+void encryption(const std::string& binary, Server& source, const std::string& folder) {
+    Client client(source.conninfo());
+    std::ofstream(folder + "/right") << "open sesame\n";
+    std::ofstream(folder + "/wrong") << "open barley\n";
+    const std::string place = fmt::format("'file://{}/sealed'", folder);
+    const auto with = [&](const char* file) {
+        return fmt::format("{} WITH (passphrase_file = '{}/{}')", place, folder, file);
+    };
+    client.ask("BACKUP CLUSTER TO " + with("right"));
+    for (const fs::path& file : files_in(folder + "/sealed/layers")) {
+        std::string begin(4, '\0');
+        std::ifstream(file).read(begin.data(), 4);
+        expect(begin != "\x28\xb5\x2f\xfd", "a layer is only compressed");
+    }
+    client.expect_error("BACKUP CLUSTER TO " + place, "28P01");
+    client.expect_error("SHOW BACKUPS IN " + with("wrong"), "28P01");
+    expect_restored(binary, "RESTORE CLUSTER FROM " + with("right"), dump_of(source));
+    expect_part(output_of(fmt::format("PGCONNECT_TIMEOUT=60 {0} backup --verify file://{1}/sealed "
+                                      "--passphrase-file {1}/right $(echo '{2}' | "
+                                      "sed -E 's/ dbname=.*//; s/([a-z]+)=/--\\1 /g')",
+                                      binary, folder, source.conninfo())),
+                "verified 20");
+}
+
+}  // namespace
+
+void backup_files(const std::string& binary, const std::string& place) {
+    const TemporaryDirectory scratch;
+    const auto source = start_server({.binary = binary});
+    fill(*source);
+    round_trips(binary, *source,
+                place.empty() ? "file://" + scratch.path() + "/new/folder" : place);
+    damage(binary, *source, scratch.path() + "/damaged");
+    encryption(binary, *source, scratch.path());
+}
+
+}  // namespace aerolith::testing

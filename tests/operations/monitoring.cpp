@@ -1,0 +1,153 @@
+// What a cluster tells of itself, at any node and on the HTTP port.
+#include <curl/curl.h>
+#include <signal.h>
+
+#include "operations.h"
+
+namespace aerolith::testing {
+namespace {
+
+/// "200 alive\n"; "0 " when nobody answers.
+std::string http_get(int port, const std::string& path, const char* header = nullptr) {
+    std::string body;
+    long status = 0;
+    CURL* curl = curl_easy_init();
+    curl_slist* headers = header ? curl_slist_append(nullptr, header) : nullptr;
+    curl_easy_setopt(curl, CURLOPT_URL, fmt::format("http://127.0.0.1:{}{}", port, path).c_str());
+    curl_easy_setopt(curl, CURLOPT_NOPROXY, "*");
+    curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
+    curl_easy_setopt(curl, CURLOPT_WRITEDATA, &body);
+    curl_easy_setopt(
+        curl, CURLOPT_WRITEFUNCTION, +[](char* bytes, std::size_t, std::size_t size, void* to) {
+            static_cast<std::string*>(to)->append(bytes, size);
+            return size;
+        });
+    if (curl_easy_perform(curl) == CURLE_OK)
+        curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_cleanup(curl);
+    curl_slist_free_all(headers);
+    return fmt::format("{} {}", status, body);
+}
+
+void await_http(int port, const std::string& path, const std::string& part) {
+    std::string seen;
+    await_truth([&] { return (seen = http_get(port, path)).find(part) != seen.npos; },
+                [&] { return fmt::format("{} stays without {}: {}", path, part, seen); });
+}
+
+const std::string kOfCounted = " FROM pg_stat_user_tables WHERE relname = 'counted'";
+
+/// A node that is slow to answer is left out for that once.
+void counts_add_up(Cluster& cluster) {
+    Client first(cluster.conninfo(1));
+    first.ask(
+        "CREATE EXTENSION pg_stat_statements;"
+        "CREATE TABLE counted (id int PRIMARY KEY) WITH (autovacuum_enabled = off)");
+    for (int node = 1; node <= 3; ++node)
+        Client(cluster.conninfo(node))
+            .ask(fmt::format("INSERT INTO counted SELECT generate_series({0}01, {0}30)", node));
+    first.await_rows("SELECT n_tup_ins >= 90, n_live_tup, n_mod_since_analyze" + kOfCounted,
+                     "t|90|90");
+    first.await_rows("SELECT calls, rows, query FROM pg_stat_statements WHERE query LIKE 'INSERT%'",
+                     "3|90|INSERT INTO counted SELECT generate_series($1, $2)");
+    Client second(cluster.conninfo(2));
+    second.ask("ANALYZE counted");
+    first.await_rows("SELECT n_live_tup, n_mod_since_analyze, analyze_count" + kOfCounted,
+                     "90|0|1");
+    second.ask("SELECT pg_stat_reset(), pg_stat_statements_reset()");
+    first.await_rows("SELECT n_tup_ins, n_live_tup" + kOfCounted, "0|90");
+    first.await_rows("SELECT count(*) FROM pg_stat_statements WHERE query LIKE 'INSERT%'", "0");
+}
+
+void statistics_keep_themselves(Cluster& cluster) {
+    Client client(cluster.conninfo(1)), holder(cluster.conninfo(2));
+    const auto await_known_rows = [&](const char* table, const char* rows) {
+        client.await_rows(fmt::format("SELECT reltuples FROM pg_class WHERE relname = '{}'", table),
+                          rows);
+    };
+    client.ask("INSERT INTO counted SELECT generate_series(1001, 2000)");
+    client.ask("CREATE TABLE locked (id int)");
+    client.ask("CREATE TABLE grown (id int)");
+    holder.ask("BEGIN; LOCK locked IN SHARE UPDATE EXCLUSIVE MODE");
+    client.ask("INSERT INTO locked SELECT generate_series(1, 100)");
+    // No node has enough of it alone.
+    for (int node = 1; node <= 3; ++node)
+        Client(cluster.conninfo(node)).ask("INSERT INTO grown SELECT generate_series(1, 20)");
+    await_known_rows("grown", "60");
+    client.expect_rows("SELECT count(*) FROM pg_stats WHERE tablename = 'locked'", "0");
+    await_known_rows("counted", "90");
+    holder.ask("COMMIT");
+    await_known_rows("locked", "100");
+    client.ask("ALTER TABLE counted RESET (autovacuum_enabled)");
+    await_known_rows("counted", "1090");
+    client.await_rows("SELECT autoanalyze_count > 0, n_mod_since_analyze, n_live_tup" + kOfCounted,
+                      "t|0|1090");
+}
+
+void waits_are_seen(Cluster& cluster) {
+    Client observer(cluster.conninfo(1)), holder(cluster.conninfo(2)), waiter(cluster.conninfo(3));
+    const int pid = waiter.connection().process_id();
+    const auto expect_wait = [&](const char* held, const char* waiting, const char* event) {
+        holder.ask(std::string("BEGIN; ") + held);
+        waiter.connection().send(waiting);
+        observer.await_rows(fmt::format("SELECT wait_event_type, wait_event, pg_blocking_pids(pid) "
+                                        "FROM pg_stat_activity WHERE pid = {}",
+                                        pid),
+                            fmt::format("Lock|{}|{{{}}}", event, holder.connection().process_id()));
+        observer.await_rows(fmt::format("SELECT count(query_id) > 0 FROM aerolith.session_history "
+                                        "WHERE pid = {} AND wait_event = '{}'",
+                                        pid, event),
+                            "t");
+        holder.ask("ROLLBACK");
+        expect(waiter.connection().receive(std::chrono::minutes(1)).has_value(), "it waits on");
+    };
+    expect_wait("LOCK counted", "SELECT count(*) FROM counted", "relation");
+    expect_wait("DELETE FROM counted WHERE id = 101", "DELETE FROM counted WHERE id = 101",
+                "transactionid");
+}
+
+void http_tells_the_truth(Cluster& cluster) {
+    const int port = free_port();
+    const std::vector<std::string> options{"--http-port", std::to_string(port)};
+    cluster.signal(1, SIGTERM);
+    cluster.start(1, options);
+    await_http(port, "/ready", "200 ready");
+    await_http(port, "/metrics", "\naerolith_voters_reached 3\n");
+    Client client(cluster.conninfo(1));
+    client.expect_error("SELECT 1 / 0", "22012");
+    const std::string metrics = http_get(port, "/metrics");
+    expect_part(metrics, "# TYPE aerolith_errors_total counter\naerolith_errors_total 1\n");
+    expect_part(metrics, "\naerolith_statement_duration_seconds_count 1\n");
+    expect_part(metrics, "\naerolith_peer_connected{node=\"2\"} 1\n");
+    expect_part(http_get(port, "/"), "200 <!doctype html>");
+    expect_part(http_get(port, "/none"), "404 ");
+    expect_part(http_get(port, "/status.json", "Host: example.org"), "403 ");
+    client.expect_rows(fmt::format("SELECT jsonb_array_length($json${}$json$::jsonb -> 'nodes')",
+                                   http_get(port, "/status.json").substr(4)),
+                       "3");
+
+    client.ask("ALTER NODE 1 DRAIN");
+    await_http(port, "/ready", "503 node 1 is being drained");
+    client.ask("ALTER NODE 1 RESUME");
+    await_http(port, "/ready", "200 ready");
+    cluster.signal(2, SIGKILL);
+    cluster.signal(3, SIGKILL);
+    await_http(port, "/ready", "503 this node knows of no leader");
+    await_http(port, "/status.json", R"({"node":3,"answers":false,)");
+    cluster.signal(1, SIGKILL);
+    cluster.start(1, options);
+    await_http(port, "/health", "200 alive");
+    expect_part(http_get(port, "/ready"), "503 the database system is starting up");
+}
+
+}  // namespace
+
+void monitoring(const std::string& binary, const std::string&) {
+    Cluster cluster(binary, 3, {"-c", "autovacuum_naptime=1"});
+    counts_add_up(cluster);
+    statistics_keep_themselves(cluster);
+    waits_are_seen(cluster);
+    http_tells_the_truth(cluster);
+}
+
+}  // namespace aerolith::testing

@@ -1,0 +1,74 @@
+// operations <binary> <test> [argument]: see README.md.
+#include "operations.h"
+
+#include <map>
+#include <thread>
+
+namespace aerolith::testing {
+
+Client::Client(const std::string& conninfo) {
+    std::string problem;
+    connection_ = Connection::open(conninfo, &problem);
+    expect(connection_ != nullptr, problem);
+}
+
+std::string Client::ask(const std::string& sql) {
+    const Answer answer = connection_->execute(sql);
+    expect(answer.ok(), sql + ": " + answer.summary());
+    std::string rows;
+    for (const Answer::Row& row : answer.rows)
+        for (std::size_t i = 0; i < row.size(); ++i)
+            rows += (i > 0 ? "|" : rows.empty() ? "" : " ") + row[i].value_or("NULL");
+    return rows;
+}
+
+void Client::expect_rows(const std::string& sql, const std::string& rows) {
+    const std::string seen = ask(sql);
+    expect(seen == rows, fmt::format("{}: {}, not {}", sql, seen, rows));
+}
+
+void Client::await_rows(const std::string& sql, const std::string& rows) {
+    std::string seen;
+    await_truth([&] { return (seen = ask(sql)) == rows; },
+                [&] { return fmt::format("{} stays {}, not {}", sql, seen, rows); });
+}
+
+void Client::expect_error(const std::string& sql, const std::string& sqlstate) {
+    const Answer answer = connection_->execute(sql);
+    expect(answer.sqlstate == sqlstate,
+           fmt::format("{}: {}, not {}", sql, answer.summary(), sqlstate));
+}
+
+void await_truth(const std::function<bool()>& holds, const std::function<std::string()>& what) {
+    using namespace std::chrono;
+    const auto deadline = steady_clock::now() + 1min;
+    for (; !holds(); std::this_thread::sleep_for(20ms))
+        if (steady_clock::now() > deadline) throw std::runtime_error(what());
+}
+
+std::string output_of(const std::string& command) {
+    FILE* pipe = popen((command + " 2>&1").c_str(), "r");
+    expect(pipe != nullptr, command);
+    std::string output;
+    for (int c; (c = std::fgetc(pipe)) != EOF;) output += static_cast<char>(c);
+    expect(pclose(pipe) == 0, command + ":\n" + output);
+    return output;
+}
+
+void expect_part(const std::string& text, const std::string& part) {
+    expect(text.find(part) != text.npos, fmt::format("no \"{}\" in:\n{}", part, text));
+}
+
+}  // namespace aerolith::testing
+
+int main(int argc, char** argv) {
+    using namespace aerolith::testing;
+    const std::map<std::string, decltype(&monitoring)> tests{{"backup_files", backup_files},
+                                                             {"backup_faults", backup_faults},
+                                                             {"monitoring", monitoring},
+                                                             {"server_log", server_log}};
+    return run_test([&] {
+        expect(argc > 2 && tests.contains(argv[2]), "operations <binary> <test> [argument]");
+        tests.at(argv[2])(argv[1], argc > 3 ? argv[3] : "");
+    });
+}

@@ -1,0 +1,41 @@
+#pragma once
+
+#include <fmt/format.h>
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "harness/cluster_queries.h"
+
+namespace aerolith::testing {
+
+// The tests. `argument`: of the command line; empty: none.
+void backup_files(const std::string& binary, const std::string& argument);
+void backup_faults(const std::string& binary, const std::string& argument);
+void monitoring(const std::string& binary, const std::string& argument);
+void server_log(const std::string& binary, const std::string& argument);
+
+/// A connection whose failures are the test's.
+class Client {
+  public:
+    explicit Client(const std::string& conninfo);
+
+    Connection& connection() { return *connection_; }
+    /// Its rows, with | between the columns and a space between them.
+    std::string ask(const std::string& sql);
+    void expect_rows(const std::string& sql, const std::string& rows);
+    void await_rows(const std::string& sql, const std::string& rows);
+    void expect_error(const std::string& sql, const std::string& sqlstate);
+
+  private:
+    std::unique_ptr<Connection> connection_;
+};
+
+/// Throws `what` when it has not come true in a minute.
+void await_truth(const std::function<bool()>& holds, const std::function<std::string()>& what);
+/// What a command of the shell prints; throws when it fails.
+std::string output_of(const std::string& command);
+void expect_part(const std::string& text, const std::string& part);
+
+}  // namespace aerolith::testing

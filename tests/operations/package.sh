@@ -1,0 +1,41 @@
+#!/bin/bash
+# package.sh <aerolith> <free port>: its package installed, run, upgraded and removed in a new Debian 12. As root.
+# Nothing runs systemd there: the commands of the units are run by a shell, without their sandbox.
+set -euxo pipefail
+cd "$(dirname "$0")/../.."
+root=$(mktemp -d)
+server=
+trap '[[ -z $server ]] || { kill $server; wait; }; rm -rf --one-file-system "$root"' EXIT
+chmod 755 "$root"
+debootstrap --variant=minbase bookworm "$root" >/dev/null
+older=$(AEROLITH_REVISION=1 packaging/build.sh "$1" "$root/tmp")
+newer=$(AEROLITH_REVISION=2 packaging/build.sh "$1" "$root/tmp")
+
+apt() { chroot "$root" env DEBIAN_FRONTEND=noninteractive apt-get -qq -y "$@" >/dev/null; }
+run_unit() {  # in the place of the calling shell
+    exec unshare --mount-proc="$root/proc" chroot --userspec aerolith:aerolith "$root" \
+        sh -c "set -a; . /etc/default/aerolith; exec $(sed -n 's/^ExecStart=//p' "$root/lib/systemd/system/$1")"
+}
+sql() { chroot --userspec aerolith:aerolith "$root" psql -h /run/aerolith -p "$port" -U postgres -XAtc "$1"; }
+start() {
+    chroot "$root" install -d -o aerolith /run/aerolith
+    run_unit aerolith.service &
+    server=$!
+    until sql 'SELECT 1'; do kill -0 $server; sleep 0.1; done
+}
+stop() { kill $server; wait $server; server=; }
+
+port=$2
+apt install "${older#"$root"}"
+sed -i "s/^AEROLITH_PORT=.*/AEROLITH_PORT=$port/; s/^AEROLITH_OPTIONS=.*/AEROLITH_OPTIONS='--http-port 0'/" "$root/etc/default/aerolith"
+start
+sql "CREATE TABLE kept AS SELECT to_tsvector('english', 'the cats') AS words, timestamptz '2020-01-01 Asia/Tokyo'"
+(run_unit aerolith-backup.service)
+ls "$root"/var/backups/aerolith/backups/*
+apt install "${newer#"$root"}"
+stop
+start
+[[ $(sql 'TABLE kept') == "'cat':2|2019-12-31 15:00:00+00" ]]
+stop
+apt purge aerolith
+[[ ! -e $root/usr/bin/aerolith && ! -e $root/etc/default/aerolith && -d $root/var/lib/aerolith/data ]]

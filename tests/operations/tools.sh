@@ -1,0 +1,104 @@
+#!/bin/bash
+# tools.sh <build folder> [names]: programs of others, unchanged, against ours. See README.md.
+set -uo pipefail
+build=$(realpath "$1")
+shift
+cd "$(dirname "$0")/../.."
+work=$(mktemp -d)
+started=()
+trap 'kill "${started[@]}" 2>/dev/null; wait; rm -rf "$work"' EXIT
+export no_proxy=127.0.0.1,localhost PATH=$PATH:/usr/lib/postgresql/15/bin
+
+free_port() {
+    local port
+    while port=$((10000 + RANDOM % 9000)); (: </dev/tcp/127.0.0.1/$port) 2>/dev/null; do :; done
+    echo $port
+}
+in_background() { "$@" >>"$work/background.log" 2>&1 & started+=($!); }
+await() { for _ in $(seq 600); do "$@" >/dev/null 2>&1 && return; sleep 0.1; done; return 1; }
+# Installed, these packages would start servers that listen to everybody.
+unpack() { (cd "$work" && apt-get -qq download "$1" && dpkg -x "$1"_*.deb .) 2>/dev/null; }
+
+prometheus() {
+    unpack prometheus && unpack prometheus-postgres-exporter || return
+    local promtool=$work/usr/bin/promtool metrics name port
+    metrics=$(curl -fsS "127.0.0.1:$http/metrics") && "$promtool" check metrics <<<"$metrics" || return
+    "$promtool" check rules packaging/prometheus-alerts.yml || return
+    # Those of a cluster are not at a node on its own.
+    for name in $(grep -ohE 'aerolith_[a-z_]+' packaging/{prometheus-alerts.yml,grafana-dashboard.json} | sort -u); do
+        grep -q "^$name[ {]" <<<"$metrics" || grep -q "\"${name#aerolith_}\"" src/session/node_metrics.cpp \
+            || { echo "there is no $name"; return 1; }
+    done
+    port=$(free_port)
+    DATA_SOURCE_NAME="host=$PGHOST port=$PGPORT user=postgres sslmode=disable" \
+        in_background "$work/usr/bin/prometheus-postgres-exporter" --web.listen-address "127.0.0.1:$port"
+    await curl -fs "127.0.0.1:$port/metrics" -o "$work/exported" || return
+    grep -x 'pg_up 1' "$work/exported" && grep -x 'pg_exporter_last_scrape_error 0' "$work/exported" \
+        && grep -E '^pg_stat_database_tup_inserted\{.*"postgres".*\} 100[0-9]{3}$' "$work/exported"
+}
+
+badger() {
+    pgbadger -q -f stderr -x json -o "$work/report.json" "$work/log" || return
+    jq -e '.overall_stat | .queries_number >= 100 and .errors_number == 1' "$work/report.json"
+}
+
+checks() {
+    local action
+    for action in connection backends bloat commitratio database_size disabled_triggers last_analyze locks prepared_txns \
+        query_time sequence timesync txn_idle txn_time; do
+        local limit=()
+        case $action in
+            commitratio) limit=(-c 10%) ;;
+            database_size) limit=(-c 1GB) ;;
+            query_time | txn_idle | txn_time) limit=(-c 100s) ;;
+        esac
+        check_postgres --action $action -H "$PGHOST" -p "$PGPORT" "${limit[@]}" || return
+    done
+}
+
+console() {
+    chromium --headless --no-sandbox --no-proxy-server --user-data-dir="$work/browser" --virtual-time-budget=7000 \
+        --dump-dom "http://127.0.0.1:$http/" 2>/dev/null >"$work/page" || return
+    grep -o '>All is well<' "$work/page" && grep -oF 'copy pgbench_accounts from stdin' "$work/page" \
+        && [[ $(grep -o '<polyline' "$work/page" | wc -l) == 6 ]]
+}
+
+s3() {
+    command -v weed || { echo "SeaweedFS is the S3 server of this test: put its program weed into PATH"; return 1; }
+    local port
+    port=$(free_port)
+    export AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=secret AWS_ENDPOINT_URL=http://127.0.0.1:$port
+    mkdir "$work/s3"
+    in_background weed server -dir "$work/s3" -ip 127.0.0.1 -ip.bind 127.0.0.1 -s3 -s3.port "$port" \
+        -master.port "$(free_port)" -volume.port "$(free_port)" -filer.port "$(free_port)" -master.volumeSizeLimitMB 100
+    await curl -fs -X PUT --aws-sigv4 aws:amz:us-east-1:s3 -u test:secret -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' \
+        "$AWS_ENDPOINT_URL/backups" || return
+    "$build/tests/operations/operations" "$build/aerolith" backup_files 's3://backups/a folder/db' || return
+    grep 'status 403' <(AWS_SECRET_ACCESS_KEY=wrong "$build/tests/operations/operations" "$build/aerolith" backup_files s3://backups/other)
+}
+
+package() { tests/operations/package.sh "$build/aerolith" "$(free_port)"; }
+
+http=$(free_port)
+PGPORT=$(free_port)
+export PGHOST=$work PGPORT PGUSER=postgres PGDATABASE=postgres
+"$build/aerolith" start --data-dir "$work/data" --socket-dir "$work" --port "$PGPORT" --http-port "$http" \
+    -c log_min_duration_statement=0 2>"$work/log" &
+started+=($!)
+await psql -c 'SELECT 1' && pgbench -iq >/dev/null 2>&1 && pgbench -nt 20 >/dev/null || exit
+psql -c 'CREATE SEQUENCE numbers' -c 'SELECT 1 / 0' >/dev/null 2>&1
+
+passed=0 failed=0
+[[ $# -gt 0 ]] || set -- badger prometheus checks console s3 package
+for name in "$@"; do
+    if "$name" >"$work/output" 2>&1; then
+        passed=$((passed + 1))
+        echo "ok      $name"
+    else
+        failed=$((failed + 1))
+        echo "FAILED  $name"
+        tail -n 20 "$work/output"
+    fi
+done
+echo "$passed passed, $failed failed"
+[[ $failed -eq 0 ]]
