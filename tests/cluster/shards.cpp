@@ -93,6 +93,26 @@ void split_colocated_by_size(Cluster& cluster) {
     (void)scalar(cluster, 2, "DROP TABLE event, tag");
 }
 
+std::string shards_of(const std::string& table) {
+    return fmt::format("SELECT count(*) FROM aerolith.shards WHERE relation = '{}'::regclass",
+                       table);
+}
+
+/// The rows of the table that was just dropped are still there, while the leader looks at all sizes three times.
+void stay_merged(Cluster& cluster) {
+    for (const char* table : {"one", "two", "three"}) {
+        (void)scalar(
+            cluster, 1,
+            fmt::format("CREATE TABLE {} AS SELECT id, {} FROM generate_series(1, 8000) id", table,
+                        kPad));
+        await(cluster, 1, "SELECT (" + shards_of(table) + ") > 0", "t");
+    }
+    expect(scalar(cluster, 1,
+                  "SELECT count(*) <= 1 FROM aerolith.jobs WHERE target = 'dropped tables' AND "
+                  "state = 'done'") == "t",
+           "what was dropped is split and merged again and again");
+}
+
 void spread_by_hash(Cluster& cluster) {
     create_hashed(cluster);
     for (int batch = 0; batch < 30; ++batch)
@@ -135,11 +155,6 @@ void spread_by_hash(Cluster& cluster) {
     (void)scalar(cluster, 2, "DELETE FROM tag WHERE n = 1");
     expect_everywhere(cluster, "SELECT count(*) || ' ' || sum(n) FROM tag", "1001 11003");
     std::printf("two tables by hash\n");
-}
-
-std::string shards_of(const std::string& table) {
-    return fmt::format("SELECT count(*) FROM aerolith.shards WHERE relation = '{}'::regclass",
-                       table);
 }
 
 /// Shards become fewer while a node is away that has yet to apply what was written to them.
@@ -242,7 +257,7 @@ int main(int argc, char** argv) {
     try {
         // All that is written to shards with groups of their own goes through these.
         run(binary, {"--shard-size", "2MB", "--commit-record-size", "0"},
-            {split_where_told, split_by_size, split_colocated_by_size, survive});
+            {split_where_told, split_by_size, split_colocated_by_size, stay_merged, survive});
         run(binary, {"--commit-record-size", "0"}, {merge, spread_by_hash});
         run(binary, {"--shard-writes", "500"}, {split_by_load});
     } catch (const std::exception& failure) {

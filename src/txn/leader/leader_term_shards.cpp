@@ -19,6 +19,15 @@ constexpr std::int64_t kRarely = 20;
 /// Two shards become one when together they have less than this part of what splits one.
 constexpr std::uint64_t kSmallPart = 4;
 
+/// What transactions have dropped is listed until nobody can want to see it any more.
+std::set<std::uint32_t> dropped_indexes(MvccStore& store) {
+    std::set<std::uint32_t> dropped;
+    auto each = store.iterate_state(state_names::kDroppedIndexPrefix);
+    for (each->seek(state_names::kDroppedIndexPrefix); each->valid(); each->next())
+        dropped.insert(load_big<std::uint32_t>(each->key().data() + each->key().size() - 4));
+    return dropped;
+}
+
 }  // namespace
 
 void LeaderTerm::drop_dead_parts() {
@@ -60,6 +69,10 @@ std::string LeaderTerm::take(RaftNode, const PlaceShardsRequest& request, Cancel
 
 Status LeaderTerm::split_shard(const Shard& shard, const std::string& middle,
                                ShardStart::Group group, std::string_view why) {
+    // Its rows are still there, and it would be merged again at once.
+    if (middle.size() >= sizeof(std::uint32_t) &&
+        dropped_indexes(parts_.store).contains(load_big<std::uint32_t>(middle.data())))
+        return {};
     auto split = [&](const std::vector<Shard>& before) {
         const std::vector<std::string> alike = boundaries_alike(before, middle);
         std::vector<ShardStart> starts{{group, middle, {}}};
@@ -108,12 +121,8 @@ void LeaderTerm::split_busy_shard() {
     }
 }
 
-/// What transactions have dropped is listed until nobody can want to see it any more.
 void LeaderTerm::merge_dropped_shards() {
-    std::set<std::uint32_t> dropped;
-    auto each = parts_.store.iterate_state(state_names::kDroppedIndexPrefix);
-    for (each->seek(state_names::kDroppedIndexPrefix); each->valid(); each->next())
-        dropped.insert(load_big<std::uint32_t>(each->key().data() + each->key().size() - 4));
+    const std::set<std::uint32_t> dropped = dropped_indexes(parts_.store);
     auto without = [&](std::vector<Shard> shards) {
         std::set<std::uint32_t> with_shards;
         for (const Shard& shard : shards) {
