@@ -46,9 +46,29 @@ as_postgres "$pg_bin/pg_ctl" -D "$work/pg/restored" -m fast stop >/dev/null
 [[ $restored == "$(sql ours -c "$check")" ]] || { echo "the restored rows differ"; exit 1; }
 
 pgbench() { "$pg_bin/pgbench" -h "${host[ours]}" -p "${port[ours]}" -U postgres "$@" postgres 2>&1; }
-tps() { pgbench -nS -M prepared -c 4 -T 3 | awk '/^tps/ { printf "%d", $3 }'; }
+tps() { pgbench -n -M prepared -c 4 -T 3 "$@" | awk '/^tps/ { printf "%d", $3 }'; }
+uncounted() { PGOPTIONS='-c track_counts=off -c pg_stat_statements.track=none' tps -S; }
 pgbench -iq -s 5 >/dev/null
 row "select-only, per second" uncounted counted
-for _ in 1 2 3 4 5; do
-    row "" "$(PGOPTIONS='-c track_counts=off -c pg_stat_statements.track=none' tps)" "$(tps)"
+for _ in 1 2 3; do
+    row "" "$(uncounted)" "$(tps -S)"
+    counted=$(tps -S)
+    row "" "$(uncounted)" "$counted"
+done
+
+keep() { sql ours -c "ALTER SYSTEM SET aerolith.$1 = '$2'" -c 'SELECT pg_reload_conf()' >/dev/null; }
+row "tpcb-like, per second" alone "beside backup"
+alone=$(tps)
+sql ours -c "$backup WITH (full)" >/dev/null &
+row "" "$alone" "$(tps)"
+wait $!
+keep backup_to "file://$work/backups"
+row "tpcb-like, per second" unarchived archived
+for _ in 1 2 3; do
+    keep archive_interval 0
+    unarchived=$(tps -T 6)
+    keep archive_interval 2s
+    until [[ $(sql ours -c "SELECT value < 2 FROM aerolith.node_metrics WHERE name = 'archive_age'") == t ]]; do sleep 1; done
+    sleep 5  # not the first window, for which all rows are read
+    row "" "$unarchived" "$(tps -T 6)"
 done

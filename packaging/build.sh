@@ -11,7 +11,7 @@ root=$work/root
 umask 022
 
 install -Ds "$program" "$root/usr/bin/aerolith"
-install -Dm644 -t "$root/lib/systemd/system" aerolith.service aerolith-backup.service aerolith-backup.timer
+install -Dm644 -t "$root/lib/systemd/system" aerolith.service
 install -Dm600 aerolith.default "$root/etc/default/aerolith"
 install -Dm644 -t "$root/usr/share/aerolith" grafana-dashboard.json prometheus-alerts.yml
 install -Dm644 -t "$root/usr/share/doc/aerolith" ../docs/*.md

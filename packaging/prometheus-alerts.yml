@@ -42,3 +42,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} applies the log more slowly than it grows"}
+      - alert: AerolithArchiveBehind
+        expr: aerolith_archive_age_seconds > 300
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} has not archived for {{ $value }} s: its log says why"}
+      - alert: AerolithBackupOld
+        expr: aerolith_backup_age_seconds > 2 * 24 * 3600
+        labels: {severity: warning}
+        annotations: {summary: "the newest backup is more than two days old"}

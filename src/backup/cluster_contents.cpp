@@ -1,6 +1,10 @@
 #include "backup/cluster_contents.h"
 
+#include "cluster/state_names.h"
 #include "executor/catalog/catalog_store.h"
+#include "executor/catalog/large_object_store.h"
+#include "executor/catalog/system_sequences.h"
+#include "storage/mvcc_store.h"
 
 namespace aerolith {
 
@@ -20,6 +24,50 @@ std::vector<std::pair<RelationPtr, CatalogPtr>> lasting_relations(
             if (!relation->temporary) relations.emplace_back(relation, catalog);
     std::ranges::sort(relations, {}, [](const auto& each) { return each.first->oid; });
     return relations;
+}
+
+std::map<SequenceId, std::int64_t> sequences_of(const std::vector<CatalogPtr>& catalogs) {
+    std::map<SequenceId, std::int64_t> starts{{kOidSequence, kOidOptions.start},
+                                              {kRowIdSequence, kRowIdOptions.start}};
+    for (const auto& [relation, catalog] : lasting_relations(catalogs))
+        if (const std::optional<SequenceDescriptor>& sequence = relation->sequence)
+            starts[{relation->oid, sequence->generation}] =
+                sequence->restart.value_or(sequence->start);
+    return starts;
+}
+
+std::set<IndexId> storages_of(const std::vector<CatalogPtr>& catalogs) {
+    std::set<IndexId> storages{kDescriptorIndex, kNameIndex, kLargeObjectIndex,
+                               kLargeObjectPageIndex};
+    for (const auto& [relation, catalog] : lasting_relations(catalogs)) {
+        if (!relation->has_rows()) continue;
+        for (const IndexId storage : relation->storages()) storages.insert(storage);
+        // A later commit may make it the table.
+        if (const std::optional<RowCopy>& copy = relation->copy)
+            storages.insert(copy->storages.begin(), copy->storages.end());
+    }
+    return storages;
+}
+
+Result<std::vector<StateChange>> logged_sequences(MvccStore& store, Timestamp after) {
+    std::vector<StateChange> states;
+    const auto each = store.iterate_state(state_names::kSequencePrefix);
+    for (each->seek(state_names::kSequencePrefix); each->valid(); each->next())
+        states.push_back({after, std::string(each->key()), std::string(each->value())});
+    TRY(each->status());
+    return states;
+}
+
+Result<std::int64_t> timeline_of(NodeStorage& storage) {
+    const SequenceState state = TRY(storage.sequences().state(kTimelineSequence, {}));
+    return state.is_called ? state.last_value : begin_timeline(storage);
+}
+
+Result<std::int64_t> begin_timeline(NodeStorage& storage) {
+    const std::int64_t timeline = system_clock().wall_micros();
+    SequenceCache cache;
+    TRY(storage.sequences().setval(cache, kTimelineSequence, {}, timeline, true, {}));
+    return timeline;
 }
 
 Status scan_entries(

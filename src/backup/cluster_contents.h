@@ -1,17 +1,33 @@
 #pragma once
 
 #include <functional>
+#include <set>
 
 #include "catalog/catalog.h"
-#include "txn/transaction.h"
+#include "storage/change_watch.h"
+#include "txn/node_storage.h"
 
 namespace aerolith {
 
-/// Of each database, as committed at the moment and with what the transaction has written.
+/// Of each database, by their OIDs, as committed at the moment and with what the transaction has written.
 Result<std::vector<CatalogPtr>> load_catalogs(Transaction& transaction, Timestamp moment);
 /// Those that are not temporary, of all these databases, by their OIDs; each with its catalog.
 std::vector<std::pair<RelationPtr, CatalogPtr>> lasting_relations(
     const std::vector<CatalogPtr>& catalogs);
+
+/// Those of the system too, each with the value that it begins with.
+std::map<SequenceId, std::int64_t> sequences_of(const std::vector<CatalogPtr>& catalogs);
+/// All that has rows which last, the catalog too.
+std::set<IndexId> storages_of(const std::vector<CatalogPtr>& catalogs);
+
+/// The states of all sequences as this node has them now, said to be of `after`.
+Result<std::vector<StateChange>> logged_sequences(MvccStore& store, Timestamp after);
+
+/// Tells a cluster's line of commits from that of any other, also of one that was restored or recovered
+/// from it. It is given when it is first asked for.
+Result<std::int64_t> timeline_of(NodeStorage& storage);
+/// Gives it another.
+Result<std::int64_t> begin_timeline(NodeStorage& storage);
 
 /// `each` gives whether it wants more.
 Status scan_entries(

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "common/oid.h"
+#include "storage/change_watch.h"
 #include "txn/leader/fields.h"
 
 // What a backup consists of. On disk: never change, but with a new format of the repository.
@@ -43,12 +44,36 @@ struct Manifest {
     std::int64_t taken_at = 0;  ///< microseconds of Unix; what was acknowledged by then is in it
     Timestamp snapshot;
     std::uint32_t cluster_version = 0;  ///< the newest that the writing program knew
+    std::int64_t timeline = 0;          ///< see timeline_of()
     std::vector<BackupSequence> sequences;
+    /// As a crash would leave them: later commits may use values up to these without a word.
+    std::vector<StateChange> logged_sequences;
     std::vector<BackupPart> parts;  ///< ascending; those of a storage cover all of it
 
     void fields(auto& archive) {
-        archive(name, taken_at, snapshot, cluster_version, sequences, parts);
+        archive(name, taken_at, snapshot, cluster_version, timeline, sequences, logged_sequences,
+                parts);
     }
+};
+
+/// The commits of a timeline in (from, to].
+struct ArchiveWindow {
+    std::int64_t timeline = 0;
+    Timestamp from, to;
+
+    auto operator<=>(const ArchiveWindow&) const = default;
+    void fields(auto& archive) { archive(timeline, from, to); }
+};
+
+/// What they have changed. Versions are as archive_format.h has them.
+struct ArchiveFile {
+    ArchiveWindow window;
+    std::uint32_t cluster_version = 0;
+    std::vector<StateChange> sequences;  ///< in their order
+    std::vector<LayerFile> pieces;       ///< versions that would make it too large
+    std::string versions;
+
+    void fields(auto& archive) { archive(window, cluster_version, sequences, pieces, versions); }
 };
 
 }  // namespace aerolith

@@ -3,6 +3,9 @@
 #include <fmt/chrono.h>
 #include <zstd.h>
 
+#include <cinttypes>
+
+#include "runtime/disk.h"
 #include "security/digest.h"
 #include "security/hash.h"
 #include "security/secure_random.h"
@@ -22,6 +25,21 @@ bool is_backup_name(std::string_view name) {
     return std::ranges::equal(name, kForm, [](char c, char form) {
         return form == '0' ? c >= '0' && c <= '9' : c == form;
     });
+}
+
+std::string window_name(const ArchiveWindow& window) {
+    return fmt::format("{:016x}-{:016x}-{:016x}", window.timeline, window.from.value,
+                       window.to.value);
+}
+
+/// That the file is of.
+std::optional<ArchiveWindow> window_of(const std::string& name) {
+    ArchiveWindow window;
+    std::uint64_t timeline = 0;
+    const int found = std::sscanf(name.c_str(), "%16" SCNx64 "-%16" SCNx64 "-%16" SCNx64, &timeline,
+                                  &window.from.value, &window.to.value);
+    window.timeline = static_cast<std::int64_t>(timeline);
+    return found == 3 ? std::optional(window) : std::nullopt;
 }
 
 }  // namespace
@@ -46,6 +64,18 @@ Result<Repository> Repository::open(std::unique_ptr<ObjectStore> store,
             .detail(head.error().message())
             .hint("It is looked for by the node that this session is connected to.");
     return repository;
+}
+
+Result<Repository> Repository::open_at(std::string_view place, const std::string& passphrase_file,
+                                       bool may_create, CancelToken& cancel) {
+    std::unique_ptr<ObjectStore> store = TRY(open_object_store(place, cancel));
+    if (passphrase_file.empty()) return open(std::move(store), std::nullopt, may_create);
+    std::string passphrase = TRY(system_disk().read_file(passphrase_file));
+    passphrase.resize(std::min(passphrase.find_first_of("\r\n"), passphrase.size()));
+    if (passphrase.empty())
+        return error(SqlState::kInvalidParameterValue, "the first line of \"{}\" is empty",
+                     passphrase_file);
+    return open(std::move(store), passphrase, may_create);
 }
 
 Status Repository::create(const std::optional<std::string>& passphrase) {
@@ -100,6 +130,38 @@ Result<std::string> Repository::unpack(std::string_view packed, const std::strin
     return plain;
 }
 
+Status Repository::write_record(const std::string& file, const auto& record) const {
+    FieldWriter writer;
+    writer(record);
+    const std::string packed = TRY(pack(writer.take(), file));
+    return store_->put(file, packed + sha256(packed));
+}
+
+Status Repository::read_record(const std::string& file, auto& record) const {
+    const std::string bytes = TRY(store_->get(file));
+    const std::string_view packed(bytes.data(),
+                                  std::max(bytes.size(), kSha256Bytes) - kSha256Bytes);
+    if (sha256(packed) != std::string_view(bytes).substr(packed.size())) return damaged_file(file);
+    const std::string plain = TRY(unpack(packed, file));
+    FieldReader reader(plain);
+    reader(record);
+    return reader.finish().ok() ? Status() : damaged_file(file);
+}
+
+Result<LayerFile> Repository::write_listed(std::string_view folder, std::string name,
+                                           std::string_view plain) const {
+    const std::string file = std::string(folder) + name, packed = TRY(pack(plain, file));
+    TRY(store_->put(file, packed));
+    return LayerFile{std::move(name), sha256(packed), packed.size(), plain.size()};
+}
+
+Result<std::string> Repository::read_listed(std::string_view folder,
+                                            const LayerFile& listed) const {
+    const std::string file = std::string(folder) + listed.name, packed = TRY(store_->get(file));
+    if (sha256(packed) != listed.checksum) return damaged_file(file);
+    return unpack(packed, file);
+}
+
 Result<std::vector<std::string>> Repository::backups() const {
     std::vector<std::string> names = TRY(store_->list("backups"));
     std::erase_if(names, std::not_fn(is_backup_name));
@@ -114,24 +176,14 @@ Result<Manifest> Repository::read_manifest(std::string name) const {
     if (!std::ranges::binary_search(names, name))
         return error(SqlState::kUndefinedObject, "backup \"{}\" does not exist", name)
             .hint("SHOW BACKUPS IN lists those that do.");
-    const std::string file = "backups/" + name, bytes = TRY(store_->get(file));
-    const std::string_view packed(bytes.data(),
-                                  std::max(bytes.size(), kSha256Bytes) - kSha256Bytes);
-    if (sha256(packed) != std::string_view(bytes).substr(packed.size())) return damaged_file(file);
-    const std::string plain = TRY(unpack(packed, file));
-    FieldReader reader(plain);
     Manifest manifest;
-    reader(manifest);
-    if (!reader.finish().ok() || manifest.name != name) return damaged_file(file);
+    TRY(read_record("backups/" + name, manifest));
+    if (manifest.name != name) return damaged_file("backups/" + name);
     return manifest;
 }
 
 Status Repository::write_manifest(const Manifest& manifest) const {
-    const std::string file = "backups/" + manifest.name;
-    FieldWriter writer;
-    writer(manifest);
-    const std::string packed = TRY(pack(writer.take(), file));
-    return store_->put(file, packed + sha256(packed));
+    return write_record("backups/" + manifest.name, manifest);
 }
 
 Status Repository::remove_manifest(const std::string& name) const {
@@ -139,9 +191,7 @@ Status Repository::remove_manifest(const std::string& name) const {
 }
 
 Result<LayerFile> Repository::write_layer(std::string name, std::string_view layer) const {
-    const std::string file = "layers/" + name, packed = TRY(pack(layer, file));
-    TRY(store_->put(file, packed));
-    return LayerFile{std::move(name), sha256(packed), packed.size(), layer.size()};
+    return write_listed("layers/", std::move(name), layer);
 }
 
 Result<LayeredRows> Repository::read_part(const BackupPart& part) const {
@@ -149,9 +199,7 @@ Result<LayeredRows> Repository::read_part(const BackupPart& part) const {
     std::string file;
     for (const LayerFile& layer : part.layers) {
         file = "layers/" + layer.name;
-        const std::string packed = TRY(store_->get(file));
-        if (sha256(packed) != layer.checksum || !rows.add(TRY(unpack(packed, file))).ok())
-            return damaged_file(file);
+        if (!rows.add(TRY(read_listed("layers/", layer))).ok()) return damaged_file(file);
     }
     const auto& entries = rows.entries();
     if (entries.size() != part.entries ||
@@ -159,6 +207,46 @@ Result<LayeredRows> Repository::read_part(const BackupPart& part) const {
          !(part.span.contains(entries.front().key) && part.span.contains(entries.back().key))))
         return damaged_file(file);
     return rows;
+}
+
+Result<std::vector<ArchiveWindow>> Repository::windows() const {
+    std::vector<ArchiveWindow> windows;
+    for (const std::string& name : TRY(store_->list("archive")))
+        if (const auto window = window_of(name); window && window_name(*window) == name)
+            windows.push_back(*window);
+    return windows;
+}
+
+Result<ArchiveFile> Repository::read_archive(const ArchiveWindow& window) const {
+    const std::string file = "archive/" + window_name(window);
+    ArchiveFile read;
+    TRY(read_record(file, read));
+    if (read.window != window) return damaged_file(file);
+    return read;
+}
+
+Status Repository::write_archive(const ArchiveFile& file) const {
+    return write_record("archive/" + window_name(file.window), file);
+}
+
+/// Under a name that is new, since two nodes may write the same window.
+Result<LayerFile> Repository::write_piece(const ArchiveWindow& window,
+                                          std::string_view versions) const {
+    return write_listed("archive/", window_name(window) + "." + to_hex(secure_random_bytes(8)),
+                        versions);
+}
+
+Result<std::string> Repository::read_piece(const LayerFile& piece) const {
+    return read_listed("archive/", piece);
+}
+
+Status Repository::remove_archive(Timestamp last, CancelToken& cancel) const {
+    for (const std::string& name : TRY(store_->list("archive"))) {
+        TRY(cancel.check());
+        if (const auto window = window_of(name); window && window->to <= last)
+            TRY(store_->remove("archive/" + name));
+    }
+    return {};
 }
 
 }  // namespace aerolith

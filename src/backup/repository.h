@@ -11,6 +11,8 @@
 //   repository        "AerolithDB backups 1\n" [salt, nothing sealed]     the latter if it is encrypted
 //   backups/NAME      packed(Manifest) SHA-256 of that                    written last: it is the backup
 //   layers/NAME-n     packed(layer)                                       NAME: of the backup that wrote it
+//   archive/WINDOW    packed(ArchiveFile) SHA-256 of that                 WINDOW: timeline-from-to, 16 hex digits each
+//   archive/WINDOW.x  packed(versions)                                    its pieces, written before it
 //   packed(x)         a frame of zstd; if it is encrypted, sealed under the file's name
 namespace aerolith {
 
@@ -22,6 +24,11 @@ class Repository {
     /// 28P01: the passphrase is wrong, missing or not wanted.
     static Result<Repository> open(std::unique_ptr<ObjectStore> store,
                                    const std::optional<std::string>& passphrase, bool may_create);
+
+    /// The same of file:///path or s3://bucket/prefix, with the first line of a file for a passphrase; empty:
+    /// none. `cancel` outlives it.
+    static Result<Repository> open_at(std::string_view place, const std::string& passphrase_file,
+                                      bool may_create, CancelToken& cancel);
 
     /// The oldest first.
     Result<std::vector<std::string>> backups() const;
@@ -36,11 +43,27 @@ class Repository {
     /// Checks all that the manifest says of it.
     Result<LayeredRows> read_part(const BackupPart& part) const;
 
+    /// Sorted.
+    Result<std::vector<ArchiveWindow>> windows() const;
+    Result<ArchiveFile> read_archive(const ArchiveWindow& window) const;
+    Status write_archive(const ArchiveFile& file) const;
+    Result<LayerFile> write_piece(const ArchiveWindow& window, std::string_view versions) const;
+    Result<std::string> read_piece(const LayerFile& piece) const;
+    /// The files of all windows that end at or before it.
+    Status remove_archive(Timestamp last, CancelToken& cancel) const;
+
   private:
     explicit Repository(std::unique_ptr<ObjectStore> store) : store_(std::move(store)) {}
 
     Status create(const std::optional<std::string>& passphrase);
     Status unlock(std::string_view head, const std::optional<std::string>& passphrase);
+    /// With a checksum of its own.
+    Status write_record(const std::string& file, const auto& record) const;
+    Status read_record(const std::string& file, auto& record) const;
+    /// With a checksum that a record keeps.
+    Result<LayerFile> write_listed(std::string_view folder, std::string name,
+                                   std::string_view plain) const;
+    Result<std::string> read_listed(std::string_view folder, const LayerFile& listed) const;
     Result<std::string> pack(std::string_view plain, const std::string& file) const;
     Result<std::string> unpack(std::string_view packed, const std::string& file) const;
 

@@ -2,6 +2,8 @@
 
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
+#include "backup/part_writer.h"
+#include "cluster/state_names.h"
 #include "executor/catalog/catalog_store.h"
 #include "executor/catalog/large_object_store.h"
 #include "executor/catalog/system_sequences.h"
@@ -10,10 +12,6 @@
 
 namespace aerolith {
 namespace {
-
-KeySpan catalog_span() {
-    return {index_prefix(kDescriptorIndex), prefix_end(index_prefix(kNameIndex))};
-}
 
 Error not_pristine() {
     return Error(SqlState::kObjectNotInPrerequisiteState,
@@ -24,11 +22,12 @@ Error not_pristine() {
 /// Objects keep their OIDs and rows their keys: that is why nothing else may have had them.
 class Restorer {
   public:
-    Restorer(BackupRun& run, const Manifest& manifest, const RestoreHost& host)
-        : run_(run), manifest_(manifest), host_(host) {}
+    Restorer(BackupRun& run, const RestorePoint& point, const RestoreHost& host)
+        : run_(run), point_(point), manifest_(point.backup), host_(host) {}
 
     Status restore() {
-        TRY(check_versions());
+        TRY(check_version(manifest_.cluster_version));
+        TRY(check_clock());
         TRY(check_pristine());
         TRY(read_catalog());
         for (const auto& [table, catalog] : tables_) TRY(host_.check_table(*table));
@@ -56,14 +55,18 @@ class Restorer {
         }
     }
 
-    Status check_versions() const {
-        if (manifest_.cluster_version > kNewestClusterVersion)
+    Status check_version(std::uint32_t version) const {
+        if (version > kNewestClusterVersion)
             return Error(SqlState::kFeatureNotSupported,
                          "a newer version of AerolithDB has taken this backup");
         if (const ClusterNode* cluster = run_.storage.cluster())
-            TRY(cluster->membership().check_version(manifest_.cluster_version, "this backup"));
-        // Inverted indexes know of which commits they are: those of the restore have to be later.
-        if (system_clock().wall_micros() <= manifest_.snapshot.wall_micros())
+            TRY(cluster->membership().check_version(version, "this backup"));
+        return {};
+    }
+
+    /// Inverted indexes know of which commits they are: those of the restore have to be later.
+    Status check_clock() const {
+        if (system_clock().wall_micros() <= point_.until.wall_micros())
             return Error(SqlState::kObjectNotInPrerequisiteState,
                          "by the clock of this node the backup is of the future");
         return {};
@@ -87,20 +90,18 @@ class Restorer {
             // Large objects may be given their OIDs.
             const KeySpan large_objects = KeySpan::of_prefix(index_prefix(kLargeObjectIndex));
             if (!TRY(keys_in(large_objects, transaction, snapshot)).empty()) return not_pristine();
-            first_catalog_ = TRY(keys_in(catalog_span(), transaction, snapshot));
+            first_catalog_ = TRY(keys_in(catalog_span_, transaction, snapshot));
             return {};
         });
     }
 
     Status write_catalog(Transaction& transaction, const Snapshot& snapshot) const {
-        std::set<std::string> others = TRY(keys_in(catalog_span(), transaction, snapshot));
+        std::set<std::string> others = TRY(keys_in(catalog_span_, transaction, snapshot));
         if (others != first_catalog_) return not_pristine();
-        for (const LayeredRows& rows : catalog_rows_) {
-            for (const auto& [key, row] : rows.entries()) {
-                TRY(transaction.lock_row(key, RowLockMode::kUpdate));
-                TRY(transaction.put(key, row, PutKind::kReplace));
-                others.erase(std::string(key));
-            }
+        for (const auto& [key, row] : catalog_rows_) {
+            TRY(transaction.lock_row(key, RowLockMode::kUpdate));
+            TRY(transaction.put(key, row, PutKind::kReplace));
+            others.erase(key);
         }
         for (const std::string& key : others) {
             TRY(transaction.lock_row(key, RowLockMode::kUpdate));
@@ -109,20 +110,65 @@ class Restorer {
         return {};
     }
 
+    Status replay_catalog() {
+        const auto note_sequences = [&](const std::vector<StateChange>& states) {
+            for (const StateChange& state : states)
+                if (state.after < point_.until) logged_sequences_[state.name] = state.value;
+        };
+        note_sequences(manifest_.logged_sequences);
+        ArchiveReader reader;
+        reader.begin_file = [&](const ArchiveFile& file) {
+            note_sequences(file.sequences);
+            return check_version(file.cluster_version);
+        };
+        reader.change = [&](std::string_view key, std::optional<std::string_view> row) {
+            if (!catalog_span_.contains(key)) return Status();
+            if (row)
+                catalog_rows_[std::string(key)] = *row;
+            else
+                catalog_rows_.erase(std::string(key));
+            return Status();
+        };
+        return replay_archive(run_.repository, point_, reader, run_.cancel);
+    }
+
     /// As a transaction sees it that has written it, and is then rolled back.
     Status read_catalog() {
         for (const BackupPart& part : manifest_.parts) {
-            if (catalog_span().contains(part.span.start))
-                catalog_rows_.push_back(TRY(run_.repository.read_part(part)));
-            else
-                other_parts_.push_back(&part);
+            if (!catalog_span_.contains(part.span.start)) continue;
+            const LayeredRows rows = TRY(run_.repository.read_part(part));
+            for (const auto& [key, row] : rows.entries()) catalog_rows_.emplace(key, row);
         }
+        TRY(replay_catalog());
         return in_transaction([&](Transaction& transaction, const Snapshot& snapshot) -> Status {
             TRY(write_catalog(transaction, snapshot));
-            tables_ = lasting_relations(TRY(load_catalogs(transaction, snapshot.timestamp)));
+            catalogs_ = TRY(load_catalogs(transaction, snapshot.timestamp));
+            storages_ = storages_of(catalogs_);
+            tables_ = lasting_relations(catalogs_);
             std::erase_if(tables_, [](const auto& each) { return !each.first->has_rows(); });
             return {};
         });
+    }
+
+    /// Whether it is of something that the catalog has in the end.
+    bool is_wanted_row(std::string_view key) const {
+        return !catalog_span_.contains(key) && storages_.contains(load_big<IndexId>(key.data()));
+    }
+
+    /// Behind the backup they are as after a crash: some values are skipped.
+    Result<std::vector<BackupSequence>> final_sequences() const {
+        if (point_.windows.empty()) return manifest_.sequences;
+        std::vector<BackupSequence> sequences;
+        for (const auto& [id, start] : sequences_of(catalogs_)) {
+            const auto logged =
+                logged_sequences_.find(state_names::sequence(id.oid, id.generation));
+            if (logged == logged_sequences_.end()) continue;
+            ByteReader reader(logged->second);
+            const auto last_value = TRY(reader.get<std::int64_t>());
+            sequences.push_back(
+                {id.oid, id.generation, last_value, TRY(reader.get<std::uint8_t>()) != 0});
+        }
+        return sequences;
     }
 
     /// All values up to the backup's in one step, so that no session can have got one in between.
@@ -135,7 +181,7 @@ class Restorer {
 
     /// Those of the system are the first.
     Status restore_sequences() const {
-        for (const auto& [oid, generation, last_value, is_called] : manifest_.sequences) {
+        for (const auto& [oid, generation, last_value, is_called] : TRY(final_sequences())) {
             const SequenceId id{oid, generation};
             SequenceCache cache;
             if (id != kOidSequence && id != kRowIdSequence)
@@ -148,44 +194,101 @@ class Restorer {
         return {};
     }
 
+    /// What goes into one commit: enough for a node on its own to write it as a table file.
+    std::vector<std::vector<const BackupPart*>> batches_of_parts() const {
+        std::vector<std::vector<const BackupPart*>> batches;
+        std::uint64_t bytes = 0;
+        for (const BackupPart& part : manifest_.parts) {
+            if (part.entries == 0 || !is_wanted_row(part.span.start)) continue;
+            if (batches.empty() || bytes >= 2 * PartWriter::kPartBytes) {
+                batches.emplace_back();
+                bytes = 0;
+            }
+            batches.back().push_back(&part);
+            bytes += part.layers.front().plain_bytes;
+        }
+        return batches;
+    }
+
     /// Nobody knows of these keys yet: they need no locks.
-    Status write_part(const BackupPart& part) const {
-        if (part.entries == 0) return {};
-        const LayeredRows rows = TRY(run_.repository.read_part(part));
+    Status write_parts(const std::vector<const BackupPart*>& parts) const {
         return in_transaction([&](Transaction& transaction, const Snapshot&) -> Status {
-            for (const auto& [key, row] : rows.entries())
-                TRY(transaction.put(key, row, PutKind::kInsertNew));
-            // A node on its own writes a large commit as a table file, unless another comes with it.
+            for (const BackupPart* part : parts) {
+                const LayeredRows rows = TRY(run_.repository.read_part(*part));
+                for (const auto& [key, row] : rows.entries())
+                    TRY(transaction.put(key, row, PutKind::kInsertNew));
+            }
+            // It does not, when another commit comes with it.
             std::unique_lock one_at_a_time(commit_mutex_, std::defer_lock);
             if (!run_.storage.cluster()) one_at_a_time.lock();
             return transaction.commit();
         });
     }
 
+    /// Of a key that changes often only some versions are written.
+    Status replay_rows() const {
+        constexpr std::size_t kGatheredBytes = 32 << 20, kBytesOfEntry = 128;
+        std::map<std::string, std::optional<std::string>> gathered;
+        std::size_t bytes = 0;
+        const Work write = [&](Transaction& transaction, const Snapshot&) -> Status {
+            for (const auto& [key, row] : gathered)
+                TRY(row ? transaction.put(key, *row, PutKind::kReplace) : transaction.erase(key));
+            return transaction.commit();
+        };
+        ArchiveReader reader;
+        reader.begin_file = [&](const ArchiveFile&) {
+            run_.job.advance();
+            return Status();
+        };
+        reader.change = [&](std::string_view key, std::optional<std::string_view> row) -> Status {
+            if (!is_wanted_row(key)) return {};
+            gathered[std::string(key)] = row;
+            bytes += key.size() + row.value_or("").size() + kBytesOfEntry;
+            if (bytes < kGatheredBytes) return {};
+            TRY(in_transaction(write));
+            gathered.clear();
+            bytes = 0;
+            return {};
+        };
+        if (!point_.windows.empty()) run_.job.progress(0, point_.windows.size());
+        TRY(replay_archive(run_.repository, point_, reader, run_.cancel));
+        return in_transaction(write);
+    }
+
     Status fill() const {
         for (const auto& [table, catalog] : tables_) TRY(host_.place_table(*table, *catalog));
-        TRY(run_.for_each_part(other_parts_.size(),
-                               [&](std::size_t part) { return write_part(*other_parts_[part]); }));
-        return in_transaction([&](Transaction& transaction, const Snapshot& snapshot) -> Status {
+        const auto batches = batches_of_parts();
+        TRY(run_.for_each_part(batches.size(),
+                               [&](std::size_t i) { return write_parts(batches[i]); }));
+        TRY(replay_rows());
+        // A backup of before the commit lacks the unseen rows: no archive may lead on from it.
+        TRY(begin_timeline(run_.storage));
+        TRY(in_transaction([&](Transaction& transaction, const Snapshot& snapshot) -> Status {
             TRY(write_catalog(transaction, snapshot));
             return host_.commit_catalog(transaction);
-        });
+        }));
+        (void)begin_timeline(run_.storage);
+        return {};
     }
 
     BackupRun& run_;
+    const RestorePoint& point_;
     const Manifest& manifest_;
     const RestoreHost& host_;
+    const KeySpan catalog_span_{index_prefix(kDescriptorIndex),
+                                prefix_end(index_prefix(kNameIndex))};
     std::set<std::string> first_catalog_;  // its keys
-    std::vector<LayeredRows> catalog_rows_;
-    std::vector<const BackupPart*> other_parts_;
+    std::map<std::string, std::string> catalog_rows_, logged_sequences_;
+    std::vector<CatalogPtr> catalogs_;
+    std::set<IndexId> storages_;
     std::vector<std::pair<RelationPtr, CatalogPtr>> tables_;
     mutable std::mutex commit_mutex_;
 };
 
 }  // namespace
 
-Status restore_backup(BackupRun& run, const Manifest& manifest, const RestoreHost& host) {
-    return Restorer(run, manifest, host).restore();
+Status restore_backup(BackupRun& run, const RestorePoint& point, const RestoreHost& host) {
+    return Restorer(run, point, host).restore();
 }
 
 }  // namespace aerolith

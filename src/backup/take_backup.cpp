@@ -1,37 +1,12 @@
-#include <set>
-
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
 #include "backup/part_writer.h"
 #include "cluster/cluster_version.h"
-#include "executor/catalog/catalog_store.h"
-#include "executor/catalog/large_object_store.h"
-#include "executor/catalog/system_sequences.h"
 #include "executor/rows/table_format.h"
 #include "txn/prepared/prepared_transaction.h"
 
 namespace aerolith {
 namespace {
-
-/// With the value that each begins with.
-std::map<SequenceId, std::int64_t> sequences_of(const std::vector<CatalogPtr>& catalogs) {
-    std::map<SequenceId, std::int64_t> starts{{kOidSequence, kOidOptions.start},
-                                              {kRowIdSequence, kRowIdOptions.start}};
-    for (const auto& [relation, catalog] : lasting_relations(catalogs))
-        if (const std::optional<SequenceDescriptor>& sequence = relation->sequence)
-            starts[{relation->oid, sequence->generation}] =
-                sequence->restart.value_or(sequence->start);
-    return starts;
-}
-
-std::set<IndexId> storages_of(const std::vector<CatalogPtr>& catalogs) {
-    std::set<IndexId> storages{kDescriptorIndex, kNameIndex, kLargeObjectIndex,
-                               kLargeObjectPageIndex};
-    for (const auto& [relation, catalog] : lasting_relations(catalogs))
-        if (relation->has_rows())
-            for (const IndexId storage : relation->storages()) storages.insert(storage);
-    return storages;
-}
 
 class BackupTaker {
   public:
@@ -40,6 +15,7 @@ class BackupTaker {
     Result<Manifest> take(bool is_full) {
         const std::vector<std::string> names = TRY(run_.repository.backups());
         if (!is_full && !names.empty()) read_previous(names.back());
+        manifest_.timeline = TRY(timeline_of(run_.storage));
         TRY(choose_moment());
         if (!names.empty() && manifest_.name <= names.back())
             return error(SqlState::kObjectNotInPrerequisiteState,
@@ -100,6 +76,8 @@ class BackupTaker {
             manifest_.sequences.push_back(
                 {id.oid, id.generation, state.last_value, state.is_called});
         }
+        manifest_.logged_sequences =
+            TRY(logged_sequences(run_.storage.store(), snapshot_.timestamp));
         TRY(transactions_.catch_up(run_.cancel));
         const auto now = sequences_of(TRY(load_catalogs(*transaction_, transactions_.visible())));
         return std::ranges::all_of(starts,

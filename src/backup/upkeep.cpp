@@ -1,6 +1,7 @@
 #include <set>
 
 #include "backup/backup.h"
+#include "security/hash.h"
 
 namespace aerolith {
 
@@ -17,21 +18,34 @@ Status BackupRun::for_each_part(std::size_t parts,
     });
 }
 
-Status verify_backup(BackupRun& run, const Manifest& manifest) {
-    return run.for_each_part(manifest.parts.size(), [&](std::size_t part) -> Status {
-        TRY(run.repository.read_part(manifest.parts[part]));
+Status lock_repository(Transaction& transaction, std::string_view place, bool writes) {
+    constexpr std::uint32_t kRepositoryLocks = 15100;  // the class of these objects
+    place = place.substr(0, place.find_last_not_of('/') + 1);
+    TRY(transaction.lock_object(LockClass::kObject, kRepositoryLocks,
+                                load_little<std::uint32_t>(sha256(place).data()),
+                                writes ? RelationLockMode::kExclusive : RelationLockMode::kShare));
+    return {};
+}
+
+Status verify_backup(BackupRun& run, const RestorePoint& point) {
+    TRY(run.for_each_part(point.backup.parts.size(), [&](std::size_t part) -> Status {
+        TRY(run.repository.read_part(point.backup.parts[part]));
         return {};
-    });
+    }));
+    return replay_archive(run.repository, point, {.change = [](auto, auto) { return Status(); }},
+                          run.cancel);
 }
 
 /// Manifests go first: whenever it ends, each that is left is whole.
-Status expire_backups(BackupRun& run, std::size_t kept) {
+static Status remove_expired(BackupRun& run, std::size_t kept) {
     const Repository& repository = run.repository;
     const std::vector<std::string> names = TRY(repository.backups());
     const auto first_kept = names.end() - static_cast<std::ptrdiff_t>(std::min(kept, names.size()));
     std::set<std::string> needed;
+    Timestamp oldest = VersionLife::kOpenEnd;
     for (auto name = first_kept; name != names.end(); ++name) {
         const Manifest manifest = TRY(repository.read_manifest(*name));
+        oldest = std::min(oldest, manifest.snapshot);
         for (const BackupPart& part : manifest.parts)
             for (const LayerFile& layer : part.layers) needed.insert(layer.name);
     }
@@ -43,7 +57,12 @@ Status expire_backups(BackupRun& run, std::size_t kept) {
         if (!needed.contains(layer) && !names.empty() && layer < names.back())
             TRY(repository.remove_layer(layer));
     }
-    return {};
+    return names.empty() ? Status() : repository.remove_archive(oldest, run.cancel);
+}
+
+void expire_backups(BackupRun& run, std::size_t kept) {
+    if (const Status removed = remove_expired(run, kept); !removed.ok())
+        run.warnings.push_back("older backups were not removed: " + removed.error().message());
 }
 
 }  // namespace aerolith

@@ -30,7 +30,7 @@ std::string digests(std::uint64_t index, std::uint64_t node) {
 }
 
 std::string sequence(std::uint32_t oid, std::uint64_t generation) {
-    std::string name = "sequence ";
+    std::string name(kSequencePrefix);
     append_big(name, oid);
     append_big(name, generation);
     return name;

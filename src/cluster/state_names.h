@@ -34,6 +34,7 @@ namespace aerolith::state_names {
 inline constexpr std::string_view kTimestampHighWater = "timestamp";
 inline constexpr std::string_view kShardMap = "shards";
 inline constexpr std::string_view kAppliedPrefix = "applied ";
+inline constexpr std::string_view kSequencePrefix = "sequence ";
 inline constexpr std::string_view kTakeover = "takeover";
 inline constexpr std::string_view kDroppedIndexPrefix = "dropped ";
 inline constexpr std::string_view kMemberPrefix = "member ";

@@ -43,6 +43,15 @@ std::string name_entry(X509_NAME* name, int id) {
             static_cast<std::size_t>(ASN1_STRING_length(value))};
 }
 
+Status verify_peers(SSL_CTX* context, const std::string& authority_file, int mode) {
+    if (SSL_CTX_load_verify_file(context, authority_file.c_str()) != 1) {
+        return tls_error(
+            fmt::format("could not load root certificate file \"{}\"", authority_file));
+    }
+    SSL_CTX_set_verify(context, mode, nullptr);
+    return {};
+}
+
 }  // namespace
 
 TlsContext::~TlsContext() {
@@ -75,9 +84,12 @@ Result<std::shared_ptr<TlsContext>> TlsContext::create(const std::string& certif
 }
 
 Result<std::shared_ptr<TlsContext>> TlsContext::load(const std::string& certificate_file,
-                                                     const std::string& key_file) {
+                                                     const std::string& key_file,
+                                                     const std::string& authority_file) {
     std::shared_ptr<TlsContext> loaded = TRY(create(certificate_file, key_file));
     SSL_CTX_set_min_proto_version(loaded->context_, TLS1_2_VERSION);
+    if (!authority_file.empty())
+        TRY(verify_peers(loaded->context_, authority_file, SSL_VERIFY_PEER));
     loaded->channel_binding_ = end_point_hash(SSL_CTX_get0_certificate(loaded->context_));
     return loaded;
 }
@@ -89,12 +101,8 @@ Result<std::shared_ptr<TlsContext>> TlsContext::load_mutual(const std::string& a
     SSL_CTX_set_min_proto_version(loaded->context_, TLS1_3_VERSION);
     SSL_CTX_set_num_tickets(loaded->context_, 0);
     SSL_CTX_set_read_ahead(loaded->context_, 1);  // nodes read until nothing is left
-    if (SSL_CTX_load_verify_file(loaded->context_, authority_file.c_str()) != 1) {
-        return tls_error(
-            fmt::format("could not load root certificate file \"{}\"", authority_file));
-    }
-    SSL_CTX_set_verify(loaded->context_, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT,
-                       nullptr);
+    TRY(verify_peers(loaded->context_, authority_file,
+                     SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT));
     return loaded;
 }
 
@@ -145,9 +153,13 @@ bool TlsSession::handshake_done() const {
     return SSL_is_init_finished(ssl_) == 1;
 }
 
+bool TlsSession::is_peer_verified() const {
+    return SSL_get0_peer_certificate(ssl_) && SSL_get_verify_result(ssl_) == X509_V_OK;
+}
+
 TlsSubject TlsSession::peer() const {
+    if (!is_peer_verified()) return {};
     X509* certificate = SSL_get0_peer_certificate(ssl_);
-    if (!certificate || SSL_get_verify_result(ssl_) != X509_V_OK) return {};
     X509_NAME* name = X509_get_subject_name(certificate);
     TlsSubject subject{
         name_entry(name, NID_commonName), name_entry(name, NID_organizationName), {}};

@@ -25,9 +25,10 @@ struct IoResult {
 /// A certificate and its key. Immutable after load(); shared by all connections.
 class TlsContext {
   public:
-    /// For clients, which show no certificate: TLS 1.2 and 1.3.
+    /// For clients: TLS 1.2 and 1.3. With an authority they may show a certificate of it, and no other.
     static Result<std::shared_ptr<TlsContext>> load(const std::string& certificate_file,
-                                                    const std::string& key_file);
+                                                    const std::string& key_file,
+                                                    const std::string& authority_file = {});
     /// For both sides of connections on which each shows a certificate of this authority: TLS 1.3.
     static Result<std::shared_ptr<TlsContext>> load_mutual(const std::string& authority_file,
                                                            const std::string& certificate_file,
@@ -73,6 +74,8 @@ class TlsSession {
     void shut_down();
 
     bool handshake_done() const;
+    /// Whether the other side has shown a certificate of the authority. REQUIRES: handshake_done().
+    bool is_peer_verified() const;
     /// Empty without a certificate. REQUIRES: handshake_done().
     TlsSubject peer() const;
     /// Why the last kClosed, as far as TLS knows; empty when the other side just went.

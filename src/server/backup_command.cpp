@@ -21,7 +21,7 @@ Examples:
 
 struct BackupRequest {
     NodeClientOptions client;
-    std::string repository, passphrase_file, backup;
+    std::string repository, passphrase_file, backup, until;
     bool is_full = false, lists = false, verifies = false, restores = false;
     int kept = 0;
 };
@@ -37,6 +37,7 @@ std::string statement_of(const BackupRequest& request) {
     if (!request.passphrase_file.empty())
         options.push_back("passphrase_file = " + sql_text(request.passphrase_file));
     if (!request.backup.empty()) options.push_back("backup = " + sql_text(request.backup));
+    if (!request.until.empty()) options.push_back("until = " + sql_text(request.until));
     if (request.is_full) options.emplace_back("full");
     if (request.kept > 0) options.push_back(fmt::format("keep = {}", request.kept));
     return fmt::format("{} {}{}",
@@ -74,11 +75,11 @@ Status run_backup_request(const BackupRequest& request) {
     const NodeClient::Rows backups = TRY(work.get());
     const auto megabytes = [](const std::string& bytes) { return std::stod(bytes) / (1 << 20); };
     for (const std::vector<std::string>& row : backups)
-        fmt::print("{}{}: {} entries in {:.1f} MB, {:.1f} MB of them its own\n",
+        fmt::print("{}{}: {} entries in {:.1f} MB, {:.1f} MB of them its own; until {}\n",
                    request.restores   ? "restored "
                    : request.verifies ? "verified "
                                       : "",
-                   row[0], row[2], megabytes(row[3]), megabytes(row[4]));
+                   row[0], row[2], megabytes(row[3]), megabytes(row[4]), row[5]);
     return {};
 }
 
@@ -91,6 +92,9 @@ CLI::App* add_repository_command(CLI::App& app, const char* name, const char* su
     command->add_option("--passphrase-file", request->passphrase_file,
                         "File at the node whose first line encrypts the backups");
     command->add_option("--backup", request->backup, "Which one is read (default: the newest)");
+    command->add_option("--until", request->until,
+                        "The moment that is restored or verified, such as '2026-12-27 03:15:00+01' "
+                        "(default: the last that the archive has)");
     add_client_options(*command, request->client);
     command->callback([request, &exit_code] {
         Status done = run_backup_request(*request);

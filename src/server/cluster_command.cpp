@@ -2,6 +2,8 @@
 #include <charconv>
 #include <filesystem>
 
+#include "backup/recover_node.h"
+#include "backup/restore_point.h"
 #include "server/client_options.h"
 #include "server/cluster/cluster_report.h"
 #include "server/cluster/node_setup.h"
@@ -31,6 +33,13 @@ Example:
 constexpr const char* kStatusFooter = R"(Examples:
   aerolith cluster status --host /srv/db --port 5433
   PGPASSWORD=... aerolith cluster status --host 10.0.0.1)";
+
+constexpr const char* kRecoverFooter =
+    R"(The last resort, when a majority of the nodes is gone for good. Stop the survivor first; its directory stays
+as it is. Of several survivors take the one whose log goes furthest: this tells how far that is.
+
+Example:
+  aerolith cluster recover --data-dir /srv/db --into /srv/recovered)";
 
 constexpr const char* kDecommissionFooter =
     R"(Any node may be asked. A cluster of three keeps three: add the node that takes the other's place first.
@@ -122,6 +131,31 @@ Status run_join(SetupOptions& options) {
     return {};
 }
 
+Status run_recover(RecoveryOptions options) {
+    options.survivor = absolute_directory(options.survivor);
+    options.target = absolute_directory(options.target);
+    const Recovery recovery = TRY(recover_node(options));
+    const SalvagedLog& log = recovery.log;
+    fmt::print("Node {} had the log up to entry {} of term {}; its last commit is of {}.\n",
+               recovery.node, log.index, log.term, moment_text(log.commit.wall_micros()));
+    fmt::print(
+        "What the others have committed since is missing. Its last transactions may be ones that "
+        "were\n"
+        "never acknowledged.\n");
+    if (log.entries_left > 0)
+        fmt::print("{} later entries are left out: they need rows that had not come here.\n",
+                   log.entries_left);
+    for (const std::string& table : recovery.incomplete_tables)
+        fmt::print("INCOMPLETE, to be truncated or dropped before anything reads it: {}\n", table);
+    fmt::print(
+        "\n{0} is a database on its own. See that no old node is started again. Then\n"
+        "  aerolith start --data-dir {0}\n"
+        "or make it the first node of a new cluster, under a new name:\n"
+        "  aerolith cluster init --data-dir {0} --cluster NAME --listen HOST:PORT\n",
+        options.target);
+    return {};
+}
+
 template <class Run>
 void run_command(CLI::App& command, int& exit_code, Run run) {
     command.callback([run, &exit_code] {
@@ -181,11 +215,25 @@ void add_join_command(CLI::App& parent, int& exit_code) {
 }
 
 void add_status_command(CLI::App& parent, int& exit_code) {
-    auto options = std::make_shared<NodeClientOptions>();
+    auto options = std::make_shared<NodeClientOptions>(NodeClientOptions{.reads_locally = true});
     CLI::App* command = parent.add_subcommand("status", "Show a running cluster's nodes");
     command->footer(kStatusFooter);
     add_client_options(*command, *options);
     run_command(*command, exit_code, [options] { return print_cluster_status(*options); });
+}
+
+void add_recover_command(CLI::App& parent, int& exit_code) {
+    auto options = std::make_shared<RecoveryOptions>();
+    CLI::App* command =
+        parent.add_subcommand("recover", "Make a new database of what one node has");
+    command->footer(kRecoverFooter);
+    command->add_option("--data-dir", options->survivor, "The survivor's data directory")
+        ->required();
+    command->add_option("--into", options->target, "A directory that is yet to be made")
+        ->required();
+    command->add_flag("--accept-incomplete-tables", options->accepts_incomplete_tables,
+                      "Go on though some tables had rows at other nodes only");
+    run_command(*command, exit_code, [options] { return run_recover(*options); });
 }
 
 struct NodeCommand {
@@ -228,6 +276,7 @@ void add_cluster_command(CLI::App& app, int& exit_code) {
     add_init_command(*command, exit_code);
     add_join_command(*command, exit_code);
     add_status_command(*command, exit_code);
+    add_recover_command(*command, exit_code);
     for (const NodeCommand& words : kNodeCommands) add_node_command(*command, exit_code, words);
 }
 

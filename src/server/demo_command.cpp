@@ -40,8 +40,9 @@ void add_demo_command(CLI::App& app, int& exit_code) {
                         "Where the nodes' data lives (default: a new directory in /tmp)");
     command
         ->add_option("--port", options->port,
-                     "The first node's TCP port for clients; the others have the next ones")
-        ->check(CLI::Range(1, 65000))
+                     "The first node's TCP port for clients; the others have the next ones. They "
+                     "speak to each other 100 higher, and HTTP 4000 higher")
+        ->check(CLI::Range(1, 61000))
         ->capture_default_str();
     add_replication_option(*command, options->replication);
     command->callback([options, &exit_code] {

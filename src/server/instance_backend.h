@@ -16,7 +16,7 @@ class InstanceBackend final : public WireBackend {
     InstanceBackend(Instance& instance, std::vector<std::pair<std::string, std::string>> defaults)
         : instance_(instance), defaults_(std::move(defaults)) {}
 
-    Result<std::optional<RoleCredentials>> credentials(std::string_view role) override;
+    Result<std::optional<RoleCredentials>> credentials(const SessionOptions& asked) override;
     Result<std::unique_ptr<Session>> start_session(SessionOptions options,
                                                    FiberExecutor& executor) override;
     void cancel(std::int32_t process_id, std::int32_t cancel_key) override;

@@ -27,6 +27,8 @@ namespace {
 constexpr std::size_t kLongestSocketPath = 107;
 constexpr std::chrono::seconds kStopLimit{10};
 constexpr std::chrono::seconds kRestartLimit{1};
+/// Clients are better refused by the kernel, and try another node, than told to wait.
+constexpr std::chrono::seconds kQuietJoin{5};
 
 /// Blocked in every thread, so that only the main one hears of them.
 sigset_t watched_signals() {
@@ -78,6 +80,7 @@ WireOptions wire_options(const ServerOptions& options, uid_t owner) {
     wire.owner_user_id = owner;
     wire.certificate_file = options.certificate_file;
     wire.key_file = options.key_file;
+    wire.client_authority_file = options.client_authority_file;
     wire.max_connections = options.max_connections;
     wire.io_threads = options.io_threads;
     wire.log = write_log;
@@ -117,6 +120,7 @@ InstanceOptions instance_options(const ServerOptions& options) {
     instance.keep_waiting = [] { return !stop_requested(); };
     instance.reload = [] { kill(getpid(), SIGHUP); };
     instance.access_rules = [file = hba_file(options)] { return list_access_rules(file); };
+    if (options.no_history) instance.storage.history_retention = {};
     if (options.tiny_storage) {
         instance.storage.log_segment_bytes = 128 << 10;
         instance.storage.memtable_bytes = 64 << 10;
@@ -225,11 +229,18 @@ Status run_server(ServerOptions options) {
         defaults.emplace_back("work_mem", fmt::format("{}kB", options.work_mem_bytes / 1024));
     }
     InstanceBackend backend(*instance, std::move(defaults));
+    const Deadline quiet = Deadline::after(kQuietJoin);
+    bool has_joined = instance->join([&] { return !stop_requested() && !quiet.passed(); }).ok();
     std::unique_ptr<WireServer> wire =
         TRY(WireServer::start(wire_options(options, owner), backend));
     open_instance = instance.get();
+    if (!has_joined && !stop_requested())
+        write_log(Severity::kWarning,
+                  "waiting for a majority of the nodes; `aerolith cluster status` tells more");
+    while (!has_joined && !stop_requested())
+        has_joined = instance->join([] { return !stop_requested(); }).ok();
     double seconds = static_cast<double>(system_clock().monotonic_nanos() - begin) / 1e9;
-    announce(options, *wire, seconds);
+    if (has_joined) announce(options, *wire, seconds);
 
     wait_for_stop(options, *wire, *instance);
     if (restart_requested()) return begin_anew(*wire, *instance);

@@ -22,6 +22,7 @@ struct ServerOptions {
     std::vector<std::string> settings;  // "name=value"
     std::string certificate_file;
     std::string key_file;
+    std::string client_authority_file;
     std::string log_level = "info";
     std::uint64_t work_mem_bytes = 0;            // 0: the default of the setting
     std::uint64_t cache_bytes = 0;               // 0: a quarter of the machine's memory
@@ -36,6 +37,7 @@ struct ServerOptions {
     int max_connections = 1000;
     bool tiny_storage = false;   // memtables and log segments of some kB, for tests of recovery
     bool tiny_segments = false;  // see NodeStorageOptions
+    bool no_history = false;     // old versions go as soon as nobody reads them, for tests
     int io_threads = 0;          // 0: one per core
 };
 

@@ -58,6 +58,12 @@ void add_network_options(CLI::App& command, ServerOptions& options) {
     auto* key = command.add_option("--key", options.key_file, "Its private key in PEM form");
     certificate->needs(key)->check(CLI::ExistingFile);
     key->needs(certificate)->check(CLI::ExistingFile);
+    command
+        .add_option("--client-ca", options.client_authority_file,
+                    "Authorities in PEM form whose certificates clients may show: for `cert` and "
+                    "`clientcert` in pg_hba.conf")
+        ->needs(certificate)
+        ->check(CLI::ExistingFile);
 }
 
 void add_resource_options(CLI::App& command, ServerOptions& options) {
@@ -110,6 +116,7 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
         ->check(CLI::Range(0, 365 * 24 * 3600));
     // For tests; not in the help.
     command.add_flag("--tiny-storage", options.tiny_storage)->group("");
+    command.add_flag("--no-history", options.no_history)->group("");
     command.add_flag("--tiny-segments", options.tiny_segments)->group("");
     command.add_option("--commit-record-size", options.commit_record_bytes)->group("");
 }

@@ -4,6 +4,7 @@
 
 #include "functions/registry.h"
 
+#include <filesystem>
 #include <thread>
 
 #include "catalog/authority.h"
@@ -14,6 +15,7 @@
 #include "session/instance_parts.h"
 #include "session/session_impl.h"
 #include "txn/cluster_node.h"
+#include "txn/leader/leader_errors.h"
 
 namespace aerolith {
 
@@ -72,6 +74,8 @@ Result<CatalogPtr> Instance::Parts::catalog(Oid database) {
 Status Instance::Parts::await_first_catalog() {
     const ClusterNode* cluster = storage->cluster();
     const bool founds = !cluster || cluster->configuration().founder;
+    if (const auto known = catalog(kPostgresDatabase); known.ok() && !(*known)->databases().empty())
+        return {};
     for (;;) {
         TRY(storage->await_leader(options.keep_waiting));
         CatalogPtr found = TRY(catalog(kPostgresDatabase));
@@ -181,6 +185,21 @@ void Instance::Parts::clear_up_after_crash() {
     (void)close_left_lists(*this);
 }
 
+static void watch_disk(Instance::Parts& parts) {
+    std::error_code failure;
+    const auto disk = std::filesystem::space(parts.options.data_directory, failure);
+    if (failure || !parts.options.storage.report) return;
+    if (const std::optional<std::string> warning = parts.disk.look(disk.capacity, disk.available))
+        parts.options.storage.report(Severity::kWarning, *warning);
+}
+
+static BackupPlan backup_plan(const SettingFiles& settings) {
+    return {settings.value("aerolith.backup_to"), settings.value("aerolith.backup_passphrase_file"),
+            std::chrono::seconds(settings.integer("aerolith.backup_interval")),
+            static_cast<std::size_t>(settings.integer("aerolith.backup_keep")),
+            std::chrono::milliseconds(settings.integer("aerolith.archive_interval"))};
+}
+
 Instance::Instance(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {
     const std::lock_guard lock(parts_->open_mutex);
     parts_->is_open = true;
@@ -249,14 +268,30 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
                        cluster->membership().check_version(kPendingListsVersion, {}).ok();
             }},
         PendingFolder::Pace(), system_runtime());
-    parts->clear_up_after_crash();
     parts->sampler = thread_scheduler().start_service(
         {"sample", {}, std::chrono::seconds(1)}, [parts = parts.get()] {
             parts->history.add(parts->sample_sessions(), system_clock().wall_micros());
+            watch_disk(*parts);
             return false;
         });
     parts->analyzer = std::make_unique<AutoAnalyzer>(*parts);
-    return std::unique_ptr<Instance>(new Instance(std::move(parts)));
+    parts->backups = std::make_unique<BackupKeeper>(BackupKeeper::Host{
+        *parts->storage, [parts = parts.get()] { return backup_plan(*parts->setting_files); },
+        [parts = parts.get()] { return parts->has_joined.load() && parts->leads(); },
+        [parts = parts.get()](Severity severity, const std::string& text) {
+            if (parts->options.storage.report) parts->options.storage.report(severity, text);
+        }});
+    std::unique_ptr<Instance> instance(new Instance(std::move(parts)));
+    if (!instance->storage().cluster()) TRY(instance->join({}));
+    return instance;
+}
+
+Status Instance::join(const std::function<bool()>& keep_waiting) {
+    if (parts_->has_joined.load()) return {};
+    TRY(parts_->storage->await_leader(keep_waiting));
+    parts_->clear_up_after_crash();
+    parts_->has_joined.store(true);
+    return {};
 }
 
 bool Instance::Parts::leads() const {
@@ -296,11 +331,34 @@ void Instance::Parts::watch_memory() {
     if (chosen) chosen->cancel->refuse_memory();
 }
 
-Result<std::optional<Instance::Credentials>> Instance::credentials(std::string_view role) {
+Result<bool> Instance::Parts::await_roles(const SessionOptions& asked) {
+    const ClusterNode* cluster = storage->cluster();
+    const bool is_joined = has_joined.load();
+    if (cluster && (!is_joined || cluster->replica().leadership().leader == 0)) {
+        const std::pair<std::string, std::string> local("read_from", "local");
+        if (std::ranges::count(asked.settings, local) > 0) {
+            const CatalogPtr known = TRY(catalog(kPostgresDatabase));
+            const RoleDescriptor* role = known->find_role(asked.user);
+            if (role && role->superuser) return true;
+        }
+        const RaftNode self = cluster->configuration().node;
+        if (TRY(cluster->membership().was_removed(self)))
+            return error(SqlState::kCannotConnectNow, "node {} has been removed from the cluster",
+                         self)
+                .hint("Connect to another node. This one may be stopped.");
+    }
     CancelToken never;
-    TRY(parts_->storage->transactions().catch_up(never));
+    Status waited = is_joined ? storage->transactions().catch_up(never) : no_leader_error();
+    if (waited.ok()) return false;
+    return waited.take_error().hint(
+        "A majority of its nodes must be running and connected. Superusers can read what this node "
+        "has with PGOPTIONS='-c read_from=local'; see also: aerolith cluster status");
+}
+
+Result<std::optional<Instance::Credentials>> Instance::credentials(const SessionOptions& asked) {
+    TRY(parts_->await_roles(asked));
     CatalogPtr catalog = TRY(parts_->catalog(kPostgresDatabase));
-    const RoleDescriptor* found = catalog->find_role(role);
+    const RoleDescriptor* found = catalog->find_role(asked.user);
     if (!found) return std::optional<Credentials>();
     return std::optional(
         Credentials{found->password, found->can_login, found->superuser, found->valid_until});
@@ -308,8 +366,8 @@ Result<std::optional<Instance::Credentials>> Instance::credentials(std::string_v
 
 Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
                                                          FiberExecutor& executor) {
-    CancelToken never;
-    TRY(parts_->storage->transactions().catch_up(never));
+    if (TRY(parts_->await_roles(options)))
+        options.settings.emplace_back("default_transaction_read_only", "on");
     CatalogPtr catalog = TRY(parts_->catalog(kPostgresDatabase));
     const RoleDescriptor* role = catalog->find_role(options.user);
     auto fatal = [](Error error) { return std::move(error).severity(Severity::kFatal); };
@@ -437,7 +495,7 @@ Status Instance::check_ready() {
     if (const std::lock_guard lock(parts_->sessions_mutex); parts_->terminating)
         return Error(SqlState::kCannotConnectNow, "the database system is shutting down");
     const ClusterNode* cluster = parts_->storage->cluster();
-    if (cluster && cluster->replica().leadership().leader == 0)
+    if (cluster && (!parts_->has_joined.load() || cluster->replica().leadership().leader == 0))
         return Error(SqlState::kCannotConnectNow, "this node knows of no leader");
     return parts_->takes_clients(RoleDescriptor());
 }

@@ -17,7 +17,9 @@ struct AccessRule {
     int line = 0;
     std::string type;
     std::vector<std::string> databases, users;
-    std::string address, netmask, method, error;
+    std::string address, netmask, method;
+    std::vector<std::string> options;
+    std::string error;
 };
 
 class SettingFiles;
@@ -47,9 +49,14 @@ struct InstanceOptions {
 class Instance {
   public:
     /// Opens the data directory; a new one gets its first catalog (databases postgres and
-    /// template1, schema public, superuser postgres).
+    /// template1, schema public, superuser postgres). In a cluster it waits for a leader only if it has no
+    /// catalog yet.
     static Result<std::unique_ptr<Instance>> open(InstanceOptions options);
     ~Instance();
+
+    /// Waits for a leader, and clears up what the last process has left; before that only superusers
+    /// get in, with read_from = local. 57P03 when `keep_waiting` says no more, or no leader answers.
+    Status join(const std::function<bool()>& keep_waiting);
 
     /// What authentication needs of a role; nullopt: there is none.
     struct Credentials {
@@ -58,7 +65,7 @@ class Instance {
         bool superuser = false;
         std::string valid_until;
     };
-    Result<std::optional<Credentials>> credentials(std::string_view role);
+    Result<std::optional<Credentials>> credentials(const SessionOptions& asked);
 
     /// After authentication. Fails as PostgreSQL does: 3D000 database "x" does not exist, 28000
     /// role is not permitted to log in, 53300 too many connections.

@@ -4,6 +4,7 @@
 #include <map>
 #include <mutex>
 
+#include "backup/backup_keeper.h"
 #include "catalog/catalog.h"
 #include "executor/context.h"
 #include "executor/distributed/fragment_service.h"
@@ -15,6 +16,7 @@
 #include "session/cluster_sessions.h"
 #include "session/instance.h"
 #include "session/monitor/auto_analyzer.h"
+#include "session/monitor/disk_watch.h"
 #include "session/node_counters.h"
 #include "session/notifications.h"
 #include "session/setting_files.h"
@@ -78,8 +80,11 @@ struct Instance::Parts {
     std::int64_t start_time = 0;
     std::uint32_t next_process_id = 1000;
     bool terminating = false;
-    std::unique_ptr<Service> sampler;  // for the history
+    std::atomic<bool> has_joined{false};  // see Instance::join()
+    DiskWatch disk;
+    std::unique_ptr<Service> sampler;  // for the history, and of the disk
     std::unique_ptr<AutoAnalyzer> analyzer;
+    std::unique_ptr<BackupKeeper> backups;
 
     /// The catalog as committed now, read through a transaction of its own when it is not cached.
     Result<CatalogPtr> catalog(Oid database);
@@ -91,6 +96,9 @@ struct Instance::Parts {
     bool leads() const;
     /// Of its sessions that run a statement now.
     std::vector<SessionSample> sample_sessions();
+    /// Until this node knows of all changes of roles. True: it cannot, and a superuser has asked to get in
+    /// all the same.
+    Result<bool> await_roles(const SessionOptions& asked);
     /// 57P03: operators have said that this node takes none.
     Status takes_clients(const RoleDescriptor& role) const;
     /// 53300: there are more sessions than the role or the database may have.

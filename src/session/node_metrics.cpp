@@ -94,6 +94,15 @@ void add_machine(Instance::Parts& parts, MetricList& list) {
     list.add("disk_free_bytes", disk.available, "B", "that are left of it");
 }
 
+void add_backups(const BackupKeeper& backups, MetricList& list) {
+    if (const auto age = backups.backup_age())
+        list.add("backup_age", static_cast<std::uint64_t>(*age), "s",
+                 "of the newest in aerolith.backup_to");
+    if (const auto age = backups.archive_age())
+        list.add("archive_age", static_cast<std::uint64_t>(*age), "s",
+                 "since the archive last had all commits");
+}
+
 void add_members(ClusterNode& cluster, MetricList& list) {
     const RaftStatus status = cluster.replica().status();
     std::uint64_t voters = 0, reached = 0;
@@ -162,6 +171,7 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     add_durations(parts.counters, list);
     add_machine(parts, list);
     add_storage(parts, list);
+    add_backups(*parts.backups, list);
     if (ClusterNode* cluster = parts.storage->cluster()) {
         add_members(*cluster, list);
         add_groups(*cluster, list);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/change_watch.h"
 #include "storage/history_reader.h"
 #include "storage/row_cache.h"
 #include "storage/segments/segment_store.h"
@@ -15,7 +16,8 @@ MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()>
       engine_(std::move(engine)),
       rows_(std::make_unique<RowCache>(*engine_, row_cache_bytes)),
       segments_(std::make_unique<SegmentStore>(*engine_)),
-      watched_(watch_store(*engine_, [this](const KeySpan& span) { forget(span); })) {
+      watched_(watch_store(*engine_, [this](const KeySpan& span) { forget(span); })),
+      watch_(std::make_unique<ChangeWatch>()) {
     auto is_garbage = [this](Family family, std::string_view value) {
         Result<VersionHead> head = read_version_head(value);
         if (!head.ok() || head->timestamp > horizon()) return false;
@@ -108,6 +110,7 @@ ApplyBatch::ApplyBatch(MvccStore& store, bool several)
 
 Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_view row,
                          Timestamp commit) {
+    store_.watch_->note_row(key, commit);
     if (effect != WriteEffect::kInsertNew) {
         TRY(supersede(key, commit));
     } else if (least_loaded_ > 0 && (new_rows_.empty() || new_rows_.back().key < key)) {
@@ -201,6 +204,11 @@ void ApplyBatch::put_gathered() {
     for (const auto& [key, version] : superseded_) put(Family::kHistory, key, version);
     pending_.clear();
     superseded_.clear();
+}
+
+void ApplyBatch::put_watched_state(std::string_view name, std::string_view value, Timestamp after) {
+    store_.watch_->note_state(name, value, after);
+    put_state(name, value);
 }
 
 Result<bool> ApplyBatch::get_state(std::string_view name, std::string& value) const {

@@ -41,6 +41,7 @@ enum class WriteEffect : std::uint8_t {
     kReplaceKeepingKeys = 4
 };
 
+class ChangeWatch;
 class MvccStore;
 class RowCache;
 class SegmentStore;
@@ -61,6 +62,8 @@ class ApplyBatch {
     void put_state(std::string_view name, std::string_view value) {
         batch_->put(Family::kState, name, value);
     }
+    /// The same, of one that an archive needs: see ChangeWatch.
+    void put_watched_state(std::string_view name, std::string_view value, Timestamp after);
     void erase_state(std::string_view name) { batch_->erase(Family::kState, name); }
     void erase_states(std::string_view prefix) {
         batch_->erase_range(Family::kState, prefix, prefix_end(prefix));
@@ -159,6 +162,7 @@ class MvccStore {
 
     OrderedStore& engine() { return *watched_; }
     SegmentStore& segments() { return *segments_; }
+    ChangeWatch& watch() { return *watch_; }
     std::size_t row_cache_bytes() const;
 
   private:
@@ -175,6 +179,7 @@ class MvccStore {
     std::unique_ptr<RowCache> rows_;
     std::unique_ptr<SegmentStore> segments_;
     std::unique_ptr<OrderedStore> watched_;
+    std::unique_ptr<ChangeWatch> watch_;
 };
 
 }  // namespace aerolith

@@ -29,6 +29,37 @@ Result<std::vector<RowVersion>> scan_versions(MvccStore& store, const KeySpan& s
     return versions;
 }
 
+Status scan_changes(MvccStore& store, const std::vector<KeySpan>& spans, Timestamp from,
+                    Timestamp to, const std::function<Status(const VersionLife&)>& each,
+                    const std::function<Status()>& look_up) {
+    if (spans.empty()) return {};
+    const auto is_within = [&](Timestamp moment) { return moment > from && moment <= to; };
+    std::size_t steps = 0;
+    // In this order: what has left the rows meanwhile is in the history.
+    for (const Family family : {Family::kRows, Family::kHistory}) {
+        const auto stored =
+            store.engine().iterate(family, spans.front().start, spans.back().end, Caching::kSpare);
+        for (const KeySpan& span : spans) {
+            for (stored->seek(span.start); stored->valid() && stored->key() < span.end;
+                 stored->next()) {
+                if (++steps % kVectorSize == 0) TRY(look_up());
+                const VersionHead head = TRY(read_version_head(stored->value()));
+                VersionLife life{stored->key(), stored->value().substr(VersionHead::kBytes),
+                                 head.timestamp, VersionLife::kOpenEnd};
+                if (family == Family::kHistory) {
+                    life.key.remove_suffix(sizeof(std::uint64_t));
+                    life.begin = {~load_big<std::uint64_t>(life.key.data() + life.key.size())};
+                    life.end = head.timestamp;
+                }
+                if (!head.deleted && (is_within(life.begin) || is_within(life.end)))
+                    TRY(each(life));
+            }
+            TRY(stored->status());
+        }
+    }
+    return {};
+}
+
 Status add_missing_versions(MvccStore& store, const std::vector<RowVersion>& versions) {
     auto batch = store.engine().new_batch();
     std::string known;

@@ -86,6 +86,8 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
             TRY(LoneNode::open(*store, *log, runtime, options.log_poll, options.memtable_bytes / 4,
                                options.notified, digest_options(options)));
     make_transactions(options);
+    // Before anybody reads below what an earlier process has collected.
+    (void)transactions->advance_horizon();
     maintenance = std::make_unique<Maintenance>(
         *store, *log, replica(), [this](std::uint64_t appended) { return droppable(appended); },
         *transactions, runtime.clock,

@@ -116,7 +116,7 @@ Result<Snapshot> Transaction::snapshot_as_of(Timestamp timestamp) {
         (void)publish_oldest_snapshot();
         return Error(SqlState::kSnapshotTooOld,
                      "timestamp is older than the row versions that are kept")
-            .hint("The versions of the last history_retention seconds are kept.");
+            .hint("Those of the last ten minutes are kept.");
     }
     snapshot_.timestamp = timestamp;
     has_snapshot_ = true;

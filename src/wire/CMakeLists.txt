@@ -1,1 +1,1 @@
-aerolith_library(wire DEPENDS aerolith_session aerolith_security Boost::headers Threads::Threads)
+aerolith_library(wire DEPENDS aerolith_session aerolith_security Boost::headers Threads::Threads pkg_ldap)

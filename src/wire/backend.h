@@ -23,7 +23,7 @@ class WireBackend {
   public:
     virtual ~WireBackend() = default;
     /// nullopt: there is no such role.
-    virtual Result<std::optional<RoleCredentials>> credentials(std::string_view role) = 0;
+    virtual Result<std::optional<RoleCredentials>> credentials(const SessionOptions& asked) = 0;
     virtual Result<std::unique_ptr<Session>> start_session(SessionOptions options,
                                                            FiberExecutor& executor) = 0;
     /// CancelRequest; thread-safe, does not wait.

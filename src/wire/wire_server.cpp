@@ -92,9 +92,7 @@ Result<std::unique_ptr<WireServer>> WireServer::start(WireOptions options, WireB
     WireOptions& settings = parts.shared.options;
     parts.shared.set_rules(TRY(load_rules(settings.hba_file)));
     parts.shared.mock_secret = secure_random_bytes(32);
-    if (!settings.certificate_file.empty()) {
-        parts.shared.set_tls(TRY(TlsContext::load(settings.certificate_file, settings.key_file)));
-    }
+    if (!settings.certificate_file.empty()) TRY(server->reload_certificate());
     int count = settings.io_threads > 0
                     ? settings.io_threads
                     : static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));
@@ -114,7 +112,8 @@ WireServer::~WireServer() {
 
 Status WireServer::reload_certificate() {
     const WireOptions& options = parts_->shared.options;
-    parts_->shared.set_tls(TRY(TlsContext::load(options.certificate_file, options.key_file)));
+    parts_->shared.set_tls(TRY(TlsContext::load(options.certificate_file, options.key_file,
+                                                options.client_authority_file)));
     return {};
 }
 

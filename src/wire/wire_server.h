@@ -24,6 +24,8 @@ struct WireOptions {
     /// Both or none.
     std::string certificate_file;
     std::string key_file;
+    /// Whose certificates clients may show; empty: they are not asked for any.
+    std::string client_authority_file;
     int max_connections = 1000;
     /// 0: one per core.
     int io_threads = 0;

@@ -40,7 +40,12 @@ check "no number" refused "$aerolith" cert node --ca "$scratch/a/ca" --node 0 --
 # A client that is shown the certificate sees in pg_stat_ssl how it is connected.
 port=$((20000 + RANDOM % 20000))
 "$aerolith" cert --out "$scratch/served" >/dev/null
-"$aerolith" start --data-dir "$scratch/db" --socket-dir "$scratch" --port $port \
+issue() {  # issue <file> <common name> [authority]
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$2" -out "$scratch/$1.crt" \
+        -keyout "$scratch/$1.key" ${3:+-CA "$scratch/$3.crt" -CAkey "$scratch/$3.key"} 2>/dev/null
+}
+issue clients clients; issue ann ann clients; issue bob bob clients; issue forged ann
+"$aerolith" start --data-dir "$scratch/db" --socket-dir "$scratch" --port $port --client-ca "$scratch/clients.crt" \
     --certificate "$scratch/served/server.crt" --key "$scratch/served/server.key" >"$scratch/log" 2>&1 &
 server=$!
 trap 'kill $server; wait $server; rm -rf "$scratch"' EXIT
@@ -69,6 +74,26 @@ cp "$scratch/renewed/server.key" "$scratch/served"
 reload 'read the certificate again'
 check "renewed" is 't|TLSv1.3|t' trusting renewed/server.crt
 check "the old one is gone" refused trusting old.crt
+
+# Clients that show certificates.
+psql "host=$scratch" -qc "CREATE USER ann; CREATE USER bob PASSWORD 'secret'"
+cat >"$scratch/db/pg_hba.conf" <<TEXT
+local   all all     peer
+hostssl all ann all cert
+hostssl all bob all scram-sha-256 clientcert=verify-ca
+TEXT
+: >"$scratch/log"
+reload 'read pg_hba.conf again'
+shows() { psql "host=localhost sslmode=require user=$1 sslcert=$scratch/$2.crt sslkey=$scratch/$2.key" -XAtc 'SELECT user'; }
+told() { grep -q "$1" <("${@:2}" 2>&1); }
+check "her own" is ann shows ann ann
+check "another's" told 'certificate authentication failed for user "ann"' shows ann bob
+check "none" told 'connection requires a valid client certificate' shows ann none
+check "of no authority" told 'unknown ca' shows ann forged
+check "any, and a password" is bob shows bob ann
+check "only the password" told 'requires a valid client certificate' shows bob none
+PGPASSWORD=wrong check "only the certificate" told 'password authentication failed' shows bob bob
+check "listed" is '{clientcert=verify-ca}' psql "host=$scratch" -XAtc "SELECT options FROM pg_hba_file_rules WHERE line_number = 3"
 
 echo "$passed passed, $failed failed"
 [[ $failed -eq 0 ]]

@@ -81,6 +81,11 @@ int Cluster::add_node(int told_of) {
     return size();
 }
 
+void Cluster::add_founder(const std::string& data_directory) {
+    fs::rename(data_directory, data(1));
+    add_node();
+}
+
 void Cluster::start(int node) {
     start(node, {});
 }

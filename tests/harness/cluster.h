@@ -28,6 +28,8 @@ class Cluster {
     /// One more node, which joins; waits until it answers. `told_of`: the only other node that it
     /// knows at first; 0: all.
     int add_node(int told_of = 0);
+    /// The first node of a cluster that has none, with the data of a database on its own, which move.
+    void add_founder(const std::string& data_directory);
     void start(int node);
     /// With more options, this once.
     void start(int node, const std::vector<std::string>& options);

@@ -10,12 +10,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-std::string dump_of(const Server& server) {
-    return output_of(
-        fmt::format("/usr/lib/postgresql/15/bin/pg_dumpall -d '{}' | grep -vE '^.(un)?restrict '",
-                    server.conninfo()));
-}
-
 void fill(const Server& server) {
     Client(server.conninfo()).ask("CREATE DATABASE shop");
     output_of(
@@ -156,9 +150,8 @@ void encryption(const std::string& binary, Server& source, const std::string& fo
     client.expect_error("SHOW BACKUPS IN " + with("wrong"), "28P01");
     expect_restored(binary, "RESTORE CLUSTER FROM " + with("right"), dump_of(source));
     expect_part(output_of(fmt::format("PGCONNECT_TIMEOUT=60 {0} backup --verify file://{1}/sealed "
-                                      "--passphrase-file {1}/right $(echo '{2}' | "
-                                      "sed -E 's/ dbname=.*//; s/([a-z]+)=/--\\1 /g')",
-                                      binary, folder, source.conninfo())),
+                                      "--passphrase-file {1}/right {2}",
+                                      binary, folder, client_options(source.conninfo()))),
                 "verified 20");
 }
 

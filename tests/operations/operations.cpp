@@ -46,13 +46,35 @@ void await_truth(const std::function<bool()>& holds, const std::function<std::st
         if (steady_clock::now() > deadline) throw std::runtime_error(what());
 }
 
+void await_archived(Client& client, const std::string& place, const std::string& moment) {
+    Answer answer;
+    await_truth(
+        [&] {
+            answer = client.connection().execute(fmt::format("SHOW BACKUPS IN '{}'", place));
+            return !answer.rows.empty() &&
+                   client.ask(fmt::format("SELECT timestamptz '{}' >= '{}'",
+                                          *answer.rows.back().at(5), moment)) == "t";
+        },
+        [&] { return fmt::format("{} is not archived: {}", moment, answer.summary()); });
+}
+
 std::string output_of(const std::string& command) {
-    FILE* pipe = popen((command + " 2>&1").c_str(), "r");
+    FILE* pipe = popen(("(" + command + ") 2>&1").c_str(), "r");
     expect(pipe != nullptr, command);
     std::string output;
     for (int c; (c = std::fgetc(pipe)) != EOF;) output += static_cast<char>(c);
     expect(pclose(pipe) == 0, command + ":\n" + output);
     return output;
+}
+
+std::string client_options(const std::string& conninfo) {
+    return fmt::format("$(echo '{}' | sed -E 's/ dbname=.*//; s/([a-z]+)=/--\\1 /g')", conninfo);
+}
+
+std::string dump_of(const Server& server) {
+    return output_of(
+        fmt::format("/usr/lib/postgresql/15/bin/pg_dumpall -d '{}' | grep -vE '^.(un)?restrict '",
+                    server.conninfo()));
 }
 
 void expect_part(const std::string& text, const std::string& part) {
@@ -65,6 +87,9 @@ int main(int argc, char** argv) {
     using namespace aerolith::testing;
     const std::map<std::string, decltype(&monitoring)> tests{{"backup_files", backup_files},
                                                              {"backup_faults", backup_faults},
+                                                             {"archive_faults", archive_faults},
+                                                             {"point_in_time", point_in_time},
+                                                             {"bad_day", bad_day},
                                                              {"monitoring", monitoring},
                                                              {"server_log", server_log}};
     return run_test([&] {

@@ -13,6 +13,9 @@ namespace aerolith::testing {
 // The tests. `argument`: of the command line; empty: none.
 void backup_files(const std::string& binary, const std::string& argument);
 void backup_faults(const std::string& binary, const std::string& argument);
+void archive_faults(const std::string& binary, const std::string& argument);
+void point_in_time(const std::string& binary, const std::string& argument);
+void bad_day(const std::string& binary, const std::string& argument);
 void monitoring(const std::string& binary, const std::string& argument);
 void server_log(const std::string& binary, const std::string& argument);
 
@@ -32,10 +35,17 @@ class Client {
     std::unique_ptr<Connection> connection_;
 };
 
+/// Until the backups at the place have a moment, as the server writes it. They may have yet to begin.
+void await_archived(Client& client, const std::string& place, const std::string& moment);
+
 /// Throws `what` when it has not come true in a minute.
 void await_truth(const std::function<bool()>& holds, const std::function<std::string()>& what);
 /// What a command of the shell prints; throws when it fails.
 std::string output_of(const std::string& command);
+/// --host, --port and --user of our commands.
+std::string client_options(const std::string& conninfo);
+/// By pg_dumpall.
+std::string dump_of(const Server& server);
 void expect_part(const std::string& text, const std::string& part);
 
 }  // namespace aerolith::testing

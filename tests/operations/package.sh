@@ -30,8 +30,9 @@ apt install "${older#"$root"}"
 sed -i "s/^AEROLITH_PORT=.*/AEROLITH_PORT=$port/; s/^AEROLITH_OPTIONS=.*/AEROLITH_OPTIONS='--http-port 0'/" "$root/etc/default/aerolith"
 start
 sql "CREATE TABLE kept AS SELECT to_tsvector('english', 'the cats') AS words, timestamptz '2020-01-01 Asia/Tokyo'"
-(run_unit aerolith-backup.service)
-ls "$root"/var/backups/aerolith/backups/*
+sql "ALTER SYSTEM SET aerolith.backup_to = 'file:///var/backups/aerolith'"
+sql 'SELECT pg_reload_conf()'
+timeout 60 sh -c "until ls $root/var/backups/aerolith/backups/*; do sleep 0.1; done"
 apt install "${newer#"$root"}"
 stop
 start

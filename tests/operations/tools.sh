@@ -26,7 +26,7 @@ prometheus() {
     "$promtool" check rules packaging/prometheus-alerts.yml || return
     # Those of a cluster are not at a node on its own.
     for name in $(grep -ohE 'aerolith_[a-z_]+' packaging/{prometheus-alerts.yml,grafana-dashboard.json} | sort -u); do
-        grep -q "^$name[ {]" <<<"$metrics" || grep -q "\"${name#aerolith_}\"" src/session/node_metrics.cpp \
+        grep -q "^$name[ {]" <<<"$metrics" || grep -q "\"$(sed 's/^aerolith_//; s/_seconds$//' <<<"$name")\"" src/session/node_metrics.cpp \
             || { echo "there is no $name"; return 1; }
     done
     port=$(free_port)
@@ -74,7 +74,39 @@ s3() {
     await curl -fs -X PUT --aws-sigv4 aws:amz:us-east-1:s3 -u test:secret -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' \
         "$AWS_ENDPOINT_URL/backups" || return
     "$build/tests/operations/operations" "$build/aerolith" backup_files 's3://backups/a folder/db' || return
+    "$build/tests/operations/operations" "$build/aerolith" point_in_time s3://backups/archived || return
     grep 'status 403' <(AWS_SECRET_ACCESS_KEY=wrong "$build/tests/operations/operations" "$build/aerolith" backup_files s3://backups/other)
+}
+
+ldap() {
+    unpack slapd && unpack libodbc2 && unpack libltdl7 && unpack libwrap0 || return
+    local port folder=$work/directory
+    port=$(free_port)
+    mkdir "$folder"
+    cat >"$work/slapd.conf" <<TEXT
+include $work/etc/ldap/schema/core.schema
+modulepath $work/usr/lib/ldap
+moduleload back_mdb
+allow bind_anon_dn
+database mdb
+suffix o=shop
+directory $folder
+TEXT
+    local slapd=(env "LD_LIBRARY_PATH=$(echo "$work"/usr/lib/*-linux-gnu)" "$work/usr/sbin/slapd")
+    {
+        printf 'dn: o=shop\nobjectClass: organization\no: shop\n\n'
+        printf 'dn: cn=%s,o=shop\nobjectClass: person\ncn: %s\nsn: %s\nuserPassword: secret\n\n' ann ann a b b bob c c twin d d twin
+    } | "${slapd[@]}" -T add -f "$work/slapd.conf" || return
+    in_background "${slapd[@]}" -d 0 -f "$work/slapd.conf" -h "ldap://127.0.0.1:$port"
+    cat >"$work/data/pg_hba.conf" <<TEXT
+local all all peer
+host all ann all ldap ldapserver=127.0.0.1 ldapport=$port ldapprefix="cn=" ldapsuffix=", o=shop"
+host all all all ldap ldapserver=127.0.0.1 ldapport=$port ldapbasedn="o=shop" ldapsearchattribute=sn
+TEXT
+    psql -c 'CREATE USER ann; CREATE USER bob; CREATE USER twin; CREATE USER "b*"' -c 'SELECT pg_reload_conf()' || return
+    login() { PGPASSWORD=$2 psql -wh 127.0.0.1 -U "$1" -c 'SELECT user'; }
+    await login ann secret && login bob secret && ! login ann wrong && ! login bob wrong && ! login twin secret \
+        && ! login 'b*' secret && ! login postgres secret
 }
 
 package() { tests/operations/package.sh "$build/aerolith" "$(free_port)"; }
@@ -89,7 +121,7 @@ await psql -c 'SELECT 1' && pgbench -iq >/dev/null 2>&1 && pgbench -nt 20 >/dev/
 psql -c 'CREATE SEQUENCE numbers' -c 'SELECT 1 / 0' >/dev/null 2>&1
 
 passed=0 failed=0
-[[ $# -gt 0 ]] || set -- badger prometheus checks console s3 package
+[[ $# -gt 0 ]] || set -- badger prometheus checks console ldap s3 package
 for name in "$@"; do
     if "$name" >"$work/output" 2>&1; then
         passed=$((passed + 1))

@@ -108,9 +108,9 @@ Result<bool> FakeSession::execute(std::string_view, std::uint64_t, bool, Client&
     return false;
 }
 
-Result<std::optional<RoleCredentials>> FakeBackend::credentials(std::string_view role) {
-    if (role == "postgres") return std::optional(RoleCredentials{"", true, true, ""});
-    if (role != "ann") return std::optional<RoleCredentials>();
+Result<std::optional<RoleCredentials>> FakeBackend::credentials(const SessionOptions& asked) {
+    if (asked.user == "postgres") return std::optional(RoleCredentials{"", true, true, ""});
+    if (asked.user != "ann") return std::optional<RoleCredentials>();
     static const std::string verifier = ScramVerifier::from_password("secret").print();
     return std::optional(RoleCredentials{verifier, true, false, ""});
 }

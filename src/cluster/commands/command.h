@@ -70,6 +70,9 @@ class ApplyContext {
     /// Of the catalog's rows among what was written.
     const std::vector<std::string>& catalog_keys() const { return catalog_keys_; }
     void put_state(std::string_view name, std::string_view value) { batch_.put_state(name, value); }
+    void put_watched_state(std::string_view name, std::string_view value) {
+        batch_.put_watched_state(name, value, newest_commit());
+    }
     void erase_state(std::string_view name) { batch_.erase_state(name); }
     /// As it was before the batch; nothing: there is none. Stays until the batch is written.
     Result<std::optional<std::string_view>> read_state(std::string_view name) {

@@ -30,7 +30,7 @@ struct SequenceAdvance {
     Status apply(ApplyContext& context) const {
         ByteWriter value;
         value.put(last_value).put(is_called);
-        context.put_state(state_names::sequence(oid, generation), value.bytes());
+        context.put_watched_state(state_names::sequence(oid, generation), value.bytes());
         return {};
     }
 };

@@ -14,4 +14,7 @@ inline constexpr SequenceOptions kOidOptions{
 inline constexpr SequenceId kRowIdSequence{2, 0};
 inline constexpr SequenceOptions kRowIdOptions{.increment = 4096};
 
+/// Holds timeline_of() of backups.
+inline constexpr SequenceId kTimelineSequence{3, 0};
+
 }  // namespace aerolith

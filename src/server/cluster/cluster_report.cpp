@@ -46,28 +46,37 @@ void print_nodes(const std::vector<NodeRow>& nodes) {
     }
 }
 
+void print_lost_majority(std::size_t there, std::size_t voters) {
+    fmt::print(
+        "only {} of them {} there, as the one asked sees it, and {} are needed.\n"
+        "Nothing is written until they are: start them, or mend the network.\n"
+        "To read what this node has:    PGOPTIONS='-c read_from=local' psql ...\n"
+        "If they are gone for good:     aerolith cluster recover --help\n",
+        there, there == 1 ? "is" : "are", voters / 2 + 1);
+}
+
 void print_meaning(const std::vector<NodeRow>& nodes) {
-    std::size_t voters = 0, kept_out = 0;
+    std::size_t voters = 0, there = 0, kept_out = 0;
     bool has_leader = false;
     for (const NodeRow& node : nodes) {
-        voters += node.role == "voter";
-        kept_out += node.role == "voter" && node.is_kept_out();
         has_leader = has_leader || node.is_leader;
+        if (node.role != "voter") continue;
+        ++voters;
+        kept_out += node.is_kept_out();
+        there += node.connected && !node.is_kept_out();
     }
-    std::size_t spared = voters == 0 ? 0 : (voters - 1) / 2;
-    spared -= std::min(spared, kept_out);
     fmt::print("\n{} voter{}: ", voters, voters == 1 ? "" : "s");
-    if (spared == 0 && kept_out > 0)
-        fmt::print("while {} kept out, no other may be lost.\n",
-                   kept_out == 1 ? "one is" : "some are");
-    else if (spared == 0)
+    if (there <= voters / 2) return print_lost_majority(there, voters);
+    const std::size_t spared = there - (voters / 2 + 1);
+    if (spared > 0)
+        fmt::print("the cluster goes on while no more than {} {} {} lost.\n", spared,
+                   there == voters ? "of them" : "more", spared == 1 ? "is" : "are");
+    else if (there == voters)
         fmt::print("no node may be lost; with three, one may.\n");
     else
-        fmt::print("the cluster goes on while no more than {} of them {} lost.\n", spared,
-                   spared == 1 ? "is" : "are");
-    if (!has_leader)
-        fmt::print(
-            "The one asked knows no leader: nothing is written until a majority is there.\n");
+        fmt::print("while {} {}, no other may be lost.\n",
+                   voters - there == 1 ? "one is" : "some are", kept_out > 0 ? "kept out" : "away");
+    if (!has_leader) fmt::print("The one asked knows no leader just now.\n");
     for (const NodeRow& node : nodes)
         if (!node.connected && !node.is_kept_out())
             fmt::print(

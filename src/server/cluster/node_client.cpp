@@ -26,13 +26,15 @@ Error failure_of(PGconn* connection, const PGresult* result) {
 Result<NodeClient> NodeClient::connect(const NodeClientOptions& options) {
     const std::string port = std::to_string(options.port);
     const char* const names[] = {
-        "host", "port", "user", "dbname", "application_name", "connect_timeout", nullptr};
+        "host",    "port", "user", "dbname", "application_name", "connect_timeout",
+        "options", nullptr};
     const char* const values[] = {options.host.c_str(),
                                   port.c_str(),
                                   options.user.c_str(),
                                   "postgres",
                                   "aerolith cluster",
-                                  "10",
+                                  "15",
+                                  options.reads_locally ? "-c read_from=local" : nullptr,
                                   nullptr};
     NodeClient client(PQconnectdbParams(names, values, 0));
     PGconn* connection = client.connection_.get();

@@ -15,6 +15,8 @@ struct NodeClientOptions {
     std::string host = "127.0.0.1";
     int port = 5433;
     std::string user = "postgres";
+    /// What the node knows is enough, if there is no leader to ask.
+    bool reads_locally = false;
 };
 
 /// Asks a running node by SQL. A password comes from PGPASSWORD or ~/.pgpass, as for psql.

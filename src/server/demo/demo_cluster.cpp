@@ -13,6 +13,9 @@ constexpr const char* kLoopback = "127.0.0.1";
 constexpr int kCertificateDays = 3650;
 constexpr std::size_t kLongestDemoSocketPath = 107;
 
+/// From the port of clients, as of a server that is told neither.
+constexpr int kHttpPortDistance = 4000;
+
 /// The port asked for, or any when it is 0; 0 when it is taken.
 int free_port(int wanted) {
     using Tcp = boost::asio::ip::tcp;
@@ -131,9 +134,9 @@ Result<DemoCluster> prepare_demo(const DemoOptions& options) {
     TRY(disk.create_directories(cluster.directory));
     TRY(check_count(disk, cluster.directory, options.nodes));
     for (int i = 0; i < options.nodes; ++i)
-        cluster.nodes.push_back({static_cast<RaftNode>(i + 1),
-                                 fmt::format("{}/node{}", cluster.directory, i + 1),
-                                 options.port + i});
+        cluster.nodes.push_back(
+            {static_cast<RaftNode>(i + 1), fmt::format("{}/node{}", cluster.directory, i + 1),
+             options.port + i, free_port(options.port + kHttpPortDistance + i)});
     TRY(check_ports(cluster));
     std::size_t socket_path =
         fmt::format("{}/.s.PGSQL.{}.lock", cluster.directory, options.port).size();

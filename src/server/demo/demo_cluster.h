@@ -20,6 +20,7 @@ struct DemoNode {
     RaftNode number = 0;
     std::string data_directory;
     int port = 0;
+    int http_port = 0;  ///< 0: none
 };
 
 /// A cluster on one machine: directory/ca, directory/node1, directory/node2 ...

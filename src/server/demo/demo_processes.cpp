@@ -18,6 +18,7 @@ std::vector<std::string> start_arguments(const DemoCluster& cluster, const DemoN
     return {"aerolith",     "start",
             "--data-dir",   node.data_directory,
             "--port",       std::to_string(node.port),
+            "--http-port",  std::to_string(node.http_port),
             "--socket-dir", cluster.socket_directory};
 }
 
@@ -108,6 +109,8 @@ class DemoRun {
         for (const DemoNode& node : cluster_.nodes)
             text += fmt::format("\n  node {}: psql -h {} -p {} -U postgres postgres", node.number,
                                 cluster_.socket_directory, node.port);
+        if (const int port = cluster_.nodes.front().http_port)
+            text += fmt::format("\n  console: http://127.0.0.1:{}/", port);
         say(text + "\nCtrl-C stops all nodes");
     }
 

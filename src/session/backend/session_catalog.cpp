@@ -85,7 +85,7 @@ Status SessionCatalog::mark_newer_indexes() {
 }
 
 bool SessionCatalog::was_behind() {
-    if (has_own_changes_ || !transaction_) return false;
+    if (has_own_changes_ || !transaction_ || settings_.value("read_from") == "local") return false;
     return process_.transactions().catch_up(process_.cancel_token()).ok() &&
            process_.node.catalogs.generation() != generation_ && load().ok();
 }

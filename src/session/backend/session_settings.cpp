@@ -72,7 +72,10 @@ void SessionSettings::refresh_hot(const SettingSpec& spec, const std::string& va
         hot_.pending_list_bytes = static_cast<std::size_t>(std::stoll(value)) * 1024;
     if (spec.name == "hash_mem_multiplier") hot_.hash_mem_multiplier = std::stod(value);
     if (spec.name == "max_parallel_workers_per_gather") hot_.parallel = value != "0";
-    if (spec.name == "read_from") hot_.reads_from_follower = value == "follower";
+    if (spec.name == "read_from") {
+        hot_.reads_from_follower = value != "leader";
+        hot_.reads_without_leader = value == "local";
+    }
     if (spec.name == "session_replication_role") hot_.keeps_foreign_keys = value != "replica";
     if (spec.name == "row_security") hot_.row_security = value == "on";
     if (spec.name == "standard_conforming_strings") hot_.strings_have_escapes = value == "off";

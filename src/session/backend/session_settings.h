@@ -22,6 +22,7 @@ struct HotSettings {
     bool synchronous_commit = true;
     bool parallel = true;
     bool reads_from_follower = false;
+    bool reads_without_leader = false;  // then too
     bool keeps_foreign_keys = true;
     bool row_security = true;
     bool strings_have_escapes = false;

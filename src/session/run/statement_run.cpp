@@ -7,13 +7,12 @@
 #include "runtime/fiber.h"
 #include "session/backend/backend.h"
 #include "session/run/prepare.h"
+#include "session/system_time.h"
 #include "types/type_info.h"
 
 namespace aerolith {
 
 namespace {
-
-constexpr std::int64_t kPostgresEpochOffset = 946684800LL * 1000000;
 
 std::string_view command_name(ast::StatementKind kind) {
     switch (kind) {
@@ -28,27 +27,6 @@ std::string_view command_name(ast::StatementKind kind) {
         default:
             return "SELECT FOR UPDATE";
     }
-}
-
-/// '2026-01-01 12:00', '-10s', or a decimal timestamp of the store: the moment AS OF SYSTEM TIME
-/// names.
-Result<Timestamp> parse_system_time(std::string_view text, const FormatSettings& format) {
-    bool digits = !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
-    if (digits) return Timestamp{std::stoull(std::string(text))};
-    std::string bytes;
-    if (text.starts_with('-')) {
-        Datum datum = TRY(type_info(type_oid::kInterval).parse(text, -1, format, bytes));
-        Interval interval = datum.as<Interval>();
-        std::int64_t micros =
-            interval.microseconds +
-            (static_cast<std::int64_t>(interval.days) + 30LL * interval.months) * 86400000000LL;
-        if (micros > 0)
-            return Error(SqlState::kInvalidParameterValue,
-                         "AS OF SYSTEM TIME must not be in the future");
-        return Timestamp::end_of_millisecond(system_clock().wall_micros() + micros);
-    }
-    Datum datum = TRY(type_info(type_oid::kTimestamptz).parse(text, -1, format, bytes));
-    return Timestamp::end_of_millisecond(datum.as<std::int64_t>() + kPostgresEpochOffset);
 }
 
 Result<Timestamp> system_time(const Expr& as_of, Backend& backend) {
@@ -130,8 +108,12 @@ Result<Snapshot> StatementRun::take_snapshot() {
     if (prepared_->as_of && !prepared_->plan->read_only)
         return Error(SqlState::kFeatureNotSupported,
                      "AS OF SYSTEM TIME can only be used in a statement that reads");
-    Result<Snapshot> now = reads_from_follower() ? transaction.begin_recent_statement()
-                                                 : transaction.begin_statement(newest_);
+    const bool is_from_follower = reads_from_follower();
+    if (is_from_follower && backend_->settings().hot().reads_without_leader)
+        newest_ = backend_->storage().transactions().visible();
+    Result<Snapshot> now = is_from_follower && !backend_->settings().hot().reads_without_leader
+                               ? transaction.begin_recent_statement()
+                               : transaction.begin_statement(newest_);
     if (!now.ok() || !prepared_->as_of) return now;
     return transaction.snapshot_as_of(TRY(system_time(*prepared_->as_of, *backend_)));
 }

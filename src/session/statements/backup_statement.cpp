@@ -6,19 +6,15 @@
 #include "executor/statements/storage_clauses.h"
 #include "parser/ast/backup.h"
 #include "runtime/blocking.h"
-#include "security/digest.h"
-#include "security/hash.h"
 #include "session/routines/routine_calls.h"
 #include "session/statements/session_statements.h"
+#include "session/system_time.h"
 #include "types/boolean/boolean.h"
 
 namespace aerolith {
 namespace {
 
 using ast::BackupVerb;
-
-/// The class of the objects that are locked for repositories.
-constexpr std::uint32_t kRepositoryLocks = 15100;
 
 std::string command_of(BackupVerb verb) {
     constexpr const char* kCommands[] = {"BACKUP", "RESTORE", "VERIFY BACKUP", "SHOW BACKUPS"};
@@ -27,13 +23,15 @@ std::string command_of(BackupVerb verb) {
 
 struct BackupOptions {
     /// No secret is part of a statement: statements are shown and logged.
-    std::optional<std::string> passphrase_file;
+    std::string passphrase_file;
     std::string backup;  // empty: the newest
+    std::optional<Timestamp> until;
     bool is_full = false;
     std::size_t kept = SIZE_MAX;
 };
 
-Result<BackupOptions> read_backup_options(const ast::BackupStatement& statement) {
+Result<BackupOptions> read_backup_options(const ast::BackupStatement& statement,
+                                          const FormatSettings& format) {
     BackupOptions options;
     const bool takes = statement.verb == BackupVerb::kBackup;
     for (const ast::Option& option : statement.options) {
@@ -41,6 +39,9 @@ Result<BackupOptions> read_backup_options(const ast::BackupStatement& statement)
         bool is_valid = true;
         if (option.name == "passphrase_file") {
             options.passphrase_file = text;
+            is_valid = !text.empty();
+        } else if (option.name == "until" && !takes && statement.verb != BackupVerb::kShow) {
+            options.until = TRY(parse_system_time(text, format));
         } else if (option.name == "backup" && !takes) {
             options.backup = text;
             is_valid = !text.empty();
@@ -63,17 +64,6 @@ Result<BackupOptions> read_backup_options(const ast::BackupStatement& statement)
     return options;
 }
 
-/// The first line of the file.
-Result<std::optional<std::string>> read_passphrase(const BackupOptions& options) {
-    if (!options.passphrase_file) return std::optional<std::string>();
-    std::string passphrase = TRY(system_disk().read_file(*options.passphrase_file));
-    passphrase.resize(std::min(passphrase.find_first_of("\r\n"), passphrase.size()));
-    if (passphrase.empty())
-        return error(SqlState::kInvalidParameterValue, "the first line of \"{}\" is empty",
-                     *options.passphrase_file);
-    return std::optional(std::move(passphrase));
-}
-
 Status check_may_run(const ast::BackupStatement& statement, Backend& session) {
     const std::string command = command_of(statement.verb);
     if (!authority_of(session).is_superuser(session.current_role()))
@@ -89,18 +79,6 @@ Status check_may_run(const ast::BackupStatement& statement, Backend& session) {
     if (statement.verb == BackupVerb::kRestore && session.transaction().read_only())
         return Error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute RESTORE in a read-only transaction");
-    return {};
-}
-
-/// A backup may remove what another statement reads or builds on.
-Status lock_repository(const ast::BackupStatement& statement, Backend& session) {
-    if (statement.verb == BackupVerb::kShow) return {};
-    const std::string_view place =
-        statement.repository.substr(0, statement.repository.find_last_not_of('/') + 1);
-    TRY(session.transaction().lock_object(
-        LockClass::kObject, kRepositoryLocks, load_little<std::uint32_t>(sha256(place).data()),
-        statement.verb == BackupVerb::kBackup ? RelationLockMode::kExclusive
-                                              : RelationLockMode::kShare));
     return {};
 }
 
@@ -125,7 +103,8 @@ RestoreHost restore_host(Backend& session) {
 }
 
 /// What the client is told of a backup: the columns of backup_fields().
-std::vector<Value> summary_of(const Manifest& manifest) {
+std::vector<Value> summary_of(const RestorePoint& point) {
+    const Manifest& manifest = point.backup;
     constexpr std::int64_t kUnixMicrosAt2000 = 946684800LL * 1000000;
     std::int64_t entries = 0, bytes = 0, own_bytes = 0;
     for (const BackupPart& part : manifest.parts) {
@@ -136,10 +115,11 @@ std::vector<Value> summary_of(const Manifest& manifest) {
                 own_bytes += static_cast<std::int64_t>(layer.bytes);
         }
     }
-    return {
-        Value::text(manifest.name),
-        Value::of<std::int64_t>({type_oid::kTimestamptz}, manifest.taken_at - kUnixMicrosAt2000),
-        Value::int8(entries), Value::int8(bytes), Value::int8(own_bytes)};
+    const auto time = [](std::int64_t micros) {
+        return Value::of<std::int64_t>({type_oid::kTimestamptz}, micros - kUnixMicrosAt2000);
+    };
+    return {Value::text(manifest.name), time(manifest.taken_at), Value::int8(entries),
+            Value::int8(bytes),         Value::int8(own_bytes),  time(point.time())};
 }
 
 using Summaries = std::vector<std::vector<Value>>;
@@ -147,31 +127,31 @@ using Summaries = std::vector<std::vector<Value>>;
 /// One that is damaged does not hide the others.
 Result<Summaries> list_backups(const Repository& repository, const BackupOptions& options,
                                std::vector<std::string>& warnings) {
+    const std::vector<ArchiveWindow> windows = TRY(repository.windows());
     if (!options.backup.empty())
-        return Summaries{summary_of(TRY(repository.read_manifest(options.backup)))};
+        return Summaries{
+            summary_of(roll_forward(TRY(repository.read_manifest(options.backup)), windows))};
     Summaries summaries;
     for (const std::string& name : TRY(repository.backups())) {
         if (const Result<Manifest> manifest = repository.read_manifest(name); manifest.ok())
-            summaries.push_back(summary_of(*manifest));
+            summaries.push_back(summary_of(roll_forward(*manifest, windows)));
         else
             warnings.push_back(manifest.error().message());
     }
     return summaries;
 }
 
-Result<Manifest> run_backup_job(BackupVerb verb, const BackupOptions& options, BackupRun& run,
-                                Backend& session) {
+Result<RestorePoint> run_backup_job(BackupVerb verb, const BackupOptions& options, BackupRun& run,
+                                    Backend& session) {
     if (verb == BackupVerb::kBackup) {
-        Manifest manifest = TRY(take_backup(run, options.is_full));
-        if (options.kept == SIZE_MAX) return manifest;
-        if (const Status expired = expire_backups(run, options.kept); !expired.ok())
-            run.warnings.push_back("older backups were not removed: " + expired.error().message());
-        return manifest;
+        RestorePoint taken{TRY(take_backup(run, options.is_full))};
+        if (options.kept != SIZE_MAX) expire_backups(run, options.kept);
+        return taken;
     }
-    Manifest manifest = TRY(run.repository.read_manifest(options.backup));
-    TRY(verb == BackupVerb::kVerify ? verify_backup(run, manifest)
-                                    : restore_backup(run, manifest, restore_host(session)));
-    return manifest;
+    RestorePoint point = TRY(find_restore_point(run.repository, options.backup, options.until));
+    TRY(verb == BackupVerb::kVerify ? verify_backup(run, point)
+                                    : restore_backup(run, point, restore_host(session)));
+    return point;
 }
 
 /// Off the session's fiber, which waits for it.
@@ -179,37 +159,36 @@ Result<Summaries> work_with_repository(const ast::BackupStatement& statement,
                                        const BackupOptions& options, const Crew& crew,
                                        Backend& session, std::vector<std::string>& warnings) {
     CancelToken& cancel = session.cancel_token();
-    std::unique_ptr<ObjectStore> store = TRY(open_object_store(statement.repository, cancel));
-    const std::optional<std::string> passphrase = TRY(read_passphrase(options));
     const Repository repository =
-        TRY(Repository::open(std::move(store), passphrase, statement.verb == BackupVerb::kBackup));
+        TRY(Repository::open_at(statement.repository, options.passphrase_file,
+                                statement.verb == BackupVerb::kBackup, cancel));
     if (statement.verb == BackupVerb::kShow) return list_backups(repository, options, warnings);
     return run_as_job(command_of(statement.verb), std::string(statement.repository),
                       [&](Job& job) -> Result<Summaries> {
                           BackupRun run{repository, session.storage(), crew, cancel, job};
-                          const Manifest manifest =
+                          const RestorePoint point =
                               TRY(run_backup_job(statement.verb, options, run, session));
                           warnings = std::move(run.warnings);
-                          return Summaries{summary_of(manifest)};
+                          return Summaries{summary_of(point)};
                       });
 }
 
 }  // namespace
 
 std::vector<ResultField> backup_fields() {
-    return {{"backup", {type_oid::kText}},
-            {"taken_at", {type_oid::kTimestamptz}},
-            {"entries", {type_oid::kInt8}},
-            {"bytes", {type_oid::kInt8}},
-            {"own_bytes", {type_oid::kInt8}}};
+    return {{"backup", {type_oid::kText}},    {"taken_at", {type_oid::kTimestamptz}},
+            {"entries", {type_oid::kInt8}},   {"bytes", {type_oid::kInt8}},
+            {"own_bytes", {type_oid::kInt8}}, {"until", {type_oid::kTimestamptz}}};
 }
 
 Result<std::string> execute_backup(const ast::Statement& syntax, std::string_view, Backend& session,
                                    Client& client) {
     const auto& statement = syntax.as<ast::BackupStatement>();
     TRY(check_may_run(statement, session));
-    const BackupOptions options = TRY(read_backup_options(statement));
-    TRY(lock_repository(statement, session));
+    const BackupOptions options = TRY(read_backup_options(statement, session.format()));
+    if (statement.verb != BackupVerb::kShow)
+        TRY(lock_repository(session.transaction(), statement.repository,
+                            statement.verb == BackupVerb::kBackup));
     const Crew crew = Crew::for_maintenance(session.workers(), *session.make_exec_context());
     std::vector<std::string> warnings;
     Result<Summaries> done = Summaries();

@@ -17,6 +17,7 @@ Status produce_pg_hba_file_rules(SystemViewContext& context, const VirtualTable:
             if (!rule.address.empty()) row.set("address", rule.address);
             if (!rule.netmask.empty()) row.set("netmask", rule.netmask);
             row.set("auth_method", rule.method);
+            if (!rule.options.empty()) row.set("options", array_text(rule.options));
         } else {
             row.set("error", rule.error);
         }

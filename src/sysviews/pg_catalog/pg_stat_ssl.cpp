@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// Clients show no certificates, so nothing is told of any.
+/// Nothing is told of clients' certificates yet.
 Status produce_pg_stat_ssl(SystemViewContext& context, const VirtualTable::Emit& emit) {
     ClusterSessions& sessions = context.backend.parts().cluster_sessions;
     CancelToken& cancel = context.session.cancel_token();

@@ -3,6 +3,7 @@
 #include <pwd.h>
 #include <unistd.h>
 
+#include "runtime/blocking.h"
 #include "runtime/clock.h"
 #include "security/scram.h"
 #include "security/tls.h"
@@ -54,13 +55,43 @@ bool has_expired(const RoleCredentials& role) {
     return until.ok() && until->as<std::int64_t>() < now;
 }
 
-Status prove_password(Peer& peer, const std::optional<RoleCredentials>& role,
-                      std::string_view user) {
+Result<std::string> ask_for_password(Peer& peer, std::string_view user) {
     MessageWriter(peer.channel().output(), 'R').int32(kCleartextPassword);
     auto frame = TRY(peer.channel().wait_frame(nullptr));
     if (!frame) return password_failed(user);
     MessageReader body(frame->body);
-    std::string_view password = TRY(body.text());
+    return std::string(TRY(body.text()));
+}
+
+Status prove_to_directory(Peer& peer, const WireShared& shared, const LdapOptions& options,
+                          const std::string& user) {
+    const std::string password = TRY(ask_for_password(peer, user));
+    Status checked;
+    run_blocking(nullptr, [&](std::atomic<bool>&) {
+        checked = check_ldap_password(options, user, password);
+    });
+    peer.channel().return_to_io_thread();
+    if (checked.ok()) return {};
+    shared.log(Severity::kLog, std::string(checked.error().message()));
+    return refused(fmt::format("LDAP authentication failed for user \"{}\"", user));
+}
+
+Status prove_certificate(Peer& peer, const WireShared& shared, ClientCertificate wanted,
+                         std::string_view user) {
+    if (shared.options.client_authority_file.empty())
+        return Error(SqlState::kConfigFileError,
+                     "client certificates can only be checked if a root certificate store is "
+                     "available")
+            .hint("Start the server with --client-ca.");
+    if (!peer.tls()->is_peer_verified())
+        return refused("connection requires a valid client certificate");
+    if (wanted == ClientCertificate::kAny || peer.tls()->peer().common_name == user) return {};
+    return refused(fmt::format("certificate authentication failed for user \"{}\"", user));
+}
+
+Status prove_password(Peer& peer, const std::optional<RoleCredentials>& role,
+                      std::string_view user) {
+    const std::string password = TRY(ask_for_password(peer, user));
     auto verifier = ScramVerifier::parse(role ? role->password_verifier : "");
     if (!verifier || !verify_password(*verifier, password)) return password_failed(user);
     return {};
@@ -75,8 +106,8 @@ Error no_rule(const Peer& peer, std::string_view user, std::string_view database
 
 }  // namespace
 
-Status authenticate(Peer& peer, WireShared& shared, std::string_view user,
-                    std::string_view database) {
+Status authenticate(Peer& peer, WireShared& shared, const SessionOptions& asked) {
+    const std::string &user = asked.user, &database = asked.database;
     auto rules = shared.rules();
     const HbaRule* rule = rules->find({.is_local = peer.address().is_local,
                                        .is_encrypted = peer.tls() != nullptr,
@@ -86,7 +117,10 @@ Status authenticate(Peer& peer, WireShared& shared, std::string_view user,
     if (!rule || rule->method == HbaMethod::kReject)
         return no_rule(peer, user, database, rule != nullptr);
     if (rule->method == HbaMethod::kPeer) TRY(prove_peer(peer, shared, user));
-    std::optional<RoleCredentials> role = TRY(shared.backend.credentials(user));
+    if (rule->certificate != ClientCertificate::kNone)
+        TRY(prove_certificate(peer, shared, rule->certificate, user));
+    if (rule->method == HbaMethod::kLdap) TRY(prove_to_directory(peer, shared, rule->ldap, user));
+    std::optional<RoleCredentials> role = TRY(shared.backend.credentials(asked));
     peer.channel().return_to_io_thread();
     if (role && has_expired(*role)) role->password_verifier.clear();
     if (rule->method == HbaMethod::kPassword) TRY(prove_password(peer, role, user));

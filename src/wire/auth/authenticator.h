@@ -8,7 +8,6 @@
 namespace aerolith {
 
 /// Finds the rule for the connection and makes the client prove who he is. Errors are PostgreSQL's.
-Status authenticate(Peer& peer, WireShared& shared, std::string_view user,
-                    std::string_view database);
+Status authenticate(Peer& peer, WireShared& shared, const SessionOptions& asked);
 
 }  // namespace aerolith

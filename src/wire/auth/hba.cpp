@@ -55,6 +55,8 @@ std::string_view HbaRules::default_text() {
 # METHOD   peer           the operating-system user of the client; the owner of the data directory may be postgres
 #          scram-sha-256  a password, proven without being sent
 #          password       a password in the clear: only with hostssl
+#          cert           a certificate of --client-ca whose common name is the role: only with hostssl
+#          ldap           a password in the clear, which a directory checks (docs/access.md)
 #          trust          no proof at all
 #          reject         refused
 #

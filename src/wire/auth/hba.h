@@ -6,10 +6,21 @@
 #include <vector>
 
 #include "common/result.h"
+#include "wire/auth/ldap_login.h"
 
 namespace aerolith {
 
-enum class HbaMethod : std::uint8_t { kTrust, kReject, kPeer, kScram, kPassword };
+enum class HbaMethod : std::uint8_t {
+    kTrust,
+    kReject,
+    kPeer,
+    kScram,
+    kPassword,
+    kCertificate,
+    kLdap
+};
+/// What a client has to show besides: any certificate of the authority, or one with its role for a common name.
+enum class ClientCertificate : std::uint8_t { kNone, kAny, kOfUser };
 
 /// A connection to be judged.
 struct HbaRequest {
@@ -37,6 +48,9 @@ struct HbaRule {
     std::string network;  // 4 or 16 bytes
     std::string mask;
     HbaMethod method = HbaMethod::kReject;
+    ClientCertificate certificate = ClientCertificate::kNone;
+    LdapOptions ldap;
+    std::vector<std::string> options;  // as they are written
     int line = 0;
 
     bool matches(const HbaRequest& request) const;

@@ -21,12 +21,13 @@ std::vector<std::string> texts_of(const std::vector<HbaRule::Word>& words) {
 
 AccessRule described(const HbaRule& rule) {
     constexpr std::string_view kTypes[] = {"local", "host", "hostssl", "hostnossl"};
-    constexpr std::string_view kMethods[] = {"trust", "reject", "peer", "scram-sha-256",
-                                             "password"};
+    constexpr std::string_view kMethods[] = {"trust",    "reject", "peer", "scram-sha-256",
+                                             "password", "cert",   "ldap"};
     AccessRule shown{.type = std::string(kTypes[static_cast<int>(rule.kind)]),
                      .databases = texts_of(rule.databases),
                      .users = texts_of(rule.users),
-                     .method = std::string(kMethods[static_cast<int>(rule.method)])};
+                     .method = std::string(kMethods[static_cast<int>(rule.method)]),
+                     .options = rule.options};
     if (rule.any_address) shown.address = "all";
     if (!rule.network.empty()) {
         shown.address = address_text(rule.network);

@@ -74,7 +74,9 @@ Result<HbaMethod> parse_method(const std::string& word, bool is_local) {
         if (!is_local) return invalid("peer authentication is only supported on local sockets");
         return HbaMethod::kPeer;
     }
-    for (const char* known : {"ident", "gss", "sspi", "pam", "bsd", "ldap", "radius", "cert"}) {
+    if (word == "cert") return HbaMethod::kCertificate;
+    if (word == "ldap") return HbaMethod::kLdap;
+    for (const char* known : {"ident", "gss", "sspi", "pam", "bsd", "radius"}) {
         if (word == known)
             return invalid(fmt::format("authentication method \"{}\" is not supported yet", word));
     }
@@ -127,6 +129,32 @@ Result<std::size_t> parse_address(HbaRule& rule, const std::vector<Field>& field
     return std::size_t{2};
 }
 
+/// name=value or name="value".
+Status parse_option(HbaRule& rule, const Field& field) {
+    const std::string& first = field.front().text;
+    const std::size_t equals = first.find('=');
+    const bool is_quoted = field.size() == 2 && field[1].quoted && equals + 1 == first.size();
+    if (equals == first.npos || (field.size() > 1 && !is_quoted))
+        return invalid(
+            fmt::format("authentication option not in name=value format: {}", field.back().text));
+    const std::string name = first.substr(0, equals),
+                      value = is_quoted ? field[1].text : first.substr(equals + 1);
+    rule.options.push_back(name + "=" + value);
+    if (name == "clientcert") {
+        if (rule.kind != HbaRule::Kind::kHostSsl)
+            return invalid("clientcert can only be configured for \"hostssl\" rows");
+        if (value != "verify-full" &&
+            (value != "verify-ca" || rule.method == HbaMethod::kCertificate))
+            return invalid(fmt::format("invalid value for clientcert: \"{}\"", value));
+        rule.certificate =
+            value == "verify-ca" ? ClientCertificate::kAny : ClientCertificate::kOfUser;
+        return {};
+    }
+    if (rule.method == HbaMethod::kLdap && rule.ldap.set(name, value)) return {};
+    return invalid(
+        fmt::format("authentication option \"{}\" is not supported with this method", name));
+}
+
 Result<HbaRule> parse_rule(const std::vector<Field>& fields) {
     HbaRule rule;
     rule.kind = TRY(parse_kind(fields[0].front().text));
@@ -147,10 +175,13 @@ Result<HbaRule> parse_rule(const std::vector<Field>& fields) {
     if (!is_local) next += TRY(parse_address(rule, fields));
     if (fields.size() <= next) return invalid("end-of-line before authentication method");
     rule.method = TRY(parse_method(fields[next].front().text, is_local));
-    if (fields.size() > next + 1) {
-        return invalid(fmt::format("authentication option \"{}\" is not supported yet",
-                                   fields[next + 1].front().text));
+    if (rule.method == HbaMethod::kCertificate) {
+        if (rule.kind != HbaRule::Kind::kHostSsl)
+            return invalid("cert authentication is only supported on hostssl connections");
+        rule.certificate = ClientCertificate::kOfUser;
     }
+    while (++next < fields.size()) TRY(parse_option(rule, fields[next]));
+    if (rule.method == HbaMethod::kLdap) TRY(rule.ldap.check());
     return rule;
 }
 

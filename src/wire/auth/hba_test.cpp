@@ -57,13 +57,33 @@ TEST_CASE("the first rule that matches decides") {
 }
 
 TEST_CASE("a rule that cannot be followed is refused with its line") {
-    for (const char* line :
-         {"remote all all all trust", "local", "local all", "local all all",
-          "host all all 127.0.0.1/33 trust", "host all all 127.0.0.1 trust",
-          "host all all example.org trust", "host all all all peer", "host all all all cert",
-          "host all all all magic", "local all +staff trust", "local \"all all trust",
-          "local all all peer map=x", ", ,x", "\"\",\"\" , ,", "host all all 10.0.0.0 ::1 trust",
-          ""}) {
+    for (const char* line : {"remote all all all trust",
+                             "local",
+                             "local all",
+                             "local all all",
+                             "host all all 127.0.0.1/33 trust",
+                             "host all all 127.0.0.1 trust",
+                             "host all all example.org trust",
+                             "host all all all peer",
+                             "host all all all cert",
+                             "host all all all magic",
+                             "local all +staff trust",
+                             "local \"all all trust",
+                             "local all all peer map=x",
+                             "host all all all trust clientcert=verify-ca",
+                             "hostssl all all all cert clientcert=verify-ca",
+                             "hostssl all all all trust clientcert=1",
+                             "hostssl all all all trust clientcert",
+                             "host all all all ldap ldapprefix=a",
+                             "host all all all ldap ldapserver=a",
+                             "host all all all trust ldapserver=a",
+                             "host all all all ldap ldapserver=a ldapprefix=a ldapbasedn=b",
+                             "host all all all ldap ldapserver=a ldapbasedn=dc=a,dc=b",
+                             "host all all all ldap ldapserver=a ldapprefix=a ldaptls=on",
+                             ", ,x",
+                             "\"\",\"\" , ,",
+                             "host all all 10.0.0.0 ::1 trust",
+                             ""}) {
         auto rules = HbaRules::parse(std::string("# one\n") + line);
         CHECK_MESSAGE(!rules.ok(), line);
         if (!rules.ok() && *line) {

@@ -1,0 +1,88 @@
+#include "backup/archiver.h"
+
+#include "backup/archive_format.h"
+#include "backup/cluster_contents.h"
+#include "backup/part_writer.h"
+#include "txn/cluster_node.h"
+
+namespace aerolith {
+namespace {
+
+KeySpan all_keys() {
+    return {{}, std::string(sizeof(IndexId) + 1, '\xff')};
+}
+
+}  // namespace
+
+Status check_has_all_rows(NodeStorage& storage, Timestamp since) {
+    ClusterNode* cluster = storage.cluster();
+    if (!cluster || cluster->rows().placement().serves(all_keys(), since)) return {};
+    return Error(SqlState::kFeatureNotSupported,
+                 "this node does not have the rows of all tables, and cannot archive");
+}
+
+Result<std::unique_ptr<Archiver>> Archiver::begin(const Repository& repository,
+                                                  NodeStorage& storage, std::int64_t timeline,
+                                                  Timestamp from, CancelToken& cancel) {
+    std::unique_ptr<Archiver> archiver(new Archiver(repository, storage, timeline, cancel));
+    TRY(archiver->hold(from));
+    TRY(archiver->check_versions());
+    return archiver;
+}
+
+Status Archiver::hold(Timestamp moment) {
+    auto next = std::make_unique<Hold>();
+    next->slot = storage_.transactions().attach_session(0, &cancel_);
+    next->transaction = storage_.transactions().begin(*next->slot, {.read_only = true});
+    TRY(next->transaction->snapshot_as_of(moment));
+    hold_ = std::move(next);
+    reach_ = moment;
+    return {};
+}
+
+Status Archiver::check_versions() const {
+    if (storage_.store().replacements() == replacements_ &&
+        check_has_all_rows(storage_, reach_).ok())
+        return {};
+    return Error(SqlState::kSnapshotTooOld, "this node has lacked rows meanwhile");
+}
+
+Status Archiver::archive() {
+    const Timestamp to = storage_.transactions().visible();
+    if (to <= reach_) return {};
+    TRY(check_versions());
+    if (TRY(timeline_of(storage_)) != timeline_)
+        return Error(SqlState::kSnapshotTooOld, "a backup was restored here");
+    TRY(write({timeline_, reach_, to}));
+    has_written_ = true;
+    storage_.store().watch().forget(to);
+    return hold(to);
+}
+
+Status Archiver::write(const ArchiveWindow& window) const {
+    MvccStore& store = storage_.store();
+    ArchiveFile file{window, kNewestClusterVersion};
+    const std::optional<std::vector<KeySpan>> known = store.watch().spans(window.from, window.to);
+    file.sequences = store.watch().states(window.from, window.to);
+    if (!known || !has_written_) {
+        // What they are now is at least what the window's commits have used: it has the last word where
+        // changes were missed.
+        const std::vector<StateChange> now = TRY(logged_sequences(store, window.from));
+        file.sequences.insert(known ? file.sequences.begin() : file.sequences.end(), now.begin(),
+                              now.end());
+    }
+    TRY(scan_changes(
+        store, known ? *known : std::vector{all_keys()}, window.from, window.to,
+        [&](const VersionLife& version) -> Status {
+            append_version(file.versions, window, version);
+            if (file.versions.size() < PartWriter::kPartBytes) return {};
+            file.pieces.push_back(TRY(repository_.write_piece(window, file.versions)));
+            file.versions.clear();
+            return {};
+        },
+        [&] { return cancel_.check(); }));
+    TRY(check_versions());
+    return repository_.write_archive(file);
+}
+
+}  // namespace aerolith

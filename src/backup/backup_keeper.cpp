@@ -1,0 +1,190 @@
+#include "backup/backup_keeper.h"
+
+#include "backup/backup.h"
+#include "backup/cluster_contents.h"
+
+namespace aerolith {
+namespace {
+
+bool archives(const BackupPlan& plan) {
+    return !plan.place.empty() && plan.archive_interval.count() > 0;
+}
+
+/// The next backup mends one that is damaged.
+Result<std::optional<Manifest>> newest_whole_backup(const Repository& repository) {
+    const std::vector<std::string> names = TRY(repository.backups());
+    for (auto name = names.rbegin(); name != names.rend(); ++name) {
+        Result<Manifest> read = repository.read_manifest(*name);
+        if (read.ok()) return std::optional(std::move(*read));
+        if (read.error().state() != SqlState::kDataCorrupted) return read.take_error();
+    }
+    return std::optional<Manifest>();
+}
+
+}  // namespace
+
+BackupKeeper::BackupKeeper(Host host)
+    : host_(std::move(host)),
+      service_(
+          thread_scheduler().start_service({"backup", {}, std::chrono::milliseconds(250)}, [this] {
+              const bool is_last = is_stopping_.load();
+              if (!is_last) step();
+              if (is_last && archiver_)
+                  attempt("archive", archiving_, [&] { return archive_if_due(true); });
+              if (is_last) has_stopped_.set();
+              return false;
+          })) {}
+
+BackupKeeper::~BackupKeeper() {
+    is_stopping_.store(true);
+    stop_backup_.cancel(CancelReason::kShutdown);
+    service_->wake();
+    (void)wait(has_stopped_, Deadline::after(std::chrono::seconds(5)));
+    stop_.cancel(CancelReason::kShutdown);
+}
+
+std::optional<std::int64_t> BackupKeeper::age_of(const std::atomic<std::int64_t>& time) {
+    const std::int64_t then = time.load();
+    if (then == 0) return std::nullopt;
+    return std::max<std::int64_t>(system_clock().wall_micros() - then, 0) / 1'000'000;
+}
+
+void BackupKeeper::attempt(std::string_view what, Attempts& attempts,
+                           const std::function<Status()>& work) {
+    if (!attempts.next.passed()) return;
+    const Status done = work();
+    const std::string failure = done.ok() ? "" : std::string(done.error().message());
+    if (!done.ok()) attempts.next = Deadline::after(attempts.pause);
+    if (std::exchange(attempts.failure, failure) != failure && !done.ok() && !stop_.is_cancelled())
+        host_.report(Severity::kWarning, fmt::format("{} to {}: {}", what, plan_.place, failure));
+}
+
+void BackupKeeper::step() {
+    follow_plan();
+    if (plan_.place.empty() || !host_.leads()) return stand_by();
+    if (backed_up_at_.load() == 0) {
+        backed_up_at_.store(system_clock().wall_micros());
+        if (archives(plan_)) archived_at_.store(system_clock().wall_micros());
+    }
+    if (!place_) attempt("no backups", opening_, [&] { return open_place(); });
+    if (!place_) return;
+    if (archives(plan_)) attempt("archive", archiving_, [&] { return archive_if_due(false); });
+    if (place_) attempt("backup", backing_up_, [&] { return back_up_if_due(); });
+}
+
+void BackupKeeper::follow_plan() {
+    MvccStore& store = host_.storage.store();
+    // In this order: while another node's state is taken over, nothing is visible.
+    const std::uint64_t replacements = store.replacements();
+    const Timestamp visible = host_.storage.transactions().visible();
+    BackupPlan plan = host_.plan();
+    if (visible == Timestamp() || (plan == plan_ && replacements == replacements_)) return;
+    stand_by();
+    if (!archives(plan_) || replacements != replacements_) store.watch().forget(visible);
+    store.watch().turn(archives(plan));
+    plan_ = std::move(plan);
+    replacements_ = replacements;
+}
+
+/// It keeps in mind what the leader may not have archived yet. A backup that has begun goes on.
+void BackupKeeper::stand_by() {
+    archiver_.reset();
+    place_.reset();
+    backed_up_at_.store(0);
+    archived_at_.store(0);
+    ChangeWatch& watch = host_.storage.store().watch();
+    const Timestamp visible = host_.storage.transactions().visible();
+    const std::chrono::microseconds kept = 2 * plan_.archive_interval + std::chrono::seconds(30);
+    watch.forget(watch.is_filling() ? visible
+                                    : Timestamp::start_of_millisecond(std::max<std::int64_t>(
+                                          visible.wall_micros() - kept.count(), 0)));
+}
+
+/// A node that was started to restore these backups must not put its own emptiness on top of them.
+Status BackupKeeper::open_place() {
+    Place place{TRY(Repository::open_at(plan_.place, plan_.passphrase_file, true, stop_)),
+                TRY(timeline_of(host_.storage))};
+    const std::optional<Manifest> newest = TRY(newest_whole_backup(place.repository));
+    if (newest && newest->timeline != place.timeline)
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "those there are of another cluster, or of before a restore or a recovery; to "
+                     "go on there all the same, say BACKUP CLUSTER once");
+    if (newest) backed_up_at_.store(newest->taken_at);
+    needs_backup_ = !newest && !backup_.valid();
+    place_ = std::make_shared<const Place>(std::move(place));
+    return {};
+}
+
+Status BackupKeeper::begin_archive() {
+    NodeStorage& storage = host_.storage;
+    next_window_ = Deadline::after(std::chrono::seconds(0));
+    TRY(storage.transactions().catch_up(stop_));
+    const Timestamp now = storage.transactions().visible();
+    TRY(check_has_all_rows(storage, now));
+    const auto begin_at = [&](Timestamp from) -> Status {
+        archiver_ =
+            TRY(Archiver::begin(place_->repository, storage, place_->timeline, from, stop_));
+        return {};
+    };
+    if (std::optional<Manifest> newest = TRY(newest_whole_backup(place_->repository))) {
+        const RestorePoint end =
+            roll_forward(std::move(*newest), TRY(place_->repository.windows()));
+        if (end.backup.timeline == place_->timeline && end.until <= now && begin_at(end.until).ok())
+            return {};
+        host_.report(Severity::kWarning,
+                     fmt::format("the archive in {} has a gap from {} on: a backup is taken",
+                                 plan_.place, moment_text(end.time())));
+    }
+    needs_backup_ = true;
+    return begin_at(host_.storage.transactions().visible());
+}
+
+Status BackupKeeper::archive_if_due(bool is_last) {
+    if (!archiver_) TRY(begin_archive());
+    if (!is_last && !next_window_.passed() && !host_.storage.store().watch().is_filling())
+        return {};
+    next_window_ = Deadline::after(plan_.archive_interval);
+    const std::int64_t began = system_clock().wall_micros();
+    Status archived = archiver_->archive();
+    if (archived.ok())
+        archived_at_.store(began);
+    else if (archived.error().state() == SqlState::kSnapshotTooOld)
+        stand_by();
+    return archived;
+}
+
+Status BackupKeeper::back_up_if_due() {
+    if (backup_.valid()) {
+        if (backup_.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return {};
+        Status taken = backup_.get();
+        needs_backup_ = needs_backup_ || !taken.ok();
+        TRY(std::move(taken));
+    } else if (!needs_backup_ && backup_age() < plan_.backup_interval.count()) {
+        return {};
+    }
+    // Others may have taken one.
+    if (const std::optional<Manifest> newest = TRY(newest_whole_backup(place_->repository)))
+        backed_up_at_.store(newest->taken_at);
+    if (!needs_backup_ && backup_age() < plan_.backup_interval.count()) return {};
+    needs_backup_ = false;
+    backup_ = std::async(std::launch::async,
+                         [this, place = place_, plan = plan_] { return back_up(*place, plan); });
+    return {};
+}
+
+Status BackupKeeper::back_up(const Place& place, const BackupPlan& plan) {
+    TransactionManager& transactions = host_.storage.transactions();
+    const std::unique_ptr<SessionSlot> slot = transactions.attach_session(0, &stop_backup_);
+    const std::unique_ptr<Transaction> transaction = transactions.begin(*slot);
+    TRY(lock_repository(*transaction, plan.place, true));
+    return run_as_job("BACKUP", plan.place, [&](Job& job) -> Status {
+        BackupRun run{place.repository, host_.storage, {}, stop_backup_, job};
+        const Manifest taken = TRY(take_backup(run, false));
+        expire_backups(run, plan.kept);
+        for (const std::string& warning : run.warnings) host_.report(Severity::kWarning, warning);
+        host_.report(Severity::kLog, fmt::format("backup {} is in {}", taken.name, plan.place));
+        return {};
+    });
+}
+
+}  // namespace aerolith

@@ -1,0 +1,118 @@
+#include "backup/recover_node.h"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <filesystem>
+
+#include "backup/cluster_contents.h"
+#include "cluster/node_identity.h"
+#include "executor/rows/table_format.h"
+#include "storage/rocks_store.h"
+#include "txn/data_directory.h"
+
+namespace aerolith {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// The store's tables never change, so the two can share them.
+Status copy_node(const fs::path& from, const fs::path& to) {
+    try {
+        fs::create_directories(to);
+        for (fs::recursive_directory_iterator each(from), end; each != end; ++each) {
+            const fs::path name = each->path().lexically_relative(from);
+            std::error_code not_linked;
+            if (name == "cluster" || name == "tmp")
+                each.disable_recursion_pending();
+            else if (each->is_directory())
+                fs::create_directory(to / name);
+            else if (name.extension() == ".sst" &&
+                     (fs::create_hard_link(*each, to / name, not_linked), !not_linked))
+                continue;
+            else if (each->is_regular_file() && !name.string().starts_with(".s.PGSQL."))
+                fs::copy_file(*each, to / name);
+        }
+    } catch (const fs::filesystem_error& failure) {
+        return Error(SqlState::kIoError, failure.what());
+    }
+    return {};
+}
+
+Result<SalvagedLog> salvage_directory(RaftNode node, const std::string& path) {
+    const DataDirectory directory = TRY(DataDirectory::claim(system_disk(), path));
+    MvccStore store(TRY(open_rocks_store(directory.store_path(), {})));
+    SalvagedLog salvaged = TRY(salvage_member(
+        node, store, *TRY(open_segment_log(directory.log_path(), {}, system_runtime()))));
+    for (const std::string& segment : TRY(system_disk().list(directory.log_path())))
+        TRY(system_disk().remove(directory.log_path() + "/" + segment));
+    return salvaged;
+}
+
+std::vector<std::string> tables_in(const std::vector<KeySpan>& spans,
+                                   const std::vector<CatalogPtr>& catalogs) {
+    std::vector<std::string> names;
+    for (const auto& [table, catalog] : lasting_relations(catalogs)) {
+        // The catalogs are in the order of the databases.
+        const auto database = std::next(catalog->databases().begin(),
+                                        std::ranges::find(catalogs, catalog) - catalogs.begin());
+        const auto is_in_spans = [&](IndexId storage) {
+            const KeySpan all = KeySpan::of_prefix(index_prefix(storage));
+            return std::ranges::any_of(spans, [&](const KeySpan& span) {
+                return span.start < all.end && all.start < span.end;
+            });
+        };
+        if (table->has_rows() && std::ranges::any_of(table->storages(), is_in_spans))
+            names.push_back(fmt::format("{}.{}.{}", database->second->name,
+                                        catalog->schema(table->schema)->name, table->name));
+    }
+    return names;
+}
+
+Result<Recovery> recover_into(const RecoveryOptions& options, RaftNode node,
+                              const std::string& path) {
+    TRY(copy_node(options.survivor, path));
+    Recovery recovery{node, TRY(salvage_directory(node, path))};
+    if (recovery.log.commit == Timestamp())
+        return Error(SqlState::kObjectNotInPrerequisiteState, "this node has never had any data");
+    const std::unique_ptr<NodeStorage> storage = TRY(NodeStorage::open(path));
+    TRY(begin_timeline(*storage));
+    const std::unique_ptr<SessionSlot> slot = storage->transactions().attach_session(0);
+    const std::unique_ptr<Transaction> transaction = storage->transactions().begin(*slot);
+    recovery.incomplete_tables =
+        tables_in(recovery.log.missing, TRY(load_catalogs(*transaction, recovery.log.commit)));
+    if (recovery.incomplete_tables.empty() || options.accepts_incomplete_tables) return recovery;
+    return Error(SqlState::kObjectNotInPrerequisiteState,
+                 "some tables had rows at other nodes only")
+        .detail(fmt::format("{}", fmt::join(recovery.incomplete_tables, ", ")))
+        .hint("Try another survivor, restore a backup, or say --accept-incomplete-tables.");
+}
+
+}  // namespace
+
+Result<Recovery> recover_node(const RecoveryOptions& options) {
+    umask(0077);
+    Disk& disk = system_disk();
+    const NodeIdentity identity(options.survivor);
+    if (!TRY(identity.exists(disk)))
+        return error(SqlState::kObjectNotInPrerequisiteState, "\"{}\" is no node of a cluster",
+                     options.survivor);
+    const DataDirectory survivor = TRY(DataDirectory::claim(disk, options.survivor));
+    const std::string unfinished = options.target + ".unfinished";
+    for (const std::string& path : {options.target, unfinished})
+        if (TRY(disk.exists(path)) || path.starts_with(options.survivor + "/"))
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "\"{}\" exists already, or lies within the survivor's directory", path);
+    Result<Recovery> recovery = recover_into(options, TRY(identity.read(disk)).node, unfinished);
+    if (!recovery.ok()) {
+        std::error_code ignored;
+        fs::remove_all(unfinished, ignored);
+        return recovery;
+    }
+    sync();
+    TRY(disk.rename(unfinished, options.target));
+    TRY(disk.sync_directory(fs::path(options.target).parent_path()));
+    return recovery;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,78 @@
+#include "backup/restore_point.h"
+
+#include <fmt/chrono.h>
+
+namespace aerolith {
+namespace {
+
+Result<Manifest> newest_backup_at(const Repository& repository, Timestamp until) {
+    const std::vector<std::string> names = TRY(repository.backups());
+    for (auto name = names.rbegin(); name != names.rend(); ++name) {
+        Manifest manifest = TRY(repository.read_manifest(*name));
+        if (manifest.snapshot <= until || name + 1 == names.rend()) return manifest;
+    }
+    return repository.read_manifest({});
+}
+
+}  // namespace
+
+std::string moment_text(std::int64_t time) {
+    return fmt::format("{:%F %T}.{:03}+00", fmt::gmtime(std::time_t{time / 1'000'000}),
+                       time / 1000 % 1000);
+}
+
+RestorePoint roll_forward(Manifest backup, const std::vector<ArchiveWindow>& windows,
+                          Timestamp until) {
+    RestorePoint point{std::move(backup)};
+    point.windows = windows_behind(point.backup, windows, until);
+    if (!point.windows.empty()) point.until = std::min(until, point.windows.back().to);
+    return point;
+}
+
+Result<RestorePoint> find_restore_point(const Repository& repository, const std::string& backup,
+                                        std::optional<Timestamp> until) {
+    Manifest manifest = TRY(until && backup.empty() ? newest_backup_at(repository, *until)
+                                                    : repository.read_manifest(backup));
+    if (!until && !backup.empty()) return RestorePoint{std::move(manifest)};
+    const auto missing = [&] {
+        return error(SqlState::kInvalidParameterValue, "the backups do not have the moment {}",
+                     moment_text(until->wall_micros()));
+    };
+    if (until && *until < manifest.snapshot)
+        return missing().detail(fmt::format("Backup \"{}\" is later.", manifest.name));
+    RestorePoint point = roll_forward(std::move(manifest), TRY(repository.windows()),
+                                      until.value_or(VersionLife::kOpenEnd));
+    if (!until || until->wall_micros() <= point.time()) return point;
+    return missing()
+        .detail(fmt::format("The last before it is {}.", moment_text(point.time())))
+        .hint("Ask for that. Nothing was committed between the two, or it was not archived.");
+}
+
+Status replay_archive(const Repository& repository, const RestorePoint& point,
+                      const ArchiveReader& reader, CancelToken& cancel) {
+    for (const ArchiveWindow& window : point.windows) {
+        const ArchiveFile file = TRY(repository.read_archive(window));
+        TRY(reader.begin_file(file));
+        const auto for_each_version = [&](const auto& each) -> Status {
+            for (const LayerFile& piece : file.pieces) {
+                TRY(cancel.check());
+                TRY(read_versions(TRY(repository.read_piece(piece)), window, each));
+            }
+            TRY(cancel.check());
+            return read_versions(file.versions, window, each);
+        };
+        // Versions are in no order: first all go that have ended, then those come that last.
+        const Timestamp last = std::min(point.until, window.to);
+        TRY(for_each_version([&](const VersionLife& version) {
+            return version.end <= last ? reader.change(version.key, std::nullopt) : Status();
+        }));
+        TRY(for_each_version([&](const VersionLife& version) {
+            const bool lasts =
+                version.begin > window.from && version.begin <= last && version.end > last;
+            return lasts ? reader.change(version.key, version.row) : Status();
+        }));
+    }
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,40 @@
+#include "session/system_time.h"
+
+#include <algorithm>
+#include <charconv>
+
+#include "runtime/clock.h"
+
+namespace aerolith {
+namespace {
+
+/// What the store's timestamps cannot tell is their first or their last.
+Timestamp moment_at(__int128 unix_micros) {
+    constexpr __int128 kLast = (__int128{1} << (63 - Timestamp::kCounterBits)) * 1000;
+    return Timestamp::end_of_millisecond(
+        static_cast<std::int64_t>(std::clamp<__int128>(unix_micros, 0, kLast)));
+}
+
+}  // namespace
+
+Result<Timestamp> parse_system_time(std::string_view text, const FormatSettings& format) {
+    constexpr __int128 kDay = 86'400'000'000, kUnixAt2000 = 946'684'800'000'000;
+    Timestamp given;
+    const auto [end, failure] =
+        std::from_chars(text.data(), text.data() + text.size(), given.value);
+    if (failure == std::errc() && end == text.data() + text.size()) return given;
+    std::string bytes;
+    if (!text.starts_with('-') || text == "-infinity") {
+        const Datum datum = TRY(type_info(type_oid::kTimestamptz).parse(text, -1, format, bytes));
+        return moment_at(datum.as<std::int64_t>() + kUnixAt2000);
+    }
+    const Datum datum = TRY(type_info(type_oid::kInterval).parse(text, -1, format, bytes));
+    const Interval interval = datum.as<Interval>();
+    const __int128 micros = interval.microseconds + (interval.days + 30LL * interval.months) * kDay;
+    if (micros > 0)
+        return Error(SqlState::kInvalidParameterValue,
+                     "AS OF SYSTEM TIME must not be in the future");
+    return moment_at(system_clock().wall_micros() + micros);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,51 @@
+#include "storage/change_watch.h"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+
+namespace aerolith {
+namespace {
+
+bool tells_of(const ChangeWatch& watch, std::uint64_t from, std::uint64_t to,
+              std::string_view key) {
+    return std::ranges::any_of(watch.spans({from}, {to}).value(),
+                               [&](const KeySpan& span) { return span.contains(key); });
+}
+
+TEST_CASE("change watch: it tells of all keys, also when it has no room for them") {
+    ChangeWatch watch(2);
+    watch.turn(true);
+    watch.note_row("AAAAm", {10});
+    watch.note_row("AAAAx", {20});
+    CHECK(watch.is_filling());
+    for (const char* key : {"BBBBk", "BBBBc", "BBBBp"}) watch.note_row(key, {30});
+    CHECK(tells_of(watch, 0, 10, "AAAAm"));
+    CHECK_FALSE(tells_of(watch, 0, 10, "AAAAx"));
+    CHECK_FALSE(tells_of(watch, 10, 30, "AAAAm"));
+    for (const char* key : {"AAAAx", "BBBBk", "BBBBc", "BBBBp"})
+        CHECK(tells_of(watch, 10, 30, key));
+    CHECK_FALSE(tells_of(watch, 10, 30, "BBBBq"));
+    watch.forget({20});
+    CHECK(tells_of(watch, 20, 30, "BBBBc"));
+    CHECK_FALSE(watch.spans({19}, {30}));
+}
+
+TEST_CASE("change watch: it knows what it has missed") {
+    ChangeWatch watch(1);
+    watch.note_row("AAAAa", {10});
+    watch.turn(true);
+    watch.note_row("AAAAb", {20});
+    CHECK_FALSE(watch.spans({9}, {20}));
+    CHECK(tells_of(watch, 10, 20, "AAAAb"));
+    watch.turn(false);
+    watch.turn(true);
+    CHECK_FALSE(watch.spans({10}, {20}));
+    watch.note_state("s", "1", {20});
+    CHECK(watch.states({20}, {30}).size() == 1);
+    watch.note_state("s", "2", {30});
+    CHECK_FALSE(watch.spans({30}, {40}));
+}
+
+}  // namespace
+}  // namespace aerolith

@@ -1,0 +1,95 @@
+// docs/runbook.md, rehearsed: a majority is lost under load, and never comes back.
+#include <signal.h>
+
+#include <filesystem>
+
+#include "ledger.h"
+
+namespace aerolith::testing {
+namespace {
+
+std::string status_of(const std::string& binary, const std::string& conninfo) {
+    return output_of(fmt::format("{} cluster status {} || true", binary, client_options(conninfo)));
+}
+
+void await_status(const std::string& binary, const std::string& conninfo, const std::string& part) {
+    std::string status;
+    await_truth([&] { return (status = status_of(binary, conninfo)).find(part) != status.npos; },
+                [&] { return fmt::format("no \"{}\" in:\n{}", part, status); });
+}
+
+void expect_read_only(const std::string& conninfo) {
+    const std::string local = conninfo + " options='-c read_from=local'";
+    Client client(local);
+    client.expect_rows("SELECT count(*) FROM totals", "10");
+    client.expect_error("SELECT * FROM no_such_table", "42P01");
+    client.expect_rows("SHOW transaction_read_only", "on");
+}
+
+/// Node 3 has none of this table.
+void create_table_elsewhere(Cluster& cluster) {
+    Client client(cluster.conninfo(1));
+    client.ask("ALTER NODE 2 SET (zone = 'b')");
+    client.ask(
+        "CREATE TABLE elsewhere (id int PRIMARY KEY) WITH (replicas = 1, placement = 'zone=b')");
+    client.await_rows(
+        "SELECT DISTINCT node FROM aerolith.row_places WHERE relation = 'elsewhere'::regclass",
+        "2");
+    client.ask("INSERT INTO elsewhere VALUES (1)");
+}
+
+}  // namespace
+
+void bad_day(const std::string& binary, const std::string&) {
+    // Commits name parts in the logs of other groups.
+    Cluster cluster(binary, 3, {"--commit-record-size", "0"});
+    {
+        Client client(cluster.conninfo(1));
+        Writers::create_tables(client);
+        create_table_elsewhere(cluster);
+    }
+    // From here on node 3 is part of every majority, and so has all that is acknowledged.
+    cluster.signal(2, SIGKILL);
+    await_status(binary, cluster.conninfo(3), "while one is away, no other may be lost");
+    Writers writers({cluster.conninfo(1)});
+    for (int i = 0; i < 5; ++i) writers.await_steps();
+    Client(cluster.conninfo(3)).ask("CHECKPOINT");
+    for (int i = 0; i < 5; ++i) writers.await_steps();
+    cluster.signal(1, SIGKILL);
+    writers.stop();
+    const Ledger ledger{"the end", writers.acknowledged(), writers.acknowledged()};
+
+    await_status(binary, cluster.conninfo(3), "only 1 of them is there");
+    expect_read_only(cluster.conninfo(3));
+    const std::string target = cluster.data(3) + "-recovered";
+    const std::string recover =
+        fmt::format("{} cluster recover --data-dir {} --into {}", binary, cluster.data(3), target);
+    expect_part(output_of("! " + recover), "in use by another server");
+
+    cluster.signal(3, SIGKILL);
+    expect_part(output_of("! " + recover), "postgres.public.elsewhere");
+    expect(!std::filesystem::exists(target), "a recovery that was refused has left something");
+    expect_part(output_of(recover + " --accept-incomplete-tables"), "INCOMPLETE");
+
+    // Its directory is as it was, and it answers though it has started alone.
+    cluster.start(3);
+    await_status(binary, cluster.conninfo(3), "only 1 of them is there");
+    expect_read_only(cluster.conninfo(3));
+    std::string problem;
+    expect(!Connection::open(cluster.conninfo(3), &problem),
+           "who has not asked for old rows gets in");
+    expect_part(problem, "read_from=local");
+    cluster.start(1);
+    cluster.wait_until_it_answers(3);
+    Client rejoined(cluster.conninfo(3));
+    expect_ledger(rejoined, ledger);
+
+    Cluster anew(binary, 0);
+    anew.add_founder(target);
+    anew.add_node();
+    Client client(anew.conninfo(2));
+    expect_ledger(client, ledger);
+    client.ask("DROP TABLE elsewhere; INSERT INTO entries VALUES (9, 9)");
+}
+
+}  // namespace aerolith::testing
