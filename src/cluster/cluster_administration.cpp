@@ -9,7 +9,9 @@ namespace {
 
 constexpr std::chrono::seconds kTransferLimit{5};
 constexpr std::chrono::seconds kRemovalLimit{10};
-constexpr std::chrono::seconds kStepDownLimit{2};
+constexpr std::chrono::seconds kStepDownLimit{3};
+/// A hand-over whose node is slow runs out after an election's time, without a word.
+constexpr std::chrono::milliseconds kStepDownAgain{500};
 constexpr std::chrono::seconds kHearOfIt{1};
 constexpr std::chrono::milliseconds kLook{20};
 constexpr std::chrono::milliseconds kAskAgain{1500};
@@ -146,8 +148,13 @@ RaftNode ClusterAdministration::step_down() {
             if (outcome != RaftOutcome::kOk) *refused = true;
         });
     }
-    for (const Handover& handover : handovers) {
-        while (!handover.is_over() && !deadline.passed()) (void)pause(nullptr);
+    Deadline again = Deadline::after(kStepDownAgain);
+    while (!std::ranges::all_of(handovers, &Handover::is_over) && !deadline.passed()) {
+        (void)pause(nullptr);
+        if (!again.passed()) continue;
+        again = Deadline::after(kStepDownAgain);
+        for (const Handover& handover : handovers)
+            if (!handover.is_over()) handover.replica->transfer_leadership(0, [](RaftOutcome) {});
     }
     const RaftNode leader = replica_.leadership().leader;
     const bool led = !handovers.empty() && handovers.front().replica->group() == kLocalGroup;
