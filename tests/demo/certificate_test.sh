@@ -50,7 +50,7 @@ issue clients clients; issue ann ann clients; issue bob bob clients; issue forge
 server=$!
 trap 'kill $server; wait $server; rm -rf "$scratch"' EXIT
 export PGPORT=$port PGUSER=postgres PGDATABASE=postgres PGPASSWORD=secret PGCONNECT_TIMEOUT=10
-until grep -q ready "$scratch/log" || ! kill -0 $server; do sleep 0.1; done
+until grep -q 'ready: psql' "$scratch/log" || ! kill -0 $server; do sleep 0.1; done
 encryption() {  # encryption <psql's connection>
     psql "$1" -XAtc "SELECT ssl, version, bits >= 128 FROM pg_stat_ssl WHERE pid = pg_backend_pid()"
 }
@@ -60,18 +60,20 @@ check "by the socket" is 'f||' encryption "host=$scratch"
 check "encrypted" is 't|TLSv1.3|t' encryption "host=localhost sslmode=verify-full sslrootcert=$scratch/served/server.crt"
 
 # A reload takes a renewed one, and none that does not fit its key.
-reload() {  # reload <what the log is to say>
+reloads=0
+reload() {  # the rules are read last
     kill -HUP $server
-    until grep -q "$1" "$scratch/log" || ! kill -0 $server; do sleep 0.1; done
+    reloads=$((reloads + 1))
+    until [[ $(grep -c 'read pg_hba.conf again' "$scratch/log") == "$reloads" ]] || ! kill -0 $server; do sleep 0.1; done
 }
 trusting() { encryption "host=localhost sslmode=verify-full sslrootcert=$scratch/$1"; }
 cp "$scratch/served/server.crt" "$scratch/old.crt"
 "$aerolith" cert --out "$scratch/renewed" >/dev/null
 cp "$scratch/renewed/server.crt" "$scratch/served"
-reload 'the.* certificate'
+reload
 check "half renewed" is 't|TLSv1.3|t' trusting old.crt
 cp "$scratch/renewed/server.key" "$scratch/served"
-reload 'read the certificate again'
+reload
 check "renewed" is 't|TLSv1.3|t' trusting renewed/server.crt
 check "the old one is gone" refused trusting old.crt
 
@@ -82,8 +84,7 @@ local   all all     peer
 hostssl all ann all cert
 hostssl all bob all scram-sha-256 clientcert=verify-ca
 TEXT
-: >"$scratch/log"
-reload 'read pg_hba.conf again'
+reload
 shows() { psql "host=localhost sslmode=require user=$1 sslcert=$scratch/$2.crt sslkey=$scratch/$2.key" -XAtc 'SELECT user'; }
 told() { grep -q "$1" <("${@:2}" 2>&1); }
 check "her own" is ann shows ann ann
