@@ -14,7 +14,7 @@ newer=$(AEROLITH_REVISION=2 packaging/build.sh "$1" "$root/tmp")
 apt() { chroot "$root" env DEBIAN_FRONTEND=noninteractive apt-get -qq -y "$@" >/dev/null; }
 run_unit() {  # in the place of the calling shell
     exec unshare --mount-proc="$root/proc" chroot --userspec aerolith:aerolith "$root" \
-        sh -c "set -a; . /etc/default/aerolith; exec $(sed -n 's/^ExecStart=//p' "$root/lib/systemd/system/$1")"
+        sh -c "$(grep '^[A-Z]' "$root/etc/default/aerolith"); exec $(sed -n 's/^ExecStart=//p' "$root/lib/systemd/system/$1")"
 }
 sql() { chroot --userspec aerolith:aerolith "$root" psql -h /run/aerolith -p "$port" -U postgres -XAtc "$1"; }
 start() {
