@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::chrono::seconds kTransferLimit{5};
 constexpr std::chrono::seconds kRemovalLimit{10};
-constexpr std::chrono::seconds kStepDownLimit{3};
+constexpr std::chrono::seconds kStepDownLimit{2};
 /// A hand-over whose node is slow runs out after an election's time, without a word.
 constexpr std::chrono::milliseconds kStepDownAgain{500};
 constexpr std::chrono::seconds kHearOfIt{1};
