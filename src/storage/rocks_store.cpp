@@ -122,14 +122,14 @@ class RocksStore final : public OrderedStore {
 
     std::uint64_t approximate_bytes(Family family, std::string_view lower,
                                     std::string_view upper) override {
-        return engine_bytes(family, lower, upper, true);
+        return bytes_in_files(family, lower, upper) + bytes_in_memory(family, lower, upper);
     }
     Result<std::vector<std::string>> split_keys(Family family, std::string_view lower,
                                                 std::string_view upper,
                                                 std::size_t parts) override {
         RocksIterator keys(*db_, families_[number(family)], lower, upper);
         auto measure = [&](std::string_view from, std::string_view to) {
-            std::uint64_t in_files = engine_bytes(family, from, to, false);
+            std::uint64_t in_files = bytes_in_files(family, from, to);
             return family == Family::kRows ? in_files + watcher_->sample.bytes(from, to) : in_files;
         };
         SpanDivider divider(keys, lower, upper, measure);
@@ -150,11 +150,29 @@ class RocksStore final : public OrderedStore {
     }
 
   private:
-    std::uint64_t engine_bytes(Family family, std::string_view lower, std::string_view upper,
-                               bool with_memory) {
+    /// RocksDB's own estimate goes by the heights of a skip list, which are drawn by lot: now and
+    /// then ten rows are thousands to it. Few are counted here, many are sampled.
+    std::uint64_t bytes_in_memory(Family family, std::string_view lower, std::string_view upper) {
+        constexpr std::size_t kCountedKeys = 64;
+        const rocksdb::Slice end = slice(upper);
+        rocksdb::ReadOptions options;
+        options.read_tier = rocksdb::kMemtableTier;
+        options.iterate_upper_bound = &end;
+        options.max_skippable_internal_keys = kCountedKeys;
+        const std::unique_ptr<rocksdb::Iterator> keys(
+            db_->NewIterator(options, families_[number(family)]));
+        std::uint64_t counted = 0;
+        keys->Seek(slice(lower));
+        for (std::size_t i = 0; i < kCountedKeys && keys->Valid(); ++i, keys->Next())
+            counted += keys->key().size() + keys->value().size();
+        if (family != Family::kRows || (!keys->Valid() && keys->status().ok())) return counted;
+        // One key of the sample may fall on however few bytes.
+        const std::uint64_t sampled = watcher_->sample.bytes(lower, upper);
+        return sampled > MemtableSample::kBytesPerKey ? std::max(counted, sampled) : counted;
+    }
+    std::uint64_t bytes_in_files(Family family, std::string_view lower, std::string_view upper) {
         rocksdb::Range range(slice(lower), slice(upper));
-        rocksdb::SizeApproximationOptions options;
-        options.include_memtables = with_memory;
+        const rocksdb::SizeApproximationOptions options;
         std::uint64_t bytes = 0;
         rocksdb::Status status =
             db_->GetApproximateSizes(options, families_[number(family)], &range, 1, &bytes);
