@@ -13,11 +13,10 @@
 #include "session/names.h"
 #include "session/routines/routine_calls.h"
 #include "txn/cluster_node.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
 namespace {
-
-constexpr std::int64_t kPostgresEpochMicros = 946684800LL * 1000000;
 
 SequenceOptions options_of(const SequenceDescriptor& sequence) {
     SequenceOptions options;
@@ -46,7 +45,7 @@ void SessionEval::set_format(const FormatSettings* format) {
 }
 
 std::int64_t SessionEval::clock_time() {
-    return system_clock().wall_micros() - kPostgresEpochMicros;
+    return system_clock().wall_micros() - kUnixMicrosAt2000;
 }
 
 SessionEval::Away::Away(SessionEval& eval, FiberExecutor& pool)

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "runtime/clock.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
 namespace {
@@ -18,7 +19,7 @@ Timestamp moment_at(__int128 unix_micros) {
 }  // namespace
 
 Result<Timestamp> parse_system_time(std::string_view text, const FormatSettings& format) {
-    constexpr __int128 kDay = 86'400'000'000, kUnixAt2000 = 946'684'800'000'000;
+    constexpr __int128 kDay = 86'400'000'000;
     Timestamp given;
     const auto [end, failure] =
         std::from_chars(text.data(), text.data() + text.size(), given.value);
@@ -26,7 +27,7 @@ Result<Timestamp> parse_system_time(std::string_view text, const FormatSettings&
     std::string bytes;
     if (!text.starts_with('-') || text == "-infinity") {
         const Datum datum = TRY(type_info(type_oid::kTimestamptz).parse(text, -1, format, bytes));
-        return moment_at(datum.as<std::int64_t>() + kUnixAt2000);
+        return moment_at(datum.as<std::int64_t>() + __int128{kUnixMicrosAt2000});
     }
     const Datum datum = TRY(type_info(type_oid::kInterval).parse(text, -1, format, bytes));
     const Interval interval = datum.as<Interval>();

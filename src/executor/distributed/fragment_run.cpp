@@ -7,12 +7,11 @@
 #include "planner/fragment/fragment.h"
 #include "planner/physical/parallel.h"
 #include "runtime/fiber.h"
+#include "types/datetime/epoch.h"
 #include "types/datetime/zone.h"
 
 namespace aerolith {
 namespace {
-
-constexpr std::int64_t kPostgresEpochMicroseconds = 946684800LL * 1000000;
 
 Error damaged_fragment() {
     return Error(SqlState::kProtocolViolation, "fragment from another node is damaged");
@@ -64,9 +63,7 @@ class FragmentRun::Eval final : public RestrictedEval {
         format_ = &run.format_;
         statement_time_ = run.request_.statement_time;
     }
-    std::int64_t clock_time() override {
-        return system_clock().wall_micros() - kPostgresEpochMicroseconds;
-    }
+    std::int64_t clock_time() override { return system_clock().wall_micros() - kUnixMicrosAt2000; }
     Status check_interrupts() override {
         if (Fiber* fiber = Fiber::current(); fiber && fiber->slice_used()) fiber->yield();
         TRY(call_.check());

@@ -5,11 +5,11 @@
 #include "session/backend/backend.h"
 #include "session/backend/temporary_tables.h"
 #include "session/run/queries.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
 
 Status SessionTransaction::ensure() {
-    constexpr std::int64_t kPostgresEpoch = 946684800LL * 1000000;
     if (transaction_) return {};
     BackendProcess& process = backend_.process();
     SessionSettings& settings = backend_.settings();
@@ -23,7 +23,7 @@ Status SessionTransaction::ensure() {
     process.meter.arm();
     has_queried = false;
     settings.begin_transaction();
-    settings.format().now = transaction_->start_wall_micros() - kPostgresEpoch;
+    settings.format().now = transaction_->start_wall_micros() - kUnixMicrosAt2000;
     return backend_.catalog_state().load();
 }
 

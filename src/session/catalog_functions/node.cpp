@@ -5,11 +5,11 @@
 #include "session/statements/transaction_statements.h"
 #include "txn/lock_manager.h"
 #include "types/array/array.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
 namespace {
 
-constexpr std::int64_t kUnixToPostgres = 946684800LL * 1000000;
 constexpr std::int64_t kBlockBytes = 8192;
 constexpr Oid kPgLsn = 3220;
 
@@ -94,7 +94,7 @@ Result<Value> is_blocked_by(Backend& session, const std::vector<Value>& argument
 
 Result<Value> start_time(Backend& session, const std::vector<Value>&) {
     return Value::of<std::int64_t>({type_oid::kTimestamptz},
-                                   session.parts().start_time - kUnixToPostgres);
+                                   session.parts().start_time - kUnixMicrosAt2000);
 }
 
 Result<Value> transaction_number(Backend& session, const std::vector<Value>&) {

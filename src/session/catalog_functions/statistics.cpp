@@ -1,5 +1,6 @@
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
 namespace {
@@ -21,10 +22,9 @@ Result<Value> counted(Backend& session, const std::vector<Value>& arguments) {
 
 template <auto of, Count count>
 Result<Value> last_time(Backend& session, const std::vector<Value>& arguments) {
-    constexpr std::int64_t kUnixMicrosOf2000 = 946684800LL * 1000000;
     const std::int64_t time = of(session, arguments)[count];
     if (time == 0) return Value::null({type_oid::kTimestamptz});
-    return Value::of<std::int64_t>({type_oid::kTimestamptz}, time - kUnixMicrosOf2000);
+    return Value::of<std::int64_t>({type_oid::kTimestamptz}, time - kUnixMicrosAt2000);
 }
 
 template <Count count>

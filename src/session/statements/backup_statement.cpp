@@ -10,6 +10,7 @@
 #include "session/statements/session_statements.h"
 #include "session/system_time.h"
 #include "types/boolean/boolean.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
 namespace {
@@ -105,7 +106,6 @@ RestoreHost restore_host(Backend& session) {
 /// What the client is told of a backup: the columns of backup_fields().
 std::vector<Value> summary_of(const RestorePoint& point) {
     const Manifest& manifest = point.backup;
-    constexpr std::int64_t kUnixMicrosAt2000 = 946684800LL * 1000000;
     std::int64_t entries = 0, bytes = 0, own_bytes = 0;
     for (const BackupPart& part : manifest.parts) {
         entries += static_cast<std::int64_t>(part.entries);

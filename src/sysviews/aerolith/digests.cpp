@@ -4,11 +4,10 @@
 #include "sysviews/aerolith/relations_by_prefix.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
 namespace {
-
-constexpr std::int64_t kToPostgresMicros = 946684800LL * 1000000;
 
 std::string_view scrub_word(ScrubProgress::State state) {
     switch (state) {
@@ -94,9 +93,9 @@ Status produce_scrub_progress(SystemViewContext& context, const VirtualTable::Em
     RowBuilder row("aerolith", "scrub_progress", emit);
     row.set("state", scrub_word(progress.state));
     if (progress.started_micros != 0)
-        row.set("started", progress.started_micros - kToPostgresMicros);
+        row.set("started", progress.started_micros - kUnixMicrosAt2000);
     if (progress.finished_micros != 0)
-        row.set("finished", progress.finished_micros - kToPostgresMicros);
+        row.set("finished", progress.finished_micros - kUnixMicrosAt2000);
     row.set("files", progress.files)
         .set("files_checked", progress.files_checked)
         .set("bytes", progress.bytes)

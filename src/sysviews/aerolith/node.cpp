@@ -2,11 +2,10 @@
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "txn/lock_modes.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
 namespace {
-
-constexpr std::int64_t kUnixToPostgresMicros = 946684800LL * 1000000;
 
 std::string_view isolation_word(IsolationLevel level) {
     switch (level) {
@@ -51,7 +50,7 @@ Status produce_transactions(SystemViewContext& context, const VirtualTable::Emit
     for (const TransactionInfo& transaction :
          context.session.storage().transactions().transactions()) {
         row.set("pid", transaction.process_id)
-            .set("started", transaction.start_wall_micros - kUnixToPostgresMicros);
+            .set("started", transaction.start_wall_micros - kUnixMicrosAt2000);
         if (transaction.transaction_id != 0) row.set("transaction_id", transaction.transaction_id);
         if (transaction.oldest_snapshot.value != 0)
             row.set("oldest_snapshot", transaction.oldest_snapshot.value);

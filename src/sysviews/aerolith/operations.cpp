@@ -3,14 +3,9 @@
 #include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
-namespace {
-
-constexpr std::int64_t kUnixMicrosOfPostgresEpoch = 946684800LL * 1000000;
-
-}  // namespace
-
 /// What went wrong may quote somebody's data.
 Status produce_jobs(SystemViewContext& context, const VirtualTable::Emit& emit) {
     CatalogView& session = context.session;
@@ -22,8 +17,8 @@ Status produce_jobs(SystemViewContext& context, const VirtualTable::Emit& emit) 
         for (const JobRecord& job : jobs) {
             row.set("node", node).set("job", job.number).set("kind", job.kind);
             row.set("target", job.target).set("state", name_of(job.state));
-            row.set("started", job.started - kUnixMicrosOfPostgresEpoch);
-            if (job.finished != 0) row.set("finished", job.finished - kUnixMicrosOfPostgresEpoch);
+            row.set("started", job.started - kUnixMicrosAt2000);
+            if (job.finished != 0) row.set("finished", job.finished - kUnixMicrosAt2000);
             row.set("done", job.done);
             if (job.total != 0) row.set("total", job.total);
             if (job.state == JobState::kFailed && all) row.set("error", job.error);

@@ -2,6 +2,7 @@
 #include "sysviews/sampled_session.h"
 #include "sysviews/sources.h"
 #include "sysviews/statistics_rights.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
 
@@ -31,14 +32,13 @@ Status produce_statements(SystemViewContext& context, const VirtualTable::Emit& 
 }
 
 Status produce_session_history(SystemViewContext& context, const VirtualTable::Emit& emit) {
-    constexpr std::int64_t kUnixMicrosOfPostgres = 946684800LL * 1000000;
     RowBuilder row("aerolith", "session_history", emit);
     const StatisticsRights rights(context.session);
     for (const auto& [node, samples] :
          context.backend.parts().cluster_sessions.all_history(context.session.cancel_token())) {
         for (const SessionSample& sample : samples) {
             if (!rights.sees(sample.role)) continue;
-            row.set("sample_time", sample.time - kUnixMicrosOfPostgres).set("node", node);
+            row.set("sample_time", sample.time - kUnixMicrosAt2000).set("node", node);
             row.set("pid", sample.process_id).set("datid", sample.database);
             set_sample(row.set("usesysid", sample.role), sample);
             TRY(row.emit());

@@ -2,10 +2,9 @@
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "txn/prepared/prepared_transaction.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
-
-constexpr std::int64_t kPostgresEpochMicros = 946684800LL * 1000000;
 
 /// As the cluster has them now, whatever the statement's snapshot.
 Status produce_pg_prepared_xacts(SystemViewContext& context, const VirtualTable::Emit& emit) {
@@ -15,7 +14,7 @@ Status produce_pg_prepared_xacts(SystemViewContext& context, const VirtualTable:
     for (const PreparedTransaction& prepared :
          TRY(read_prepared_transactions(session.storage().store()))) {
         row.set("transaction", prepared.hold.transaction_id).set("gid", prepared.hold.id);
-        row.set("prepared", prepared.prepared_at - kPostgresEpochMicros);
+        row.set("prepared", prepared.prepared_at - kUnixMicrosAt2000);
         const RoleDescriptor* owner = session.catalog().role(prepared.owner);
         if (owner) row.set("owner", owner->name);
         const auto& databases = session.catalog().databases();

@@ -3,14 +3,13 @@
 #include "sysviews/sampled_session.h"
 #include "sysviews/sources.h"
 #include "sysviews/statistics_rights.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
 namespace {
 
-constexpr std::int64_t kPostgresEpochMicros = 946684800LL * 1000000;
-
 void set_time(RowBuilder& row, std::string_view column, std::int64_t unix_micros) {
-    if (unix_micros != 0) row.set(column, unix_micros - kPostgresEpochMicros);
+    if (unix_micros != 0) row.set(column, unix_micros - kUnixMicrosAt2000);
 }
 
 /// `is_shown`: what it does, too.

@@ -7,6 +7,7 @@
 #include "runtime/clock.h"
 #include "security/scram.h"
 #include "security/tls.h"
+#include "types/datetime/epoch.h"
 #include "types/type_info.h"
 #include "wire/auth/hba.h"
 #include "wire/auth/scram_exchange.h"
@@ -50,8 +51,7 @@ bool has_expired(const RoleCredentials& role) {
     if (role.valid_until.empty() || !type || !type->parse) return false;
     std::string unused;
     auto until = type->parse(role.valid_until, -1, FormatSettings(), unused);
-    constexpr std::int64_t kMicrosFrom1970To2000 = 946'684'800'000'000;
-    std::int64_t now = system_clock().wall_micros() - kMicrosFrom1970To2000;
+    std::int64_t now = system_clock().wall_micros() - kUnixMicrosAt2000;
     return until.ok() && until->as<std::int64_t>() < now;
 }
 
