@@ -11,19 +11,23 @@ class CancelTimer {
   public:
     /// `after`: zero is never.
     CancelTimer(FiberExecutor& executor, CancelToken& token, std::chrono::milliseconds after)
-        : executor_(executor) {
-        if (after.count() == 0) return;
-        timer_ = executor_.schedule_after(
-            after, [&token] { token.cancel(CancelReason::kStatementTimeout); });
+        : executor_(executor), token_(token) {
+        restart(after);
     }
-    ~CancelTimer() {
-        if (timer_) executor_.cancel_timer(timer_);
-    }
+    ~CancelTimer() { restart({}); }
     CancelTimer(const CancelTimer&) = delete;
     CancelTimer& operator=(const CancelTimer&) = delete;
 
+    void restart(std::chrono::milliseconds after) {
+        if (timer_) executor_.cancel_timer(std::exchange(timer_, 0));
+        if (after.count() == 0) return;
+        timer_ = executor_.schedule_after(
+            after, [&token = token_] { token.cancel(CancelReason::kStatementTimeout); });
+    }
+
   private:
     FiberExecutor& executor_;
+    CancelToken& token_;
     TimerId timer_ = 0;
 };
 

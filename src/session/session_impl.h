@@ -72,7 +72,7 @@ class SessionImpl final : public Session {
     bool can_run_anew(const Error& error, const DelayedAnswer& answer, int runs);
 
     // simple_query.cpp
-    Status run_string(std::string_view sql, Client& client);
+    Status run_string(std::string_view sql, CancelTimer& timer, Client& client);
     Status run_statement(const RawStatement& raw, std::string_view sql, Client& client);
     Status run_counted(const RawStatement& raw, std::string_view sql, Client& client);
     Status run_last(const RawStatement& raw, std::string_view sql, Client& client);

@@ -11,15 +11,15 @@ namespace aerolith {
 Status SessionImpl::simple_query(std::string_view sql, Client& client) {
     const ScopedValue hears(process_.client, &client);
     if (!transaction_.is_open()) settings_.follow_files();
-    const CancelTimer timer = begin_message("active", sql);
+    CancelTimer timer = begin_message("active", sql);
     const std::int64_t begin = system_clock().monotonic_nanos();
-    Status ran = run_string(sql, client);
+    Status ran = run_string(sql, timer, client);
     if (!ran.ok()) transaction_.abort_statement();
     end_request({sql}, begin, ran.ok());
     return ran;
 }
 
-Status SessionImpl::run_string(std::string_view sql, Client& client) {
+Status SessionImpl::run_string(std::string_view sql, CancelTimer& timer, Client& client) {
     const std::vector<RawStatement> statements = TRY(parse_text(sql));
     backend_.log().begins({sql}, statements);
     if (statements.empty()) return client.empty_query();
@@ -28,8 +28,10 @@ Status SessionImpl::run_string(std::string_view sql, Client& client) {
         backend_.frame(),
         StatementFrame{.is_in_string = statements.size() > 1,
                        .is_whole_transaction = is_idle && statements.size() == 1});
-    for (std::size_t i = 0; i + 1 < statements.size(); ++i)
+    for (std::size_t i = 0; i + 1 < statements.size(); ++i) {
         TRY(run_counted(statements[i], sql, client));
+        timer.restart(std::chrono::milliseconds(settings_.hot().statement_timeout_ms));
+    }
     const RawStatement& last = statements.back();
     const bool is_alone =
         transaction_.state() == TransactionState::kIdle && is_query_kind(last.kind);
