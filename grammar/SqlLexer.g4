@@ -453,6 +453,7 @@ K_UESCAPE : 'uescape' ;
 K_UNBOUNDED : 'unbounded' ;
 K_UNCOMMITTED : 'uncommitted' ;
 K_UNCONDITIONAL : 'unconditional' ;
+K_UNDROP : 'undrop' ;
 K_UNENCRYPTED : 'unencrypted' ;
 K_UNION : 'union' ;
 K_UNIQUE : 'unique' ;

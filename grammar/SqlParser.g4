@@ -55,6 +55,7 @@ statement
     | doStatement
     | callStatement
     | backupStatement
+    | undropStatement
     | unsupportedStatement
     ;
 

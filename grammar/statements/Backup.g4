@@ -4,4 +4,7 @@ parser grammar Backup;
 backupStatement
     : (K_BACKUP backupScope K_TO | K_RESTORE backupScope K_FROM | K_VERIFY K_BACKUP K_IN) STRING withOptions?
     ;
-backupScope : K_CLUSTER | (K_DATABASE | K_TABLE) nameList ;
+backupScope : K_CLUSTER | K_DATABASE colIdList | K_TABLE tableAs (COMMA tableAs)* ;
+tableAs : name (K_AS colId)? ;
+
+undropStatement : K_UNDROP K_TABLE tableAs ;

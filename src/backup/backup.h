@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 
 #include "backup/restore_point.h"
 #include "catalog/catalog.h"
@@ -18,6 +19,7 @@ struct BackupRun {
     const Crew crew;
     CancelToken& cancel;
     Job& job;
+    double busy_share = 1;  ///< see Pace
     /// For the client, when the work is done.
     std::vector<std::string> warnings = {};
 
@@ -28,9 +30,19 @@ struct BackupRun {
 /// Until the transaction ends. A backup, which `writes`, may remove what another statement reads or builds on.
 Status lock_repository(Transaction& transaction, std::string_view place, bool writes);
 
-/// Of all databases, roles and sequences at one snapshot, while others go on. Unless it `is_full`, it
-/// reads the newest backup too, and writes only what differs.
-Result<Manifest> take_backup(BackupRun& run, bool is_full);
+/// What a backup is to have. Roles are in each, and with a table all definitions of its database.
+struct BackupScope {
+    std::string text;         ///< "DATABASE a, b"; empty: the cluster
+    std::set<Oid> databases;  ///< empty: all
+    std::vector<Oid> tables;  ///< of the only one, with their descendants; empty: all
+};
+
+/// 55000: a place has backups of one scope, as `keep` would remove those of another.
+Status check_same_scope(const Manifest& there, const BackupScope& scope);
+
+/// At one snapshot, while others go on. Unless it `is_full`, it reads the newest backup too, and
+/// writes only what differs.
+Result<Manifest> take_backup(BackupRun& run, const BackupScope& scope, bool is_full);
 
 /// Reads all that a restore would.
 Status verify_backup(BackupRun& run, const RestorePoint& point);
@@ -49,7 +61,13 @@ struct RestoreHost {
 };
 
 /// Into a cluster of any size in which nothing was ever made; else 55000. The rows come first and
-/// unseen, then the catalog in one commit.
-Status restore_backup(BackupRun& run, const RestorePoint& point, const RestoreHost& host);
+/// unseen, then the catalog in one commit. `databases`: with the roles, only these; empty: all.
+Status restore_backup(BackupRun& run, const RestorePoint& point,
+                      const std::vector<std::string>& databases, const RestoreHost& host);
+
+/// Writes the rows that some storages had at the point to other ones, which nobody else knows of.
+/// 42P01: the backup is of other tables.
+Status stage_rows(BackupRun& run, const RestorePoint& point,
+                  const std::map<IndexId, IndexId>& storages, Transaction& transaction);
 
 }  // namespace aerolith

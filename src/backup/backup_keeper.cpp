@@ -102,9 +102,10 @@ void BackupKeeper::stand_by() {
 
 /// A node that was started to restore these backups must not put its own emptiness on top of them.
 Status BackupKeeper::open_place() {
-    Place place{TRY(Repository::open_at(plan_.place, plan_.passphrase_file, true, stop_)),
+    Place place{TRY(Repository::open(plan_.place, plan_.keys, true, stop_)),
                 TRY(timeline_of(host_.storage))};
     const std::optional<Manifest> newest = TRY(newest_whole_backup(place.repository));
+    if (newest) TRY(check_same_scope(*newest, {}));
     if (newest && newest->timeline != place.timeline)
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "those there are of another cluster, or of before a restore or a recovery; to "
@@ -178,8 +179,8 @@ Status BackupKeeper::back_up(const Place& place, const BackupPlan& plan) {
     const std::unique_ptr<Transaction> transaction = transactions.begin(*slot);
     TRY(lock_repository(*transaction, plan.place, true));
     return run_as_job("BACKUP", plan.place, [&](Job& job) -> Status {
-        BackupRun run{place.repository, host_.storage, {}, stop_backup_, job};
-        const Manifest taken = TRY(take_backup(run, false));
+        BackupRun run{place.repository, host_.storage, {}, stop_backup_, job, plan.busy_share};
+        const Manifest taken = TRY(take_backup(run, {}, false));
         expire_backups(run, plan.kept);
         for (const std::string& warning : run.warnings) host_.report(Severity::kWarning, warning);
         host_.report(Severity::kLog, fmt::format("backup {} is in {}", taken.name, plan.place));

@@ -7,11 +7,12 @@
 namespace aerolith {
 
 struct BackupPlan {
-    std::string place;            ///< empty: nothing is kept
-    std::string passphrase_file;  ///< empty: none
+    std::string place;  ///< empty: nothing is kept
+    RepositoryKeys keys;
     std::chrono::seconds backup_interval{};
     std::size_t kept = 1;
     std::chrono::milliseconds archive_interval{};  ///< 0: no archive
+    double busy_share = 1;                         ///< see Pace
 
     bool operator==(const BackupPlan&) const = default;
 };

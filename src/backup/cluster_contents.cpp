@@ -4,15 +4,18 @@
 #include "executor/catalog/catalog_store.h"
 #include "executor/catalog/large_object_store.h"
 #include "executor/catalog/system_sequences.h"
+#include "executor/rows/table_format.h"
 #include "storage/mvcc_store.h"
 
 namespace aerolith {
 
-Result<std::vector<CatalogPtr>> load_catalogs(Transaction& transaction, Timestamp moment) {
+Result<std::vector<CatalogPtr>> load_catalogs(Transaction& transaction, Timestamp moment,
+                                              const std::set<Oid>& only) {
     const CatalogPtr shared = TRY(CatalogStore(transaction, kPostgresDatabase).load(moment));
     std::vector<CatalogPtr> catalogs;
     for (const auto& [database, descriptor] : shared->databases())
-        catalogs.push_back(TRY(CatalogStore(transaction, database).load(moment)));
+        if (only.empty() || only.contains(database))
+            catalogs.push_back(TRY(CatalogStore(transaction, database).load(moment)));
     return catalogs;
 }
 
@@ -47,6 +50,19 @@ std::set<IndexId> storages_of(const std::vector<CatalogPtr>& catalogs) {
             storages.insert(copy->storages.begin(), copy->storages.end());
     }
     return storages;
+}
+
+KeySpan keys_of_database(IndexId storage, Oid database) {
+    std::string prefix = index_prefix(storage);
+    append_big(prefix, database);
+    return KeySpan::of_prefix(prefix);
+}
+
+std::optional<Oid> database_of_key(std::string_view key) {
+    if (key.size() < sizeof(IndexId) + sizeof(Oid) ||
+        load_big<IndexId>(key.data()) >= kFirstUserIndex)
+        return std::nullopt;
+    return load_big<Oid>(key.data() + sizeof(IndexId));
 }
 
 Result<std::vector<StateChange>> logged_sequences(MvccStore& store, Timestamp after) {

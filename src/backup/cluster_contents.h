@@ -10,7 +10,9 @@
 namespace aerolith {
 
 /// Of each database, by their OIDs, as committed at the moment and with what the transaction has written.
-Result<std::vector<CatalogPtr>> load_catalogs(Transaction& transaction, Timestamp moment);
+/// `only`: of these; empty: of all.
+Result<std::vector<CatalogPtr>> load_catalogs(Transaction& transaction, Timestamp moment,
+                                              const std::set<Oid>& only = {});
 /// Those that are not temporary, of all these databases, by their OIDs; each with its catalog.
 std::vector<std::pair<RelationPtr, CatalogPtr>> lasting_relations(
     const std::vector<CatalogPtr>& catalogs);
@@ -19,6 +21,11 @@ std::vector<std::pair<RelationPtr, CatalogPtr>> lasting_relations(
 std::map<SequenceId, std::int64_t> sequences_of(const std::vector<CatalogPtr>& catalogs);
 /// All that has rows which last, the catalog too.
 std::set<IndexId> storages_of(const std::vector<CatalogPtr>& catalogs);
+
+/// The keys that a database has in a storage of the system; invalid: those that all share.
+KeySpan keys_of_database(IndexId storage, Oid database);
+/// Whose the key is; nothing: it is in no storage of the system.
+std::optional<Oid> database_of_key(std::string_view key);
 
 /// The states of all sequences as this node has them now, said to be of `after`.
 Result<std::vector<StateChange>> logged_sequences(MvccStore& store, Timestamp after);

@@ -43,16 +43,18 @@ struct Manifest {
     std::string name;           ///< "20261227T031500.123Z": they sort by their time
     std::int64_t taken_at = 0;  ///< microseconds of Unix; what was acknowledged by then is in it
     Timestamp snapshot;
-    std::uint32_t cluster_version = 0;  ///< the newest that the writing program knew
-    std::int64_t timeline = 0;          ///< see timeline_of()
-    std::vector<BackupSequence> sequences;
+    std::uint32_t cluster_version = 0;      ///< the newest that the writing program knew
+    std::int64_t timeline = 0;              ///< see timeline_of(); 0: no archive leads on from it
+    std::string scope;                      ///< "DATABASE a, b"; empty: the cluster
+    std::vector<Oid> databases;             ///< that a scope has all of
+    std::vector<BackupSequence> sequences;  ///< ascending
     /// As a crash would leave them: later commits may use values up to these without a word.
     std::vector<StateChange> logged_sequences;
     std::vector<BackupPart> parts;  ///< ascending; those of a storage cover all of it
 
     void fields(auto& archive) {
-        archive(name, taken_at, snapshot, cluster_version, timeline, sequences, logged_sequences,
-                parts);
+        archive(name, taken_at, snapshot, cluster_version, timeline, scope, databases, sequences,
+                logged_sequences, parts);
     }
 };
 

@@ -27,6 +27,15 @@ bool is_backup_name(std::string_view name) {
     });
 }
 
+Result<std::optional<std::string>> read_passphrase(const std::string& file) {
+    if (file.empty()) return std::optional<std::string>();
+    std::string passphrase = TRY(system_disk().read_file(file));
+    passphrase.resize(std::min(passphrase.find_first_of("\r\n"), passphrase.size()));
+    if (passphrase.empty())
+        return error(SqlState::kInvalidParameterValue, "the first line of \"{}\" is empty", file);
+    return std::optional(std::move(passphrase));
+}
+
 std::string window_name(const ArchiveWindow& window) {
     return fmt::format("{:016x}-{:016x}-{:016x}", window.timeline, window.from.value,
                        window.to.value);
@@ -49,37 +58,62 @@ std::string backup_name(std::int64_t taken_at) {
                        taken_at / 1000 % 1000);
 }
 
-Result<Repository> Repository::open(std::unique_ptr<ObjectStore> store,
-                                    const std::optional<std::string>& passphrase, bool may_create) {
-    Repository repository(std::move(store));
+Result<Repository> Repository::open(std::string_view place, const RepositoryKeys& keys, bool writes,
+                                    CancelToken& cancel) {
+    Repository repository(TRY(open_object_store(place, cancel)));
+    const std::optional<std::string> passphrase = TRY(read_passphrase(keys.passphrase_file));
+    TRY(repository.take_key(keys.key_file, writes));
     Result<std::string> head = repository.store_->get(kHeadFile);
-    if (head.ok())
-        TRY(repository.unlock(*head, passphrase));
-    else if (head.error().state() != SqlState::kUndefinedFile)
+    if (head.ok()) {
+        std::string_view rest = *head;
+        if (!rest.starts_with(kHeadLine) || rest.size() < kHeadLine.size() + sizeof(PublicKey))
+            return damaged_file(kHeadFile).hint("Or a newer version of AerolithDB has written it.");
+        rest.remove_prefix(kHeadLine.size());
+        TRY(repository.check_signer(rest.substr(0, sizeof(PublicKey)), writes));
+        TRY(repository.unlock(rest.substr(sizeof(PublicKey)), passphrase));
+    } else if (head.error().state() != SqlState::kUndefinedFile) {
         return head.take_error();
-    else if (may_create && TRY(repository.backups()).empty())
+    } else if (writes && TRY(repository.backups()).empty()) {
         TRY(repository.create(passphrase));
-    else
+    } else {
         return Error(SqlState::kUndefinedFile, "there is no repository of backups")
             .detail(head.error().message())
             .hint("It is looked for by the node that this session is connected to.");
+    }
     return repository;
 }
 
-Result<Repository> Repository::open_at(std::string_view place, const std::string& passphrase_file,
-                                       bool may_create, CancelToken& cancel) {
-    std::unique_ptr<ObjectStore> store = TRY(open_object_store(place, cancel));
-    if (passphrase_file.empty()) return open(std::move(store), std::nullopt, may_create);
-    std::string passphrase = TRY(system_disk().read_file(passphrase_file));
-    passphrase.resize(std::min(passphrase.find_first_of("\r\n"), passphrase.size()));
-    if (passphrase.empty())
-        return error(SqlState::kInvalidParameterValue, "the first line of \"{}\" is empty",
-                     passphrase_file);
-    return open(std::move(store), passphrase, may_create);
+Status Repository::take_key(const std::string& key_file, bool writes) {
+    if (key_file.empty()) return {};
+    const std::string pem = TRY(system_disk().read_file(key_file));
+    signer_ = TRY(public_key_of(pem));
+    if (!writes) return {};
+    Result<SigningKey> key = SigningKey::from_pem(pem);
+    if (!key.ok())
+        return error(SqlState::kInvalidPassword, "\"{}\" has no private key to sign with",
+                     key_file);
+    key_ = *key;
+    return {};
+}
+
+Status Repository::check_signer(std::string_view signer, bool writes) {
+    PublicKey said;
+    std::ranges::copy(signer, said.begin());
+    if (said == signer_) return {};
+    if (signer_ != PublicKey{})
+        return Error(SqlState::kInvalidPassword, said == PublicKey{}
+                                                     ? "these backups are not signed"
+                                                     : "these backups are signed with another key");
+    if (writes)
+        return Error(SqlState::kInvalidPassword, "these backups are signed")
+            .hint("Add WITH (key_file = '/path/at/the/server').");
+    signer_ = said;
+    return {};
 }
 
 Status Repository::create(const std::optional<std::string>& passphrase) {
     std::string head(kHeadLine);
+    head.append(signer_.begin(), signer_.end());
     if (passphrase) {
         const std::string salt = secure_random_bytes(SecretBox::kSaltBytes);
         box_ = TRY(SecretBox::derive(*passphrase, salt));
@@ -89,9 +123,6 @@ Status Repository::create(const std::optional<std::string>& passphrase) {
 }
 
 Status Repository::unlock(std::string_view head, const std::optional<std::string>& passphrase) {
-    if (!head.starts_with(kHeadLine))
-        return damaged_file(kHeadFile).hint("Or a newer version of AerolithDB has written it.");
-    head.remove_prefix(kHeadLine.size());
     if (head.empty() && !passphrase) return {};
     if (head.empty())
         return Error(SqlState::kInvalidPassword, "these backups are not encrypted")
@@ -133,15 +164,27 @@ Result<std::string> Repository::unpack(std::string_view packed, const std::strin
 Status Repository::write_record(const std::string& file, const auto& record) const {
     FieldWriter writer;
     writer(record);
-    const std::string packed = TRY(pack(writer.take(), file));
-    return store_->put(file, packed + sha256(packed));
+    std::string bytes = TRY(pack(writer.take(), file));
+    const std::string checksum = sha256(bytes);
+    bytes += checksum;
+    if (key_) std::ranges::copy(key_->sign(file + checksum), std::back_inserter(bytes));
+    return store_->put(file, bytes);
 }
 
 Status Repository::read_record(const std::string& file, auto& record) const {
     const std::string bytes = TRY(store_->get(file));
-    const std::string_view packed(bytes.data(),
-                                  std::max(bytes.size(), kSha256Bytes) - kSha256Bytes);
-    if (sha256(packed) != std::string_view(bytes).substr(packed.size())) return damaged_file(file);
+    Ed25519Signature signature;
+    const bool is_signed = signer_ != PublicKey{};
+    const std::size_t tail = kSha256Bytes + (is_signed ? signature.size() : 0);
+    if (bytes.size() < tail) return damaged_file(file);
+    const std::string_view packed(bytes.data(), bytes.size() - tail);
+    const std::string checksum = sha256(packed);
+    if (bytes.compare(packed.size(), kSha256Bytes, checksum) != 0) return damaged_file(file);
+    if (is_signed) {
+        std::copy(bytes.end() - signature.size(), bytes.end(), signature.begin());
+        if (!is_signed_by(signer_, file + checksum, signature))
+            return damaged_file(file).detail("Its signature is not that of these backups.");
+    }
     const std::string plain = TRY(unpack(packed, file));
     FieldReader reader(plain);
     reader(record);

@@ -5,30 +5,36 @@
 #include "backup/layer.h"
 #include "backup/manifest.h"
 #include "backup/object_store.h"
+#include "security/ed25519.h"
 #include "security/secret_box.h"
 
 // On disk: never change, but with a new number in the first line.
-//   repository        "AerolithDB backups 1\n" [salt, nothing sealed]     the latter if it is encrypted
-//   backups/NAME      packed(Manifest) SHA-256 of that                    written last: it is the backup
+//   repository        "AerolithDB backups 1\n" signer [salt, nothing sealed]  the latter if it is encrypted
+//   backups/NAME      record(Manifest)                                    written last: it is the backup
 //   layers/NAME-n     packed(layer)                                       NAME: of the backup that wrote it
-//   archive/WINDOW    packed(ArchiveFile) SHA-256 of that                 WINDOW: timeline-from-to, 16 hex digits each
+//   archive/WINDOW    record(ArchiveFile)                                 WINDOW: timeline-from-to, 16 hex digits each
 //   archive/WINDOW.x  packed(versions)                                    its pieces, written before it
 //   packed(x)         a frame of zstd; if it is encrypted, sealed under the file's name
+//   record(x)         packed(x), SHA-256 of that [, signature of the file's name and that]
+//   signer            an Ed25519 public key; zeros: records are not signed
 namespace aerolith {
+
+/// Paths at this node; empty: none. What the first backup to a place is given holds for all.
+struct RepositoryKeys {
+    std::string passphrase_file;  ///< its first line encrypts
+    std::string key_file;         ///< PEM: a private key signs; to read, the public one will do
+
+    bool operator==(const RepositoryKeys&) const = default;
+};
 
 /// A place with backups. What is damaged in it is XX001, with the name of the file. Calls block their
 /// thread. Thread-safe.
 class Repository {
   public:
-    /// 58P01: there is none, unless it `may_create` one, which a passphrase makes encrypted for good.
-    /// 28P01: the passphrase is wrong, missing or not wanted.
-    static Result<Repository> open(std::unique_ptr<ObjectStore> store,
-                                   const std::optional<std::string>& passphrase, bool may_create);
-
-    /// The same of file:///path or s3://bucket/prefix, with the first line of a file for a passphrase; empty:
-    /// none. `cancel` outlives it.
-    static Result<Repository> open_at(std::string_view place, const std::string& passphrase_file,
-                                      bool may_create, CancelToken& cancel);
+    /// At file:///path or s3://bucket/prefix. 58P01: there is none, and it is not made unless the
+    /// caller `writes`. 28P01: a key is wrong, missing or not wanted. `cancel` outlives it.
+    static Result<Repository> open(std::string_view place, const RepositoryKeys& keys, bool writes,
+                                   CancelToken& cancel);
 
     /// The oldest first.
     Result<std::vector<std::string>> backups() const;
@@ -56,6 +62,8 @@ class Repository {
     explicit Repository(std::unique_ptr<ObjectStore> store) : store_(std::move(store)) {}
 
     Status create(const std::optional<std::string>& passphrase);
+    Status take_key(const std::string& key_file, bool writes);
+    Status check_signer(std::string_view signer, bool writes);
     Status unlock(std::string_view head, const std::optional<std::string>& passphrase);
     /// With a checksum of its own.
     Status write_record(const std::string& file, const auto& record) const;
@@ -69,6 +77,8 @@ class Repository {
 
     std::unique_ptr<ObjectStore> store_;
     std::optional<SecretBox> box_;
+    PublicKey signer_{};  // zeros: none
+    std::optional<SigningKey> key_;
 };
 
 /// Of a backup that was taken then, in microseconds of Unix.

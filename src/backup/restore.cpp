@@ -3,7 +3,7 @@
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
 #include "backup/part_writer.h"
-#include "cluster/state_names.h"
+#include "backup/point_catalog.h"
 #include "executor/catalog/catalog_store.h"
 #include "executor/catalog/large_object_store.h"
 #include "executor/catalog/system_sequences.h"
@@ -16,17 +16,22 @@ namespace {
 Error not_pristine() {
     return Error(SqlState::kObjectNotInPrerequisiteState,
                  "a backup can be restored only where nothing was ever created")
-        .hint("Start a node, or a cluster, on new data directories, and restore there.");
+        .hint(
+            "Start a node, or a cluster, on new data directories, and restore there. RESTORE TABLE "
+            "works anywhere.");
 }
 
 /// Objects keep their OIDs and rows their keys: that is why nothing else may have had them.
 class Restorer {
   public:
-    Restorer(BackupRun& run, const RestorePoint& point, const RestoreHost& host)
-        : run_(run), point_(point), manifest_(point.backup), host_(host) {}
+    Restorer(BackupRun& run, const RestorePoint& point, const PointCatalog& catalog,
+             const RestoreHost& host)
+        : run_(run), point_(point), manifest_(point.backup), catalog_(catalog), host_(host) {}
 
-    Status restore() {
-        TRY(check_version(manifest_.cluster_version));
+    Status restore(const std::vector<std::string>& databases) {
+        if (const ClusterNode* cluster = run_.storage.cluster())
+            TRY(cluster->membership().check_version(catalog_.cluster_version(), "this backup"));
+        TRY(choose_databases(databases));
         TRY(check_clock());
         TRY(check_pristine());
         TRY(read_catalog());
@@ -55,13 +60,44 @@ class Restorer {
         }
     }
 
-    Status check_version(std::uint32_t version) const {
-        if (version > kNewestClusterVersion)
-            return Error(SqlState::kFeatureNotSupported,
-                         "a newer version of AerolithDB has taken this backup");
-        if (const ClusterNode* cluster = run_.storage.cluster())
-            TRY(cluster->membership().check_version(version, "this backup"));
+    Error out_of_scope() const {
+        return error(SqlState::kObjectNotInPrerequisiteState, "this backup is only of {}",
+                     manifest_.scope);
+    }
+
+    Status choose_databases(const std::vector<std::string>& names) {
+        if (names.empty() && !manifest_.scope.empty()) return out_of_scope();
+        for (const std::string& name : names) {
+            const Oid oid = TRY(catalog_.find_database(name)).oid;
+            if (!manifest_.scope.empty() && std::ranges::count(manifest_.databases, oid) == 0)
+                return out_of_scope();
+            databases_[oid] = name;
+        }
         return {};
+    }
+
+    /// Those that are there stay beside the chosen ones, or are the same.
+    Status check_databases(const Catalog& shared) const {
+        for (const auto& [oid, name] : databases_)
+            for (const auto& [known, database] : shared.databases())
+                if ((known == oid) != (database->name == name))
+                    return error(SqlState::kDuplicateDatabase,
+                                 "database \"{}\" of the backup cannot be beside \"{}\"", name,
+                                 database->name)
+                        .hint("RESTORE CLUSTER can bring it back.");
+        return {};
+    }
+
+    /// Of a row in a storage of the system.
+    bool is_chosen(std::string_view key) const {
+        const std::optional<Oid> database = database_of_key(key);
+        if (databases_.empty() || !database) return true;
+        if (*database != kInvalidOid) return databases_.contains(*database);
+        if (key[sizeof(IndexId) + sizeof(Oid)] != static_cast<char>(ObjectClass::kDatabase))
+            return true;
+        return std::ranges::any_of(databases_, [&](const auto& each) {
+            return is_key_of_database(key, each.first, each.second);
+        });
     }
 
     /// Inverted indexes know of which commits they are: those of the restore have to be later.
@@ -91,55 +127,29 @@ class Restorer {
             const KeySpan large_objects = KeySpan::of_prefix(index_prefix(kLargeObjectIndex));
             if (!TRY(keys_in(large_objects, transaction, snapshot)).empty()) return not_pristine();
             first_catalog_ = TRY(keys_in(catalog_span_, transaction, snapshot));
-            return {};
+            return check_databases(*TRY(load_catalogs(transaction, snapshot.timestamp)).front());
         });
     }
 
     Status write_catalog(Transaction& transaction, const Snapshot& snapshot) const {
         std::set<std::string> others = TRY(keys_in(catalog_span_, transaction, snapshot));
         if (others != first_catalog_) return not_pristine();
-        for (const auto& [key, row] : catalog_rows_) {
+        for (const auto& [key, row] : catalog_.rows()) {
+            if (!is_chosen(key)) continue;
             TRY(transaction.lock_row(key, RowLockMode::kUpdate));
             TRY(transaction.put(key, row, PutKind::kReplace));
             others.erase(key);
         }
         for (const std::string& key : others) {
+            if (!is_chosen(key)) continue;
             TRY(transaction.lock_row(key, RowLockMode::kUpdate));
             TRY(transaction.erase(key));
         }
         return {};
     }
 
-    Status replay_catalog() {
-        const auto note_sequences = [&](const std::vector<StateChange>& states) {
-            for (const StateChange& state : states)
-                if (state.after < point_.until) logged_sequences_[state.name] = state.value;
-        };
-        note_sequences(manifest_.logged_sequences);
-        ArchiveReader reader;
-        reader.begin_file = [&](const ArchiveFile& file) {
-            note_sequences(file.sequences);
-            return check_version(file.cluster_version);
-        };
-        reader.change = [&](std::string_view key, std::optional<std::string_view> row) {
-            if (!catalog_span_.contains(key)) return Status();
-            if (row)
-                catalog_rows_[std::string(key)] = *row;
-            else
-                catalog_rows_.erase(std::string(key));
-            return Status();
-        };
-        return replay_archive(run_.repository, point_, reader, run_.cancel);
-    }
-
     /// As a transaction sees it that has written it, and is then rolled back.
     Status read_catalog() {
-        for (const BackupPart& part : manifest_.parts) {
-            if (!catalog_span_.contains(part.span.start)) continue;
-            const LayeredRows rows = TRY(run_.repository.read_part(part));
-            for (const auto& [key, row] : rows.entries()) catalog_rows_.emplace(key, row);
-        }
-        TRY(replay_catalog());
         return in_transaction([&](Transaction& transaction, const Snapshot& snapshot) -> Status {
             TRY(write_catalog(transaction, snapshot));
             catalogs_ = TRY(load_catalogs(transaction, snapshot.timestamp));
@@ -151,24 +161,8 @@ class Restorer {
     }
 
     /// Whether it is of something that the catalog has in the end.
-    bool is_wanted_row(std::string_view key) const {
+    bool is_wanted_storage(std::string_view key) const {
         return !catalog_span_.contains(key) && storages_.contains(load_big<IndexId>(key.data()));
-    }
-
-    /// Behind the backup they are as after a crash: some values are skipped.
-    Result<std::vector<BackupSequence>> final_sequences() const {
-        if (point_.windows.empty()) return manifest_.sequences;
-        std::vector<BackupSequence> sequences;
-        for (const auto& [id, start] : sequences_of(catalogs_)) {
-            const auto logged =
-                logged_sequences_.find(state_names::sequence(id.oid, id.generation));
-            if (logged == logged_sequences_.end()) continue;
-            ByteReader reader(logged->second);
-            const auto last_value = TRY(reader.get<std::int64_t>());
-            sequences.push_back(
-                {id.oid, id.generation, last_value, TRY(reader.get<std::uint8_t>()) != 0});
-        }
-        return sequences;
     }
 
     /// All values up to the backup's in one step, so that no session can have got one in between.
@@ -181,8 +175,10 @@ class Restorer {
 
     /// Those of the system are the first.
     Status restore_sequences() const {
-        for (const auto& [oid, generation, last_value, is_called] : TRY(final_sequences())) {
-            const SequenceId id{oid, generation};
+        for (const auto& [id, start] : sequences_of(catalogs_)) {
+            const std::optional<BackupSequence> state = TRY(catalog_.sequence(id));
+            if (!state) continue;
+            const auto [oid, generation, last_value, is_called] = *state;
             SequenceCache cache;
             if (id != kOidSequence && id != kRowIdSequence)
                 TRY(run_.storage.sequences().setval(cache, id, {.min = INT64_MIN}, last_value,
@@ -199,7 +195,7 @@ class Restorer {
         std::vector<std::vector<const BackupPart*>> batches;
         std::uint64_t bytes = 0;
         for (const BackupPart& part : manifest_.parts) {
-            if (part.entries == 0 || !is_wanted_row(part.span.start)) continue;
+            if (part.entries == 0 || !is_wanted_storage(part.span.start)) continue;
             if (batches.empty() || bytes >= 2 * PartWriter::kPartBytes) {
                 batches.emplace_back();
                 bytes = 0;
@@ -216,7 +212,7 @@ class Restorer {
             for (const BackupPart* part : parts) {
                 const LayeredRows rows = TRY(run_.repository.read_part(*part));
                 for (const auto& [key, row] : rows.entries())
-                    TRY(transaction.put(key, row, PutKind::kInsertNew));
+                    if (is_chosen(key)) TRY(transaction.put(key, row, PutKind::kInsertNew));
             }
             // It does not, when another commit comes with it.
             std::unique_lock one_at_a_time(commit_mutex_, std::defer_lock);
@@ -241,7 +237,7 @@ class Restorer {
             return Status();
         };
         reader.change = [&](std::string_view key, std::optional<std::string_view> row) -> Status {
-            if (!is_wanted_row(key)) return {};
+            if (!is_wanted_storage(key) || !is_chosen(key)) return {};
             gathered[std::string(key)] = row;
             bytes += key.size() + row.value_or("").size() + kBytesOfEntry;
             if (bytes < kGatheredBytes) return {};
@@ -274,11 +270,11 @@ class Restorer {
     BackupRun& run_;
     const RestorePoint& point_;
     const Manifest& manifest_;
+    const PointCatalog& catalog_;
     const RestoreHost& host_;
-    const KeySpan catalog_span_{index_prefix(kDescriptorIndex),
-                                prefix_end(index_prefix(kNameIndex))};
-    std::set<std::string> first_catalog_;  // its keys
-    std::map<std::string, std::string> catalog_rows_, logged_sequences_;
+    const KeySpan catalog_span_ = PointCatalog::span();
+    std::map<Oid, std::string> databases_;  // empty: all
+    std::set<std::string> first_catalog_;   // its keys
     std::vector<CatalogPtr> catalogs_;
     std::set<IndexId> storages_;
     std::vector<std::pair<RelationPtr, CatalogPtr>> tables_;
@@ -287,8 +283,10 @@ class Restorer {
 
 }  // namespace
 
-Status restore_backup(BackupRun& run, const RestorePoint& point, const RestoreHost& host) {
-    return Restorer(run, point, host).restore();
+Status restore_backup(BackupRun& run, const RestorePoint& point,
+                      const std::vector<std::string>& databases, const RestoreHost& host) {
+    const PointCatalog catalog = TRY(PointCatalog::read(run, point));
+    return Restorer(run, point, catalog, host).restore(databases);
 }
 
 }  // namespace aerolith

@@ -1,7 +1,9 @@
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
 #include "backup/part_writer.h"
+#include "catalog/inheritance.h"
 #include "cluster/cluster_version.h"
+#include "executor/catalog/catalog_store.h"
 #include "executor/rows/table_format.h"
 #include "txn/prepared/prepared_transaction.h"
 
@@ -10,12 +12,15 @@ namespace {
 
 class BackupTaker {
   public:
-    explicit BackupTaker(BackupRun& run) : run_(run) {}
+    BackupTaker(BackupRun& run, const BackupScope& scope) : run_(run), scope_(scope) {}
 
     Result<Manifest> take(bool is_full) {
         const std::vector<std::string> names = TRY(run_.repository.backups());
-        if (!is_full && !names.empty()) read_previous(names.back());
-        manifest_.timeline = TRY(timeline_of(run_.storage));
+        if (!names.empty()) TRY(read_previous(names.back(), is_full));
+        if (scope_.text.empty()) manifest_.timeline = TRY(timeline_of(run_.storage));
+        manifest_.scope = scope_.text;
+        if (scope_.tables.empty())
+            manifest_.databases.assign(scope_.databases.begin(), scope_.databases.end());
         TRY(choose_moment());
         if (!names.empty() && manifest_.name <= names.back())
             return error(SqlState::kObjectNotInPrerequisiteState,
@@ -35,12 +40,15 @@ class BackupTaker {
         const BackupPart* previous = nullptr;
     };
 
-    void read_previous(const std::string& name) {
+    Status read_previous(const std::string& name, bool is_full) {
         Result<Manifest> read = run_.repository.read_manifest(name);
+        if (read.ok()) TRY(check_same_scope(*read, scope_));
+        if (is_full) return {};
         if (read.ok())
             previous_ = std::move(read->parts);
         else
             run_.warnings.push_back("this backup is a full one: " + read.error().message());
+        return {};
     }
 
     Status choose_moment() {
@@ -54,7 +62,8 @@ class BackupTaker {
                 *slot_, {.isolation = IsolationLevel::kRepeatableRead, .read_only = true});
             snapshot_ = TRY(transaction_->begin_statement());
             manifest_.snapshot = snapshot_.timestamp;
-            catalogs_ = TRY(load_catalogs(*transaction_, snapshot_.timestamp));
+            catalogs_ = TRY(load_catalogs(*transaction_, snapshot_.timestamp, scope_.databases));
+            if (catalogs_.size() < scope_.databases.size()) return dropped_meanwhile();
             if (!TRY(read_sequences())) continue;
             if (!TRY(read_prepared_transactions(run_.storage.store())).empty())
                 run_.warnings.emplace_back(
@@ -79,15 +88,49 @@ class BackupTaker {
         manifest_.logged_sequences =
             TRY(logged_sequences(run_.storage.store(), snapshot_.timestamp));
         TRY(transactions_.catch_up(run_.cancel));
-        const auto now = sequences_of(TRY(load_catalogs(*transaction_, transactions_.visible())));
+        const auto now = sequences_of(
+            TRY(load_catalogs(*transaction_, transactions_.visible(), scope_.databases)));
         return std::ranges::all_of(starts,
                                    [&](const auto& each) { return now.contains(each.first); });
     }
 
+    static Error dropped_meanwhile() {
+        return Error(SqlState::kUndefinedObject, "what was to be backed up has been dropped");
+    }
+
+    Result<std::set<IndexId>> storages_in_scope() const {
+        if (scope_.tables.empty()) return storages_of(catalogs_);
+        const Catalog& catalog = *catalogs_.front();
+        std::set<IndexId> storages{kDescriptorIndex};
+        for (const Oid oid : scope_.tables) {
+            std::vector<RelationPtr> family = descendants_of(oid, catalog);
+            if (!family.emplace_back(catalog.relation(oid))) return dropped_meanwhile();
+            // They come back row by row, which makes their indexes anew.
+            for (const RelationPtr& table : family)
+                if (!table->temporary) storages.insert({table->storage, table->overflow});
+        }
+        storages.erase(0);
+        return storages;
+    }
+
+    /// Ascending.
+    Result<std::vector<KeySpan>> keys_in_scope() const {
+        std::vector<KeySpan> keys;
+        for (const IndexId storage : TRY(storages_in_scope())) {
+            if (storage >= kFirstUserIndex || scope_.databases.empty()) {
+                keys.push_back(KeySpan::of_prefix(index_prefix(storage)));
+                continue;
+            }
+            keys.push_back(keys_of_database(storage, kInvalidOid));
+            for (const Oid database : scope_.databases)
+                keys.push_back(keys_of_database(storage, database));
+        }
+        return keys;
+    }
+
     Result<std::vector<Span>> plan_spans() {
         std::vector<Span> spans;
-        for (const IndexId storage : storages_of(catalogs_)) {
-            const KeySpan all = KeySpan::of_prefix(index_prefix(storage));
+        for (const KeySpan& all : TRY(keys_in_scope())) {
             const std::size_t before = spans.size();
             auto part = std::ranges::lower_bound(
                 previous_, all.start, {},
@@ -129,6 +172,7 @@ class BackupTaker {
     }
 
     BackupRun& run_;
+    const BackupScope& scope_;
     TransactionManager& transactions_ = run_.storage.transactions();
     const std::unique_ptr<SessionSlot> slot_ = transactions_.attach_session(0, &run_.cancel);
     std::unique_ptr<Transaction> transaction_;
@@ -141,8 +185,15 @@ class BackupTaker {
 
 }  // namespace
 
-Result<Manifest> take_backup(BackupRun& run, bool is_full) {
-    return BackupTaker(run).take(is_full);
+Status check_same_scope(const Manifest& there, const BackupScope& scope) {
+    if (there.scope == scope.text) return {};
+    return error(SqlState::kObjectNotInPrerequisiteState, "the backups there are of {}",
+                 there.scope.empty() ? "a whole cluster" : there.scope)
+        .hint("Give these another place.");
+}
+
+Result<Manifest> take_backup(BackupRun& run, const BackupScope& scope, bool is_full) {
+    return BackupTaker(run, scope).take(is_full);
 }
 
 }  // namespace aerolith

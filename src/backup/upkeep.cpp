@@ -1,6 +1,8 @@
 #include <set>
+#include <thread>
 
 #include "backup/backup.h"
+#include "backup/pace.h"
 #include "security/hash.h"
 
 namespace aerolith {
@@ -9,13 +11,27 @@ Status BackupRun::for_each_part(std::size_t parts,
                                 const std::function<Status(std::size_t part)>& work) {
     std::mutex job_mutex;
     job.progress(0, parts);
-    return crew.run(parts, [&](std::size_t part) -> Status {
-        TRY(cancel.check());
-        TRY(work(part));
-        const std::lock_guard lock(job_mutex);
-        job.advance();
-        return {};
-    });
+    Pace pace(std::max(1u, std::thread::hardware_concurrency()), busy_share);
+    std::atomic<std::size_t> next{0};
+    // In rounds, so that no thread of the pool is kept while the work rests. When it is about to, a
+    // round is one part.
+    for (bool is_slow = busy_share < 1; next < parts;) {
+        const Deadline end = Deadline::after(std::chrono::seconds(is_slow ? 0 : 1));
+        std::atomic<std::int64_t> used{0};
+        TRY(crew.run(is_slow ? 1 : crew.threads, [&](std::size_t) -> Status {
+            const std::int64_t before = thread_processor_time();
+            for (std::size_t part = next++; part < parts; part = end.passed() ? parts : next++) {
+                TRY(cancel.check());
+                TRY(work(part));
+                const std::lock_guard lock(job_mutex);
+                job.advance();
+            }
+            used += thread_processor_time() - before;
+            return {};
+        }));
+        if (next < parts) is_slow = TRY(pace.rest(used, cancel));
+    }
+    return {};
 }
 
 Status lock_repository(Transaction& transaction, std::string_view place, bool writes) {

@@ -1,5 +1,6 @@
 #include "security/ed25519.h"
 
+#include <openssl/err.h>
 #include <sodium.h>
 
 #include "common/assert.h"
@@ -26,8 +27,8 @@ Result<SigningKey> SigningKey::from_pem(const std::string& pem) {
     OpensslKey key(PEM_read_bio_PrivateKey(text.get(), nullptr, nullptr, nullptr));
     std::array<std::uint8_t, 32> seed;
     std::size_t size = seed.size();
-    if (!key || EVP_PKEY_get_raw_private_key(key.get(), seed.data(), &size) != 1 ||
-        size != seed.size())
+    if (!key || !EVP_PKEY_is_a(key.get(), "ED25519") ||
+        EVP_PKEY_get_raw_private_key(key.get(), seed.data(), &size) != 1 || size != seed.size())
         return Error(SqlState::kConfigFileError, "this is not an Ed25519 key in PEM form");
     SigningKey result = from_seed(seed);
     sodium_memzero(seed.data(), seed.size());
@@ -43,6 +44,18 @@ Ed25519Signature SigningKey::sign(std::string_view bytes) const {
     ASSERT(crypto_sign_detached(signature.data(), nullptr, octets_of(bytes), bytes.size(),
                                 secret_.data()) == 0);
     return signature;
+}
+
+Result<PublicKey> public_key_of(const std::string& pem) {
+    OpensslMemory text(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
+    OpensslKey key(PEM_read_bio_PUBKEY(text.get(), nullptr, nullptr, nullptr));
+    PublicKey result;
+    std::size_t size = result.size();
+    if (key && EVP_PKEY_is_a(key.get(), "ED25519") &&
+        EVP_PKEY_get_raw_public_key(key.get(), result.data(), &size) == 1)
+        return result;
+    ERR_clear_error();
+    return TRY(SigningKey::from_pem(pem)).public_key();
 }
 
 bool is_signed_by(const PublicKey& key, std::string_view bytes, const Ed25519Signature& signature) {

@@ -32,6 +32,9 @@ class SigningKey {
     PublicKey public_key_{};
 };
 
+/// Of an Ed25519 key in PEM form, a public one or a private one.
+Result<PublicKey> public_key_of(const std::string& pem);
+
 /// About 42 us.
 bool is_signed_by(const PublicKey& key, std::string_view bytes, const Ed25519Signature& signature);
 

@@ -21,7 +21,8 @@ Examples:
 
 struct BackupRequest {
     NodeClientOptions client;
-    std::string repository, passphrase_file, backup, until;
+    std::string repository, passphrase_file, key_file, backup, until;
+    std::vector<std::string> databases;
     bool is_full = false, lists = false, verifies = false, restores = false;
     int kept = 0;
 };
@@ -36,15 +37,19 @@ std::string statement_of(const BackupRequest& request) {
     std::vector<std::string> options;
     if (!request.passphrase_file.empty())
         options.push_back("passphrase_file = " + sql_text(request.passphrase_file));
+    if (!request.key_file.empty()) options.push_back("key_file = " + sql_text(request.key_file));
     if (!request.backup.empty()) options.push_back("backup = " + sql_text(request.backup));
     if (!request.until.empty()) options.push_back("until = " + sql_text(request.until));
     if (request.is_full) options.emplace_back("full");
     if (request.kept > 0) options.push_back(fmt::format("keep = {}", request.kept));
+    std::string scope = request.databases.empty() ? "CLUSTER" : "DATABASE";
+    for (const std::string& name : request.databases)
+        scope += (&name == &request.databases.front() ? " " : ", ") + quoted_name(name);
     return fmt::format("{} {}{}",
-                       request.restores   ? "RESTORE CLUSTER FROM"
+                       request.restores   ? "RESTORE " + scope + " FROM"
                        : request.lists    ? "SHOW BACKUPS IN"
                        : request.verifies ? "VERIFY BACKUP IN"
-                                          : "BACKUP CLUSTER TO",
+                                          : "BACKUP " + scope + " TO",
                        sql_text(request.repository),
                        options.empty() ? "" : fmt::format(" WITH ({})", fmt::join(options, ", ")));
 }
@@ -91,6 +96,14 @@ CLI::App* add_repository_command(CLI::App& app, const char* name, const char* su
         ->required();
     command->add_option("--passphrase-file", request->passphrase_file,
                         "File at the node whose first line encrypts the backups");
+    command->add_option(
+        "--key-file", request->key_file,
+        "File at the node with the Ed25519 key that signs them; to read, the public one");
+    command
+        ->add_option("--only-database", request->databases,
+                     "These and the roles, not the whole cluster")
+        ->delimiter(',')
+        ->allow_extra_args(false);
     command->add_option("--backup", request->backup, "Which one is read (default: the newest)");
     command->add_option("--until", request->until,
                         "The moment that is restored or verified, such as '2026-12-27 03:15:00+01' "

@@ -194,10 +194,13 @@ static void watch_disk(Instance::Parts& parts) {
 }
 
 static BackupPlan backup_plan(const SettingFiles& settings) {
-    return {settings.value("aerolith.backup_to"), settings.value("aerolith.backup_passphrase_file"),
+    return {settings.value("aerolith.backup_to"),
+            {settings.value("aerolith.backup_passphrase_file"),
+             settings.value("aerolith.backup_key_file")},
             std::chrono::seconds(settings.integer("aerolith.backup_interval")),
             static_cast<std::size_t>(settings.integer("aerolith.backup_keep")),
-            std::chrono::milliseconds(settings.integer("aerolith.archive_interval"))};
+            std::chrono::milliseconds(settings.integer("aerolith.archive_interval")),
+            static_cast<double>(settings.integer("aerolith.backup_busy_share")) / 100};
 }
 
 Instance::Instance(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {

@@ -35,6 +35,7 @@ struct Prepared {
     PhysicalPlanPtr plan;
     std::vector<TableUse> tables;
     std::vector<RelationAccess> accesses;
+    PastReads past_reads = PastReads::kStatement;
     std::shared_ptr<const Expr> as_of;
     std::vector<RoutinePtr> routines;  // that the plan calls
     /// Of a statement inside a function: its variables, while it is planned and run, and what its

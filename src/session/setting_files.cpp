@@ -24,8 +24,10 @@ constexpr std::string_view kAlteredHead =
 
 /// What no session can set, and the server follows from the next reload on.
 constexpr std::string_view kOfTheServer[] = {"aerolith.archive_interval",
+                                             "aerolith.backup_busy_share",
                                              "aerolith.backup_interval",
                                              "aerolith.backup_keep",
+                                             "aerolith.backup_key_file",
                                              "aerolith.backup_passphrase_file",
                                              "aerolith.backup_to",
                                              "autovacuum",

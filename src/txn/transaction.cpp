@@ -104,20 +104,35 @@ Snapshot Transaction::advance_command() {
     return snapshot_;
 }
 
+Status Transaction::protect_past(Timestamp moment) {
+    TRY(manager_.commits_.close(moment, session_.cancel_));
+    Timestamp oldest = has_snapshot_ ? std::min(moment, snapshot_.timestamp) : moment;
+    for (Timestamp pinned : pinned_) oldest = std::min(oldest, pinned);
+    if (manager_.protect_past(session_, oldest)) return {};
+    (void)publish_oldest_snapshot();
+    return Error(SqlState::kSnapshotTooOld,
+                 "timestamp is older than the row versions that are kept")
+        .hint("Those of the last ten minutes are kept.");
+}
+
+Result<PastSnapshot> Transaction::look_back(Timestamp timestamp) {
+    TRY(protect_past(timestamp));
+    PastSnapshot past(new Snapshot{timestamp, 0}, {this});
+    pin(*past);
+    return past;
+}
+
+void UnpinSnapshot::operator()(const Snapshot* snapshot) const {
+    transaction->unpin(*snapshot);
+    delete snapshot;
+}
+
 Result<Snapshot> Transaction::snapshot_as_of(Timestamp timestamp) {
     if (write_set_) {
         return Error(SqlState::kActiveSqlTransaction,
                      "cannot read in the past in a transaction that has written");
     }
-    TRY(manager_.commits_.close(timestamp, session_.cancel_));
-    Timestamp oldest = timestamp;
-    for (Timestamp pinned : pinned_) oldest = std::min(oldest, pinned);
-    if (!manager_.protect_past(session_, oldest)) {
-        (void)publish_oldest_snapshot();
-        return Error(SqlState::kSnapshotTooOld,
-                     "timestamp is older than the row versions that are kept")
-            .hint("Those of the last ten minutes are kept.");
-    }
+    TRY(protect_past(timestamp));
     snapshot_.timestamp = timestamp;
     has_snapshot_ = true;
     snapshot_fixed_ = options_.isolation != IsolationLevel::kReadCommitted;

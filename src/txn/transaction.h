@@ -69,6 +69,14 @@ class RowsAhead;
 struct SegmentPiece;
 struct SegmentRequest;
 
+class Transaction;
+struct UnpinSnapshot {
+    Transaction* transaction;
+    void operator()(const Snapshot* snapshot) const;
+};
+/// Readable as long as it lives, which is not beyond its transaction.
+using PastSnapshot = std::unique_ptr<const Snapshot, UnpinSnapshot>;
+
 /// The class of an object that serializable transactions lock which may write: DEFERRABLE waits for them.
 inline constexpr std::uint32_t kSerializableWriters = 0;
 
@@ -108,6 +116,8 @@ class Transaction {
     /// AS OF SYSTEM TIME for the next statement (READ COMMITTED) or all (otherwise). Below the
     /// garbage collector's horizon and in the future it is refused. The statement may only read.
     Result<Snapshot> snapshot_as_of(Timestamp timestamp);
+    /// One of that moment beside the transaction's own, without any of its writes. Refused as above.
+    Result<PastSnapshot> look_back(Timestamp timestamp);
     /// An open cursor keeps its snapshot readable until it is unpinned.
     void pin(const Snapshot& snapshot);
     void unpin(const Snapshot& snapshot);
@@ -256,6 +266,8 @@ class Transaction {
     Status ensure_writable();
     bool locked_for_update(std::string_view key) const;
     bool publish_oldest_snapshot();
+    /// Keeps the versions of the moment, and of the snapshots that are in use.
+    Status protect_past(Timestamp moment);
     void finish();
     bool is_deferrable() const { return options_.read_only && options_.deferrable; }
     Status commit_reads();

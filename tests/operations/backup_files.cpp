@@ -155,6 +155,95 @@ void encryption(const std::string& binary, Server& source, const std::string& fo
                 "verified 20");
 }
 
+void signatures(Server& source, const std::string& folder) {
+    output_of(fmt::format(
+        "cd {} && for key in ours theirs; do openssl genpkey -algorithm ed25519 -out $key; done "
+        "&& openssl pkey -in ours -pubout -out public",
+        folder));
+    Client client(source.conninfo());
+    const auto at = [&](const char* place, const char* key = nullptr) {
+        return fmt::format("'file://{}/{}' {}", folder, place,
+                           key ? fmt::format("WITH (key_file = '{}/{}')", folder, key) : "");
+    };
+    const std::string backup = "BACKUP TABLE keyless TO ", verify = "VERIFY BACKUP IN ";
+    client.ask(backup + at("signed", "ours"));
+    for (const char* key : {"ours", "public", static_cast<const char*>(nullptr)})
+        client.ask(verify + at("signed", key));
+    for (const char* key : {"theirs", "public", static_cast<const char*>(nullptr)})
+        client.expect_error(backup + at("signed", key), "28P01");
+    client.expect_error(verify + at("signed", "theirs"), "28P01");
+    client.ask(backup + at("unsigned"));
+    client.expect_error(verify + at("unsigned", "public"), "28P01");
+    // Whole in itself, but not ours.
+    client.ask(backup + at("forged", "theirs"));
+    output_of(fmt::format("cd {} && cp -r forged/backups forged/layers signed", folder));
+    client.expect_error(verify + at("signed", "public"), "XX001");
+}
+
+std::string dump_in(const Server& server, const char* database, const char* options = "") {
+    return output_of(fmt::format(
+        "/usr/lib/postgresql/15/bin/pg_dump -d '{} dbname={}' {} | grep -vE '^.(un)?restrict '",
+        server.conninfo(), database, options));
+}
+
+void single_databases(const std::string& binary, Server& source, const std::string& folder) {
+    Client client(source.conninfo());
+    const std::string shop = fmt::format("'file://{}/shop'", folder),
+                      all = fmt::format("'file://{}/all'", folder);
+    const Taken one = take(client, "BACKUP DATABASE shop TO " + shop);
+    expect(one.bytes < take(client, "BACKUP CLUSTER TO " + all).bytes, "it has other databases");
+    expect(take(client, "BACKUP DATABASE shop TO " + shop).own_bytes == 0, "it is not incremental");
+    client.expect_error("BACKUP CLUSTER TO " + shop, "55000");
+    client.expect_error("BACKUP DATABASE shop TO " + all + " WITH (full)", "55000");
+    for (const std::string& place : {shop, all}) {
+        const auto target = start_server({.binary = binary});
+        Client restorer(target->conninfo());
+        restorer.expect_error("RESTORE CLUSTER FROM " + shop, "55000");
+        restorer.expect_error("RESTORE DATABASE postgres FROM " + shop, "55000");
+        restorer.expect_error("RESTORE DATABASE nosuch FROM " + place, "3D000");
+        restorer.ask("RESTORE DATABASE shop FROM " + place);
+        expect(dump_in(*target, "shop") == dump_in(source, "shop"), "another dump of shop");
+        restorer.expect_rows(
+            "SELECT to_regclass('wide'), to_regrole('ann'), count(*) FROM pg_largeobject_metadata",
+            "NULL|ann|0");
+    }
+    const auto target = start_server({.binary = binary});
+    Client restorer(target->conninfo());
+    restorer.ask("RESTORE DATABASE postgres FROM " + all);
+    restorer.expect_rows("SELECT count(*) FROM pg_database WHERE datname = 'shop'", "0");
+    expect(dump_in(*target, "postgres") == dump_in(source, "postgres"), "another dump of postgres");
+    expect_usable(*target);
+}
+
+/// Into a cluster whose OIDs and row ids mean other things.
+void single_tables(const std::string& binary, Server& source, const std::string& folder) {
+    const std::string place = fmt::format("'file://{}/tables'", folder);
+    Client client(source.conninfo());
+    client.ask(
+        "CREATE TYPE mood AS ENUM ('sad'); CREATE TABLE moody (m mood); GRANT SELECT ON wide TO "
+        "ann");
+    client.ask("BACKUP TABLE wide, keyless, documents, moody TO " + place);
+    client.expect_error("RESTORE TABLE wide FROM " + place, "42P07");
+    client.ask("RESTORE TABLE wide AS copy, moody AS as_moody FROM " + place);
+    client.expect_rows("SELECT count(*) FROM (TABLE wide EXCEPT ALL TABLE copy) d", "0");
+
+    const auto target = start_server({.binary = binary});
+    Client restorer(target->conninfo());
+    restorer.ask(
+        "CREATE TABLE own AS SELECT generate_series(1, 10); CREATE ROLE bob; CREATE ROLE ann;"
+        "CREATE TYPE mood AS ENUM ('glad')");
+    restorer.expect_error("RESTORE TABLE moody FROM " + place, "42804");
+    restorer.expect_error("RESTORE TABLE nosuch FROM " + place, "42P01");
+    restorer.ask("RESTORE TABLE wide, keyless, postgres.public.documents FROM " + place);
+    const char* tables = "-t wide -t keyless -t documents";
+    expect(dump_in(*target, "postgres", tables) == dump_in(source, "postgres", tables),
+           "another dump of the tables");
+    expect_usable(*target);
+    client.ask(fmt::format("BACKUP TABLE moody TO 'file://{}/moody'", folder));
+    restorer.expect_error(fmt::format("RESTORE TABLE wide AS w FROM 'file://{}/moody'", folder),
+                          "42P01");
+}
+
 }  // namespace
 
 void backup_files(const std::string& binary, const std::string& place) {
@@ -165,6 +254,9 @@ void backup_files(const std::string& binary, const std::string& place) {
                 place.empty() ? "file://" + scratch.path() + "/new/folder" : place);
     damage(binary, *source, scratch.path() + "/damaged");
     encryption(binary, *source, scratch.path());
+    signatures(*source, scratch.path());
+    single_databases(binary, *source, scratch.path());
+    single_tables(binary, *source, scratch.path());
 }
 
 }  // namespace aerolith::testing

@@ -63,6 +63,13 @@ class Rehearsal {
         }
         expect_restored(last, false);
         Client client(source_->conninfo());
+        // Beside what goes on; all its rows are in the archive.
+        client.ask(fmt::format("BEGIN; RESTORE TABLE account FROM '{}' WITH (until = '{}')", place_,
+                               changed.time));
+        client.expect_rows("SELECT count(*), count(*) FILTER (WHERE note = 'twice') FROM account",
+                           "2572|214");
+        client.expect_rows("INSERT INTO account DEFAULT VALUES RETURNING id > 3000", "t");
+        client.ask("ROLLBACK");
         for (const char* moment : {"2020-01-01", "2999-01-01", "infinity"})
             client.expect_error(
                 fmt::format("VERIFY BACKUP IN '{}' WITH (until = '{}')", place_, moment), "22023");

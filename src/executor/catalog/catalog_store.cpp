@@ -4,6 +4,7 @@
 
 #include "catalog/published_types.h"
 #include "catalog/system_domains.h"
+#include "catalog/trigger_types.h"
 #include "common/bytes.h"
 #include "executor/catalog/statistics_codec.h"
 #include "functions/text/text_functions.h"
@@ -124,6 +125,37 @@ Status check_changeable(ObjectClass object_class, Oid oid) {
 }
 
 }  // namespace
+
+Status decode_apart(std::string_view key, std::string_view row, Catalog& catalog) {
+    switch (TRY(parse_descriptor_key(key)).object_class) {
+        case ObjectClass::kFunction: {
+            const FunctionDescriptor function = TRY(decode_object<FunctionDescriptor>(row));
+            if (function.result != kTriggerType || !function.parameters.empty()) return {};
+            return add_row(key, row, catalog);
+        }
+        case ObjectClass::kDatabase:
+        case ObjectClass::kRole:
+        case ObjectClass::kSchema:
+        case ObjectClass::kRelation:
+        case ObjectClass::kType:
+            return add_row(key, row, catalog);
+        default:
+            return {};
+    }
+}
+
+bool is_key_of_database(std::string_view key, Oid database, std::string_view name) {
+    if (key.size() < kDescriptorKeySize || key[8] != static_cast<char>(ObjectClass::kDatabase))
+        return false;
+    if (load_big<IndexId>(key.data()) == kDescriptorIndex)
+        return load_big<Oid>(key.data() + 9) == database;
+    return key.substr(kDescriptorKeySize) == std::string(name) + '\0';
+}
+
+KeySpan CatalogStore::descriptors_of(ObjectClass object_class) const {
+    return KeySpan::of_prefix(
+        descriptor_key(object_class, kInvalidOid).substr(0, kDescriptorKeySize - sizeof(Oid)));
+}
 
 Oid CatalogStore::scope_of(ObjectClass object_class) const {
     return object_class == ObjectClass::kDatabase || object_class == ObjectClass::kRole

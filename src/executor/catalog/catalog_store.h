@@ -35,6 +35,13 @@ constexpr ObjectClass class_of(const Descriptor&) {
     return static_cast<ObjectClass>(Descriptor::kClass);
 }
 
+/// Adds what a table's definition may name to a catalog that may be another cluster's. Its types do not
+/// become known to the process, where their OIDs may mean others: nothing can be bound to it.
+Status decode_apart(std::string_view key, std::string_view row, Catalog& catalog);
+
+/// Whether it is the key of that database's descriptor, or of that name among those of databases.
+bool is_key_of_database(std::string_view key, Oid database, std::string_view name);
+
 /// Reads and changes catalog rows through a transaction, so that DDL commits, rolls back and locks
 /// like data.
 class CatalogStore {
@@ -81,6 +88,9 @@ class CatalogStore {
     Status erase(ObjectClass object_class, Oid oid);
     /// Keys of the descriptors that were put or erased, in that order, undone ones included.
     std::span<const std::string> changes() const { return changes_; }
+
+    /// Where the descriptors of the database's objects of a class lie.
+    KeySpan descriptors_of(ObjectClass object_class) const;
 
   private:
     Oid scope_of(ObjectClass object_class) const;

@@ -10,6 +10,8 @@
 
 namespace aerolith {
 
+class PushTarget;
+struct ExecContext;
 struct TriggerCall;
 struct TriggerEvent;
 
@@ -50,6 +52,9 @@ class InternalQueries {
     /// Whether a query that locks what it finds finds something: above READ COMMITTED among what
     /// the transaction sees.
     virtual Result<bool> finds_and_locks(std::string_view sql, std::vector<Value> parameters) = 0;
+    /// `outer`: of the statement that it stands in. It sees none of the transaction's writes.
+    virtual Status run_past(const PastQuery& query, const ExecContext& outer,
+                            PushTarget& target) = 0;
     /// Waits for who has claimed the key, until the end of the transaction.
     virtual Status claim(std::string_view key) = 0;
     /// What the statements run so far mean for foreign keys: settled behind what is settled now.
@@ -66,8 +71,6 @@ class InternalQueries {
                                const Chunk& after) = 0;
     virtual bool is_deferred(const TriggerDescriptor& trigger) = 0;
 };
-
-struct ExecContext;
 
 /// Checks and actions of the statement's changes, at its end; those that wait go to the
 /// transaction.

@@ -25,7 +25,9 @@ OperatorPtr make_plain(const PhysicalNode& node, ExecContext& context) {
         case PlanKind::kVirtualScan:
             return make_virtual_scan(as<PhysicalVirtualScan>(node), context);
         case PlanKind::kValues:
-            return make_values(as<PhysicalValues>(node), context);
+            return as<PhysicalValues>(node).past
+                       ? make_past_query(as<PhysicalValues>(node), context)
+                       : make_values(as<PhysicalValues>(node), context);
         case PlanKind::kSetFunction:
         case PlanKind::kProjectSet:
             return make_set_function(as<PhysicalSetFunction>(node), context);

@@ -11,6 +11,7 @@ OperatorPtr make_commands(const PhysicalCommands& node, ExecContext& context);
 OperatorPtr make_gated_scan(const PhysicalScan& node, ExecContext& context);
 OperatorPtr make_virtual_scan(const PhysicalVirtualScan& node, ExecContext& context);
 OperatorPtr make_values(const PhysicalValues& node, ExecContext& context);
+OperatorPtr make_past_query(const PhysicalValues& node, ExecContext& context);
 OperatorPtr make_set_function(const PhysicalSetFunction& node, ExecContext& context);
 OperatorPtr make_project(const PhysicalProject& node, ExecContext& context);
 OperatorPtr make_filter(const PhysicalFilter& node, ExecContext& context);

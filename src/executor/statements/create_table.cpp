@@ -140,6 +140,7 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     if (TRY(exists_already(into.relation, schema, statement.if_not_exists, context))) return tag;
     const auto bind = [&] {
         BindEnvironment environment = context.bind_environment();
+        if (!statement.materialized_view) environment.past_reads = PastReads::kQueries;
         const bool has_parameters = environment.variables && !statement.materialized_view;
         return bind_statement(
             *statement.query, environment,

@@ -25,7 +25,6 @@ Result<BoundStatement> bind_and_lock(const std::function<Result<BoundStatement>(
     std::set<std::pair<Oid, RelationLockMode>> locked;
     for (;;) {
         BoundStatement bound = TRY(bind());
-        if (bound.as_of) return not_supported("AS OF SYSTEM TIME inside of another statement");
         const std::size_t before = locked.size();
         for (const TableUse& use : bound.tables) {
             const RelationLockMode mode = lock_mode(use.access);

@@ -1,5 +1,6 @@
 #include "parser/ast/trigger.h"
 
+#include "catalog/trigger_types.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/definitions.h"
 #include "executor/statements/handlers.h"
@@ -11,8 +12,6 @@
 
 namespace aerolith {
 namespace {
-
-constexpr Oid kTriggerType = 2279;
 
 Result<Oid> trigger_function(const ast::ObjectName& name, StatementContext& context) {
     const Result<const ScalarFunction*> known = exact_function(QualifiedName(name), {}, context);

@@ -25,6 +25,8 @@ const ast::Statement* TreeBuilder::statement(std::uint32_t node) {
             return reset(body);
         case sql::RuleBackupStatement:
             return backup(body);
+        case sql::RuleUndropStatement:
+            return undrop(body);
         case sql::RuleShowStatement:
             return show(body);
         case sql::RuleCopyStatement:

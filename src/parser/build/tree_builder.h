@@ -338,6 +338,9 @@ class TreeBuilder {
     const ast::Statement* alter_shard(Cursor c, int location);
     const ast::Statement* alter_cluster(Cursor c, int location);
     const ast::Statement* backup(Cursor c);
+    void backup_scope(Cursor c, ast::BackupStatement& statement);
+    ast::TableAs table_as(Cursor c);
+    const ast::Statement* undrop(Cursor c);
     const ast::Statement* alter_relation(ast::ObjectType type, const ast::RelationRef& relation,
                                          bool if_exists, Cursor& c);
     const ast::Statement* rename_relation(ast::ObjectType type, const ast::RelationRef& relation,

@@ -13,6 +13,13 @@ namespace aerolith {
 
 class EvalContext;
 
+/// Where a statement may have AS OF SYSTEM TIME.
+enum class PastReads : std::uint8_t {
+    kNone,
+    kQueries,    ///< each query that says so is run apart: see PastQuery
+    kStatement,  ///< the same, but the outermost one tells the moment of the whole statement
+};
+
 /// What binding needs of its surroundings. References have to outlive the binding only.
 struct BindEnvironment {
     const Catalog& catalog;
@@ -40,6 +47,8 @@ struct BindEnvironment {
     bool is_for_cursor = false;
     /// No constraint may count on rows that are about to leave.
     Detaching detaching = Detaching::kBySnapshot;
+    /// Unless it is kNone, the syntax tree has to outlive the plan's runs.
+    PastReads past_reads = PastReads::kNone;
 };
 
 }  // namespace aerolith

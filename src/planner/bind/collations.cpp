@@ -181,6 +181,7 @@ Status Collations::apply(LogicalOp& op) {
             learn(*as<LogicalScan>(op).table, as<LogicalScan>(op).columns);
             return {};
         case LogicalKind::kValues:
+            if (const auto& past = as<LogicalValues>(op).past) return apply(*past->bound->clone());
             for (auto& row : as<LogicalValues>(op).rows)
                 for (std::size_t i = 0; i < row.size(); ++i) {
                     const Derived derived = TRY(derive(row[i]));

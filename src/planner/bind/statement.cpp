@@ -15,6 +15,7 @@ Result<BoundStatement> bind_whole(BindContext& context, const ast::Statement& st
         const auto afresh = context.ctes.forget_top();
         context.ctes.offer_top(select->with);
         if (context.environment.is_for_cursor) context.top.of_cursor = select;
+        if (context.environment.past_reads == PastReads::kStatement) context.top.in_past = select;
         SelectOutput output = TRY(bind_select(context, *select, nullptr, true));
         bound.plan = std::move(output.plan);
         output.columns.resize(output.columns.size() - context.top.positioned.size());

@@ -148,8 +148,7 @@ double Estimator::rows(const LogicalOp& op) const {
         case LogicalKind::kVirtualScan:
             return 100;
         case LogicalKind::kValues:
-            return std::max<double>(
-                1, static_cast<double>(static_cast<const LogicalValues&>(op).rows.size()));
+            return static_cast<const LogicalValues&>(op).estimated_rows();
         case LogicalKind::kSetFunction:
             return 1000;
         case LogicalKind::kProjectSet:

@@ -127,17 +127,36 @@ struct LogicalVirtualScan : LogicalOp {
     std::vector<ScanColumn> columns;  // number: 1-based position
 };
 
+class Variables;
+namespace ast {
+struct Statement;
+}
+
+/// A query with AS OF SYSTEM TIME inside another statement. It is planned when it runs: only then is
+/// it known how its tables were.
+struct PastQuery {
+    const ast::Statement* syntax = nullptr;
+    std::shared_ptr<Variables> variables;  // null: it is in no function
+    std::vector<OutputColumn> columns;
+    LogicalPtr bound;  // to the present: it tells their collations, and is never run
+};
+
 struct LogicalValues : LogicalOp {
     LogicalValues() : LogicalOp(LogicalKind::kValues) {}
-    LogicalValues(const LogicalValues& other) : LogicalOp(other), columns(other.columns) {
+    LogicalValues(const LogicalValues& other)
+        : LogicalOp(other), columns(other.columns), past(other.past) {
         for (const auto& row : other.rows) {
             rows.emplace_back();
             for (const ExprPtr& expr : row) rows.back().push_back(expr->clone());
         }
     }
     LogicalPtr clone() const override { return std::make_unique<LogicalValues>(*this); }
+    double estimated_rows() const {
+        return past ? 1000 : std::max(1.0, static_cast<double>(rows.size()));
+    }
     std::vector<OutputColumn> columns;
     std::vector<std::vector<ExprPtr>> rows;
+    std::shared_ptr<const PastQuery> past;  // in the place of `rows`
 };
 
 struct SetFunctionItem {

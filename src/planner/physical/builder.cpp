@@ -212,9 +212,10 @@ PhysicalBuilder::Built PhysicalBuilder::build_virtual_scan(const LogicalVirtualS
 PhysicalBuilder::Built PhysicalBuilder::build_values(const LogicalValues& op) {
     auto values = std::make_unique<PhysicalValues>();
     add_columns(op.columns, *values);
-    values->from_copy = op.rows.empty();  // written VALUES has rows
+    values->past = op.past;
+    values->from_copy = op.rows.empty() && !op.past;  // written VALUES has rows
     for (const auto& row : op.rows) values->tuples.push_back(resolve_all(row, {}));
-    values->rows = static_cast<double>(std::max<std::size_t>(1, op.rows.size()));
+    values->rows = op.estimated_rows();
     return {std::move(values), {}};
 }
 

@@ -360,7 +360,9 @@ class Explainer {
         for (const PhysicalPtr& child : plan.children) names = add(*child, out);
         switch (plan.kind) {
             case PlanKind::kValues:
-                if (static_cast<const PhysicalValues&>(plan).tuples.size() == 1)
+                if (static_cast<const PhysicalValues&>(plan).past)
+                    name_node(out, "Past Query Scan");
+                else if (static_cast<const PhysicalValues&>(plan).tuples.size() == 1)
                     name_node(out, "Result");
                 else
                     name_node(out, "Values Scan", "Values Scan on \"*VALUES*\"");

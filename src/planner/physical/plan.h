@@ -151,7 +151,8 @@ struct PhysicalVirtualScan : PhysicalNode {
 struct PhysicalValues : PhysicalNode {
     PhysicalValues() : PhysicalNode(PlanKind::kValues) {}
     std::vector<std::vector<ExprPtr>> tuples;
-    bool from_copy = false;  // rows come from the COPY stream of the session
+    bool from_copy = false;                 // rows come from the COPY stream of the session
+    std::shared_ptr<const PastQuery> past;  // or from this
 };
 
 struct PhysicalSetFunction : PhysicalNode {

@@ -117,6 +117,23 @@ Result<std::uint64_t> ConstraintQueries::run_internal_at(std::optional<Timestamp
     return prepared->kind == ast::StatementKind::kSelect ? rows.rows : context.rows_affected;
 }
 
+Status ConstraintQueries::run_past(const PastQuery& query, const ExecContext& outer,
+                                   PushTarget& target) {
+    Prepared prepared;
+    // The statement around owns the tree.
+    prepared.raw = {{std::shared_ptr<void>(), query.syntax}, prepared.kind};
+    prepared.is_query = true;
+    prepared.past_reads = PastReads::kStatement;
+    prepared.variables = query.variables.get();
+    for (const Value& value : outer.parameters) prepared.parameters.push_back(value.type().oid);
+    if (query.variables) prepared.parameters = query.variables->parameter_types();
+    for (const OutputColumn& column : query.columns)
+        prepared.fields.emplace_back().type = column.type;
+    prepared.fixed_result = true;
+    TRY(plan_prepared(prepared, backend_));
+    return TRY(StatementRun::begin(prepared, backend_)).run_within(outer, target);
+}
+
 bool ConstraintQueries::is_deferred(const ConstraintDescriptor& constraint) {
     if (!constraint.deferrable) return false;
     return deferred_.is_deferred(constraint.oid, constraint.deferred);

@@ -23,6 +23,7 @@ class ConstraintQueries final : public InternalQueries {
     Result<std::uint64_t> run_internal(std::string_view sql, std::vector<Value> parameters,
                                        std::vector<Value>* first_row) override;
     Result<bool> finds_and_locks(std::string_view sql, std::vector<Value> parameters) override;
+    Status run_past(const PastQuery& query, const ExecContext& outer, PushTarget& target) override;
     bool is_deferred(const ConstraintDescriptor& constraint) override;
     Result<bool> hold(ForeignKeyUse& use) override;
     Status claim(std::string_view key) override;

@@ -37,6 +37,8 @@ class SessionCatalog {
     Result<CatalogPtr> at(Timestamp moment);
     /// Another one is current() while the result lives.
     ScopedValue<CatalogPtr> replaced_by(CatalogPtr other) { return {catalog_, std::move(other)}; }
+    /// No schema is searched while the result lives: definitions are printed as they are stored.
+    ScopedValue<std::vector<Oid>> without_search_path() { return {search_path_, {}}; }
 
     void begin_transaction(Transaction& transaction);
     void end_transaction();

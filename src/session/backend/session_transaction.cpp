@@ -197,14 +197,19 @@ Result<std::size_t> SessionTransaction::find_savepoint(std::string_view name) co
 }
 
 Status SessionTransaction::try_out(const std::function<Status()>& work) {
+    const ScopedValue<Client*> nobody(backend_.process().client, nullptr);
+    return attempt(work, false);
+}
+
+Status SessionTransaction::attempt(const std::function<Status()>& work, bool keeps) {
     SessionCatalog& catalog = backend_.catalog_state();
     const SavepointId before = transaction_->savepoint();
     const std::size_t forgotten_sequences = forgotten_sequences_.size();
     const bool had_changes = catalog.has_own_changes();
-    Status done;
-    {
-        const ScopedValue<Client*> nobody(backend_.process().client, nullptr);
-        done = work();
+    Status done = work();
+    if (done.ok() && keeps) {
+        transaction_->release(before);
+        return {};
     }
     transaction_->rollback_to(before);
     transaction_->release(before);

@@ -54,6 +54,8 @@ class SessionTransaction {
     Status next();
     Status restart();
     Status try_out(const std::function<Status()>& work);
+    /// What `work` does to the catalog is undone, unless it succeeds and the caller `keeps` it.
+    Status attempt(const std::function<Status()>& work, bool keeps);
 
     /// Gives its position, from 0. Those of functions have no name.
     std::size_t add_savepoint(std::string_view name);

@@ -141,17 +141,6 @@ Result<Value> get_serial_sequence(Backend& session, const std::vector<Value>& ar
     return no_text();
 }
 
-std::string rule_definition(Backend& session, const RelationDescriptor& table,
-                            const RuleDescriptor& rule) {
-    std::string actions = fmt::to_string(fmt::join(rule.actions_sql, ";\n "));
-    if (rule.actions_sql.size() != 1) actions = actions.empty() ? "NOTHING" : "(" + actions + ")";
-    return fmt::format("CREATE RULE {} AS\n    ON {} TO {}{} DO {}{};", quoted(session, rule.name),
-                       operation_name(rule.event),
-                       CatalogNames{session.catalog(), {}}.relation(table.oid),
-                       rule.condition_sql.empty() ? "" : "\n   WHERE " + rule.condition_sql,
-                       rule.instead ? "INSTEAD " : "", actions);
-}
-
 Result<Value> get_rule_definition(Backend& session, const std::vector<Value>& arguments) {
     for (const auto& [oid, table] : session.catalog().relations())
         for (const RuleDescriptor& rule : table->rules)
@@ -166,16 +155,7 @@ Result<Value> get_rule_definition(Backend& session, const std::vector<Value>& ar
 Result<Value> get_partition_key(Backend& session, const std::vector<Value>& arguments) {
     const RelationPtr table = session.catalog().relation(oid_at(arguments, 0));
     if (!table || !table->partition_key) return no_text();
-    std::string columns;
-    for (const IndexColumn& column : table->partition_key->columns)
-        columns +=
-            (columns.empty() ? "" : ", ") + index_column_text(session, *table, column, false);
-    const char strategy = table->partition_key->strategy;
-    return Value::text(fmt::format("{} ({})",
-                                   strategy == 'l'   ? "LIST"
-                                   : strategy == 'r' ? "RANGE"
-                                                     : "HASH",
-                                   columns));
+    return Value::text(partition_key_definition(session, *table));
 }
 
 Result<Value> get_partition_condition(Backend& session, const std::vector<Value>& arguments) {
@@ -210,7 +190,8 @@ constexpr CatalogFunction kDefinitionFunctions[] = {
     {"pg_describe_object", describe_object},
 };
 
-/// "name=value" as WITH (...) takes it: values that are no plain words are quoted.
+}  // namespace
+
 std::string option_list(const std::vector<std::string>& options) {
     std::string text;
     for (const std::string& option : options) {
@@ -225,7 +206,28 @@ std::string option_list(const std::vector<std::string>& options) {
     return text;
 }
 
-}  // namespace
+std::string rule_definition(Backend& session, const RelationDescriptor& table,
+                            const RuleDescriptor& rule) {
+    std::string actions = fmt::to_string(fmt::join(rule.actions_sql, ";\n "));
+    if (rule.actions_sql.size() != 1) actions = actions.empty() ? "NOTHING" : "(" + actions + ")";
+    return fmt::format("CREATE RULE {} AS\n    ON {} TO {}{} DO {}{};", quoted(session, rule.name),
+                       operation_name(rule.event),
+                       CatalogNames{session.catalog(), {}}.relation(table.oid),
+                       rule.condition_sql.empty() ? "" : "\n   WHERE " + rule.condition_sql,
+                       rule.instead ? "INSTEAD " : "", actions);
+}
+
+std::string partition_key_definition(Backend& session, const RelationDescriptor& table) {
+    std::string columns;
+    for (const IndexColumn& column : table.partition_key->columns)
+        columns += (columns.empty() ? "" : ", ") + index_column_text(session, table, column, false);
+    const char strategy = table.partition_key->strategy;
+    return fmt::format("{} ({})",
+                       strategy == 'l'   ? "LIST"
+                       : strategy == 'r' ? "RANGE"
+                                         : "HASH",
+                       columns);
+}
 
 std::string index_definition(Backend& session, const RelationDescriptor& table,
                              const IndexDescriptor& index, bool pretty) {

@@ -235,7 +235,9 @@ std::string trigger_definition(Backend& session, const RelationDescriptor& table
         if (!trigger.new_table.empty()) text += " NEW TABLE AS " + quoted_name(trigger.new_table);
     }
     text += trigger.each_row ? " FOR EACH ROW" : " FOR EACH STATEMENT";
-    if (!trigger.when_sql.empty()) {
+    if (!trigger.when_sql.empty() && shown_names(session).canonical()) {
+        text += " WHEN (" + trigger.when_sql + ")";
+    } else if (!trigger.when_sql.empty()) {
         BindEnvironment binding = session.bind_environment();
         const Result<StoredSql> condition = print_trigger_condition(
             trigger.when_sql, table, binding, {names, session.eval().format(), pretty});

@@ -11,8 +11,9 @@ CatalogNames shown_names(CatalogView& session) {
 
 std::string shown_expression(CatalogView& session, std::string_view text,
                              const RelationDescriptor* table, bool pretty, Type target) {
-    BindEnvironment binding = session.bind_environment();
     CatalogNames names = shown_names(session);
+    if (names.canonical()) return std::string(text);
+    BindEnvironment binding = session.bind_environment();
     PrintOptions options{names, session.eval().format(), pretty};
     // Over a table's columns this is the place that allows most: what is stored has been checked
     // where it belongs.

@@ -1,5 +1,6 @@
 #include "session/routines/compile.h"
 
+#include "catalog/trigger_types.h"
 #include "parser/plpgsql/plpgsql.h"
 #include "planner/bind/polymorphic.h"
 #include "session/routines/kept_rows.h"
@@ -14,8 +15,6 @@ using plpgsql::Activation;
 using plpgsql::Compiler;
 using plpgsql::Flow;
 using plpgsql::Program;
-
-constexpr Oid kTriggerType = 2279, kEventTriggerType = 3838;
 
 /// Whether the last statement of a SQL function gives what that returns.
 Status check_result(const Prepared& last, Activation& function) {

@@ -39,6 +39,7 @@ Result<PreparedPtr> make_embedded(const RawStatement& raw, std::string_view sql,
     prepared->parameters = variables.parameter_types();
     prepared->variables = &variables;
     prepared->wanted = wanted;
+    prepared->past_reads = PastReads::kQueries;
     TRY(backend.catalog_state().load());
     if (prepared->is_query) TRY(plan_prepared(*prepared, backend));
     return prepared;

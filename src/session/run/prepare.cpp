@@ -78,6 +78,7 @@ Result<PreparedPtr> try_prepare(const RawStatement& raw, std::string_view sql,
         prepared->is_query = false;
         if (const ast::Statement* inner = query_inside(*raw.statement, more_parameters)) {
             BindEnvironment environment = backend.bind_environment();
+            environment.past_reads = PastReads::kQueries;
             BoundStatement bound =
                 TRY(bind_statement(*inner, environment, prepared->parameters, more_parameters));
             prepared->parameters = bound.parameters;
@@ -106,11 +107,13 @@ Status plan_prepared(Prepared& prepared, Backend& backend) {
     environment.ignores_policies = prepared.internal;
     if (prepared.internal) environment.detaching = Detaching::kLeftOut;
     environment.is_for_cursor = prepared.is_for_cursor;
+    environment.past_reads = prepared.past_reads;
     BoundStatement bound = TRY(bind_statement(*prepared.raw->statement, environment,
                                               prepared.parameters, prepared.more_parameters));
     if (prepared.wanted.oid != kInvalidOid)
         TRY(convert_result(bound, prepared.wanted, environment));
-    if (prepared.fixed_result && prepared.plan && !same_types(prepared.fields, bound.fields))
+    if (prepared.fixed_result && (prepared.plan || !prepared.fields.empty()) &&
+        !same_types(prepared.fields, bound.fields))
         return Error(SqlState::kFeatureNotSupported, "cached plan must not change result type");
     prepared.parameters = bound.parameters;
     prepared.fields = bound.fields;
@@ -131,12 +134,13 @@ Status plan_prepared(Prepared& prepared, Backend& backend) {
 }
 
 Status plan_for_past(Prepared& prepared, Timestamp moment, Backend& backend) {
-    if (moment.value >= backend.catalog().read_at()) return {};
-    auto has_written = [&](const RelationDescriptor& table) {
-        return backend.transaction().has_written_in(
-            KeySpan::of_prefix(index_prefix(table.storage)));
-    };
     SessionCatalog& catalog = backend.catalog_state();
+    const bool hides_own_changes = prepared.as_of && catalog.has_own_changes();
+    if (moment.value >= backend.catalog().read_at() && !hides_own_changes) return {};
+    auto has_written = [&](const RelationDescriptor& table) {
+        return !prepared.as_of && backend.transaction().has_written_in(
+                                      KeySpan::of_prefix(index_prefix(table.storage)));
+    };
     CatalogPtr past = for_past(catalog.current(), *TRY(catalog.at(moment)), has_written);
     if (past == catalog.current()) return {};
     const std::vector<ResultField> told = prepared.fields;

@@ -29,9 +29,15 @@ std::string_view command_name(ast::StatementKind kind) {
     }
 }
 
-Result<Timestamp> system_time(const Expr& as_of, Backend& backend) {
-    const Value value =
-        TRY(evaluate_scalar(as_of, *backend.make_exec_context(backend.transaction().snapshot())));
+Result<Timestamp> system_time(const Prepared& prepared, const std::vector<Value>& parameters,
+                              Backend& backend) {
+    if (!prepared.plan->read_only)
+        return Error(SqlState::kFeatureNotSupported,
+                     "AS OF SYSTEM TIME can only be used in a query that reads");
+    const std::unique_ptr<ExecContext> context =
+        backend.make_exec_context(backend.transaction().snapshot());
+    context->variables = &parameters;
+    const Value value = TRY(evaluate_scalar(*prepared.as_of, *context));
     if (value.is_null())
         return Error(SqlState::kInvalidParameterValue, "AS OF SYSTEM TIME must not be NULL");
     std::string text;
@@ -105,22 +111,20 @@ bool StatementRun::reads_from_follower() const {
 Result<Snapshot> StatementRun::take_snapshot() {
     Transaction& transaction = backend_->transaction();
     backend_->transaction_state().has_queried = true;
-    if (prepared_->as_of && !prepared_->plan->read_only)
-        return Error(SqlState::kFeatureNotSupported,
-                     "AS OF SYSTEM TIME can only be used in a statement that reads");
     const bool is_from_follower = reads_from_follower();
     if (is_from_follower && backend_->settings().hot().reads_without_leader)
         newest_ = backend_->storage().transactions().visible();
-    Result<Snapshot> now = is_from_follower && !backend_->settings().hot().reads_without_leader
-                               ? transaction.begin_recent_statement()
-                               : transaction.begin_statement(newest_);
-    if (!now.ok() || !prepared_->as_of) return now;
-    return transaction.snapshot_as_of(TRY(system_time(*prepared_->as_of, *backend_)));
+    return is_from_follower && !backend_->settings().hot().reads_without_leader
+               ? transaction.begin_recent_statement()
+               : transaction.begin_statement(newest_);
 }
 
 Result<ExecContext*> StatementRun::open(std::vector<Value> parameters) {
     SessionCatalog& catalog = backend_->catalog_state();
-    const Snapshot snapshot = follower_snapshot_ ? *follower_snapshot_ : TRY(take_snapshot());
+    Snapshot snapshot = follower_snapshot_ ? *follower_snapshot_ : TRY(take_snapshot());
+    if (prepared_->as_of)
+        snapshot = TRY(backend_->transaction().snapshot_as_of(
+            TRY(system_time(*prepared_, parameters, *backend_))));
     // System tables show what the snapshot has waited for.
     if (!follower_snapshot_ && !catalog.has_own_changes()) TRY(catalog.load());
     if (prepared_->as_of ||
@@ -129,6 +133,18 @@ Result<ExecContext*> StatementRun::open(std::vector<Value> parameters) {
     TRY(check_readable(prepared_->tables));
     open_at(snapshot).parameters = std::move(parameters);
     return context_.get();
+}
+
+Status StatementRun::run_within(const ExecContext& outer, PushTarget& target) {
+    const std::vector<Value>& parameters = outer.variables ? *outer.variables : outer.parameters;
+    const Timestamp moment = TRY(system_time(*prepared_, parameters, *backend_));
+    const PastSnapshot past = TRY(backend_->transaction().look_back(moment));
+    TRY(plan_for_past(*prepared_, moment, *backend_));
+    TRY(check_readable(prepared_->tables));
+    ExecContext& context = open_at(*past);
+    context.variables = &parameters;
+    context.ctes = outer.ctes;
+    return run(target);
 }
 
 ExecContext& StatementRun::open_at(const Snapshot& snapshot) {

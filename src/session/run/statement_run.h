@@ -35,6 +35,8 @@ class StatementRun {
     void allow_workers();
 
     Status run(PushTarget& target);
+    /// In the place of open() and run(), of a PastQuery.
+    Status run_within(const ExecContext& outer, PushTarget& target);
     /// Without the end of the statement: what is to be done then is the caller's.
     Result<std::vector<ForeignKeyEvent>> run_operators(PushTarget& target);
 

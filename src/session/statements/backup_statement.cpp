@@ -1,11 +1,16 @@
+#include <fmt/ranges.h>
+
 #include "backup/backup.h"
 #include "common/statement_boundary.h"
 #include "executor/statements/authorize.h"
+#include "executor/statements/names.h"
 #include "executor/statements/row_places.h"
 #include "executor/statements/sharding.h"
 #include "executor/statements/storage_clauses.h"
 #include "parser/ast/backup.h"
+#include "planner/deparse/catalog_names.h"
 #include "runtime/blocking.h"
+#include "session/revival/staged_tables.h"
 #include "session/routines/routine_calls.h"
 #include "session/statements/session_statements.h"
 #include "session/system_time.h"
@@ -24,7 +29,7 @@ std::string command_of(BackupVerb verb) {
 
 struct BackupOptions {
     /// No secret is part of a statement: statements are shown and logged.
-    std::string passphrase_file;
+    RepositoryKeys keys;
     std::string backup;  // empty: the newest
     std::optional<Timestamp> until;
     bool is_full = false;
@@ -38,8 +43,9 @@ Result<BackupOptions> read_backup_options(const ast::BackupStatement& statement,
     for (const ast::Option& option : statement.options) {
         const std::string text = option_text(option);
         bool is_valid = true;
-        if (option.name == "passphrase_file") {
-            options.passphrase_file = text;
+        if (option.name == "passphrase_file" || option.name == "key_file") {
+            (option.name == "key_file" ? options.keys.key_file : options.keys.passphrase_file) =
+                text;
             is_valid = !text.empty();
         } else if (option.name == "until" && !takes && statement.verb != BackupVerb::kShow) {
             options.until = TRY(parse_system_time(text, format));
@@ -69,18 +75,46 @@ Status check_may_run(const ast::BackupStatement& statement, Backend& session) {
     const std::string command = command_of(statement.verb);
     if (!authority_of(session).is_superuser(session.current_role()))
         return error(SqlState::kInsufficientPrivilege, "must be superuser to do {}", command);
-    if (!statement.is_of_cluster)
-        return not_supported(command + " of single databases or tables")
-            .hint("RESTORE CLUSTER at a new node, and take them from there with pg_dump.");
-    const bool writes =
-        statement.verb == BackupVerb::kBackup || statement.verb == BackupVerb::kRestore;
-    if (writes && (session.in_transaction_block() || session.routines().is_running()))
+    const bool stands_alone = statement.verb == BackupVerb::kBackup ||
+                              (statement.verb == BackupVerb::kRestore && statement.tables.empty());
+    if (stands_alone && (session.in_transaction_block() || session.routines().is_running()))
         return error(SqlState::kActiveSqlTransaction,
                      "{} cannot run inside a transaction block or a function", command);
     if (statement.verb == BackupVerb::kRestore && session.transaction().read_only())
         return Error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute RESTORE in a read-only transaction");
     return {};
+}
+
+Result<BackupScope> scope_of_backup(const ast::BackupStatement& statement, Backend& session) {
+    BackupScope scope;
+    std::set<std::string> names;
+    for (const ast::Identifier& name : statement.databases) {
+        const DatabaseDescriptor* database = session.catalog().find_database(name.name);
+        if (!database)
+            return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name.name)
+                .at(name.location);
+        scope.databases.insert(database->oid);
+        names.insert(quoted_name(name.name));
+    }
+    for (const ast::TableAs& named : statement.tables) {
+        if (!named.new_name.name.empty())
+            return Error(SqlState::kSyntaxError, "a table gets another name when it is restored")
+                .at(named.new_name.location);
+        const RelationPtr table = TRY(find_relation(named.name, session));
+        if (table->kind != RelationKind::kTable || table->temporary)
+            return error(SqlState::kWrongObjectType, "\"{}\" is not a table that lasts",
+                         table->name)
+                .at(named.name.location);
+        scope.databases = {session.database()};
+        scope.tables.push_back(table->oid);
+        names.insert(quoted_name(session.database_name()) + "." +
+                     CatalogNames{session.catalog(), {}}.relation(table->oid));
+    }
+    if (!names.empty())
+        scope.text = fmt::format("{} {}", scope.tables.empty() ? "DATABASE" : "TABLE",
+                                 fmt::join(names, ", "));
+    return scope;
 }
 
 RestoreHost restore_host(Backend& session) {
@@ -118,8 +152,13 @@ std::vector<Value> summary_of(const RestorePoint& point) {
     const auto time = [](std::int64_t micros) {
         return Value::of<std::int64_t>({type_oid::kTimestamptz}, micros - kUnixMicrosAt2000);
     };
-    return {Value::text(manifest.name), time(manifest.taken_at), Value::int8(entries),
-            Value::int8(bytes),         Value::int8(own_bytes),  time(point.time())};
+    return {Value::text(manifest.name),
+            time(manifest.taken_at),
+            Value::int8(entries),
+            Value::int8(bytes),
+            Value::int8(own_bytes),
+            time(point.time()),
+            Value::text(manifest.scope.empty() ? "CLUSTER" : manifest.scope)};
 }
 
 using Summaries = std::vector<std::vector<Value>>;
@@ -141,44 +180,63 @@ Result<Summaries> list_backups(const Repository& repository, const BackupOptions
     return summaries;
 }
 
-Result<RestorePoint> run_backup_job(BackupVerb verb, const BackupOptions& options, BackupRun& run,
-                                    Backend& session) {
-    if (verb == BackupVerb::kBackup) {
-        RestorePoint taken{TRY(take_backup(run, options.is_full))};
-        if (options.kept != SIZE_MAX) expire_backups(run, options.kept);
-        return taken;
-    }
-    RestorePoint point = TRY(find_restore_point(run.repository, options.backup, options.until));
-    TRY(verb == BackupVerb::kVerify ? verify_backup(run, point)
-                                    : restore_backup(run, point, restore_host(session)));
-    return point;
-}
+/// What the statement does off the session's fiber, which waits for it.
+struct RepositoryWork {
+    const ast::BackupStatement& statement;
+    const BackupOptions& options;
+    Backend& session;
+    Crew crew;
+    BackupScope scope = {};
+    std::optional<StagedTables> tables = {};
+    std::vector<std::string> warnings = {};
 
-/// Off the session's fiber, which waits for it.
-Result<Summaries> work_with_repository(const ast::BackupStatement& statement,
-                                       const BackupOptions& options, const Crew& crew,
-                                       Backend& session, std::vector<std::string>& warnings) {
-    CancelToken& cancel = session.cancel_token();
-    const Repository repository =
-        TRY(Repository::open_at(statement.repository, options.passphrase_file,
-                                statement.verb == BackupVerb::kBackup, cancel));
-    if (statement.verb == BackupVerb::kShow) return list_backups(repository, options, warnings);
-    return run_as_job(command_of(statement.verb), std::string(statement.repository),
-                      [&](Job& job) -> Result<Summaries> {
-                          BackupRun run{repository, session.storage(), crew, cancel, job};
-                          const RestorePoint point =
-                              TRY(run_backup_job(statement.verb, options, run, session));
-                          warnings = std::move(run.warnings);
-                          return Summaries{summary_of(point)};
-                      });
-}
+    Result<Summaries> run() {
+        CancelToken& cancel = session.cancel_token();
+        const Repository repository = TRY(Repository::open(
+            statement.repository, options.keys, statement.verb == BackupVerb::kBackup, cancel));
+        if (statement.verb == BackupVerb::kShow) return list_backups(repository, options, warnings);
+        const std::int64_t percent =
+            statement.verb == BackupVerb::kRestore
+                ? 100
+                : session.parts().setting_files->integer("aerolith.backup_busy_share");
+        return run_as_job(command_of(statement.verb), std::string(statement.repository),
+                          [&](Job& job) -> Result<Summaries> {
+                              BackupRun run{repository, session.storage(),
+                                            crew,       cancel,
+                                            job,        static_cast<double>(percent) / 100};
+                              const RestorePoint point = TRY(run_job(run));
+                              warnings = std::move(run.warnings);
+                              return Summaries{summary_of(point)};
+                          });
+    }
+
+    Result<RestorePoint> run_job(BackupRun& run) {
+        if (statement.verb == BackupVerb::kBackup) {
+            RestorePoint taken{TRY(take_backup(run, scope, options.is_full))};
+            if (options.kept != SIZE_MAX) expire_backups(run, options.kept);
+            return taken;
+        }
+        RestorePoint point = TRY(find_restore_point(run.repository, options.backup, options.until));
+        std::vector<std::string> databases;
+        for (const ast::Identifier& database : statement.databases)
+            databases.emplace_back(database.name);
+        if (statement.verb == BackupVerb::kVerify)
+            TRY(verify_backup(run, point));
+        else if (tables)
+            TRY(tables->read(statement.tables, run, point));
+        else
+            TRY(restore_backup(run, point, databases, restore_host(session)));
+        return point;
+    }
+};
 
 }  // namespace
 
 std::vector<ResultField> backup_fields() {
     return {{"backup", {type_oid::kText}},    {"taken_at", {type_oid::kTimestamptz}},
             {"entries", {type_oid::kInt8}},   {"bytes", {type_oid::kInt8}},
-            {"own_bytes", {type_oid::kInt8}}, {"until", {type_oid::kTimestamptz}}};
+            {"own_bytes", {type_oid::kInt8}}, {"until", {type_oid::kTimestamptz}},
+            {"scope", {type_oid::kText}}};
 }
 
 Result<std::string> execute_backup(const ast::Statement& syntax, std::string_view, Backend& session,
@@ -189,17 +247,21 @@ Result<std::string> execute_backup(const ast::Statement& syntax, std::string_vie
     if (statement.verb != BackupVerb::kShow)
         TRY(lock_repository(session.transaction(), statement.repository,
                             statement.verb == BackupVerb::kBackup));
-    const Crew crew = Crew::for_maintenance(session.workers(), *session.make_exec_context());
-    std::vector<std::string> warnings;
+    RepositoryWork work{statement, options, session,
+                        Crew::for_maintenance(session.workers(), *session.make_exec_context())};
+    if (statement.verb == BackupVerb::kBackup)
+        work.scope = TRY(scope_of_backup(statement, session));
+    else if (!statement.tables.empty())
+        work.tables.emplace(session);
     Result<Summaries> done = Summaries();
     run_blocking(nullptr, [&](std::atomic<bool>&) {
         bool threw = false;
-        done = guarded(threw, [&] {
-            return work_with_repository(statement, options, crew, session, warnings);
-        });
+        done = guarded(threw, [&] { return work.run(); });
     });
     const Summaries summaries = TRY(std::move(done));
-    for (std::string& warning : warnings) session.notice(Severity::kWarning, std::move(warning));
+    if (work.tables) TRY(work.tables->revive(client));
+    for (std::string& warning : work.warnings)
+        session.notice(Severity::kWarning, std::move(warning));
     const std::vector<ResultField> fields = backup_fields();
     session.eval().return_home();
     TRY(client.describe_rows(fields, {}));

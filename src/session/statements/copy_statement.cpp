@@ -134,6 +134,7 @@ Result<BoundStatement> bind_copied_query(const ast::Statement& query, Backend& s
     if (const auto* select = query.try_as<ast::SelectStatement>(); select && select->into)
         return Error(SqlState::kFeatureNotSupported, "COPY (SELECT INTO) is not supported");
     BindEnvironment environment = session.bind_environment();
+    environment.past_reads = PastReads::kQueries;
     BoundStatement bound = TRY(bind_statement(query, environment, {}));
     if (!bound.returns_rows)
         return Error(SqlState::kFeatureNotSupported, "COPY query must have a RETURNING clause");

@@ -31,6 +31,7 @@ constexpr SessionStatementEntry kSessionStatements[] = {
     {ast::StatementKind::kCopy, execute_copy},
     {ast::StatementKind::kExplain, execute_explain},
     {ast::StatementKind::kBackup, execute_backup},
+    {ast::StatementKind::kUndrop, execute_undrop},
     {ast::StatementKind::kLock, execute_lock},
     {ast::StatementKind::kNotify, execute_notify},
     {ast::StatementKind::kListen, execute_listen, Looks::kAtSession},

@@ -52,6 +52,8 @@ Result<std::string> execute_explain(const ast::Statement& statement, std::string
 std::vector<ResultField> backup_fields();
 Result<std::string> execute_backup(const ast::Statement& statement, std::string_view text,
                                    Backend& session, Client& client);
+Result<std::string> execute_undrop(const ast::Statement& statement, std::string_view text,
+                                   Backend& session, Client& client);
 Result<std::string> execute_lock(const ast::Statement& statement, std::string_view text,
                                  Backend& session, Client& client);
 Result<std::string> execute_notify(const ast::Statement& statement, std::string_view text,

@@ -1,6 +1,7 @@
 #include <set>
 
 #include "catalog/partitions.h"
+#include "catalog/table_options.h"
 #include "functions/text/text_functions.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
@@ -22,21 +23,6 @@ RowBuilder& common_part(RowBuilder& row, Oid oid, std::string_view name, Oid sch
         .set("relispopulated", true)
         .set("relpersistence", 'p')
         .set("relreplident", 'n');
-}
-
-/// WITH (...) as it would make the table again.
-std::vector<std::string> table_options(const RelationDescriptor& table, const Catalog& catalog) {
-    std::vector<std::string> options = table.options;
-    if (table.sharding.is_hashed()) options.push_back("sharding=hash");
-    if (table.sharding.shards > 0)
-        options.push_back(fmt::format("shards={}", table.sharding.shards));
-    if (const RelationPtr other = catalog.relation(table.sharding.colocated_with))
-        options.push_back(fmt::format("colocated_with={}.{}",
-                                      quoted_name(catalog.schema(other->schema)->name),
-                                      quoted_name(other->name)));
-    if (table.replicas > 0) options.push_back(fmt::format("replicas={}", table.replicas));
-    if (!table.placement.empty()) options.push_back("placement=" + table.placement);
-    return options;
 }
 
 /// `referenced`: tables that foreign keys refer to.

@@ -50,6 +50,7 @@ class BindContext {
     struct TopQuery {
         const ast::SelectStatement* of_cursor = nullptr;
         std::vector<Oid> positioned;
+        const ast::SelectStatement* in_past = nullptr;  // the one that may set `as_of`
         ExprPtr as_of;
     } top;
 

@@ -202,6 +202,8 @@ CteBinding* CommonTables::find(std::string_view name) const {
 
 Result<LogicalPtr> CommonTables::scan(CteBinding& binding, const ast::RelationRef& ref,
                                       Scope& scope) {
+    if (std::ranges::count(std::span(known_.visible).first(known_.out_of_reach), &binding) > 0)
+        return not_supported("AS OF SYSTEM TIME of a WITH query from outside", ref.location);
     if (binding.state == CteBinding::State::kPending) TRY(bind_pending_cte(binding, ref.location));
     bool recursive = binding.state != CteBinding::State::kDone;
     if (recursive) TRY(check_recursive_reference(binding, ref.location));

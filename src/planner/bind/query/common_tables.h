@@ -92,7 +92,12 @@ class CommonTables {
     struct Known {
         std::vector<CteBinding*> visible;  // innermost last
         std::vector<WithFrame*> frames;    // WITH clauses whose queries are being bound
+        std::size_t out_of_reach = 0;      // the first so many of `visible`
     };
+    /// Those that are known now keep their names, and who uses one is refused.
+    [[nodiscard]] ScopedValue<std::size_t> put_out_of_reach() {
+        return {known_.out_of_reach, known_.visible.size()};
+    }
     [[nodiscard]] ScopedValue<Known> hide() { return {known_, {}}; }
 
   private:

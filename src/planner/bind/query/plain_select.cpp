@@ -11,6 +11,7 @@
 #include "planner/bind/query/groups.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/order_limit.h"
+#include "planner/bind/query/past_query.h"
 #include "planner/bind/query/project_sets.h"
 #include "planner/bind/query/select_level.h"
 #include "planner/bind/query/sort_items.h"
@@ -37,14 +38,6 @@ void note_grouped_subqueries(const std::vector<ProjectItem>& groups, const Scope
                     !known.columns.empty() && known.columns[0].id == call->columns[0];
         });
     }
-}
-
-Status bind_as_of(BindContext& context, const ast::Expr& time, const Scope* outer) {
-    if (outer || context.names.definition_depth() > 0)
-        return not_supported("AS OF SYSTEM TIME in a subquery", time.location);
-    context.top.as_of = TRY(
-        context.coercer.resolve_unknown(TRY(bind_expr(context, time, Scope(), ExprPlace::kOther))));
-    return {};
 }
 
 Status bind_targets(BindContext& context, ast::List<ast::Target> targets, SelectLevel& level,
@@ -78,7 +71,7 @@ Status bind_targets(BindContext& context, ast::List<ast::Target> targets, Select
 Status bind_clauses(BindContext& context, const ast::SelectStatement& select, SelectLevel& level,
                     bool resolve_unknown) {
     level.plan = TRY(bind_from(context, select.from, level.scope));
-    if (select.as_of) TRY(bind_as_of(context, *select.as_of, level.scope.parent));
+    if (select.as_of) TRY(bind_as_of(context, select));
     level.scope.windows = select.windows;
     level.scope.keeps_subqueries =
         !select.group_by.empty() || select.distinct || !select.distinct_on.empty();

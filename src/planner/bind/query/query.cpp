@@ -7,6 +7,7 @@
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/order_limit.h"
+#include "planner/bind/query/past_query.h"
 #include "planner/bind/query/plain_select.h"
 #include "planner/bind/query/set_operation.h"
 #include "runtime/stack_depth.h"
@@ -57,6 +58,10 @@ Result<SelectOutput> bind_values(BindContext& context, const ast::SelectStatemen
 Result<SelectOutput> bind_select(BindContext& context, const ast::SelectStatement& select,
                                  const Scope* outer, bool resolve_unknown,
                                  std::vector<ast::LockingClause> locks) {
+    if (select.as_of && context.top.in_past != &select) {
+        if (!locks.empty()) return not_lockable(locks.front(), "AS OF SYSTEM TIME");
+        return bind_past_query(context, select);
+    }
     FormRecorder::Query record(context.recorder, select);
     const auto depth = context.ctes.enter_query();
     const ScopedValue own_calls(context.set_calls, {});

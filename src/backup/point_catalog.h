@@ -1,0 +1,35 @@
+#pragma once
+
+#include "backup/backup.h"
+
+namespace aerolith {
+
+/// The catalog rows and the sequences of a restore point.
+class PointCatalog {
+  public:
+    /// 0A000: a newer version has written some of it. `point` outlives the result.
+    static Result<PointCatalog> read(BackupRun& run, const RestorePoint& point);
+    /// Where its rows are.
+    static KeySpan span();
+
+    const std::map<std::string, std::string>& rows() const { return rows_; }
+    /// The newest that has written any of it.
+    std::uint32_t cluster_version() const { return cluster_version_; }
+    /// 3D000: there was none.
+    Result<DatabaseDescriptor> find_database(std::string_view name) const;
+    /// See decode_apart().
+    Result<CatalogPtr> of_database(Oid database) const;
+    /// Behind the backup it is as after a crash: some values are skipped. Nothing: it was never used.
+    Result<std::optional<BackupSequence>> sequence(SequenceId id) const;
+
+  private:
+    explicit PointCatalog(const RestorePoint& point) : point_(&point) {}
+    Status note_version(std::uint32_t version);
+    void note_sequences(const std::vector<StateChange>& states);
+
+    const RestorePoint* point_;
+    std::map<std::string, std::string> rows_, logged_sequences_;
+    std::uint32_t cluster_version_ = 0;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,10 @@
+#pragma once
+
+#include "catalog/catalog.h"
+
+namespace aerolith {
+
+/// WITH (...) as it would make the table again: "name=value".
+std::vector<std::string> table_options(const RelationDescriptor& table, const Catalog& catalog);
+
+}  // namespace aerolith

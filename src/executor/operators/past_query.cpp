@@ -1,0 +1,38 @@
+#include "executor/operators/operators.h"
+#include "executor/spill/row_spool.h"
+
+namespace aerolith {
+namespace {
+
+/// Its rows are kept: '-5min' would be another moment in each run.
+class PastQueryOperator final : public Operator {
+  public:
+    PastQueryOperator(const PhysicalValues& node, ExecContext& context)
+        : node_(node), context_(context) {}
+
+    Status run(PushTarget& target) override {
+        if (!rows_) {
+            auto rows =
+                std::make_unique<RowSpool>(node_.types, context_.temp, context_.work_mem_bytes);
+            SpoolTarget spool(*rows);
+            TRY(context_.internal->run_past(*node_.past, context_, spool));
+            TRY(rows->finish());
+            rows_ = std::move(rows);
+        }
+        TRY(rows_->read(target, context_.eval));
+        return {};
+    }
+
+  private:
+    const PhysicalValues& node_;
+    ExecContext& context_;
+    std::unique_ptr<RowSpool> rows_;
+};
+
+}  // namespace
+
+OperatorPtr make_past_query(const PhysicalValues& node, ExecContext& context) {
+    return std::make_unique<PastQueryOperator>(node, context);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,76 @@
+#include "planner/bind/query/past_query.h"
+
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/query/query.h"
+
+namespace aerolith {
+
+namespace {
+
+Error past_is_out_of_place(const ast::SelectStatement& select) {
+    return not_supported("AS OF SYSTEM TIME in this place", select.as_of->location);
+}
+
+/// Gives the same answers later, when the function that has opened a cursor may be gone.
+class RememberedVariables final : public Variables {
+  public:
+    explicit RememberedVariables(Variables& source)
+        : source_(&source), types_(source.parameter_types()), conflict_(source.conflict()) {}
+    void detach() { source_ = nullptr; }
+
+    Result<std::optional<Variable>> find(std::span<const std::string_view> name) override {
+        std::optional<Variable>& known = variables_[{name.begin(), name.end()}];
+        if (source_) known = TRY(source_->find(name));
+        return known;
+    }
+    std::optional<Rows> find_rows(std::string_view name) override {
+        std::optional<Rows>& known = rows_[std::string(name)];
+        if (source_) known = source_->find_rows(name);
+        return known;
+    }
+    std::vector<Oid> parameter_types() const override { return types_; }
+    Conflict conflict() const override { return conflict_; }
+
+  private:
+    Variables* source_;
+    const std::vector<Oid> types_;
+    const Conflict conflict_;
+    std::map<std::vector<std::string>, std::optional<Variable>> variables_;
+    std::map<std::string, std::optional<Rows>> rows_;
+};
+
+}  // namespace
+
+Result<SelectOutput> bind_past_query(BindContext& context, const ast::SelectStatement& select) {
+    BindEnvironment& environment = context.environment;
+    if (environment.past_reads == PastReads::kNone || !environment.inlined.empty() ||
+        context.names.definition_depth() > 0)
+        return past_is_out_of_place(select);
+    const ScopedValue as_if_outermost(context.top, BindContext::TopQuery{.in_past = &select});
+    const auto apart = context.ctes.put_out_of_reach();
+    const auto variables = environment.variables
+                               ? std::make_shared<RememberedVariables>(*environment.variables)
+                               : nullptr;
+    const ScopedValue<Variables*> remembering(environment.variables, variables.get());
+    SelectOutput output = TRY(bind_select(context, select, nullptr, true));
+    if (variables) variables->detach();
+    auto rows = std::make_unique<LogicalValues>();
+    rows->columns = output.columns;
+    rows->past = std::make_shared<PastQuery>(
+        PastQuery{&select, variables, output.columns, std::move(output.plan)});
+    output.plan = std::move(rows);
+    return output;
+}
+
+Status bind_as_of(BindContext& context, const ast::SelectStatement& select) {
+    if (context.top.in_past != &select) return past_is_out_of_place(select);
+    ExprPtr moment = TRY(context.coercer.resolve_unknown(
+        TRY(bind_expr(context, *select.as_of, Scope(), ExprPlace::kOther))));
+    if (contains_kind(*moment, ExprKind::kSubquery))
+        return not_supported("a subquery in AS OF SYSTEM TIME", select.as_of->location);
+    context.top.as_of = std::move(moment);
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,244 @@
+#include "session/revival/table_script.h"
+
+#include <fmt/ranges.h>
+
+#include "catalog/partitions.h"
+#include "catalog/table_options.h"
+#include "executor/statements/names.h"
+#include "executor/statements/stored_expressions.h"
+#include "planner/deparse/catalog_names.h"
+#include "session/backend/backend.h"
+#include "session/catalog_functions/definitions.h"
+#include "session/catalog_functions/programs.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+Result<CatalogPtr> with_free_names(const PastTables& past, Backend& session) {
+    const Catalog& now = session.catalog();
+    auto named = std::make_shared<Catalog>(*past.catalog);
+    // Its extensions are looked up as those of the session's database.
+    auto database = std::make_shared<DatabaseDescriptor>(*named->databases().at(past.database));
+    database->oid = session.database();
+    named->add(std::move(database));
+    std::map<Oid, std::vector<std::string>> taken;  // by schema
+    std::vector<RelationPtr> relations = past.sequences();
+    relations.insert(relations.begin(), past.tables.begin(), past.tables.end());
+    for (const RelationPtr& old : relations)
+        if (past.names.contains(old->oid)) taken[old->schema].push_back(past.names.at(old->oid));
+    for (const RelationPtr& old : relations) {
+        const std::string& schema_name = past.catalog->schema(old->schema)->name;
+        const SchemaDescriptor* schema = now.find_schema(schema_name);
+        if (!schema)
+            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", schema_name)
+                .hint("Create it first.");
+        const auto is_in_use = [&](const std::string& name) {
+            return now.find_relation(schema->oid, name) || now.find_index(schema->oid, name).index;
+        };
+        std::vector<std::string>& others = taken[old->schema];
+        const auto free_name = [&](const std::string& name) {
+            const bool is_free = !is_in_use(name) && std::ranges::count(others, name) == 0;
+            return others.emplace_back(
+                is_free ? name : choose_name(name, "", "restored", schema->oid, session, others));
+        };
+        auto relation = std::make_shared<RelationDescriptor>(*old);
+        const auto asked = past.names.find(old->oid);
+        if (asked != past.names.end() && is_in_use(asked->second))
+            return error(SqlState::kDuplicateTable, "relation \"{}\" already exists", asked->second)
+                .hint("Give it another name with AS.");
+        relation->name = asked != past.names.end() ? asked->second : free_name(old->name);
+        for (IndexDescriptor& index : relation->indexes) {
+            index.name = free_name(index.name);
+            for (ConstraintDescriptor& constraint : relation->constraints)
+                if (constraint.oid == index.constraint) constraint.name = index.name;
+        }
+        named->remove_relation(old->oid);
+        named->add(std::move(relation));
+    }
+    return CatalogPtr(std::move(named));
+}
+
+/// REQUIRES: the session's catalog is the script's, and it has no search path.
+class ScriptWriter {
+  public:
+    ScriptWriter(const PastTables& past, const Catalog& now, TableScript& script, Backend& session)
+        : past_(past), now_(now), script_(script), session_(session) {}
+
+    void write() {
+        std::vector<RelationPtr> tables;
+        for (const RelationPtr& old : past_.tables) tables.push_back(named_.relation(old->oid));
+        for (const RelationPtr& table : tables) create(*table);
+        for (const RelationPtr& old : sequences_) create_sequence(*named_.relation(old->oid));
+        // As pg_dump has it: each is whole on its own before they become a family.
+        for (const RelationPtr& table : tables) add_own_parts(*table);
+        for (const RelationPtr& table : tables) join_parents(*table);
+        for (const RelationPtr& table : tables) add_ties(*table);
+    }
+
+  private:
+    std::string name_of(Oid relation) const { return CatalogNames{named_, {}}.relation(relation); }
+    std::string alter(const RelationDescriptor& table) const {
+        return "ALTER TABLE " + name_of(table.oid);
+    }
+    void add(std::string sql, std::string part = {}) {
+        script_.after_rows.push_back({std::move(sql), std::move(part)});
+    }
+    static std::string part_of(const RelationDescriptor& table, std::string_view kind,
+                               std::string_view name) {
+        return fmt::format("{} \"{}\" of table \"{}\"", kind, name, table.name);
+    }
+    std::string constraint_sql(const RelationDescriptor& table,
+                               const ConstraintDescriptor& constraint) const {
+        return fmt::format("CONSTRAINT {} {}", quoted_name(constraint.name),
+                           constraint_definition(session_, table, constraint, false));
+    }
+    /// A copy beside the table does not become a part of the table's parent.
+    bool returns_to(Oid parent, const RelationDescriptor& table) const {
+        return past_.has(parent) || table.name == past_.catalog->relation(table.oid)->name;
+    }
+
+    std::string column_sql(const ColumnDescriptor& column) const {
+        std::string sql = quoted_name(column.name) + " " + CatalogNames{now_, {}}.type(column.type);
+        if (!column.collation.empty()) sql += " COLLATE " + quoted_name(column.collation);
+        if (column.generated) sql += " GENERATED ALWAYS AS (" + column.default_sql + ") STORED";
+        return column.not_null ? sql + " NOT NULL" : sql;
+    }
+
+    void create(RelationDescriptor table) {
+        std::vector<std::string> elements;
+        for (const ColumnDescriptor& column : table.columns)
+            if (!column.dropped) elements.push_back(column_sql(column));
+        for (const ConstraintDescriptor& constraint : table.constraints)
+            if (constraint.kind == 'p') elements.push_back(constraint_sql(table, constraint));
+        std::string sql =
+            fmt::format("CREATE TABLE {} ({})", name_of(table.oid), fmt::join(elements, ", "));
+        if (table.partition_key)
+            sql += " PARTITION BY " + partition_key_definition(session_, table);
+        const Oid other = table.sharding.colocated_with;
+        if (!past_.is_of_this_cluster || !now_.relation(other))
+            table.sharding.colocated_with = kInvalidOid;
+        if (const std::vector<std::string> options = table_options(table, now_); !options.empty())
+            sql += " WITH (" + option_list(options) + ")";
+        script_.before_rows.push_back({std::move(sql)});
+    }
+
+    void create_sequence(const RelationDescriptor& relation) {
+        const SequenceDescriptor& sequence = *relation.sequence;
+        const RelationPtr table = named_.relation(sequence.owner_table);
+        const ColumnDescriptor& column = table->column(sequence.owner_column);
+        const std::string options =
+            fmt::format("START {} INCREMENT {} MINVALUE {} MAXVALUE {} CACHE {} {}CYCLE",
+                        sequence.start, sequence.increment, sequence.minimum, sequence.maximum,
+                        sequence.cache, sequence.cycle ? "" : "NO ");
+        if (sequence.is_identity)
+            add(fmt::format("{} ALTER {} ADD GENERATED {} AS IDENTITY (SEQUENCE NAME {} {})",
+                            alter(*table), quoted_name(column.name),
+                            column.identity == 'a' ? "ALWAYS" : "BY DEFAULT", name_of(relation.oid),
+                            options));
+        else
+            add(fmt::format("CREATE SEQUENCE {} AS {} {} OWNED BY {}.{}", name_of(relation.oid),
+                            format_type(sequence.type), options, name_of(table->oid),
+                            quoted_name(column.name)));
+    }
+
+    /// It draws from the new sequence.
+    std::string default_sql(const ColumnDescriptor& column) const {
+        std::string sql = column.default_sql;
+        for (const RelationPtr& old : sequences_) {
+            const std::string before = sequence_default(*old, *past_.catalog);
+            if (const std::size_t at = sql.find(before); at != std::string::npos)
+                sql.replace(at, before.size(),
+                            sequence_default(*named_.relation(old->oid), named_));
+        }
+        return sql;
+    }
+
+    void add_own_parts(const RelationDescriptor& table) {
+        for (const ColumnDescriptor& column : table.columns)
+            if (!column.dropped && !column.generated && !column.identity &&
+                !column.default_sql.empty())
+                add(fmt::format("{} ALTER {} SET DEFAULT {}", alter(table),
+                                quoted_name(column.name), default_sql(column)),
+                    part_of(table, "the default of column", column.name));
+        for (const ConstraintDescriptor& constraint : table.constraints)
+            if (constraint.kind != 'p' && constraint.kind != 'f') add_constraint(table, constraint);
+        for (const IndexDescriptor& index : table.indexes)
+            if (index.constraint == kInvalidOid && index.valid)
+                add(index_definition(session_, table, index, false),
+                    part_of(table, "index", index.name));
+    }
+
+    void add_constraint(const RelationDescriptor& table, const ConstraintDescriptor& constraint) {
+        add(alter(table) + " ADD " + constraint_sql(table, constraint),
+            part_of(table, "constraint", constraint.name));
+    }
+
+    void join_parents(const RelationDescriptor& table) {
+        for (const Oid parent : table.parents) {
+            if (!returns_to(parent, table)) continue;
+            add(table.partition_bound
+                    ? fmt::format("ALTER TABLE {} ATTACH PARTITION {} {}", name_of(parent),
+                                  name_of(table.oid), bound_text(table, named_))
+                    : fmt::format("{} INHERIT {}", alter(table), name_of(parent)),
+                past_.has(parent) ? "" : part_of(table, "parent", named_.relation(parent)->name));
+        }
+    }
+
+    /// What names other objects. A partition gets that of its parent from there.
+    void add_ties(const RelationDescriptor& table) {
+        const bool is_attached = table.partition_bound && returns_to(table.parents.front(), table);
+        for (const ConstraintDescriptor& constraint : table.constraints)
+            if (constraint.kind == 'f' && !(constraint.parent && is_attached))
+                add_constraint(table, constraint);
+        for (const TriggerDescriptor& trigger : table.triggers)
+            if (!(trigger.parent && is_attached))
+                add(trigger_definition(session_, table, trigger, false),
+                    part_of(table, "trigger", trigger.name));
+        for (const RuleDescriptor& rule : table.rules)
+            add(rule_definition(session_, table, rule), part_of(table, "rule", rule.name));
+        // All or none: without a restrictive one the others would show too much.
+        std::string policies;
+        for (const PolicyDescriptor& policy : table.policies) policies += policy_sql(table, policy);
+        if (!policies.empty())
+            add(std::move(policies), fmt::format("every policy of table \"{}\"", table.name));
+    }
+
+    /// Empty: it is for nobody who is left.
+    std::string policy_sql(const RelationDescriptor& table, const PolicyDescriptor& policy) const {
+        std::vector<std::string> roles;
+        for (const Oid old : policy.roles)
+            if (const RoleDescriptor* role = past_.role_now(old, now_))
+                roles.push_back(quoted_name(role->name, true));
+        if (policy.roles.empty()) roles.emplace_back("PUBLIC");
+        if (roles.empty()) return {};
+        constexpr std::string_view kLetters = "rawd*";
+        constexpr const char* kCommands[] = {"SELECT", "INSERT", "UPDATE", "DELETE", "ALL"};
+        std::string sql =
+            fmt::format("CREATE POLICY {} ON {} AS {} FOR {} TO {}", quoted_name(policy.name),
+                        name_of(table.oid), policy.permissive ? "PERMISSIVE" : "RESTRICTIVE",
+                        kCommands[kLetters.find(policy.command)], fmt::join(roles, ", "));
+        if (!policy.visible_sql.empty()) sql += " USING (" + policy.visible_sql + ")";
+        if (!policy.writable_sql.empty()) sql += " WITH CHECK (" + policy.writable_sql + ")";
+        return sql + ";";
+    }
+
+    const PastTables& past_;
+    const Catalog& now_;
+    TableScript& script_;
+    Backend& session_;
+    const Catalog& named_ = *script_.named;
+    const std::vector<RelationPtr> sequences_ = past_.sequences();
+};
+
+}  // namespace
+
+Result<TableScript> write_table_script(const PastTables& past, Backend& session) {
+    TableScript script{TRY(with_free_names(past, session))};
+    const auto now = session.catalog_state().replaced_by(script.named);
+    const auto search_path = session.catalog_state().without_search_path();
+    ScriptWriter(past, *now.outer(), script, session).write();
+    return script;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,81 @@
+#include "executor/statements/authorize.h"
+#include "session/revival/past_tables.h"
+#include "session/statements/session_statements.h"
+#include "storage/version_scan.h"
+
+namespace aerolith {
+namespace {
+
+struct DroppedTable {
+    Oid oid = kInvalidOid;
+    Timestamp last;  ///< at which it was there
+};
+
+/// Those that had the name in the end, in whatever schema; the last to go first.
+Result<std::vector<DroppedTable>> find_dropped(std::string_view name, Backend& session) {
+    MvccStore& store = session.storage().store();
+    std::map<Oid, std::pair<Timestamp, bool>>
+        ends;  // of its last version, and whether that has the name
+    TRY(scan_changes(
+        store, {session.store().descriptors_of(ObjectClass::kRelation)}, store.horizon(),
+        session.transaction().visible(),
+        [&](const VersionLife& version) -> Status {
+            const RelationDescriptor relation = TRY(decode_relation(version.row));
+            auto& known = ends[relation.oid];
+            if (version.end > known.first)
+                known = {version.end, relation.name == name && !relation.temporary};
+            return {};
+        },
+        [&] { return session.cancel_token().check(); }));
+    std::vector<DroppedTable> dropped;
+    for (const auto& [oid, end] : ends)
+        if (end.second && end.first != VersionLife::kOpenEnd && !session.catalog().relation(oid))
+            dropped.push_back({oid, {end.first.value - 1}});
+    std::ranges::sort(dropped, std::greater(), &DroppedTable::last);
+    return dropped;
+}
+
+Status undrop(const RelationPtr& table, const CatalogPtr& then, const Snapshot& snapshot,
+              const ast::TableAs& asked, Backend& session, Client& client) {
+    PastTables past{then, session.database(), true};
+    TRY(past.add(table, asked, [&](const RelationDescriptor& child) {
+        return !session.catalog().relation(child.oid);
+    }));
+    for (const RelationPtr& each : past.tables) TRY(require_owner(*each, session));
+    PastContents contents;
+    contents.scan = [&](const RelationPtr& old, const RowVisitor& each) {
+        return scan_rows(old, KeySpan::of_prefix(index_prefix(old->storage)), snapshot,
+                         session.transaction(), session.eval(), each);
+    };
+    return revive_tables(past, contents, session, client);
+}
+
+}  // namespace
+
+Result<std::string> execute_undrop(const ast::Statement& syntax, std::string_view, Backend& session,
+                                   Client& client) {
+    const ast::TableAs& asked = syntax.as<ast::UndropStatement>().table;
+    if (session.transaction().read_only())
+        return Error(SqlState::kReadOnlySqlTransaction,
+                     "cannot execute UNDROP TABLE in a read-only transaction");
+    if (!asked.name.database.empty() && asked.name.database != session.database_name())
+        return not_supported("UNDROP TABLE in another database", asked.name.location);
+    TRY(session.transaction().begin_statement());
+    const std::vector<DroppedTable> dropped = TRY(find_dropped(asked.name.name, session));
+    for (const std::string& schema : schemas_to_search(asked.name, session)) {
+        for (const auto& [oid, last] : dropped) {
+            const PastSnapshot snapshot = TRY(session.transaction().look_back(last));
+            const CatalogPtr then = TRY(session.catalog_state().at(last));
+            const RelationPtr table = then->relation(oid);
+            if (!table || then->schema(table->schema)->name != schema) continue;
+            TRY(undrop(table, then, *snapshot, asked, session, client));
+            return std::string("UNDROP TABLE");
+        }
+    }
+    return error(SqlState::kUndefinedTable, "no table \"{}\" has been dropped lately",
+                 asked.name.name)
+        .hint("After ten minutes RESTORE TABLE brings it back from a backup.")
+        .at(asked.name.location);
+}
+
+}  // namespace aerolith
