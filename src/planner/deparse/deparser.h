@@ -129,6 +129,8 @@ class Deparser {
     bool pretty_;
     std::string out_;
     int indent_ = 0;
+    std::string row_name_;  // of name_row(): in a subquery its columns need it
+    bool is_in_query_ = false;
     std::map<ColumnId, ColumnLabel> labels_;
     std::map<std::uint32_t, ColumnLabel> parameters_;
     std::map<const TableRecord*, std::string> aliases_;

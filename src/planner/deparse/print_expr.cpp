@@ -10,6 +10,8 @@ void Deparser::name_row(const RelationDescriptor& table) {
         labels_[1] = {"", "VALUE", true};
         return;
     }
+    row_name_ = table.name;
+    taken_.insert(table.name);
     for (const ColumnDescriptor& column : table.columns) {
         if (!column.dropped) labels_[static_cast<ColumnId>(column.number)] = {"", column.name};
     }
@@ -56,7 +58,9 @@ void Deparser::put(const Expr& expr, bool show_implicit) {
             if (auto call = outer_aggregates_.find(expr.column()); call != outer_aggregates_.end())
                 return put(*call->second, show_implicit);
             if (label == labels_.end()) return;
-            if (!label->second.table.empty()) out_ += names_.quoted(label->second.table) + ".";
+            const std::string& table =
+                label->second.table.empty() && is_in_query_ ? row_name_ : label->second.table;
+            if (!table.empty()) out_ += names_.quoted(table) + ".";
             out_ += label->second.is_keyword ? label->second.column
                                              : names_.quoted(label->second.column);
             return;

@@ -1,3 +1,4 @@
+#include "common/scoped_value.h"
 #include "planner/deparse/deparser.h"
 
 namespace aerolith {
@@ -43,6 +44,7 @@ std::string Deparser::print(const QueryRecord& query, const std::vector<std::str
 
 void Deparser::put_query(const QueryRecord& query, Names columns, bool visible_names, int indent) {
     int outer_indent = std::exchange(indent_, indent);
+    const ScopedValue in_query(is_in_query_, true);
     std::set<std::string> outer_names = taken_;
     for (const auto& [id, call] : query.outer_aggregates) outer_aggregates_[id] = call.get();
     name_tables(query);

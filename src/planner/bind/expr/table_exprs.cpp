@@ -18,6 +18,7 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
         ScopeTable entry;
         entry.alias = table->name;
         for (const ScanColumn& column : row) {
+            context.reserve_columns(column.id + 1);  // a subquery's are others
             entry.columns.push_back({column.name, column.id, column.type, 0});
             scope.visible.push_back({column.name, make_column(column.id, column.type)});
         }
