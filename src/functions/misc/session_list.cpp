@@ -174,7 +174,13 @@ Status format_type_name(EvalContext& context, std::span<const Vector> arguments,
         std::int32_t typmod =
             arguments[1].is_null(row) ? -1 : arguments[1].at(row).as<std::int32_t>();
         const auto oid = static_cast<Oid>(arguments[0].at(row).as<std::int32_t>());
-        out.set(row, Datum::of<std::string_view>(shown_type_name(context, {oid, typmod})));
+        std::string name = shown_type_name(context, {oid, typmod});
+        // By these names they would have a length of 1.
+        if (typmod < 0 && !arguments[1].is_null(row)) {
+            if (name == "character" || name == "character[]") name.replace(0, 9, "bpchar");
+            if (name == "bit" || name == "bit[]") name.replace(0, 3, "\"bit\"");
+        }
+        out.set(row, Datum::of<std::string_view>(name));
     }
     return {};
 }
