@@ -21,6 +21,26 @@ Result<std::optional<Manifest>> newest_whole_backup(const Repository& repository
     return std::optional<Manifest>();
 }
 
+/// Where the archive ends that leads on from the backups before this one, as long as it falls short of
+/// the next; the latest first. A backup can be taken while nobody archives.
+Result<std::vector<Timestamp>> open_ends_before(const Manifest& newest,
+                                                const Repository& repository,
+                                                const std::vector<ArchiveWindow>& windows) {
+    std::vector<Timestamp> ends;
+    Timestamp next = newest.snapshot;
+    const std::vector<std::string> names = TRY(repository.backups());
+    for (auto name = names.rbegin(); name != names.rend(); ++name) {
+        if (*name >= newest.name) continue;
+        Result<Manifest> read = repository.read_manifest(*name);
+        if (!read.ok() || read->timeline != newest.timeline) break;
+        const RestorePoint point = roll_forward(std::move(*read), windows);
+        if (point.until >= next && !point.windows.empty()) break;
+        ends.push_back(point.until);
+        next = point.backup.snapshot;
+    }
+    return ends;
+}
+
 }  // namespace
 
 BackupKeeper::BackupKeeper(Host host)
@@ -118,20 +138,26 @@ Status BackupKeeper::open_place() {
 
 Status BackupKeeper::begin_archive() {
     NodeStorage& storage = host_.storage;
+    const Repository& repository = place_->repository;
     next_window_ = Deadline::after(std::chrono::seconds(0));
     TRY(storage.transactions().catch_up(stop_));
     const Timestamp now = storage.transactions().visible();
     TRY(check_has_all_rows(storage, now));
     const auto begin_at = [&](Timestamp from) -> Status {
-        archiver_ =
-            TRY(Archiver::begin(place_->repository, storage, place_->timeline, from, stop_));
+        archiver_ = TRY(Archiver::begin(repository, storage, place_->timeline, from, stop_));
         return {};
     };
-    if (std::optional<Manifest> newest = TRY(newest_whole_backup(place_->repository))) {
-        const RestorePoint end =
-            roll_forward(std::move(*newest), TRY(place_->repository.windows()));
-        if (end.backup.timeline == place_->timeline && end.until <= now && begin_at(end.until).ok())
+    if (std::optional<Manifest> newest = TRY(newest_whole_backup(repository))) {
+        const std::vector<ArchiveWindow> windows = TRY(repository.windows());
+        const RestorePoint end = roll_forward(std::move(*newest), windows);
+        const std::vector<Timestamp> open_ends =
+            TRY(open_ends_before(end.backup, repository, windows));
+        if (end.backup.timeline == place_->timeline && end.until <= now &&
+            begin_at(end.until).ok()) {
+            for (const Timestamp earlier : open_ends)
+                if (!begin_at(earlier).ok()) break;
             return {};
+        }
         host_.report(Severity::kWarning,
                      fmt::format("the archive in {} has a gap from {} on: a backup is taken",
                                  plan_.place, moment_text(end.time())));

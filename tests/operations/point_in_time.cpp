@@ -81,12 +81,13 @@ class Rehearsal {
         run("DELETE FROM big WHERE g > 100");
         const Moment before = now();
         run("UPDATE big SET g = -g");
-        run("CHECKPOINT");
+        // The archive goes on where it ends, not where the newest backup begins.
+        run(fmt::format("BACKUP CLUSTER TO '{}'", place_), "CHECKPOINT");
         source_->restart(true);
         set("archive_interval", "100ms");
         await_commits();
         expect_restored(before, true);
-        expect_backups(1);
+        expect_backups(2);
     }
 
     void gap() {
