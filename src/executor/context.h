@@ -14,6 +14,7 @@
 #include "executor/spill/temp_space.h"
 #include "functions/eval_context.h"
 #include "planner/physical/plan.h"
+#include "runtime/trace.h"
 #include "txn/transaction.h"
 #include "types/vector.h"
 
@@ -120,6 +121,7 @@ struct ExecContext {
     CountTable* counts = nullptr;          // null: scans are not counted
     TransactionCounts* changes = nullptr;  // null: nor is what plans write
     Oid database = kInvalidOid;
+    TraceContext trace;
     const ParallelScope* scope = nullptr;  // in a worker
     const KeySpan* part = nullptr;         // in a worker: what `scope->source` reads now
     std::size_t partition = 0;             // or joins

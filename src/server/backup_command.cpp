@@ -130,7 +130,9 @@ void add_backup_commands(CLI::App& app, int& exit_code) {
         ->check(CLI::PositiveNumber);
     auto* list = backup->add_flag("--list", request->lists, "Take none: show those that are there");
     backup->add_flag("--verify", request->verifies, "Take none: read one and check all of it")
-        ->excludes(list);
+        ->excludes(list)
+        ->excludes("--only-database");
+    list->excludes("--only-database");
     add_repository_command(app, "restore", "Restore a backup into a new node or cluster",
                            std::make_shared<BackupRequest>(BackupRequest{.restores = true}),
                            exit_code);

@@ -3,7 +3,7 @@
 #include <fmt/chrono.h>
 #include <unistd.h>
 
-#include "server/json_writer.h"
+#include "types/json/json_writer.h"
 
 namespace aerolith {
 namespace {

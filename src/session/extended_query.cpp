@@ -1,4 +1,5 @@
 #include "common/scoped_value.h"
+#include "session/backend/traced_request.h"
 #include "session/counted_answer.h"
 #include "session/delayed_answer.h"
 #include "session/run/prepare.h"
@@ -120,8 +121,7 @@ Result<bool> run_utility_portal(Portal& portal, std::uint64_t max_rows, Client& 
         PortalClient shaped(client, portal);
         const ScopedValue<std::span<const Value>> given(backend.frame().parameters,
                                                         portal.parameters);
-        Result<std::string> tag =
-            run_utility(*prepared.raw->statement, prepared.text, shaped, backend);
+        Result<std::string> tag = run_utility(*prepared.raw, prepared.text, shaped, backend);
         if (std::string word = TRY(std::move(tag)); !word.empty()) portal.tag = std::move(word);
         if (portal.rows) TRY(portal.rows->finish());
     } else if (!portal.answers_rows) {
@@ -323,7 +323,11 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
     const std::int64_t begin = system_clock().monotonic_nanos();
     at_hand_ = portal->statement;
     const SessionLog::Request request{.portal = portal.get()};
-    if (at_hand_->raw) backend_.log().begins(request, {&*at_hand_->raw, 1});
+    TracedRequest traced(at_hand_->text, backend_);
+    if (at_hand_->raw) {
+        backend_.log().begins(request, {&*at_hand_->raw, 1});
+        TracedRequest::describe(*at_hand_->raw, at_hand_->text, backend_);
+    }
     const bool is_first = executed_in_ != transaction_.count();
     // Nothing else is known to follow: no other portal waits.
     const bool is_alone = is_first && transaction_.state() == TransactionState::kImplicit &&
@@ -352,6 +356,7 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
         at_hand_.reset();
     else
         transaction_.abort_statement();
+    traced.note_outcome(suspended);
     end_request(request, begin, suspended.ok());
     return suspended;
 }

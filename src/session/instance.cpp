@@ -193,6 +193,16 @@ static void watch_disk(Instance::Parts& parts) {
         parts.options.storage.report(Severity::kWarning, *warning);
 }
 
+static void send_traces(Instance::Parts& parts) {
+    const ClusterNode* cluster = parts.storage->cluster();
+    const Status sent = parts.traces.step(parts.setting_files->value("aerolith.otlp_endpoint"),
+                                          cluster ? cluster->configuration().node : 1);
+    if (sent.ok() || !parts.options.storage.report) return;
+    const Diagnostic& failure = sent.error().diagnostic();
+    parts.options.storage.report(Severity::kWarning, fmt::format("traces are lost: {}. {}",
+                                                                 failure.message, failure.detail));
+}
+
 static BackupPlan backup_plan(const SettingFiles& settings) {
     return {settings.value("aerolith.backup_to"),
             {settings.value("aerolith.backup_passphrase_file"),
@@ -241,6 +251,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
         [parts = parts.get()](const SettingFiles& settings) {
             parts->statements.set_capacity(
                 static_cast<std::size_t>(settings.integer("pg_stat_statements.max")));
+            spans().turn(!settings.value("aerolith.otlp_endpoint").empty());
             parts->options.settings_loaded(settings);
         });
     TRY(parts->setting_files->open());
@@ -275,6 +286,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
         {"sample", {}, std::chrono::seconds(1)}, [parts = parts.get()] {
             parts->history.add(parts->sample_sessions(), system_clock().wall_micros());
             watch_disk(*parts);
+            send_traces(*parts);
             return false;
         });
     parts->analyzer = std::make_unique<AutoAnalyzer>(*parts);

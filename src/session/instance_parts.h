@@ -17,6 +17,7 @@
 #include "session/instance.h"
 #include "session/monitor/auto_analyzer.h"
 #include "session/monitor/disk_watch.h"
+#include "session/monitor/trace_exporter.h"
 #include "session/node_counters.h"
 #include "session/notifications.h"
 #include "session/setting_files.h"
@@ -82,7 +83,8 @@ struct Instance::Parts {
     bool terminating = false;
     std::atomic<bool> has_joined{false};  // see Instance::join()
     DiskWatch disk;
-    std::unique_ptr<Service> sampler;  // for the history, and of the disk
+    TraceExporter traces;
+    std::unique_ptr<Service> sampler;  // for the history, of the disk, and for traces
     std::unique_ptr<AutoAnalyzer> analyzer;
     std::unique_ptr<BackupKeeper> backups;
 

@@ -3,7 +3,9 @@
 #include <filesystem>
 
 #include "common/process_memory.h"
+#include "runtime/io_counts.h"
 #include "runtime/jobs.h"
+#include "runtime/trace.h"
 #include "session/instance_parts.h"
 #include "txn/cluster_node.h"
 
@@ -131,6 +133,22 @@ void add_storage(Instance::Parts& parts, MetricList& list) {
     list.add("store_cache_bytes", statistics.block_cache_bytes, "B", "of RocksDB's block cache");
 }
 
+void add_io(MetricList& list) {
+    constexpr const char* kSources[] = {"rows", "upkeep", "log", "temporary"};
+    constexpr const char* kOperations[] = {"read", "write", "sync"};
+    for (std::size_t source = 0; source < std::size(kSources); ++source) {
+        const std::string label = fmt::format("source {}", kSources[source]);
+        for (std::size_t operation = 0; operation < std::size(kOperations); ++operation) {
+            const IoCount& count = io_count(IoSource(source), IoOperation(operation));
+            const std::string name = fmt::format("io_{}", kOperations[operation]);
+            list.count(name + "s", count.calls, "", "calls of the kernel; see pg_stat_io", label);
+            list.count(name + "_time", count.nanos / 1000, "us", "that these have taken", label);
+            if (IoOperation(operation) != IoOperation::kSync)
+                list.count(name + "_bytes", count.bytes, "B", "that these have moved", label);
+        }
+    }
+}
+
 void add_groups(ClusterNode& cluster, MetricList& list) {
     std::uint64_t groups = 0, led = 0, resting = 0, committed = 0, applied = 0, proposed = 0;
     for (const auto& replica : cluster.groups().all()) {
@@ -171,6 +189,8 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     add_durations(parts.counters, list);
     add_machine(parts, list);
     add_storage(parts, list);
+    add_io(list);
+    list.count("spans_lost", spans().lost(), "", "of traces, that the collector has not taken");
     add_backups(*parts.backups, list);
     if (ClusterNode* cluster = parts.storage->cluster()) {
         add_members(*cluster, list);

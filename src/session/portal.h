@@ -54,6 +54,7 @@ using PreparedPtr = std::shared_ptr<Prepared>;
 /// A prepared statement with its parameters, ready to run or under way.
 struct Portal {
     std::string name;
+    std::shared_ptr<const ast::Statement> declaration;  // of a cursor: its plan may point into it
     PreparedPtr statement;
     std::vector<Value> parameters;
     std::vector<ValueFormat> formats;

@@ -1,4 +1,5 @@
 #include "common/scoped_value.h"
+#include "session/backend/traced_request.h"
 #include "session/counted_answer.h"
 #include "session/delayed_answer.h"
 #include "session/run/prepare.h"
@@ -13,7 +14,9 @@ Status SessionImpl::simple_query(std::string_view sql, Client& client) {
     if (!transaction_.is_open()) settings_.follow_files();
     CancelTimer timer = begin_message("active", sql);
     const std::int64_t begin = system_clock().monotonic_nanos();
+    TracedRequest traced(sql, backend_);
     Status ran = run_string(sql, timer, client);
+    traced.note_outcome(ran);
     if (!ran.ok()) transaction_.abort_statement();
     end_request({sql}, begin, ran.ok());
     return ran;
@@ -23,6 +26,7 @@ Status SessionImpl::run_string(std::string_view sql, CancelTimer& timer, Client&
     const std::vector<RawStatement> statements = TRY(parse_text(sql));
     backend_.log().begins({sql}, statements);
     if (statements.empty()) return client.empty_query();
+    TracedRequest::describe(statements.front(), sql, backend_);
     const bool is_idle = transaction_.state() == TransactionState::kIdle;
     const ScopedValue frame(
         backend_.frame(),
@@ -54,7 +58,7 @@ Status SessionImpl::run_statement(const RawStatement& raw, std::string_view sql,
     if (transaction_.state() != TransactionState::kFailed) TRY(transaction_.ensure());
     if (!is_query_kind(raw.kind)) {
         std::string tag = TRY(run_utility(
-            *raw.statement,
+            raw,
             sql.substr(static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length)),
             client, backend_));
         return tag.empty() ? Status() : client.complete(tag);

@@ -1,6 +1,7 @@
 #include "storage/log_segment.h"
 
 #include "common/bytes.h"
+#include "runtime/io_counts.h"
 #include "storage/crc32c.h"
 
 namespace aerolith {
@@ -105,7 +106,9 @@ std::string_view LogSegment::encode_batch(std::span<const LogRecord> records,
 Status LogSegment::write(std::string_view batch, std::string_view rest) {
     std::uint64_t end = end_;
     for (std::string_view piece : {batch, rest, padding_of(rest)}) {
-        if (!piece.empty()) TRY(file_->pwrite(piece, end));
+        if (!piece.empty())
+            TRY(counted_io(IoSource::kLog, IoOperation::kWrite, piece.size(),
+                           [&] { return file_->pwrite(piece, end); }));
         end += piece.size();
     }
     end_ = end;
@@ -116,7 +119,8 @@ Result<std::string_view> LogSegment::content() {
     if (!content_) {
         std::uint64_t size = TRY(file_->size());
         content_ = std::make_unique_for_overwrite<char[]>(size);
-        content_bytes_ = TRY(file_->pread(content_.get(), size, 0));
+        content_bytes_ = TRY(counted_io(IoSource::kLog, IoOperation::kRead, size,
+                                        [&] { return file_->pread(content_.get(), size, 0); }));
     }
     return std::string_view(content_.get(), content_bytes_);
 }

@@ -6,6 +6,7 @@
 
 #include "storage/rocks_access.h"
 #include "storage/rocks_files.h"
+#include "storage/rocks_io_listener.h"
 #include "storage/rocks_load.h"
 #include "storage/rocks_options.h"
 #include "storage/span_divider.h"
@@ -36,6 +37,7 @@ class RocksStore final : public OrderedStore {
         cache_ = cache;
         rocksdb::DBOptions options = rocks_database_options(options_, cache);
         options.listeners.push_back(watcher_);
+        options.listeners.push_back(std::make_shared<RocksIoListener>());
         std::vector<rocksdb::ColumnFamilyDescriptor> descriptors;
         descriptors.emplace_back(rocksdb::kDefaultColumnFamilyName,
                                  rocks_family_options(Family::kState, options_, cache));

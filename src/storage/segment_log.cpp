@@ -6,6 +6,7 @@
 #include <mutex>
 
 #include "runtime/disk.h"
+#include "runtime/io_counts.h"
 #include "runtime/random.h"
 #include "storage/log_segment.h"
 #include "storage/log_store.h"
@@ -210,7 +211,8 @@ Status SegmentLog::sync_up_to(std::uint64_t sequence) {
         written = next_sequence_ - 1;
         segment = segments_.back();
     }
-    Status synced = segment->file().sync_data();
+    Status synced = counted_io(IoSource::kLog, IoOperation::kSync, 0,
+                               [&] { return segment->file().sync_data(); });
     if (!synced.ok()) return fatal(synced.take_error());
     std::lock_guard lock(mutex_);
     durable_sequence_ = std::max(durable_sequence_, written);

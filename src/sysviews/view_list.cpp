@@ -10,6 +10,24 @@ constexpr ViewSource kViews[] = {
     {"aerolith", "settings",
      "SELECT name, setting AS value, unit, context, short_desc AS summary FROM "
      "pg_catalog.pg_settings"},
+    {"pg_catalog", "pg_stat_io", R"(
+SELECT backend_type, object, 'normal'::text AS context,
+       sum(value) FILTER (WHERE name = 'io_reads')::bigint AS reads,
+       sum(value) FILTER (WHERE name = 'io_read_bytes') AS read_bytes,
+       sum(value) FILTER (WHERE name = 'io_read_time')::float8 / 1000 AS read_time,
+       sum(value) FILTER (WHERE name = 'io_writes')::bigint AS writes,
+       sum(value) FILTER (WHERE name = 'io_write_bytes') AS write_bytes,
+       sum(value) FILTER (WHERE name = 'io_write_time')::float8 / 1000 AS write_time,
+       NULL::bigint AS writebacks, NULL::float8 AS writeback_time, NULL::bigint AS extends,
+       NULL::numeric AS extend_bytes, NULL::float8 AS extend_time, NULL::bigint AS hits,
+       NULL::bigint AS evictions, NULL::bigint AS reuses,
+       sum(value) FILTER (WHERE name = 'io_syncs')::bigint AS fsyncs,
+       sum(value) FILTER (WHERE name = 'io_sync_time')::float8 / 1000 AS fsync_time,
+       NULL::timestamptz AS stats_reset
+FROM (VALUES ('source rows', 'client backend', 'relation'), ('source temporary', 'client backend', 'temp file'),
+             ('source upkeep', 'background writer', 'relation'), ('source log', 'walwriter', 'wal'))
+     sources (label, backend_type, object) JOIN aerolith.node_metrics USING (label)
+GROUP BY backend_type, object)"},
     {"pg_catalog", "pg_roles",
      "SELECT rolname, rolsuper, rolinherit, rolcreaterole, rolcreatedb, rolcanlogin, "
      "rolreplication, rolconnlimit, "

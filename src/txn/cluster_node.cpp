@@ -172,6 +172,13 @@ DigestOptions ClusterNode::digest_options() {
         return DigestJury{configuration_.replication.mode, replica().status().configuration};
     };
     digests.network = network_.get();
+    digests.on_differs = [this](const Error& damage) {
+        if (rows_->placement().has_only_copy(configuration_.node))
+            stop_node(damage.clone().hint(
+                "It has rows that no other node has, so it does not mend itself."));
+        if (!options_.give_up_store || !options_.give_up_store().ok()) stop_node(damage);
+        options_.restart(fmt::format("{}. {}", damage.message(), damage.diagnostic().detail));
+    };
     return digests;
 }
 

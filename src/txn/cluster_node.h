@@ -39,6 +39,8 @@ struct ClusterNodeOptions {
     std::function<void(Severity, const std::string&)> report;
     /// The process is to begin anew, and why. May be called again before it does.
     std::function<void(const std::string& why)> restart = [](const std::string&) {};
+    /// From then on it is to do without what its store has; null: it stops instead.
+    std::function<Status()> give_up_store;
     /// What a node on its own would take.
     DigestOptions digests;
 };

@@ -2,6 +2,7 @@
 
 #include <thread>
 
+#include "cluster/damaged_store.h"
 #include "cluster/digests/scrub.h"
 #include "cluster/shard_map.h"
 #include "cluster/state_names.h"
@@ -108,6 +109,9 @@ Status NodeStorage::Parts::join_cluster(const std::string& data_directory,
                                         const NodeStorageOptions& options) {
     ClusterNodeOptions node;
     node.data_directory = data_directory;
+    node.give_up_store = [this] {
+        return mark_store_unsound(runtime.disk, directory->store_path());
+    };
     node.map = shard_map.get();
     node.shard_bytes = options.shard_bytes;
     node.shard_writes = options.shard_writes;
@@ -181,9 +185,16 @@ Result<std::unique_ptr<NodeStorage>> NodeStorage::open(const std::string& direct
     node->parts_ = std::make_unique<Parts>(runtime);
     Parts& parts = *node->parts_;
     parts.directory = TRY(DataDirectory::claim(runtime.disk, directory));
+    const std::string store = parts.directory->store_path();
+    if (TRY(NodeIdentity(directory).exists(runtime.disk)) &&
+        TRY(put_unsound_store_aside(runtime.disk, store)) && options.report)
+        options.report(
+            Severity::kWarning,
+            fmt::format(
+                "this node takes its rows from another one; remove {}.damaged when it is back",
+                store));
     std::unique_ptr<OrderedStore> engine = TRY(open_rocks_store(
-        parts.directory->store_path(),
-        {options.memtable_bytes, options.write_buffer_bytes, options.block_cache_bytes}));
+        store, {options.memtable_bytes, options.write_buffer_bytes, options.block_cache_bytes}));
     TRY(parts.wire(std::move(engine), directory, options));
     return node;
 }

@@ -67,7 +67,7 @@ void drain(Cluster& cluster) {
     (void)scalar(cluster, 1, "GRANT ALL ON t TO plain");
     (void)scalar(cluster, 1, "ALTER TABLE t SPLIT AT VALUES (100), (200), (300), (400)");
     await_leaders(cluster, 1);
-    const int drained = cluster.leader(1);
+    const int drained = cluster.await_leader(1);
     const int other = next(drained, 3), third = next(other, 3);
     std::string problem;
     auto session = Connection::open(plain_conninfo(cluster, drained), &problem);

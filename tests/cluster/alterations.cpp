@@ -166,7 +166,9 @@ void run(const std::string& binary, int rounds, unsigned seed) {
         for (std::size_t i = 0; i < std::size(kAlterations); ++i, ++altered) {
             const int node = altered % kNodes + 1;
             // The leader, or the node that alters the table.
-            const int killed = round == 0 || i % 2 == 0 ? 0 : i % 4 == 1 ? cluster.leader(1) : node;
+            const int killed = round == 0 || i % 2 == 0 ? 0
+                               : i % 4 == 1             ? cluster.await_leader(1)
+                                                        : node;
             const std::string state =
                 "SELECT atttypid::text || relfilenode::text FROM pg_attribute"
                 " JOIN pg_class c ON c.oid = attrelid"

@@ -3,7 +3,9 @@
 #include <signal.h>
 
 #include <cstdio>
+#include <filesystem>
 #include <fstream>
+#include <sstream>
 
 #include "common/bytes.h"
 #include "harness/cluster_queries.h"
@@ -108,6 +110,32 @@ void damage(Cluster& cluster, int node, std::uint32_t table) {
     expect((*store)->write(*batch).ok() && (*store)->flush().ok(), "the store cannot be written");
 }
 
+/// While others write.
+void expect_mended(Cluster& cluster, int node, const std::string& why) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(60);
+    while (!std::filesystem::exists(cluster.data(node) + "/store.damaged")) {
+        expect(std::chrono::steady_clock::now() < deadline,
+               "the damaged node goes on:\n" + cluster.log_tail(node));
+        (void)Connection::open(cluster.conninfo(1))
+            ->execute("UPDATE account SET balance = balance + 1 WHERE id = 1");
+    }
+    cluster.wait_until_it_answers(node);
+    std::stringstream log;
+    log << std::ifstream(cluster.data(node) + ".log").rdbuf();
+    expect(log.str().find(why) != std::string::npos,
+           "it does not say why:\n" + cluster.log_tail(node));
+    std::filesystem::remove_all(cluster.data(node) + "/store.damaged");
+    const std::string index = scalar(cluster, node, "SELECT aerolith.take_digests()");
+    await(cluster, node,
+          "SELECT count(DISTINCT node) = 3 AND bool_and(agrees) FROM aerolith.digests WHERE index "
+          "= " +
+              index,
+          "t");
+    (void)scalar(cluster, node, "SELECT aerolith.scrub()");
+    expect(!std::filesystem::exists(cluster.data(node) + "/store.damaged"),
+           "it mends itself again");
+}
+
 void expose(Cluster& cluster) {
     constexpr int kDamaged = 3;
     const std::string start =
@@ -121,9 +149,6 @@ void expose(Cluster& cluster) {
     cluster.start(kDamaged);
     cluster.wait_until_it_answers(kDamaged);
     (void)scalar(cluster, 1, "SELECT aerolith.take_digests()");
-    expect(cluster.ends_by_itself(kDamaged, 30), "the damaged node goes on");
-    expect(cluster.log_tail(kDamaged).find("the rows of this node differ") != std::string::npos,
-           "the damaged node does not say why it ends:\n" + cluster.log_tail(kDamaged));
     for (int node : {1, 2}) {
         await(cluster, node,
               "SELECT string_agg(DISTINCT node::text, ',') FROM aerolith.digests WHERE NOT agrees",
@@ -133,10 +158,33 @@ void expose(Cluster& cluster) {
               "relation = 'account'::regclass",
               "1");
     }
+    expect_mended(cluster, kDamaged, "the rows of this node differ");
+    std::printf("a node with other rows is found and mends itself\n");
+}
+
+void rot(Cluster& cluster) {
+    constexpr int kDamaged = 2;
+    (void)scalar(cluster, 1,
+                 "CREATE TABLE cold AS SELECT g, md5(g::text) FROM generate_series(1, 30000) g");
+    expect_everywhere(cluster, "SELECT count(*) FROM cold", "30000");
+    (void)scalar(cluster, kDamaged, "VACUUM");
+    cluster.signal(kDamaged, SIGTERM);
+    namespace fs = std::filesystem;
+    fs::path largest;
+    for (const fs::path& path : fs::directory_iterator(cluster.data(kDamaged) + "/store"))
+        if (path.extension() == ".sst" &&
+            (largest.empty() || fs::file_size(path) > fs::file_size(largest)))
+            largest = path;
+    std::fstream(largest).seekp(static_cast<std::streamoff>(fs::file_size(largest) / 2))
+        << "rotten";
     cluster.start(kDamaged);
-    expect(cluster.ends_by_itself(kDamaged, 30), "the damaged node serves again");
-    (void)scalar(cluster, 2, "UPDATE account SET balance = balance + 1 WHERE id = 1");
-    std::printf("a damaged node is found and ends\n");
+    cluster.wait_until_it_answers(kDamaged);
+    // It may have come upon it by itself, and be gone.
+    if (const auto connection = Connection::open(cluster.conninfo(kDamaged)))
+        (void)connection->execute("SELECT aerolith.scrub()");
+    expect_mended(cluster, kDamaged, "the store of this node is damaged");
+    expect_everywhere(cluster, "SELECT count(*) FROM cold", "30000");
+    std::printf("a node with a rotten file mends itself\n");
 }
 
 }  // namespace
@@ -149,6 +197,7 @@ int main(int argc, char** argv) {
         agree(cluster);
         prove_rows(cluster, binary);
         expose(cluster);
+        rot(cluster);
     } catch (const std::exception& failure) {
         std::printf("FAILED: %s\n", failure.what());
         return 1;

@@ -186,16 +186,6 @@ void await_progress(Load& load, long more) {
     }
 }
 
-int await_leader(Cluster& cluster, int asked, int other_than) {
-    const auto deadline = Clock::now() + 30s;
-    for (;;) {
-        const int leader = cluster.leader(asked);
-        if (leader != 0 && leader != other_than) return leader;
-        expect(Clock::now() < deadline, "no leader within 30 s");
-        std::this_thread::sleep_for(5ms);
-    }
-}
-
 int node_besides(int node) {
     return node == 1 ? 2 : 1;
 }
@@ -223,11 +213,11 @@ void verify(Cluster& cluster, Ledger& ledger) {
 }
 
 void kill_leader(Cluster& cluster, Load& load) {
-    const int leader = await_leader(cluster, 1, 0);
+    const int leader = cluster.await_leader(1);
     const int other = node_besides(leader);
     load.longest_pause_micros = 0;
     cluster.signal(leader, SIGKILL);
-    const int next = await_leader(cluster, other, leader);
+    const int next = cluster.await_leader(other, leader);
     await_progress(load, 50);
     std::printf("leader %d killed, %d leads; longest transfer at another node %.3f s\n", leader,
                 next, static_cast<double>(load.longest_pause_micros) / 1e6);
@@ -238,13 +228,13 @@ void kill_leader(Cluster& cluster, Load& load) {
 
 /// Stopped while others elect a leader and write; when it goes on, it must not show what it knew.
 void stall_leader(Cluster& cluster, Load& load) {
-    const int leader = await_leader(cluster, 1, 0);
+    const int leader = cluster.await_leader(1);
     const int other = node_besides(leader);
     auto connection = Connection::open(cluster.conninfo(leader));
     expect(connection && connection->execute("SELECT count(*) FROM ledger").ok(),
            "the leader does not answer");
     cluster.signal(leader, SIGSTOP);
-    await_leader(cluster, other, leader);
+    cluster.await_leader(other, leader);
     await_progress(load, 50);
     const long before = std::stol(scalar(cluster, other, "SELECT count(*) FROM ledger"));
     cluster.signal(leader, SIGCONT);

@@ -111,7 +111,12 @@ double measure(std::uint64_t groups, int seconds, RaftMillis rest_after) {
         if (!node->groups().open().ok()) return -1;
     }
     for (auto& node : nodes) node->groups().start();
-    pause(10);  // elections, and what is left to do after them
+    const auto is_settled = [&](const auto& node) {
+        return node->is_led() &&
+               (rest_after == 0 || node->resting() + 1 >= node->groups().list().size());
+    };
+    for (int waited = 0; waited < 60 && !std::ranges::all_of(nodes, is_settled); ++waited) pause(1);
+    pause(2);  // what is left to do after the elections
     const double before = cpu_seconds();
     pause(seconds);
     const double used = (cpu_seconds() - before) / seconds / kNodes * 100;

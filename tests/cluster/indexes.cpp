@@ -104,7 +104,7 @@ void compare(Cluster& cluster, int node, const std::string& column, const std::s
 
 /// The leader ends while the index is built: either it is whole, or nobody reads it.
 void build_while_leader_ends(Cluster& cluster) {
-    const int leader = cluster.leader(1), node = leader % kNodes + 1;
+    const int leader = cluster.await_leader(1), node = leader % kNodes + 1;
     auto connection = Connection::open(cluster.conninfo(node));
     expect(connection != nullptr, "a node does not answer");
     connection->send("CREATE UNIQUE INDEX CONCURRENTLY t_u ON t (u)");

@@ -111,7 +111,7 @@ void fold_pending_list(Cluster& cluster, int node) {
 
 void changes_travel_alone(Cluster& cluster) {
     constexpr int kChanges = 20;
-    const int leader = cluster.leader(1);
+    const int leader = cluster.await_leader(1);
     (void)scalar(cluster, leader,
                  "CREATE TABLE large AS SELECT jsonb_object_agg(g, md5(g::text)) AS doc "
                  "FROM generate_series(1, 40000) g");
@@ -159,7 +159,7 @@ void run(const std::string& binary, unsigned seed) {
     (void)scalar(cluster, 2, "VACUUM t");
     compare_everywhere(cluster, "its tail became a run");
 
-    const int leader = cluster.leader(1);
+    const int leader = cluster.await_leader(1);
     auto vacuum = Connection::open(cluster.conninfo(leader % kNodes + 1));
     expect(vacuum != nullptr, "a node does not answer");
     vacuum->send("VACUUM t");

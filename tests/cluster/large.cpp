@@ -21,14 +21,6 @@ using Clock = std::chrono::steady_clock;
 constexpr int kNodes = 3;
 constexpr auto kPatience = 300s;
 
-int leader_of(Cluster& cluster, int asked) {
-    const auto deadline = Clock::now() + 30s;
-    for (;; std::this_thread::sleep_for(5ms)) {
-        if (const int leader = cluster.leader(asked); leader != 0) return leader;
-        expect(Clock::now() < deadline, "no leader within 30 s");
-    }
-}
-
 void execute(Connection& connection, const std::string& sql) {
     const Answer answer = connection.execute(sql, {}, kPatience);
     expect(answer.ok(), sql + ": " + answer.summary());
@@ -96,7 +88,7 @@ void run(const std::string& binary, int megabytes) {
     const std::string fill = fmt::format(
         "INSERT INTO large SELECT id, repeat(md5(id::text), 256) FROM generate_series(1, {}) id",
         rows);
-    const int leader = leader_of(cluster, 1);
+    const int leader = cluster.await_leader(1);
     const int gateway = leader % kNodes + 1, other = gateway % kNodes + 1;
 
     auto connection = begin(cluster, gateway, fill);
@@ -119,7 +111,7 @@ void run(const std::string& binary, int megabytes) {
         megabytes, seconds, leaders, others);
     const std::string sum = "SELECT count(*) || ' ' || sum(length(pad)) FROM large";
     expect_everywhere(cluster, sum, fmt::format("{} {}", rows, rows * 8192L));
-    expect(leader_of(cluster, gateway) == leader, "another node leads");
+    expect(cluster.await_leader(gateway) == leader, "another node leads");
 
     connection = begin(cluster, gateway, "UPDATE large SET pad = pad || 'x'");
     begin_commit(cluster, gateway, *connection);

@@ -55,7 +55,7 @@ void restart_with_other_members(const std::string& binary) {
 /// A node that was told of one other joins also when that one does not lead.
 void join_by_a_follower(const std::string& binary) {
     Cluster cluster(binary, 3);
-    const int follower = cluster.leader(1) == 2 ? 3 : 2;
+    const int follower = cluster.await_leader(1) == 2 ? 3 : 2;
     (void)scalar(cluster, 1, "CREATE TABLE t (n int)");
     const int added = cluster.add_node(follower);
     expect(scalar(cluster, added, "SELECT count(*) FROM t") == "0", "it has no table");

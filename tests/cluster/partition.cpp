@@ -125,10 +125,10 @@ void run(const std::string& binary, NodeNetwork& network) {
     const Answer created = connect(cluster, 1)->execute("CREATE TABLE t (id int PRIMARY KEY)");
     expect(created.ok(), created.summary());
     Rows rows;
-    const int leader = cluster.leader(1);
+    const int leader = cluster.await_leader(1);
     expect(leader != 0, "nobody leads");
     cut_off(cluster, network, leader % kNodes + 1, rows);
-    cut_off(cluster, network, cluster.leader(1), rows);
+    cut_off(cluster, network, cluster.await_leader(1), rows);
 }
 
 }  // namespace

@@ -113,21 +113,13 @@ void await_progress(Load& load) {
     }
 }
 
-int await_leader(Cluster& cluster, int asked) {
-    for (const auto deadline = Clock::now() + 30s; Clock::now() < deadline;
-         std::this_thread::sleep_for(5ms)) {
-        if (const int leader = cluster.leader(asked); leader != 0) return leader;
-    }
-    throw std::runtime_error("no leader within 30 s");
-}
-
 void restart(Cluster& cluster, Load& load, int node) {
-    const int leader = await_leader(cluster, node);
+    const int leader = cluster.await_leader(node);
     load.restarting = node;
     load.longest_micros = 0;
     cluster.signal(node, SIGTERM);
     const bool handed_over = cluster.log_tail(node).find("leads from here on") != std::string::npos;
-    const int next = await_leader(cluster, node % kNodes + 1);
+    const int next = cluster.await_leader(node % kNodes + 1);
     await_progress(load);
     cluster.start(node);
     cluster.wait_until_it_answers(node);
@@ -222,7 +214,7 @@ void run(const std::string& binary, int rounds, const std::string& older) {
             if (round == 0) use_as_it_is(cluster, node, labels);
         }
         if (round == 0) finish_upgrade(cluster);
-        const int leader = await_leader(cluster, 1);
+        const int leader = cluster.await_leader(1);
         restart(cluster, load, leader);
     }
     load.stop = true;

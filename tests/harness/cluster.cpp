@@ -10,6 +10,7 @@
 #include <stdexcept>
 #include <thread>
 
+#include "harness/cluster_queries.h"
 #include "harness/connection.h"
 
 namespace aerolith::testing {
@@ -28,6 +29,10 @@ Cluster::Cluster(std::string binary, int nodes, std::vector<std::string> options
     for (int node = 1; node <= nodes; ++node) prepare(node);
     for (int node = 1; node <= nodes; ++node) start(node);
     for (int node = 1; node <= nodes; ++node) wait_until_it_answers(node);
+    // A node answers before it votes, and groups begin with the voters of the moment.
+    for (int node = 1; node <= nodes; ++node)
+        await(*this, node, "SELECT count(*) FROM aerolith.nodes WHERE role = 'voter'",
+              std::to_string(nodes));
 }
 
 Cluster::~Cluster() {
@@ -157,6 +162,14 @@ int Cluster::leader(int asked) {
     if (!connection) return 0;
     auto answer = connection->execute("SELECT node FROM aerolith.nodes WHERE is_leader");
     return answer.ok() && answer.rows.size() == 1 ? std::stoi(*answer.rows[0][0]) : 0;
+}
+
+int Cluster::await_leader(int asked, int other_than) {
+    using namespace std::chrono;
+    const auto deadline = steady_clock::now() + 60s;
+    for (; steady_clock::now() < deadline; std::this_thread::sleep_for(10ms))
+        if (const int found = leader(asked); found != 0 && found != other_than) return found;
+    throw std::runtime_error(fmt::format("node {} finds no leader:\n{}", asked, log_tail(asked)));
 }
 
 std::string Cluster::log_tail(int node) const {

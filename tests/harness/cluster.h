@@ -12,7 +12,7 @@ namespace aerolith::testing {
 /// numbered from 1; the first founds the cluster.
 class Cluster {
   public:
-    /// Starts them and waits until all answer. They talk over the network, if there is one, which
+    /// Starts them and waits until all answer and vote. They talk over the network, if there is one, which
     /// must outlive them. `configuration`: more lines of their node.conf.
     Cluster(std::string binary, int nodes, std::vector<std::string> options = {},
             NodeNetwork* network = nullptr, std::string configuration = "");
@@ -22,6 +22,8 @@ class Cluster {
     std::string conninfo(int node) const;
     /// The node that the others follow, as `asked` sees it; 0: none.
     int leader(int asked);
+    /// The same once there is one.
+    int await_leader(int asked, int other_than = 0);
 
     /// More lines of the node.conf of nodes that are added from here on.
     void configure(std::string configuration) { configuration_ = std::move(configuration); }

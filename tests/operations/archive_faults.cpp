@@ -3,6 +3,7 @@
 #include <signal.h>
 
 #include <random>
+#include <span>
 
 #include "harness/seed.h"
 #include "ledger.h"
@@ -28,25 +29,32 @@ std::vector<Ledger> archive_under_faults(const std::string& binary, const std::s
     Cluster cluster(binary, 3,
                     {"-c", "aerolith.backup_to=" + place, "-c", "aerolith.archive_interval=300"});
     Client first(cluster.conninfo(1));
-    await_archived(first, place, "-infinity");
+    await_truth(
+        [&] {
+            return !first.connection()
+                        .execute(fmt::format("SHOW BACKUPS IN '{}'", place))
+                        .rows.empty();
+        },
+        [] { return "no backup is taken"; });
     Writers::create_tables(first);
     const Writers writers({cluster.conninfo(1), cluster.conninfo(2), cluster.conninfo(3)});
     std::vector<Ledger> ledgers;
     for (int round = 0; round < rounds; ++round) {
-        int leader = 0;
-        await_truth([&] { return (leader = cluster.leader(1)) != 0; }, [] { return "no leader"; });
+        const int leader = cluster.await_leader(1);
         const int victim = round % 3 == 2 ? leader % 3 + 1 : leader;
         Client client(cluster.conninfo(victim % 3 + 1)), other(cluster.conninfo(victim % 3 + 1));
         other.connection().send(
             random() % 3 == 0
                 ? fmt::format("BACKUP CLUSTER TO '{}'", place)
                 : fmt::format("ALTER TABLE totals SPLIT AT VALUES ({})", random() % 10));
+        const std::size_t known = ledgers.size();
         ledgers.push_back(note_moment(client, writers));
         cluster.signal(victim, SIGKILL);
         if (random() % 2 == 0) ledgers.push_back(note_moment(client, writers));
         cluster.start(victim);
         cluster.wait_until_it_answers(victim);
-        await_archived(client, place, ledgers.back().moment);
+        for (const Ledger& ledger : std::span(ledgers).subspan(known))
+            await_archived(client, place, ledger.moment);
     }
     return ledgers;
 }

@@ -8,8 +8,6 @@ constexpr int kKeptEntries = 40;
 }  // namespace
 
 void Writers::create_tables(Client& client) {
-    // A node answers before it votes, and groups begin with the voters of the moment.
-    client.await_rows("SELECT count(*) FROM aerolith.nodes WHERE role = 'voter'", "3");
     client.ask(
         "CREATE TABLE entries (writer int, n int, serial serial, PRIMARY KEY (writer, n)) "
         "WITH (sharding = 'hash', shards = 3)");

@@ -1,6 +1,7 @@
 // operations <binary> <test> [argument]: see README.md.
 #include "operations.h"
 
+#include <algorithm>
 #include <map>
 #include <thread>
 
@@ -51,9 +52,11 @@ void await_archived(Client& client, const std::string& place, const std::string&
     await_truth(
         [&] {
             answer = client.connection().execute(fmt::format("SHOW BACKUPS IN '{}'", place));
-            return !answer.rows.empty() &&
-                   client.ask(fmt::format("SELECT timestamptz '{}' >= '{}'",
-                                          *answer.rows.back().at(5), moment)) == "t";
+            // Of the backup that a restore would begin with.
+            return std::ranges::any_of(answer.rows, [&](const Answer::Row& backup) {
+                return client.ask(fmt::format("SELECT '{}' BETWEEN timestamptz '{}' AND '{}'",
+                                              moment, *backup.at(1), *backup.at(5))) == "t";
+            });
         },
         [&] { return fmt::format("{} is not archived: {}", moment, answer.summary()); });
 }
@@ -91,7 +94,8 @@ int main(int argc, char** argv) {
                                                              {"point_in_time", point_in_time},
                                                              {"bad_day", bad_day},
                                                              {"monitoring", monitoring},
-                                                             {"server_log", server_log}};
+                                                             {"server_log", server_log},
+                                                             {"traces", traces}};
     return run_test([&] {
         expect(argc > 2 && tests.contains(argv[2]), "operations <binary> <test> [argument]");
         tests.at(argv[2])(argv[1], argc > 3 ? argv[3] : "");

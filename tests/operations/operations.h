@@ -17,6 +17,7 @@ void archive_faults(const std::string& binary, const std::string& argument);
 void point_in_time(const std::string& binary, const std::string& argument);
 void bad_day(const std::string& binary, const std::string& argument);
 void monitoring(const std::string& binary, const std::string& argument);
+void traces(const std::string& binary, const std::string& argument);
 void server_log(const std::string& binary, const std::string& argument);
 
 /// A connection whose failures are the test's.

@@ -27,6 +27,7 @@ void DigestService::start(Replica& replica) {
 
 void DigestService::stop() {
     stopped_.store(true);
+    stopping_.cancel(CancelReason::kShutdown);
     std::unique_ptr<Service> service;
     {
         std::lock_guard lock(service_mutex_);
@@ -65,9 +66,16 @@ std::vector<BucketPlace> DigestService::places_of(const DigestPlan& plan, Timest
                          [&](const KeySpan& span) { return covers && options_.serves(span, at); });
 }
 
+void DigestService::note_damage(const Error& damage) {
+    if (damage.state() != SqlState::kDataCorrupted || !options_.network) return;
+    std::lock_guard lock(mutex_);
+    damage_ = damage.message();
+}
+
 bool DigestService::step() {
     compute();
     submit();
+    ask_for_witnesses();
     judge();
     plan_when_due();
     return false;
@@ -80,6 +88,7 @@ void DigestService::compute() {
     }
     if (!current_) return;
     const Result<bool> more = current_->walk->advance(kRowsAtOnce, kBytesAtOnce);
+    if (!more.ok()) note_damage(more.error());
     if (!more.ok())
         options_.report(Severity::kWarning,
                         fmt::format("digests cannot be computed: {}", more.error().message()));

@@ -36,7 +36,7 @@ struct DigestOptions {
     /// nullptr: there is nobody else. Outlives the service.
     PeerNetwork* network = nullptr;
     std::function<void(Severity, const std::string&)> report = [](Severity, const std::string&) {};
-    /// A quorum has other rows than this node.
+    /// A quorum has other rows than this node, or has read all of them where this node cannot.
     std::function<void(const Error&)> on_differs = stop_node;
 };
 
@@ -57,6 +57,8 @@ class DigestService final : public PeerHandler {
     /// All that the node has is replaced.
     void state_is_replaced();
 
+    /// This node cannot read something that it has stored.
+    void note_damage(const Error& damage);
     /// Has all nodes take digests soon, if this node leads.
     void ask_for_round() { asked_for_.store(true); }
     /// Has all nodes take digests now; where in the log.
@@ -106,6 +108,7 @@ class DigestService final : public PeerHandler {
     Result<std::string> plan_entry() const;
     void plan_when_due();
     bool has_changed() const;
+    void ask_for_witnesses();
     void judge();
     bool is_genuine(const NodeDigests& answer);
     void judge(const DigestRound& round, const DigestJury& jury);
@@ -119,11 +122,13 @@ class DigestService final : public PeerHandler {
     mutable std::mutex mutex_;
     std::optional<Asked> next_;  // under mutex_
     std::set<RaftIndex> seen_;   // under mutex_
+    std::string damage_;         // under mutex_; empty: none is known
     std::atomic<bool> changed_{true};
     std::atomic<std::int64_t> planned_at_;
     std::int64_t took_ = 0;  // nanoseconds, the last time; of the service's thread
     std::atomic<bool> asked_for_{false};
     std::atomic<bool> stopped_{false};
+    CancelToken stopping_;
 
     // Of the service's thread.
     std::optional<Asked> current_;
@@ -131,6 +136,8 @@ class DigestService final : public PeerHandler {
     std::int64_t sent_at_ = 0;
     std::int64_t judged_at_ = 0;
     bool unproven_ = false;
+    RaftIndex witnessed_from_ = 0;  // the first round that began after the damage was known
+    std::int64_t ask_witnesses_at_ = 0;
     std::set<Digest> genuine_;
     std::set<std::pair<RaftIndex, RaftNode>> reported_;
     std::mutex service_mutex_;

@@ -1,6 +1,7 @@
 // How rounds of digests begin and what comes of them.
 #include "cluster/commands/list.h"
 #include "cluster/digests/digest_service.h"
+#include "cluster/state_transfer.h"
 
 namespace aerolith {
 
@@ -20,6 +21,15 @@ std::string keys_of(const DigestPlan& plan, const std::vector<std::size_t>& buck
     for (const std::size_t bucket : buckets)
         text += (text.empty() ? "keys from \\x" : ", from \\x") + to_hex(plan[bucket].start);
     return text;
+}
+
+/// Whether the node has taken over another's state, or is about to.
+bool has_other_rows_since(RaftIndex index, MvccStore& store) {
+    std::string value;
+    if (const Result<bool> is_without = is_taking_over(store); !is_without.ok() || *is_without)
+        return true;
+    const Result<bool> found = store.get_state(state_names::kLostRows, value);
+    return found.ok() && *found && load_little<RaftIndex>(value.data()) >= index;
 }
 
 }  // namespace
@@ -115,6 +125,20 @@ Result<std::optional<DigestRound>> DigestService::comparable_round() const {
     return found ? std::optional<DigestRound>(*found) : std::nullopt;
 }
 
+/// What is damaged here is given up only when the others have shown that they can read theirs.
+void DigestService::ask_for_witnesses() {
+    constexpr std::int64_t kPatienceNanos = 600'000'000'000;
+    if (const Status health = store_.engine().health(); !health.ok()) note_damage(health.error());
+    const std::int64_t now = runtime_.clock.monotonic_nanos();
+    {
+        std::lock_guard lock(mutex_);
+        if (damage_.empty() || now < ask_witnesses_at_) return;
+    }
+    const Result<RaftIndex> begun = begin_round(stopping_);
+    ask_witnesses_at_ = now + (begun.ok() ? kPatienceNanos : kAgainNanos);
+    if (begun.ok() && witnessed_from_ == 0) witnessed_from_ = *begun;
+}
+
 /// Who is not known yet may be later.
 void DigestService::judge() {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
@@ -130,6 +154,14 @@ void DigestService::judge() {
                          return !is_genuine(answer.second);
                      }) > 0;
         judge(round, jury);
+        round.answers.erase(options_.self);
+        if (witnessed_from_ == 0 || round.index < witnessed_from_ || !round.is_agreed(jury))
+            continue;
+        std::unique_lock lock(mutex_);
+        const Error damage =
+            Error(SqlState::kDataCorrupted, "the store of this node is damaged").detail(damage_);
+        lock.unlock();
+        options_.on_differs(damage);
     }
 }
 
@@ -156,13 +188,10 @@ void DigestService::judge(const DigestRound& round, const DigestJury& jury) {
         report_once(
             round.index, node,
             fmt::format("the rows of node {} differ from those of the others: {}", node, where));
-        if (node == options_.self)
-            options_.on_differs(
-                error(SqlState::kDataCorrupted,
-                      "the rows of this node differ from those of the other nodes")
-                    .detail(fmt::format("They do in {}. Replace the node: remove it from the "
-                                        "cluster and have a new one join.",
-                                        where)));
+        if (node == options_.self && !has_other_rows_since(round.index, store_))
+            options_.on_differs(Error(SqlState::kDataCorrupted,
+                                      "the rows of this node differ from those of the other nodes")
+                                    .detail(fmt::format("They do in {}.", where)));
     }
     if (!anybody && round.has_differences() && round.answers.size() >= jury.members.size())
         report_once(round.index, 0,

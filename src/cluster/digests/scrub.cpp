@@ -97,8 +97,10 @@ void Scrub::check_files() {
     const StoreFile file = std::move(files_.back());
     files_.pop_back();
     Status verified = store_.engine().verify(file);
-    if (!verified.ok())
+    if (!verified.ok()) {
+        digests_.note_damage(verified.error());
         return finish(State::kFailed, file.path + ": " + verified.error().message());
+    }
     change([&](ScrubProgress& progress) {
         ++progress.files_checked;
         progress.bytes_checked += file.bytes;

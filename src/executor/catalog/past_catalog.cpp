@@ -66,6 +66,22 @@ CatalogPtr changed(const CatalogPtr& newest, const Catalog& then, Change change)
 
 }  // namespace
 
+Status check_has_past(const RelationDescriptor& table, const Catalog& newest, const Catalog& then) {
+    if (!table.has_rows()) return {};
+    if (!then.relation(table.oid)) {
+        if (!table.parents.empty()) return {};
+        return error(SqlState::kUndefinedTable, "table \"{}\" did not exist then", table.name)
+            .hint("UNDROP TABLE ... AS brings back one that had its name.");
+    }
+    std::vector<Oid> children;
+    for (const Oid child : newest.children(table.oid))
+        if (then.relation(child)) children.push_back(child);
+    if (std::ranges::is_permutation(children, then.children(table.oid))) return {};
+    return error(SqlState::kFeatureNotSupported,
+                 "table \"{}\" had other partitions or children then", table.name)
+        .hint("Read them one by one. UNDROP TABLE brings back one that was dropped.");
+}
+
 CatalogPtr for_older_snapshot(const CatalogPtr& newest, const Catalog& then) {
     return changed(newest, then, with_marks);
 }

@@ -15,4 +15,8 @@ CatalogPtr for_older_snapshot(const CatalogPtr& newest, const Catalog& then);
 CatalogPtr for_past(const CatalogPtr& newest, const Catalog& then,
                     const std::function<bool(const RelationDescriptor&)>& has_written);
 
+/// For who has asked for that moment. 42P01: the table was not there; 0A000: other tables than now were its
+/// children. One that was made since is merely empty.
+Status check_has_past(const RelationDescriptor& table, const Catalog& newest, const Catalog& then);
+
 }  // namespace aerolith

@@ -42,6 +42,15 @@ class FragmentRun {
     const std::shared_ptr<ExchangeRows>& exchange_rows() const { return exchange_rows_; }
     /// What runs or waits ends soon.
     void cancel();
+    /// The span that its parts belong to, if any.
+    TraceContext trace() {
+        const std::lock_guard lock(mutex_);
+        return trace_;
+    }
+    void set_trace(TraceContext parent) {
+        const std::lock_guard lock(mutex_);
+        trace_ = parent;
+    }
 
   private:
     class Eval;
@@ -77,6 +86,7 @@ class FragmentRun {
     const std::shared_ptr<ExchangeRows> exchange_rows_;
 
     std::mutex mutex_;
+    TraceContext trace_;
     std::map<std::uint32_t, std::shared_ptr<Part>> parts_;  // with rows to be fetched
 };
 

@@ -102,11 +102,17 @@ void FragmentService::received(RaftNode from, std::string_view message) {
     FieldReader reader(message);
     std::uint8_t version = 0;
     FragmentRequest kind{};
-    CloseFragment request;
-    reader(version, kind, request);
-    if (!reader.finish().ok() || version != kFragmentVersion || kind != FragmentRequest::kClose)
-        return;
-    close([&](const Key& key) { return key == Key(from, request.fragment); });
+    reader(version, kind);
+    if (version != kFragmentVersion) return;
+    if (kind == FragmentRequest::kClose) {
+        if (const Result<CloseFragment> request = read_request<CloseFragment>(reader); request.ok())
+            close([&](const Key& key) { return key == Key(from, request->fragment); });
+    } else if (kind == FragmentRequest::kTrace) {
+        const Result<TraceFragment> request = read_request<TraceFragment>(reader);
+        const std::lock_guard lock(mutex_);
+        const auto run = request.ok() ? runs_.find(Key(from, request->fragment)) : runs_.end();
+        if (run != runs_.end()) run->second->set_trace(request->parent);
+    }
 }
 
 void FragmentService::disconnected(RaftNode peer) {
@@ -186,7 +192,12 @@ Result<std::string> FragmentService::answer(RaftNode from, FragmentRequest kind,
         case FragmentRequest::kRun: {
             auto request = TRY(read_request<RunPart>(reader));
             RunPtr run = TRY(find(from, request.fragment));
-            return encode_answer(TRY(run->run(request, cancel)));
+            Span span(run->trace(), "fragment", SpanRecord::Kind::kServer);
+            if (span.record()) span.record()->attributes = {{"aerolith.part", request.part}};
+            const Result<PartRows> rows = run->run(request, cancel);
+            span.note_outcome(rows);
+            if (!rows.ok()) return rows.error().clone();
+            return encode_answer(*rows);
         }
         case FragmentRequest::kFetch: {
             auto request = TRY(read_request<FetchRows>(reader));

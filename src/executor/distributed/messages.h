@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "common/oid.h"
+#include "runtime/trace.h"
 #include "txn/leader/fields.h"
 #include "types/format_settings.h"
 
@@ -27,6 +28,7 @@ enum class FragmentRequest : std::uint8_t {
     kClose = 4,  ///< not answered; ends what runs
     kFetchPartition = 5,
     kFetchKeys = 6,
+    kTrace = 7,  ///< not answered, and not known to older nodes: the span that its parts belong to
 };
 
 inline constexpr std::uint8_t kFragmentVersion = 3;
@@ -129,6 +131,13 @@ struct CloseFragment {
     static constexpr FragmentRequest kKind = FragmentRequest::kClose;
     std::uint64_t fragment = 0;
     void fields(auto& archive) { archive(fragment); }
+};
+
+struct TraceFragment {
+    static constexpr FragmentRequest kKind = FragmentRequest::kTrace;
+    std::uint64_t fragment = 0;
+    TraceContext parent;
+    void fields(auto& archive) { archive(fragment, parent); }
 };
 
 /// Of one plan node over one part.

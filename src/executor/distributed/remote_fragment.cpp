@@ -80,6 +80,10 @@ Status RemoteFragment::open() {
     if (lost()) return Error(SqlState::kConnectionFailure, "node is lost");
     asked_.store(true, std::memory_order_relaxed);
     TRY(call(order_.request, Deadline::after(kOpening)));
+    if (context_.trace)
+        context_.cluster->network().send(
+            node_, PeerService::kFragments,
+            encode_fragment_request(TraceFragment{order_.fragment, context_.trace}));
     opened_.store(true, std::memory_order_release);
     return {};
 }

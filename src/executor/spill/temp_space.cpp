@@ -1,4 +1,5 @@
 #include "executor/spill/temp_space.h"
+#include "runtime/io_counts.h"
 
 namespace aerolith {
 
@@ -42,13 +43,15 @@ Result<std::uint64_t> TempFile::append(std::string_view bytes) {
     TRY(space_.take(bytes.size()));
     std::uint64_t at = size_;
     size_ += bytes.size();
-    TRY(file_->pwrite(bytes, at));
+    TRY(counted_io(IoSource::kTemporary, IoOperation::kWrite, bytes.size(),
+                   [&] { return file_->pwrite(bytes, at); }));
     return at;
 }
 
 Status TempFile::read(std::uint64_t offset, std::size_t size, std::string& out) {
     out.resize(size);
-    std::size_t got = TRY(file_->pread(out.data(), size, offset));
+    std::size_t got = TRY(counted_io(IoSource::kTemporary, IoOperation::kRead, size,
+                                     [&] { return file_->pread(out.data(), size, offset); }));
     if (got != size)
         return error(SqlState::kIoError,
                      "could not read from file \"{}\": read only {} of {} bytes", path_, got, size);

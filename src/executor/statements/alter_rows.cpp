@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "executor/foreign_keys/foreign_keys.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/index_build.h"
 #include "executor/statements/referencing.h"
 #include "executor/statements/table_alteration.h"
@@ -59,6 +60,7 @@ Status TableAlteration::check_rows() {
     const auto rows = TRY(AlteredRows::make(before_, table_, values_, context_));
     if (rows->has_checks())
         TRY(scan_rows(table_, context_, [&](const Chunk& chunk, const std::string_view*) {
+            const ActingAs owner(table_->owner, context_);
             return rows->check(chunk);
         }));
     return build_new_indexes();

@@ -2,6 +2,7 @@
 // a table without one lie in the order of their coming, and can be written anew in that of an index.
 #include "catalog/inheritance.h"
 #include "catalog/partitions.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
@@ -62,6 +63,7 @@ Status cluster_rows(const RelationPtr& table, const IndexDescriptor& index,
     if (!is_in_order) TRY(renew_storage(changed, context));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
+    const ActingAs owner(table->owner, context);
     return is_in_order
                ? Status()
                : rewrite_in_order(table, index, context.catalog().relation(table->oid), context);

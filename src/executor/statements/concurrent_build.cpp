@@ -6,6 +6,7 @@
 
 #include "catalog/index_methods.h"
 #include "executor/rows/ordered_writer.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/index_build.h"
 #include "executor/statements/inverted_build.h"
 #include "executor/statements/table_rewrite.h"
@@ -171,6 +172,7 @@ class ConcurrentBuild {
 
 Status build_index_concurrently(const RelationPtr& table, const IndexDescriptor& index,
                                 StatementContext& context) {
+    const ActingAs owner(table->owner, context);
     return run_as_job("index build", index.name,
                       [&](Job& job) { return ConcurrentBuild(table, index, context, job).run(); });
 }

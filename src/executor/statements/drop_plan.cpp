@@ -2,6 +2,7 @@
 
 #include "catalog/inheritance.h"
 #include "catalog/operator_classes/operator_class.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/extension.h"
 #include "executor/statements/names.h"
@@ -14,20 +15,6 @@
 namespace aerolith {
 
 namespace {
-
-class ActingAs {
-  public:
-    ActingAs(Oid role, StatementContext& context)
-        : context_(context), before_(context.current_role()) {
-        context_.become(role);
-    }
-    ~ActingAs() { context_.become(before_); }
-    ActingAs(const ActingAs&) = delete;
-
-  private:
-    StatementContext& context_;
-    const Oid before_;
-};
 
 /// Stands for a foreign key among the parts of its table.
 std::int16_t foreign_key_part(std::size_t position) {

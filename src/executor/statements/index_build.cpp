@@ -5,6 +5,7 @@
 #include "catalog/index_methods.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/ordered_writer.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/gather_rows.h"
 #include "executor/statements/inverted_build.h"
 #include "executor/statements/row_places.h"
@@ -121,6 +122,7 @@ Error while_building(Error failure, const RelationDescriptor& table, StatementCo
 Status build_index(const RelationPtr& table, const IndexDescriptor& index,
                    StatementContext& context) {
     TRY(place_rows_of(*table, context));
+    const ActingAs owner(table->owner, context);
     return run_as_job("index build", index.name, [&](Job& job) {
         return kind_of(index) == IndexKind::kInverted ? build_inverted(table, index, context, job)
                                                       : fill_index(table, index, context, job);

@@ -2,6 +2,7 @@
 
 #include "executor/inverted/pending_list.h"
 #include "executor/inverted/posting_keys.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/table_rewrite.h"
 #include "executor/statements/table_terms.h"
 
@@ -66,6 +67,7 @@ Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContex
         return {};
     TRY(PendingState::lock(place.index->storage, WaitPolicy::kBlock, transaction));
     TRY(transaction.begin_statement());
+    const ActingAs owner(place.table->owner, context);
     return run_as_job("index build", place.index->name, [&](Job& job) {
         return renew_inverted(place.table, *place.index, context, job);
     });

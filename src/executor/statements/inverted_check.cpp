@@ -4,6 +4,7 @@
 #include <unordered_set>
 
 #include "executor/inverted/posting_reader.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/table_rewrite.h"
 #include "executor/statements/table_terms.h"
 
@@ -89,6 +90,7 @@ class PostingCheck {
 
 Status check_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context) {
+    const ActingAs owner(table->owner, context);
     return run_as_job("index check", index.name, [&](Job& job) -> Status {
         const NewestRows newest(context);
         const auto expected = TRY(gather_terms(table, index, newest.snapshot(), context, job));

@@ -1,5 +1,6 @@
 #include "executor/statements/materialized_view.h"
 
+#include "executor/statements/acting_as.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/filled_table.h"
 #include "executor/statements/handlers.h"
@@ -74,6 +75,7 @@ Result<std::string> execute_refresh(const ast::Statement& syntax, StatementConte
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     if (statement.with_data) {
+        const ActingAs owner(view->owner, context);
         Parser parser;
         const std::vector<RawStatement> query = TRY(parser.parse(view->view_sql));
         BoundStatement bound = TRY(prepare_query(

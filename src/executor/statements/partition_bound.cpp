@@ -2,6 +2,7 @@
 
 #include "catalog/partitions.h"
 #include "executor/expression/evaluator.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/parents.h"
 #include "planner/deparse/catalog_names.h"
 #include "types/type_info.h"
@@ -182,6 +183,7 @@ Result<RelationPtr> find_row_where(const RelationDescriptor& table, const std::s
     const std::string sql =
         fmt::format("SELECT tableoid FROM {} WHERE {} LIMIT 1",
                     CatalogNames{context.catalog(), {}}.relation(table.oid), condition);
+    const ActingAs owner(table.owner, context);
     std::vector<Value> row;
     if (TRY(context.internal_queries().run_internal(sql, {}, &row)) == 0) return RelationPtr();
     return context.catalog().relation(static_cast<Oid>(row[0].as<std::int32_t>()));

@@ -70,6 +70,8 @@ class StatementContext : public CatalogView {
     virtual Result<SettingChange> read_setting(const ast::SetStatement& statement) = 0;
     /// CURRENT_USER, until it is called again.
     virtual void become(Oid role) = 0;
+    /// What does not let the session change its role, as an error calls it; empty: nothing.
+    virtual std::string_view& role_pinned_by() = 0;
     /// Sessions connected to a database.
     virtual int sessions_in(Oid database) = 0;
 

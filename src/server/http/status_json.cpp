@@ -2,8 +2,8 @@
 #include "common/clip_text.h"
 #include "runtime/job_names.h"
 #include "server/http/routes.h"
-#include "server/json_writer.h"
 #include "session/instance_parts.h"
+#include "types/json/json_writer.h"
 
 namespace aerolith {
 namespace {

@@ -38,6 +38,9 @@ Backend::~Backend() {
 }
 
 Status Backend::setting_changed(const SettingSpec& spec, const std::string& value) {
+    if (!role_pinned_by_.empty() && (spec.name == "role" || spec.name == "session_authorization"))
+        return error(SqlState::kInsufficientPrivilege, "cannot set parameter \"{}\" within {}",
+                     spec.name, role_pinned_by_);
     if (spec.name == "role") return roles_.set_role(value);
     if (spec.name == "session_authorization") return roles_.set_session_authorization(value);
     if (spec.name == "temp_file_limit") temp_.set_limit(std::stoll(value));
@@ -106,6 +109,7 @@ std::unique_ptr<ExecContext> Backend::make_exec_context(const Snapshot& snapshot
     context->fragments = &process_.node.fragments;
     context->folder = process_.node.folder.get();
     context->database = process_.database;
+    context->trace = process_.trace();
     if (settings_.hot().counts_tables) {
         context->counts = &process_.node.counts;
         context->changes = &statistics_.counts();

@@ -78,6 +78,7 @@ class Backend final : public StatementContext {
     const std::string& data_directory() override { return process_.node.options.data_directory; }
     Oid session_role() override { return roles_.session_role(); }
     void become(Oid role) override { roles_.become(role); }
+    std::string_view& role_pinned_by() override { return role_pinned_by_; }
     Result<Oid> new_oid() override;
     void notice(Diagnostic diagnostic) override;
     using StatementContext::notice;
@@ -107,6 +108,7 @@ class Backend final : public StatementContext {
     Status setting_changed(const SettingSpec& spec, const std::string& value);
 
     BackendProcess process_;
+    std::string_view role_pinned_by_;
     SessionSettings settings_{process_};
     SessionCatalog catalog_{process_, settings_};
     SessionRoles roles_{process_, settings_, catalog_};

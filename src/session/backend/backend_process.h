@@ -16,6 +16,7 @@ struct BackendProcess {
 
     TransactionManager& transactions() const { return node.storage->transactions(); }
     CancelToken& cancel_token() const { return slot->cancel(); }
+    TraceContext trace() const { return span ? span->context() : TraceContext(); }
     /// For pg_stat_activity. `query`: empty leaves the last one. `transaction_start`: microseconds
     /// of Unix, 0: there is none.
     void set_activity(std::string_view state, std::string_view query,
@@ -31,6 +32,7 @@ struct BackendProcess {
     StatementUse use{slot->cancel()};
     StatementMeter meter{use};
     const std::shared_ptr<Activity> activity = std::make_shared<Activity>();
+    Span* span = nullptr;      ///< of the request that runs, if one does
     Client* client = nullptr;  ///< who hears notices and changed settings now, if anybody
 };
 

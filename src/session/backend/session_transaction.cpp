@@ -67,9 +67,13 @@ Status SessionTransaction::ready_to_commit() {
 Status SessionTransaction::commit() {
     if (!transaction_) return {};
     Status ready = ready_to_commit();
-    if (ready.ok()) return commit_written();
-    rollback();
-    return ready;
+    if (!ready.ok()) {
+        rollback();
+        return ready;
+    }
+    const Span span(transaction_->has_writes() ? backend_.process().trace() : TraceContext(),
+                    "commit");
+    return commit_written();
 }
 
 Status SessionTransaction::commit_written() noexcept {

@@ -72,6 +72,9 @@ Status PastTables::add(const RelationPtr& table, const ast::TableAs& asked,
     if (!is_ordinary(*table))
         return error(SqlState::kWrongObjectType, "\"{}\" is not a table", table->name)
             .at(asked.name.location);
+    if (names.contains(table->oid))
+        return error(SqlState::kDuplicateTable, "table \"{}\" is named twice", table->name)
+            .at(asked.name.location);
     names[table->oid] = asked.new_name.name.empty() ? table->name : asked.new_name.name;
     if (!has(table->oid)) tables.push_back(table);
     for (RelationPtr& child : descendants_of(table->oid, *catalog))

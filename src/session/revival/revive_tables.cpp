@@ -50,6 +50,10 @@ class Revival {
         // No ALTER TABLE commits on its way.
         const ScopedValue frame(session_.frame(), StatementFrame{.is_in_string = true});
         for (const TableScript::Step& step : script_.before_rows) TRY(take(step));
+        // Before anything of theirs is evaluated.
+        for (const RelationPtr& sequence : sequences_) TRY(give_back(*sequence));
+        for (const RelationPtr& table : past_.tables) TRY(give_back(*table));
+        TRY(session_.catalog_changed());
         for (const RelationPtr& table : past_.tables) TRY(load(table));
         for (const TableScript::Step& step : script_.after_rows) TRY(take(step));
         for (const RelationPtr& sequence : sequences_) TRY(resume(*sequence));
@@ -61,7 +65,7 @@ class Revival {
   private:
     Status execute(const std::string& sql) {
         for (const RawStatement& raw : TRY(Parser().parse(sql)))
-            TRY(run_utility(*raw.statement, sql, client_, session_));
+            TRY(run_utility(raw, sql, client_, session_));
         return {};
     }
 
@@ -89,6 +93,15 @@ class Revival {
         const RelationPtr named = script_.named->relation(old);
         const std::string& schema = script_.named->schema(named->schema)->name;
         return find_relation({.schema = schema, .name = named->name}, session_);
+    }
+
+    Status give_back(const RelationDescriptor& old) {
+        const RoleDescriptor* owner = past_.role_now(old.owner, session_.catalog());
+        if (!owner) return {};
+        RelationDescriptor made = *TRY(made_for(old.oid));
+        made.owner = owner->oid;
+        made.acl.reset();
+        return session_.store().put(made);
     }
 
     Status load(const RelationPtr& old) {
@@ -178,12 +191,10 @@ class Revival {
         return acl;
     }
 
-    /// What needs no checking: owner, privileges, comments, switches.
+    /// What needs no checking: privileges, comments, switches.
     Status copy_details(Oid oid) {
         const RelationDescriptor& old = *script_.named->relation(oid);
         RelationDescriptor made = *TRY(made_for(oid));
-        if (const RoleDescriptor* owner = past_.role_now(old.owner, session_.catalog()))
-            made.owner = owner->oid;
         made.acl = acl_now(old.acl, old.owner, made.owner);
         made.comment = old.comment;
         made.row_security = old.row_security;

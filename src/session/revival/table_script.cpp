@@ -7,6 +7,7 @@
 #include "executor/statements/names.h"
 #include "executor/statements/stored_expressions.h"
 #include "planner/deparse/catalog_names.h"
+#include "planner/deparse/node_simplicity.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/definitions.h"
 #include "session/catalog_functions/programs.h"
@@ -81,6 +82,7 @@ class ScriptWriter {
     std::string alter(const RelationDescriptor& table) const {
         return "ALTER TABLE " + name_of(table.oid);
     }
+    void add_first(std::string sql) { script_.before_rows.push_back({std::move(sql)}); }
     void add(std::string sql, std::string part = {}) {
         script_.after_rows.push_back({std::move(sql), std::move(part)});
     }
@@ -99,7 +101,10 @@ class ScriptWriter {
     }
 
     std::string column_sql(const ColumnDescriptor& column) const {
-        std::string sql = quoted_name(column.name) + " " + CatalogNames{now_, {}}.type(column.type);
+        std::string sql =
+            quoted_name(column.name) + " " +
+            (column.type.oid < kFirstCatalogType ? type_text(column.type)
+                                                 : CatalogNames{now_, {}}.type(column.type));
         if (!column.collation.empty()) sql += " COLLATE " + quoted_name(column.collation);
         if (column.generated) sql += " GENERATED ALWAYS AS (" + column.default_sql + ") STORED";
         return column.not_null ? sql + " NOT NULL" : sql;
@@ -120,7 +125,7 @@ class ScriptWriter {
             table.sharding.colocated_with = kInvalidOid;
         if (const std::vector<std::string> options = table_options(table, now_); !options.empty())
             sql += " WITH (" + option_list(options) + ")";
-        script_.before_rows.push_back({std::move(sql)});
+        add_first(std::move(sql));
     }
 
     void create_sequence(const RelationDescriptor& relation) {
@@ -132,14 +137,14 @@ class ScriptWriter {
                         sequence.start, sequence.increment, sequence.minimum, sequence.maximum,
                         sequence.cache, sequence.cycle ? "" : "NO ");
         if (sequence.is_identity)
-            add(fmt::format("{} ALTER {} ADD GENERATED {} AS IDENTITY (SEQUENCE NAME {} {})",
-                            alter(*table), quoted_name(column.name),
-                            column.identity == 'a' ? "ALWAYS" : "BY DEFAULT", name_of(relation.oid),
-                            options));
+            add_first(fmt::format("{} ALTER {} ADD GENERATED {} AS IDENTITY (SEQUENCE NAME {} {})",
+                                  alter(*table), quoted_name(column.name),
+                                  column.identity == 'a' ? "ALWAYS" : "BY DEFAULT",
+                                  name_of(relation.oid), options));
         else
-            add(fmt::format("CREATE SEQUENCE {} AS {} {} OWNED BY {}.{}", name_of(relation.oid),
-                            format_type(sequence.type), options, name_of(table->oid),
-                            quoted_name(column.name)));
+            add_first(fmt::format("CREATE SEQUENCE {} AS {} {} OWNED BY {}.{}",
+                                  name_of(relation.oid), format_type(sequence.type), options,
+                                  name_of(table->oid), quoted_name(column.name)));
     }
 
     /// It draws from the new sequence.

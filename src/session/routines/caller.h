@@ -21,8 +21,10 @@ class RoutineCalls::Caller {
             settings_.emplace_back(spec, session_.settings().value(spec->name));
             (void)session_.settings().set(*spec, setting.substr(equals + 1), true);
         }
+        if (function.security_definer) session_.role_pinned_by() = "security-definer function";
     }
     ~Caller() {
+        session_.role_pinned_by() = pinned_by_;
         for (auto at = settings_.rbegin(); at != settings_.rend(); ++at)
             if (!session_.settings().was_set_since(depth_, *at->first))
                 (void)session_.settings().set(*at->first, at->second, true);
@@ -35,6 +37,7 @@ class RoutineCalls::Caller {
     Backend& session_;
     const Oid role_;
     const std::size_t depth_;
+    const std::string_view pinned_by_ = session_.role_pinned_by();
     std::vector<std::pair<const SettingSpec*, std::string>> settings_;
 };
 

@@ -88,7 +88,7 @@ Result<std::string> run_embedded_utility(Prepared& prepared, Embedding from, Cli
         StatementFrame{.is_in_string = !runs_on || outer.is_in_string,
                        .is_whole_transaction = runs_on && outer.is_whole_transaction,
                        .embedding = reads_variables ? from : Embedding{}});
-    return run_utility(statement, prepared.text, client, backend);
+    return run_utility(*prepared.raw, prepared.text, client, backend);
 }
 
 Status end_transaction_of_procedure(bool commit, bool chain, Backend& backend) {

@@ -141,7 +141,11 @@ Status plan_for_past(Prepared& prepared, Timestamp moment, Backend& backend) {
         return !prepared.as_of && backend.transaction().has_written_in(
                                       KeySpan::of_prefix(index_prefix(table.storage)));
     };
-    CatalogPtr past = for_past(catalog.current(), *TRY(catalog.at(moment)), has_written);
+    const CatalogPtr then = TRY(catalog.at(moment));
+    if (prepared.as_of)
+        for (const TableUse& use : prepared.tables)
+            TRY(check_has_past(*use.table, *catalog.current(), *then));
+    CatalogPtr past = for_past(catalog.current(), *then, has_written);
     if (past == catalog.current()) return {};
     const std::vector<ResultField> told = prepared.fields;
     const ScopedValue may_change(prepared.fixed_result, false);

@@ -10,6 +10,8 @@
 
 namespace aerolith {
 
+struct RawStatement;
+
 /// Names and values of the function that runs a statement.
 struct Embedding {
     Variables* names = nullptr;
@@ -23,7 +25,8 @@ struct StatementFrame {
     bool is_whole_transaction = false;  ///< it may commit on its way
     /// For the query inside a statement that is none itself: DECLARE CURSOR, EXPLAIN, CALL.
     std::span<const Value> parameters;
-    Embedding embedding;  ///< of such a statement, too
+    Embedding embedding;                    ///< of such a statement, too
+    const RawStatement* utility = nullptr;  ///< that statement
     /// By which the STABLE functions read that it calls. Nothing: no plan runs, they take their own.
     std::optional<Snapshot> snapshot;
 };

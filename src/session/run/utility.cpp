@@ -67,8 +67,10 @@ Result<std::string> define(const ast::Statement& statement, UtilityHandler handl
 
 }  // namespace
 
-Result<std::string> run_utility(const ast::Statement& statement, std::string_view text,
-                                Client& client, Backend& backend) {
+Result<std::string> run_utility(const RawStatement& raw, std::string_view text, Client& client,
+                                Backend& backend) {
+    const ast::Statement& statement = *raw.statement;
+    const ScopedValue utility(backend.frame().utility, &raw);
     if (statement.kind == ast::StatementKind::kTransaction)
         return execute_transaction(statement, backend);
     if (statement.kind == ast::StatementKind::kUnsupported)

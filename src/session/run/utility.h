@@ -11,7 +11,7 @@ namespace aerolith {
 class Backend;
 
 /// Runs one statement that is not a query and gives its tag; empty: the client has it already.
-Result<std::string> run_utility(const ast::Statement& statement, std::string_view text,
-                                Client& client, Backend& backend);
+Result<std::string> run_utility(const RawStatement& raw, std::string_view text, Client& client,
+                                Backend& backend);
 
 }  // namespace aerolith

@@ -73,7 +73,7 @@ Result<std::string> execute_execute(const ast::Statement& syntax, std::string_vi
             .detail(fmt::format("Expected {} parameters but got {}.", prepared->parameters.size(),
                                 statement.arguments.size()));
     }
-    if (!prepared->is_query) return run_utility(*prepared->raw->statement, text, client, session);
+    if (!prepared->is_query) return run_utility(*prepared->raw, text, client, session);
     Portal portal;
     portal.statement = prepared;
     BindEnvironment environment = session.bind_environment();
@@ -124,12 +124,12 @@ Result<std::string> execute_declare_cursor(const ast::Statement& syntax, std::st
     }
     if (session.portals().contains(statement.name))
         return error(SqlState::kDuplicateCursor, "cursor \"{}\" already exists", statement.name);
-    // The tree belongs to the statement being run; the plan made here does not point into it.
     RawStatement raw = inner_statement(*statement.query, nullptr, "");
     auto portal = std::make_shared<Portal>();
     portal->parameters.assign(session.frame().parameters.begin(), session.frame().parameters.end());
     portal->statement = TRY(make_prepared(raw, "", types_of(portal->parameters), false, session));
     portal->name = statement.name;
+    portal->declaration = session.frame().utility->statement;
     portal->statement->declaration = text;
     portal->is_cursor = portal->is_positioned = true;
     portal->holdable = statement.hold;

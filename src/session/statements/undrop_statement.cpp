@@ -61,8 +61,17 @@ Result<std::string> execute_undrop(const ast::Statement& syntax, std::string_vie
     if (!asked.name.database.empty() && asked.name.database != session.database_name())
         return not_supported("UNDROP TABLE in another database", asked.name.location);
     TRY(session.transaction().begin_statement());
+    std::uint64_t generation = 0;
+    const CatalogPtr committed = TRY(session.catalog_state().committed(generation));
     const std::vector<DroppedTable> dropped = TRY(find_dropped(asked.name.name, session));
     for (const std::string& schema : schemas_to_search(asked.name, session)) {
+        const SchemaDescriptor* there = committed->find_schema(schema);
+        const RelationPtr going =
+            there ? committed->find_relation(there->oid, asked.name.name) : nullptr;
+        if (going && !session.catalog().relation(going->oid))
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "table \"{}\" is dropped by this transaction", going->name)
+                .hint("ROLLBACK brings it back.");
         for (const auto& [oid, last] : dropped) {
             const PastSnapshot snapshot = TRY(session.transaction().look_back(last));
             const CatalogPtr then = TRY(session.catalog_state().at(last));

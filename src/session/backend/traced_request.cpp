@@ -1,0 +1,28 @@
+#include "session/backend/traced_request.h"
+
+namespace aerolith {
+
+TraceContext TracedRequest::parent_of(std::string_view sql, Backend& session) {
+    const TraceContext named = TraceContext::in_comment(sql);
+    return named ? named
+                 : TraceContext::of_traceparent(session.settings().value("aerolith.traceparent"));
+}
+
+/// By OpenTelemetry's conventions for databases.
+void TracedRequest::describe(const RawStatement& raw, std::string_view sql, Backend& session) {
+    SpanRecord* span = session.process().span ? session.process().span->record() : nullptr;
+    if (!span || !span->attributes.empty()) return;
+    std::string text = raw.shape.normalize(
+        sql.substr(static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length)));
+    std::string verb(text.begin(), std::ranges::find_if_not(
+                                       text, [](unsigned char c) { return std::isalpha(c); }));
+    for (char& c : verb) c = static_cast<char>(std::toupper(c));
+    if (!verb.empty()) span->name = std::move(verb);
+    span->attributes = {{"db.system.name", "postgresql"},
+                        {"db.namespace", session.database_name()},
+                        {"db.query.text", std::move(text)},
+                        {"aerolith.query_id", static_cast<std::int64_t>(raw.shape.fingerprint)},
+                        {"aerolith.pid", session.process().id}};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <rocksdb/listener.h>
+
+#include "runtime/io_counts.h"
+
+namespace aerolith {
+
+/// Counts what RocksDB asks of the kernel.
+class RocksIoListener final : public rocksdb::EventListener {
+  public:
+    bool ShouldBeNotifiedOnFileIO() override { return true; }
+    // The threads that do these do nothing else.
+    void OnFlushBegin(rocksdb::DB*, const rocksdb::FlushJobInfo&) override { is_upkeep_ = true; }
+    void OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override {
+        is_upkeep_ = true;
+    }
+
+    void OnFileReadFinish(const rocksdb::FileOperationInfo& call) override {
+        count(IoOperation::kRead, call, call.length);
+    }
+    void OnFileWriteFinish(const rocksdb::FileOperationInfo& call) override {
+        count(IoOperation::kWrite, call, call.length);
+    }
+    void OnFileSyncFinish(const rocksdb::FileOperationInfo& call) override {
+        count(IoOperation::kSync, call, 0);
+    }
+
+  private:
+    static void count(IoOperation operation, const rocksdb::FileOperationInfo& call,
+                      std::size_t bytes) {
+        io_count(is_upkeep_ ? IoSource::kUpkeep : IoSource::kRows, operation)
+            .add(bytes, call.duration.count());
+    }
+
+    static inline thread_local bool is_upkeep_ = false;
+};
+
+}  // namespace aerolith
