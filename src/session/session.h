@@ -34,7 +34,9 @@ struct SessionOptions {
     std::vector<std::pair<std::string, std::string>> settings;
     /// "[local]" or the peer's address, for pg_stat_activity.
     std::string client_address;
-    int client_port = -1;
+    int client_port = -1;  ///< -1: it is no connection of TCP
+    std::string server_address;
+    int server_port = -1;
     std::optional<SessionEncryption> encryption;
 };
 

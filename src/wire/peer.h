@@ -15,6 +15,8 @@ struct PeerAddress {
     bool is_local = false;  // Unix socket
     std::string text;       // "127.0.0.1", "::1", "[local]"
     int port = -1;
+    std::string server_text;  // of our end, unless it is local
+    int server_port = -1;
     std::string bytes;          // 4 or 16, of the IP address
     std::uint32_t user_id = 0;  // of the process at the other end of a Unix socket
 };

@@ -83,6 +83,8 @@ class StartUp {
         MessageWriter(peer_.channel().output(), 'R').int32(0);
         packet.session.client_address = peer_.address().text;
         packet.session.client_port = peer_.address().port;
+        packet.session.server_address = peer_.address().server_text;
+        packet.session.server_port = peer_.address().server_port;
         if (const TlsSession* tls = peer_.tls())
             packet.session.encryption = {tls->version(), tls->cipher(), tls->bits()};
         auto session =

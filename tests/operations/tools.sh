@@ -109,6 +109,61 @@ TEXT
         && ! login 'b*' secret && ! login postgres secret
 }
 
+activity() {
+    pgbench -n -T 5 -c 2 -R 20 >/dev/null &
+    psql -c 'BEGIN' -c 'LOCK pgbench_branches' -c 'SELECT pg_sleep(4)' -c 'COMMIT' >/dev/null &
+    local holder=$!
+    TERM=xterm timeout 4 script -qc "stty cols 170 rows 30; pg_activity -h 127.0.0.1" "$work/screen" </dev/null >/dev/null
+    wait $holder
+    ! grep -a Traceback "$work/screen" && grep -aq 'Sessions' "$work/screen" && grep -aq 'pg_sleep' "$work/screen"
+}
+
+maintenance() {
+    vacuumdb --all --analyze && vacuumdb -j 2 --analyze-in-stages && reindexdb -t pgbench_accounts && clusterdb
+}
+
+pooler() {
+    unpack pgbouncer && unpack libevent-2.1-7 && unpack libc-ares2 || return
+    local port mode as_user=()
+    [[ $EUID -ne 0 ]] || { as_user=(-u nobody); chmod 755 "$work"; }
+    echo '"postgres" ""' >"$work/users"
+    for mode in session transaction; do
+        port=$(free_port)
+        printf '%s\n' '[databases]' "* = host=127.0.0.1 port=$PGPORT" '[pgbouncer]' 'listen_addr = 127.0.0.1' "listen_port = $port" \
+            'unix_socket_dir =' 'auth_type = trust' "auth_file = $work/users" "pool_mode = $mode" 'default_pool_size = 3' >"$work/$mode.ini"
+        in_background env "LD_LIBRARY_PATH=$(echo "$work"/usr/lib/*-linux-gnu)" "$work/usr/sbin/pgbouncer" "${as_user[@]}" "$work/$mode.ini"
+        await psql -h 127.0.0.1 -p "$port" -c 'SELECT 1' && pgbench -h 127.0.0.1 -p "$port" -nC -M extended -c 3 -t 50 || return
+    done
+}
+
+pgadmin() {
+    [[ -f ${PGADMIN:-}/pgAdmin4.py ]] || { echo "PGADMIN has to name the folder of pgAdmin 4's sources"; return 1; }
+    local port as_user=() database
+    port=$(free_port)
+    mkdir "$work/pg"
+    [[ $EUID -ne 0 ]] || { as_user=(setpriv --reuid postgres --regid postgres --clear-groups); chmod 755 "$work"; chown postgres "$work/pg"; }
+    "${as_user[@]}" initdb -D "$work/pg" -A trust -U postgres || return
+    in_background "${as_user[@]}" postgres -D "$work/pg" -p "$port" -k "$work/pg" -c listen_addresses=
+    local databases=("port=$PGPORT" "host=$work/pg port=$port")
+    for database in "${databases[@]}"; do
+        await psql -d "$database" -c 'CREATE DATABASE shop' || return
+        psql -Xq -d "$database dbname=shop" -f tests/psql/schema.sql -f tests/dump/data.sql -f tests/dump/programs.sql || return
+    done
+    /usr/bin/python3 tests/operations/pgadmin_queries.py "$PGADMIN" "${databases[@]/%/ dbname=shop}"
+}
+
+collector() {
+    command -v otel-tui || { echo "otel-tui has OpenTelemetry's own receiver in it: put it into PATH"; return 1; }
+    local port
+    port=$(free_port)
+    TERM=xterm in_background script -qfc "stty cols 170 rows 30; exec otel-tui --host 127.0.0.1 --http $port --grpc $(free_port) --disable-internal-metrics" "$work/spans"
+    await curl -s "127.0.0.1:$port" && psql -c "ALTER SYSTEM SET aerolith.otlp_endpoint = 'http://127.0.0.1:$port'" -c 'SELECT pg_reload_conf()' || return
+    shown() {
+        psql -c "SHOW port /*traceparent='00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01'*/" && grep -aq aerolith "$work/spans" && grep -aq SHOW "$work/spans"
+    }
+    await shown && ! grep 'traces are lost' "$work/log"
+}
+
 package() { tests/operations/package.sh "$build/aerolith" "$(free_port)"; }
 
 http=$(free_port)
@@ -121,7 +176,7 @@ await psql -c 'SELECT 1' && pgbench -iq >/dev/null 2>&1 && pgbench -nt 20 >/dev/
 psql -c 'CREATE SEQUENCE numbers' -c 'SELECT 1 / 0' >/dev/null 2>&1
 
 passed=0 failed=0
-[[ $# -gt 0 ]] || set -- badger prometheus checks console ldap s3 package
+[[ $# -gt 0 ]] || set -- badger prometheus checks console activity maintenance pooler pgadmin collector ldap s3 package
 for name in "$@"; do
     if "$name" >"$work/output" 2>&1; then
         passed=$((passed + 1))

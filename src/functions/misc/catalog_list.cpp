@@ -150,6 +150,8 @@ constexpr FunctionSpec kCatalogFunctions[] = {
                     ask_catalog_strictly<"has_type_privilege">)),
     stable(internal(3143, "has_type_privilege(oid, text) -> boolean",
                     ask_catalog_strictly<"has_type_privilege">)),
+    stable(on_null(internal(2196, "inet_client_addr() -> inet", ask_catalog<"inet_client_addr">))),
+    stable(on_null(internal(2198, "inet_server_addr() -> inet", ask_catalog<"inet_server_addr">))),
     stable(
         on_null(internal(2197, "inet_client_port() -> integer", ask_catalog<"inet_client_port">))),
     stable(

@@ -1,4 +1,6 @@
 // What drivers and tools ask for on the way: keywords, encodings, positions in the log.
+#include <sstream>
+
 #include "functions/families.h"
 #include "functions/misc/ask_catalog.h"
 #include "functions/set/session_rows.h"
@@ -28,7 +30,21 @@ std::string_view newest_place(std::string_view, std::string_view place) {
     return place;
 }
 
+// No node replays another's log as a standby of PostgreSQL does.
+std::optional<std::int64_t> never_replayed() {
+    return std::nullopt;
+}
+Result<bool> is_replay_paused() {
+    return Error(SqlState::kObjectNotInPrerequisiteState, "recovery is not in progress")
+        .hint("Recovery control functions can only be executed during recovery.");
+}
+
 constexpr FunctionSpec kClientFunctions[] = {
+    volatile_(internal(3820, "pg_last_wal_receive_lsn() -> pg_lsn", vectorise<never_replayed>)),
+    volatile_(internal(3821, "pg_last_wal_replay_lsn() -> pg_lsn", vectorise<never_replayed>)),
+    volatile_(internal(3830, "pg_last_xact_replay_timestamp() -> timestamp with time zone",
+                       vectorise<never_replayed>)),
+    volatile_(internal(3073, "pg_is_wal_replay_paused() -> boolean", vectorise<is_replay_paused>)),
     function(266, "nameconcatoid(name, oid) -> name", vectorise<name_with_oid>,
              "A name with the object's OID behind it."),
     function(3165, "pg_wal_lsn_diff(pg_lsn, pg_lsn) -> numeric", vectorise<log_distance>,
@@ -93,6 +109,36 @@ class KeywordRows final : public SetSource {
     std::size_t given_ = 0;
 };
 
+/// The session lists them once: they come and go.
+class TemporaryFileRows final : public SetSource {
+  public:
+    static Result<std::unique_ptr<SetSource>> open(EvalContext& context,
+                                                   std::span<const Value> arguments) {
+        const Value lines =
+            TRY(context.catalog_function("pg_ls_tmpdir", {arguments.begin(), arguments.end()}));
+        auto rows = std::make_unique<TemporaryFileRows>();
+        rows->lines_.str(std::string(lines.as<std::string_view>()));
+        return std::unique_ptr<SetSource>(std::move(rows));
+    }
+    Status next(EvalContext&, Chunk& out) override {
+        std::string name;
+        std::int64_t bytes = 0, time = 0;
+        for (out.size = 0; out.size < kVectorSize && lines_ >> name >> bytes >> time; ++out.size) {
+            out.columns[0].set_value(out.size, Value::text(name));
+            out.columns[1].set_value(out.size, Value::int8(bytes));
+            out.columns[2].set_value(out.size,
+                                     Value::of<std::int64_t>({type_oid::kTimestamptz}, time));
+        }
+        return {};
+    }
+
+  private:
+    std::istringstream lines_;
+};
+
+constexpr std::pair<std::string_view, Oid> kFileColumns[] = {
+    {"name", type_oid::kText}, {"size", type_oid::kInt8}, {"modification", type_oid::kTimestamptz}};
+
 constexpr std::pair<std::string_view, Oid> kKeywordColumns[] = {{"word", type_oid::kText},
                                                                 {"catcode", type_oid::kChar},
                                                                 {"barelabel", type_oid::kBool},
@@ -109,6 +155,18 @@ constexpr SetFunctionSpec kClientSets[] = {
      .columns = kExtensionColumns,
      .volatility = Volatility::kStable,
      .open = SessionRows<"pg_available_extensions">::open},
+    {.oid = 5029,
+     .signature = "pg_ls_tmpdir() -> setof record",
+     .summary = "The temporary files of this node.",
+     .columns = kFileColumns,
+     .volatility = Volatility::kVolatile,
+     .open = TemporaryFileRows::open},
+    {.oid = 5030,
+     .signature = "pg_ls_tmpdir(oid) -> setof record",
+     .summary = "The temporary files of this node.",
+     .columns = kFileColumns,
+     .volatility = Volatility::kVolatile,
+     .open = TemporaryFileRows::open},
     {.oid = 1686,
      .signature = "pg_get_keywords() -> setof record",
      .summary = "The words that SQL gives a meaning.",

@@ -1,11 +1,16 @@
+#include <sys/stat.h>
+
 #include "catalog/available_extensions.h"
 #include "executor/rows/table_format.h"
+#include "executor/statements/authorize.h"
+#include "runtime/disk.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/statements/transaction_statements.h"
 #include "txn/lock_manager.h"
 #include "types/array/array.h"
 #include "types/datetime/epoch.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -128,8 +133,39 @@ Result<Value> notify(Backend& session, const std::vector<Value>& arguments) {
 Result<Value> null_text(Backend&, const std::vector<Value>&) {
     return Value::null({type_oid::kText});
 }
-Result<Value> null_number(Backend&, const std::vector<Value>&) {
-    return Value::null({type_oid::kInt4});
+template <int SessionOptions::*port>
+Result<Value> connection_port(Backend& session, const std::vector<Value>&) {
+    const int number = session.process().options.*port;
+    return number < 0 ? Value::null({type_oid::kInt4}) : Value::int4(number);
+}
+template <std::string SessionOptions::*address>
+Result<Value> connection_address(Backend& session, const std::vector<Value>&) {
+    constexpr Type kInet{869};
+    const SessionOptions& options = session.process().options;
+    if (options.client_port < 0) return Value::null(kInet);
+    const std::string& text = options.*address;  // inet has no zones
+    std::string bytes;
+    const Datum datum = TRY(
+        type_info(kInet.oid).parse(text.substr(0, text.find('%')), -1, session.format(), bytes));
+    return Value::of<std::string_view>(kInet, datum.as<std::string_view>());
+}
+/// For each a line: name, bytes, and when it was written last. Without an argument of the default tablespace.
+Result<Value> temporary_files(Backend& session, const std::vector<Value>& arguments) {
+    constexpr Oid kMonitorRole = 3373, kDefaultTablespace = 1663, kGlobalTablespace = 1664;
+    if (!authority_of(session).owns(session.current_role(), kMonitorRole))
+        return Error(SqlState::kInsufficientPrivilege,
+                     "permission denied for function pg_ls_tmpdir");
+    const Oid tablespace = arguments.empty() ? kDefaultTablespace : oid_at(arguments, 0);
+    if (tablespace != kDefaultTablespace && tablespace != kGlobalTablespace)
+        return error(SqlState::kUndefinedObject, "tablespace with OID {} does not exist",
+                     tablespace);
+    const std::string folder = session.data_directory() + "/tmp/";
+    std::string lines;
+    for (const std::string& name : TRY(system_disk().list(folder)))
+        if (struct stat file; stat((folder + name).c_str(), &file) == 0)
+            lines += fmt::format("{} {} {}\n", name, file.st_size,
+                                 file.st_mtime * 1'000'000 - kUnixMicrosAt2000);
+    return Value::text(lines);
 }
 /// 0: it has none yet.
 Result<Value> my_temp_schema(Backend& session, const std::vector<Value>&) {
@@ -209,8 +245,11 @@ constexpr CatalogFunction kNodeFunctions[] = {
     {"current_query", running_query},
     {"pg_notify", notify},
     {"pg_notification_queue_usage", notification_usage},
-    {"inet_client_port", null_number},
-    {"inet_server_port", null_number},
+    {"inet_client_addr", connection_address<&SessionOptions::client_address>},
+    {"inet_client_port", connection_port<&SessionOptions::client_port>},
+    {"inet_server_addr", connection_address<&SessionOptions::server_address>},
+    {"inet_server_port", connection_port<&SessionOptions::server_port>},
+    {"pg_ls_tmpdir", temporary_files},
 };
 
 }  // namespace

@@ -26,6 +26,9 @@ PeerAddress address_of(asio::ip::tcp::socket& socket) {
     auto remote = socket.remote_endpoint(ignored);
     address.text = remote.address().to_string();
     address.port = remote.port();
+    const auto own = socket.local_endpoint(ignored);
+    address.server_text = own.address().to_string();
+    address.server_port = own.port();
     if (remote.address().is_v4()) {
         auto bytes = remote.address().to_v4().to_bytes();
         address.bytes.assign(bytes.begin(), bytes.end());
