@@ -15,7 +15,7 @@ free_port() {
     echo $port
 }
 in_background() { "$@" >>"$work/background.log" 2>&1 & started+=($!); }
-await() { for _ in $(seq 600); do "$@" >/dev/null 2>&1 && return; sleep 0.1; done; return 1; }
+await() { local end=$((SECONDS + 60)); until "$@" >/dev/null 2>&1; do ((SECONDS < end)) && sleep 0.1 || return 1; done; }
 # Installed, these packages would start servers that listen to everybody.
 unpack() { (cd "$work" && apt-get -qq download "$1" && dpkg -x "$1"_*.deb .) 2>/dev/null; }
 
@@ -126,7 +126,7 @@ pooler() {
     unpack pgbouncer && unpack libevent-2.1-7 && unpack libc-ares2 || return
     local port mode as_user=()
     [[ $EUID -ne 0 ]] || { as_user=(-u nobody); chmod 755 "$work"; }
-    echo '"postgres" ""' >"$work/users"
+    echo "\"postgres\" \"$PGPASSWORD\"" >"$work/users"
     for mode in session transaction; do
         port=$(free_port)
         printf '%s\n' '[databases]' "* = host=127.0.0.1 port=$PGPORT" '[pgbouncer]' 'listen_addr = 127.0.0.1' "listen_port = $port" \
@@ -168,12 +168,12 @@ package() { tests/operations/package.sh "$build/aerolith" "$(free_port)"; }
 
 http=$(free_port)
 PGPORT=$(free_port)
-export PGHOST=$work PGPORT PGUSER=postgres PGDATABASE=postgres
+export PGHOST=$work PGPORT PGUSER=postgres PGDATABASE=postgres PGPASSWORD=for-tools PGCONNECT_TIMEOUT=5
 "$build/aerolith" start --data-dir "$work/data" --socket-dir "$work" --port "$PGPORT" --http-port "$http" \
     -c log_min_duration_statement=0 2>"$work/log" &
 started+=($!)
 await psql -c 'SELECT 1' && pgbench -iq >/dev/null 2>&1 && pgbench -nt 20 >/dev/null || exit
-psql -c 'CREATE SEQUENCE numbers' -c 'SELECT 1 / 0' >/dev/null 2>&1
+psql -c "ALTER ROLE postgres PASSWORD '$PGPASSWORD'" -c 'CREATE SEQUENCE numbers' -c 'SELECT 1 / 0' >/dev/null 2>&1
 
 passed=0 failed=0
 [[ $# -gt 0 ]] || set -- badger prometheus checks console activity maintenance pooler pgadmin collector ldap s3 package

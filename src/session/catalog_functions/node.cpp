@@ -145,9 +145,8 @@ Result<Value> connection_address(Backend& session, const std::vector<Value>&) {
     if (options.client_port < 0) return Value::null(kInet);
     const std::string& text = options.*address;  // inet has no zones
     std::string bytes;
-    const Datum datum = TRY(
-        type_info(kInet.oid).parse(text.substr(0, text.find('%')), -1, session.format(), bytes));
-    return Value::of<std::string_view>(kInet, datum.as<std::string_view>());
+    TRY(type_info(kInet.oid).parse(text.substr(0, text.find('%')), -1, session.format(), bytes));
+    return Value::of<std::string_view>(kInet, bytes);
 }
 /// For each a line: name, bytes, and when it was written last. Without an argument of the default tablespace.
 Result<Value> temporary_files(Backend& session, const std::vector<Value>& arguments) {
