@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// CURRENT_USER is another role while it lives, and SET ROLE is refused. What the owner of a table has
+/// CURRENT_USER is another role while it lives, SET ROLE is refused, and no setting lasts. What the owner of a table has
 /// written is evaluated as the owner: else it would have the rights of whoever maintains the table.
 class ActingAs {
   public:
@@ -16,6 +16,7 @@ class ActingAs {
         if (role != before_) context_.become(role);
     }
     ~ActingAs() {
+        context_.undo_settings(setting_changes_);
         if (context_.current_role() != before_) context_.become(before_);
     }
     ActingAs(const ActingAs&) = delete;
@@ -23,6 +24,7 @@ class ActingAs {
   private:
     StatementContext& context_;
     const Oid before_;
+    const std::size_t setting_changes_ = context_.setting_changes();
     const ScopedValue<std::string_view> pinned_;
 };
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "executor/catalog/large_object_store.h"
+#include "parser/ast/object.h"
 
 namespace aerolith {
 

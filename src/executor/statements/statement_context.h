@@ -72,6 +72,9 @@ class StatementContext : public CatalogView {
     virtual void become(Oid role) = 0;
     /// What does not let the session change its role, as an error calls it; empty: nothing.
     virtual std::string_view& role_pinned_by() = 0;
+    /// How often the transaction has changed a setting; those behind so many changes can be undone.
+    virtual std::size_t setting_changes() = 0;
+    virtual void undo_settings(std::size_t kept) = 0;
     /// Sessions connected to a database.
     virtual int sessions_in(Oid database) = 0;
 

@@ -68,6 +68,12 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
     return {};
 }
 
+void Backend::undo_settings(std::size_t kept) {
+    if (setting_changes() <= kept) return;
+    eval_.return_home();  // the client may be told
+    settings_.rollback_to(kept);
+}
+
 Status Backend::catalog_changed() {
     catalog_.note_own_changes();
     return catalog_.load();

@@ -77,8 +77,10 @@ class Backend final : public StatementContext {
     Status refresh_catalog() override { return catalog_.load(); }
     const std::string& data_directory() override { return process_.node.options.data_directory; }
     Oid session_role() override { return roles_.session_role(); }
-    void become(Oid role) override { roles_.become(role); }
+    void become(Oid role) override { roles_.borrow(role); }
     std::string_view& role_pinned_by() override { return role_pinned_by_; }
+    std::size_t setting_changes() override { return settings_.savepoint_depth(); }
+    void undo_settings(std::size_t kept) override;
     Result<Oid> new_oid() override;
     void notice(Diagnostic diagnostic) override;
     using StatementContext::notice;

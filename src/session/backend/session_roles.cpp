@@ -4,13 +4,17 @@
 
 namespace aerolith {
 
-void SessionRoles::become(Oid role) {
+void SessionRoles::borrow(Oid role) {
     process_.role = role;
     bool superuser = Authority(*catalog_.current(), process_.database).is_superuser(role);
     settings_.set_internal("is_superuser", superuser ? "on" : "off");
-    if (process_.client)
-        process_.client->parameter_status("is_superuser", superuser ? "on" : "off");
     catalog_.resolve_search_path();
+}
+
+void SessionRoles::become(Oid role) {
+    borrow(role);
+    if (process_.client)
+        process_.client->parameter_status("is_superuser", settings_.value("is_superuser"));
 }
 
 Status SessionRoles::set_role(std::string_view name) {

@@ -16,6 +16,8 @@ class SessionRoles {
     Oid session_role() const { return session_role_; }
     /// CURRENT_USER, until it is called again. Nothing is checked.
     void become(Oid role);
+    /// The same for a while, on whatever thread: the client is not told.
+    void borrow(Oid role);
     Status set_role(std::string_view name);
     Status set_session_authorization(std::string_view name);
 

@@ -11,7 +11,8 @@ class RoutineCalls::Caller {
     Caller(Backend& session, const FunctionDescriptor& function)
         : session_(session),
           role_(session.current_role()),
-          depth_(session.settings().savepoint_depth()) {
+          depth_(session.settings().savepoint_depth()),
+          is_definer_(function.security_definer) {
         if (function.security_definer) session_.become(function.owner);
         for (const std::string& setting : function.settings) {
             const std::size_t equals = setting.find('=');
@@ -28,7 +29,11 @@ class RoutineCalls::Caller {
         for (auto at = settings_.rbegin(); at != settings_.rend(); ++at)
             if (!session_.settings().was_set_since(depth_, *at->first))
                 (void)session_.settings().set(*at->first, at->second, true);
-        if (session_.current_role() != role_) session_.become(role_);
+        if (session_.current_role() == role_) return;
+        if (is_definer_)
+            session_.become(role_);
+        else
+            session_.roles().become(role_);
     }
     Caller(const Caller&) = delete;
     Caller& operator=(const Caller&) = delete;
@@ -37,6 +42,7 @@ class RoutineCalls::Caller {
     Backend& session_;
     const Oid role_;
     const std::size_t depth_;
+    const bool is_definer_;
     const std::string_view pinned_by_ = session_.role_pinned_by();
     std::vector<std::pair<const SettingSpec*, std::string>> settings_;
 };
