@@ -52,13 +52,17 @@ void await_archived(Client& client, const std::string& place, const std::string&
     await_truth(
         [&] {
             answer = client.connection().execute(fmt::format("SHOW BACKUPS IN '{}'", place));
-            // Of the backup that a restore would begin with.
             return std::ranges::any_of(answer.rows, [&](const Answer::Row& backup) {
                 return client.ask(fmt::format("SELECT '{}' BETWEEN timestamptz '{}' AND '{}'",
                                               moment, *backup.at(1), *backup.at(5))) == "t";
             });
         },
         [&] { return fmt::format("{} is not archived: {}", moment, answer.summary()); });
+    // A backup that had begun by then may have a later snapshot: the one before it is restored.
+    const std::string verify =
+        fmt::format("VERIFY BACKUP IN '{}' WITH (until = '{}')", place, moment);
+    await_truth([&] { return (answer = client.connection().execute(verify)).ok(); },
+                [&] { return answer.summary(); });
 }
 
 std::string output_of(const std::string& command) {
