@@ -297,21 +297,15 @@ void a_killed_node_changes_nothing(Cluster& cluster, const std::string& slow) {
             cluster.signal(victim, SIGCONT);
         cluster.wait_until_it_answers(victim);
     }
-    // It may have no part at that very moment.
-    for (int attempt = 0;; ++attempt) {
-        expect(attempt < 5, "no part is run again");
-        while (explain(*connection, kQueries[0]).nodes < 2) std::this_thread::sleep_for(100ms);
-        connection->send("EXPLAIN ANALYZE " + slow);
-        std::this_thread::sleep_for(300ms);
-        cluster.signal(2, SIGKILL);
-        const auto plan = connection->receive(60s);
-        expect(plan && plan->ok(), "a query fails with a node that it used");
-        fmt::print("{} parts were run again without the node that was killed\n",
-                   shares_in(*plan).retries);
-        cluster.start(2);
-        if (shares_in(*plan).retries > 0) return;
-        cluster.wait_until_it_answers(2);
-    }
+    while (explain(*connection, kQueries[0]).nodes < 2) std::this_thread::sleep_for(100ms);
+    connection->send("EXPLAIN ANALYZE " + slow);
+    std::this_thread::sleep_for(300ms);
+    cluster.signal(2, SIGKILL);
+    auto plan = connection->receive(60s);
+    expect(plan && plan->ok() && shares_in(*plan).retries > 0, "no part is run again");
+    fmt::print("{} parts were run again without the node that was killed\n",
+               shares_in(*plan).retries);
+    cluster.start(2);
 }
 
 }  // namespace

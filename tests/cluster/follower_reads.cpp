@@ -46,20 +46,17 @@ void reads_what_it_has(Cluster& cluster) {
     ConnectionPtr writer = connect(cluster, leader, false);
     ConnectionPtr reader = connect(cluster, follower, true);
     answer_of(*writer, "CREATE TABLE t (id int PRIMARY KEY, v int)");
-    // Its own writes at once, others' within a second, unless the machine stands still once.
-    int late = 0;
+    // Its own writes at once, others' within a second.
     for (int n = 1; n <= 50; ++n) {
         answer_of(*reader, fmt::format("INSERT INTO t VALUES ({}, 0)", n));
         expect(answer_of(*reader, "SELECT count(*) FROM t").rows[0][0] == std::to_string(n),
                "a session does not see what it has committed");
         answer_of(*writer, fmt::format("UPDATE t SET v = {0} WHERE id = {0}", n));
-        const auto begin = Clock::now();
+        const auto patience = Clock::now() + 1s;
         const std::string look = fmt::format("SELECT v FROM t WHERE id = {}", n);
         while (answer_of(*reader, look).rows[0][0] != std::to_string(n))
-            expect(Clock::now() < begin + 30s, "a follower's reads stay behind");
-        late += Clock::now() > begin + 1s;
+            expect(Clock::now() < patience, "a follower's reads stay behind");
     }
-    expect(late <= 1, "a follower's reads are late");
     answer_of(*reader, "BEGIN");
     answer_of(*reader, "UPDATE t SET v = -1 WHERE id = 1");
     expect(answer_of(*reader, "SELECT v FROM t WHERE id = 1").rows[0][0] == "-1",
@@ -107,8 +104,8 @@ void tables_may_change_meanwhile(Cluster& cluster) {
     expect(wrong.empty(), "reading a table that changes: " + wrong);
 }
 
-/// The leader stands still: nobody can ask it, and nobody has to. False: it has taken as long as an election.
-bool needs_no_leader(Cluster& cluster) {
+/// The leader stands still: nobody can ask it, and nobody has to.
+void needs_no_leader(Cluster& cluster) {
     const int leader = cluster.await_leader(1), follower = other_than(leader);
     ConnectionPtr reader = connect(cluster, follower, true);
     // Not the reader's: it may be behind, and a read of a moment is not.
@@ -128,10 +125,10 @@ bool needs_no_leader(Cluster& cluster) {
     const auto took = Clock::now() - begin;
     cluster.signal(leader, SIGCONT);
     expect(then.rows == before.rows, "AS OF SYSTEM TIME at a follower: " + then.summary());
+    expect(took < 250ms, "a follower's reads wait for the leader");
     fmt::print("20 reads in {} ms while the leader stood still\n",
                std::chrono::duration_cast<std::chrono::milliseconds>(took).count());
     cluster.wait_until_it_answers(leader);
-    return took < 250ms;
 }
 
 }  // namespace
@@ -145,9 +142,7 @@ int main(int argc, char** argv) {
         Cluster cluster(argv[1], 3);
         reads_what_it_has(cluster);
         tables_may_change_meanwhile(cluster);
-        // The machine may stand still, too.
-        expect(needs_no_leader(cluster) || needs_no_leader(cluster),
-               "a follower's reads wait for the leader");
+        needs_no_leader(cluster);
     } catch (const std::exception& problem) {
         fmt::print(stderr, "FAILED {}\n", problem.what());
         return 1;

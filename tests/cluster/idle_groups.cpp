@@ -115,7 +115,7 @@ double measure(std::uint64_t groups, int seconds, RaftMillis rest_after) {
         return node->is_led() &&
                (rest_after == 0 || node->resting() + 1 >= node->groups().list().size());
     };
-    for (int waited = 0; waited < 60 && !std::ranges::all_of(nodes, is_settled); ++waited) pause(1);
+    for (int waited = 0; waited < 8 && !std::ranges::all_of(nodes, is_settled); ++waited) pause(1);
     pause(2);  // what is left to do after the elections
     const double before = cpu_seconds();
     pause(seconds);

@@ -16,7 +16,7 @@ session b
   b_all: SELECT id FROM queue ORDER BY id FOR UPDATE SKIP LOCKED
   b_nowait: SELECT id FROM queue WHERE id = 1 FOR UPDATE NOWAIT
   b_share: SELECT id FROM queue WHERE id = 1 FOR SHARE NOWAIT
-  b_timeout: SET LOCAL lock_timeout = '2s'
+  b_timeout: SET LOCAL lock_timeout = '500ms'
   b_lock: SELECT id FROM queue WHERE id = 1 FOR UPDATE
   b_pop: DELETE FROM queue WHERE id = (SELECT id FROM queue ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING id
   b_commit: COMMIT

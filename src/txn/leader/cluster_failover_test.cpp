@@ -278,9 +278,6 @@ TEST_CASE("failover: counters stay right while the lead goes around") {
     }
     for (; done < 12; ++done) {
         std::this_thread::sleep_for(milliseconds(20));
-        const auto patience = std::chrono::steady_clock::now() + std::chrono::seconds(30);
-        while (added <= done + 1 && std::chrono::steady_clock::now() < patience)
-            std::this_thread::sleep_for(milliseconds(1));
         if (done % 3 == 1) world.log.swallow();
         if (done % 4 == 2) world.lose_commit_answers = static_cast<RaftNode>(done % 3 + 1);
         std::this_thread::sleep_for(milliseconds(5));
