@@ -1,6 +1,7 @@
 #include "executor/statements/table_copy.h"
 
 #include "executor/rows/table_format.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/index_build.h"
 #include "executor/statements/table_rewrite.h"
 #include "runtime/clock.h"
@@ -77,6 +78,7 @@ Status TableCopy::copy_next(ScanCursor& rows) {
     bool is_last = false;
     std::size_t copied = 0;
     TRY(side_.run([&](ExecContext& exec) -> Status {
+        const ActingAs owner(to_->owner, context_);
         TableWriter writer(to_, exec);
         KeyValueBatch batch;
         while (copied < kMostRows && exec.transaction.write_bytes() < kMostBytes) {
@@ -147,6 +149,7 @@ Status TableCopy::add_again(const Keys& changed) {
     batch.finish();
     if (batch.empty()) return {};
     return side_.run([&](ExecContext& exec) {
+        const ActingAs owner(to_->owner, context_);
         TableWriter writer(to_, exec);
         return add(batch, exec, writer);
     });
@@ -154,8 +157,12 @@ Status TableCopy::add_again(const Keys& changed) {
 
 Status TableCopy::add(const KeyValueBatch& rows, ExecContext& exec, TableWriter& writer) {
     const auto copy = [&](const Chunk& old, const std::string_view* keys) -> Status {
-        const Chunk converted = TRY(rows_->convert(old));
-        TRY(rows_->check(converted));
+        Chunk converted;
+        {
+            const ActingAs author(caller_, context_);
+            converted = TRY(rows_->convert(old));
+            TRY(rows_->check(converted));
+        }
         std::vector<std::string_view> places;
         Status inserted = writer.insert(converted, &places);
         if (!inserted.ok()) return while_building(inserted.take_error(), *to_, context_);
@@ -191,6 +198,7 @@ Status TableCopy::remove(const Keys& keys) {
         }
         batch.finish();
         if (batch.empty()) return {};
+        const ActingAs owner(to_->owner, context_);
         TableWriter writer(to_, exec);
         for (const std::string& place : places) TRY(transaction.erase(place));
         return decode_live(writer.format(), batch, exec.snapshot, transaction,

@@ -52,6 +52,7 @@ class TableCopy {
     const NewValues& values_;
     IndexId places_;
     StatementContext& context_;
+    const Oid caller_ = context_.current_role();  // who has written USING and the new defaults
     Job& job_;
     SideTransactions side_;
     std::unique_ptr<AlteredRows> rows_;

@@ -2,6 +2,7 @@
 
 #include "executor/overflow/overflow_reader.h"
 #include "executor/rows/table_writer.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/index_build.h"
 #include "executor/statements/required_version.h"
 #include "executor/statements/sharding.h"
@@ -50,11 +51,16 @@ Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapsho
 
 Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementContext& context,
                      const std::function<Result<Chunk>(const Chunk&)>& convert) {
+    const Oid caller = context.current_role();
+    const ActingAs owner(to->owner, context);
     std::unique_ptr<ExecContext> exec = context.make_exec_context();
     TableWriter writer(to, *exec);
     writer.begin_load();
     TRY(scan_rows(from, context, [&](const Chunk& rows, const std::string_view*) -> Status {
-        const Chunk converted = TRY(convert(rows));
+        const Chunk converted = TRY([&] {
+            const ActingAs author(caller, context);
+            return convert(rows);
+        }());
         Status inserted = writer.insert(converted);
         if (!inserted.ok()) return while_building(inserted.take_error(), *to, context);
         return {};
