@@ -10,6 +10,13 @@ std::string_view severity_name(Severity severity) {
     return kNames[static_cast<std::size_t>(severity)];
 }
 
+Error::Error(SqlState state, std::string message)
+    : diagnostic_(new Diagnostic{.state = state, .message = std::move(message)}) {}
+
+void Error::Delete::operator()(Diagnostic* diagnostic) const {
+    delete diagnostic;
+}
+
 Error Error::clone() const {
     Error copy(diagnostic_->state, diagnostic_->message);
     *copy.diagnostic_ = *diagnostic_;

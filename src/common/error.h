@@ -54,10 +54,7 @@ inline std::string_view code_of(const Diagnostic& diagnostic) {
 /// An error as a value. Cheap to move; never empty except after a move.
 class [[nodiscard]] Error {
   public:
-    Error(SqlState state, std::string message) : diagnostic_(std::make_unique<Diagnostic>()) {
-        diagnostic_->state = state;
-        diagnostic_->message = std::move(message);
-    }
+    [[gnu::cold]] Error(SqlState state, std::string message);
 
     const Diagnostic& diagnostic() const { return *diagnostic_; }
     Diagnostic& diagnostic() { return *diagnostic_; }
@@ -108,7 +105,11 @@ class [[nodiscard]] Error {
     Error clone() const;
 
   private:
-    std::unique_ptr<Diagnostic> diagnostic_;
+    /// Not inline: every TRY would have a copy of it.
+    struct Delete {
+        void operator()(Diagnostic* diagnostic) const;
+    };
+    std::unique_ptr<Diagnostic, Delete> diagnostic_;
 };
 
 /// error(SqlState::kUndefinedTable, "relation \"{}\" does not exist", name)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <new>
 #include <optional>
 #include <utility>
 #include <variant>
@@ -10,33 +11,54 @@
 namespace aerolith {
 
 /// A value or an Error. Layers never throw at each other; TRY passes errors up.
+/// A union, not std::variant: there is one of these for nearly every type, and each variant takes
+/// the compiler milliseconds in each file.
 template <class T>
 class [[nodiscard]] Result {
   public:
     using ValueType = T;
 
-    Result(T value) : content_(std::in_place_index<0>, std::move(value)) {}
-    Result(Error error) : content_(std::in_place_index<1>, std::move(error)) {}
+    Result(T value) : value_(std::move(value)), is_ok_(true) {}
+    Result(Error error) : error_(std::move(error)), is_ok_(false) {}
     template <class U>
     requires(!std::is_same_v<std::remove_cvref_t<U>, T> && std::is_constructible_v<T, U&&> &&
              !std::is_same_v<std::remove_cvref_t<U>, Error> &&
              !std::is_same_v<std::remove_cvref_t<U>, Result>) Result(U&& value)
-        : content_(std::in_place_index<0>, std::forward<U>(value)) {}
+        : value_(std::forward<U>(value)), is_ok_(true) {}
 
-    bool ok() const { return content_.index() == 0; }
+    Result(Result&& other) noexcept(std::is_nothrow_move_constructible_v<T>)
+        : is_ok_(other.is_ok_) {
+        if (is_ok_)
+            new (&value_) T(std::move(other.value_));
+        else
+            new (&error_) Error(std::move(other.error_));
+    }
+    Result& operator=(Result&& other) noexcept {
+        if (this == &other) return *this;
+        this->~Result();
+        return *new (this) Result(std::move(other));
+    }
+    ~Result() {
+        if (is_ok_)
+            value_.~T();
+        else
+            error_.~Error();
+    }
+
+    bool ok() const { return is_ok_; }
     explicit operator bool() const { return ok(); }
 
     T& value() & {
         ASSERT(ok());
-        return *std::get_if<0>(&content_);
+        return value_;
     }
     const T& value() const& {
         ASSERT(ok());
-        return *std::get_if<0>(&content_);
+        return value_;
     }
     T&& value() && {
         ASSERT(ok());
-        return std::move(*std::get_if<0>(&content_));
+        return std::move(value_);
     }
     T& operator*() & { return value(); }
     const T& operator*() const& { return value(); }
@@ -45,19 +67,23 @@ class [[nodiscard]] Result {
 
     Error& error() & {
         ASSERT(!ok());
-        return *std::get_if<1>(&content_);
+        return error_;
     }
     const Error& error() const& {
         ASSERT(!ok());
-        return *std::get_if<1>(&content_);
+        return error_;
     }
     Error take_error() {
         ASSERT(!ok());
-        return std::move(*std::get_if<1>(&content_));
+        return std::move(error_);
     }
 
   private:
-    std::variant<T, Error> content_;
+    union {
+        T value_;
+        Error error_;
+    };
+    bool is_ok_;
 };
 
 template <>

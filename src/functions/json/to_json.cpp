@@ -3,6 +3,7 @@
 #include "common/stack_depth.h"
 #include "types/array/array.h"
 #include "types/datetime/datetime_text.h"
+#include "types/numeric/numeric.h"
 #include "types/own/own_types.h"
 #include "types/record/record.h"
 #include "types/type_info.h"

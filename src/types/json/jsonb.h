@@ -6,10 +6,12 @@
 #include <string_view>
 
 #include "common/bytes.h"
+#include "common/result.h"
 #include "types/json/json_tree.h"
-#include "types/numeric/numeric.h"
 
 namespace aerolith {
+
+struct Numeric;  // types/numeric/numeric.h
 
 /// Shorter keys first, then by their bytes.
 inline int compare_jsonb_keys(std::string_view left, std::string_view right) {

@@ -6,22 +6,12 @@
 #include <string_view>
 
 #include "common/result.h"
+#include "types/numeric/small_numeric.h"
 
 namespace aerolith {
 
 using BigInteger = boost::multiprecision::cpp_int;
 using UInt128 = unsigned __int128;
-
-/// PostgreSQL's numeric as bytes: `flags u8 | dscale u16 little endian | unscaled magnitude, little
-/// endian, no high zero bytes`. flags: 1 negative, 2 NaN, 4 infinity. Value = magnitude /
-/// 10^dscale; the magnitude is an integer of any size, so values below 2^128 unscaled take the fast
-/// path of plain integers.
-namespace numeric_flags {
-inline constexpr std::uint8_t kNegative = 1, kNan = 2, kInfinity = 4;
-}
-
-inline constexpr int kNumericMaxScale = 16383;          // digits behind the point PostgreSQL stores
-inline constexpr int kNumericMaxWeightDigits = 131072;  // and before it
 
 /// A decoded numeric. `small` holds the magnitude unless `is_big`.
 struct Numeric {
@@ -59,6 +49,12 @@ Result<Numeric> parse_numeric(std::string_view text);
 void print_numeric(const Numeric& value, std::string& out);
 std::string numeric_text(const Numeric& value);
 int compare_numerics(const Numeric& left, const Numeric& right);
+/// Below, at or above zero; of any numerics.
+inline int compare_numeric_bytes(std::string_view left, std::string_view right) {
+    std::optional<SmallNumeric> l = SmallNumeric::decode(left), r = SmallNumeric::decode(right);
+    if (l && r && align_scales(*l, *r)) return (l->value > r->value) - (l->value < r->value);
+    return compare_numerics(decode_numeric(left), decode_numeric(right));
+}
 
 /// Rounds half away from zero to `scale` digits behind the point (or before it, when negative); the
 /// display scale becomes max(scale, 0).

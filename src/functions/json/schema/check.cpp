@@ -4,6 +4,7 @@
 #include "common/stop_point.h"
 #include "functions/json/schema/validation.h"
 #include "functions/regex/regex.h"
+#include "types/numeric/numeric.h"
 
 namespace aerolith {
 namespace {
