@@ -22,4 +22,21 @@ namespace aerolith {
     return left.size() == right.size() ? 0 : left.size() < right.size() ? -1 : 1;
 }
 
+/// As memcpy, where most are a few bytes: the call costs more than two moves that overlap.
+inline void copy_short(char* to, std::string_view bytes) {
+    const char* from = bytes.data();
+    const std::size_t size = bytes.size();
+    if (size > 16) {
+        std::memcpy(to, from, size);
+    } else if (size >= 8) {
+        std::memcpy(to, from, 8);
+        std::memcpy(to + size - 8, from + size - 8, 8);
+    } else if (size >= 4) {
+        std::memcpy(to, from, 4);
+        std::memcpy(to + size - 4, from + size - 4, 4);
+    } else {
+        for (std::size_t at = 0; at < size; ++at) to[at] = from[at];
+    }
+}
+
 }  // namespace aerolith

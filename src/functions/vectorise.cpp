@@ -14,7 +14,7 @@ Status check_vector_memory(Vector& vector, std::size_t rows) {
 bool propagate_nulls(std::span<const Vector> arguments, std::size_t count, Vector& out) {
     bool any = false;
     for (const Vector& argument : arguments) {
-        VectorView view = argument.view();
+        VectorView view = argument.nulls_view();
         if (!view.nulls) continue;
         if (argument.is_flat()) {
             std::uint64_t* nulls = out.writable_nulls();

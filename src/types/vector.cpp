@@ -1,32 +1,16 @@
 #include "types/vector.h"
 
-#include <array>
 #include <span>
 
+#include "common/short_bytes.h"
+#include "types/numeric/small_numeric.h"
 #include "types/type_info.h"
 
 namespace aerolith {
 namespace {
 
-constexpr std::array<std::uint32_t, kVectorSize> kAllZero{};
-
 std::size_t null_words(std::size_t capacity) {
     return (capacity + 63) / 64;
-}
-
-/// Most are a few bytes, for which a call of memcpy costs more than two moves that overlap.
-void copy_text(char* to, const char* from, std::size_t size) {
-    if (size > 16) {
-        std::memcpy(to, from, size);
-    } else if (size >= 8) {
-        std::memcpy(to, from, 8);
-        std::memcpy(to + size - 8, from + size - 8, 8);
-    } else if (size >= 4) {
-        std::memcpy(to, from, 4);
-        std::memcpy(to + size - 4, from + size - 4, 4);
-    } else {
-        for (std::size_t at = 0; at < size; ++at) to[at] = from[at];
-    }
 }
 
 void move_into(std::span<std::string_view> texts, Arena& heap) {
@@ -36,25 +20,19 @@ void move_into(std::span<std::string_view> texts, Arena& heap) {
             continue;
         }
         char* copy = static_cast<char*>(heap.allocate(text.size(), 1));
-        copy_text(copy, text.data(), text.size());
+        copy_short(copy, text);
         text = {copy, text.size()};
     }
 }
 
 }  // namespace
 
-struct Vector::Buffer {
-    Buffer(std::size_t width, std::size_t capacity)
-        : bytes(std::make_unique_for_overwrite<char[]>(width * capacity)), capacity(capacity) {}
+const std::uint32_t Vector::kAllZero[kVectorSize] = {};
 
-    std::unique_ptr<char[]> bytes;
-    std::size_t capacity;
-    std::unique_ptr<std::uint64_t[]> nulls;
-    bool nulls_in_use = false;
-    std::size_t dictionary_size = 0;
-    std::unique_ptr<Arena> heap;
-    std::vector<std::shared_ptr<const void>> kept_alive;
-};
+Vector::Buffer::Buffer(std::size_t width, std::size_t capacity)
+    : bytes(std::make_unique_for_overwrite<char[]>(width * capacity)), capacity(capacity) {}
+
+Vector::Buffer::~Buffer() = default;
 
 Vector::Vector(Type type, Physical physical, std::size_t capacity)
     : type_(type),
@@ -75,18 +53,35 @@ std::size_t Vector::capacity() const {
     return buffer_ ? buffer_->capacity : 0;
 }
 
-VectorView Vector::view() const {
-    VectorView view;
-    view.data = buffer_->bytes.get();
-    view.nulls = buffer_->nulls_in_use ? buffer_->nulls.get() : nullptr;
-    if (constant_)
-        view.selection = kAllZero.data();
-    else if (selection_)
-        view.selection = selection_->data();
-    return view;
+std::int64_t* Vector::make_decimals(std::size_t count, DecimalForm form) {
+    ASSERT(is_flat() && physical_ == Physical::kBytes && count <= buffer_->capacity);
+    if (!buffer_->decimals)
+        buffer_->decimals = std::make_unique_for_overwrite<std::int64_t[]>(buffer_->capacity);
+    buffer_->decimal_form = form;
+    buffer_->decimal_count = count;
+    buffer_->lacks_bytes.store(true, std::memory_order_relaxed);
+    return buffer_->decimals.get();
 }
 
-Datum Vector::at(std::size_t row) const {
+void Vector::encode_decimals() const {
+    Buffer& buffer = *buffer_;
+    const std::lock_guard lock(buffer.encoding);
+    if (!buffer.lacks_bytes.load(std::memory_order_relaxed)) return;
+    if (!buffer.heap) buffer.heap = std::make_unique<Arena>(4096);
+    auto* numerics = reinterpret_cast<std::string_view*>(buffer.bytes.get());
+    char* room = static_cast<char*>(
+        buffer.heap->allocate(buffer.decimal_count * SmallNumeric::kMostBytes, 1));
+    for (std::size_t row = 0; row < buffer.decimal_count; ++row, room += SmallNumeric::kMostBytes)
+        numerics[row] = SmallNumeric{buffer.decimals[row], buffer.decimal_form->scale}.encode(room);
+    buffer.lacks_bytes.store(false, std::memory_order_release);
+}
+
+void Vector::drop_decimals() {
+    encode_decimals();
+    buffer_->decimal_form.reset();
+}
+
+[[gnu::flatten]] Datum Vector::at(std::size_t row) const {
     VectorView rows = view();
     return dispatch_physical(physical_, [&]<class T>() { return Datum::of<T>(rows.get<T>(row)); });
 }
@@ -94,11 +89,6 @@ Datum Vector::at(std::size_t row) const {
 Value Vector::value(std::size_t row) const {
     if (is_null(row)) return Value::null(type_);
     return Value::from(type_, physical_, at(row));
-}
-
-void* Vector::writable_data() {
-    ASSERT(!selection_ && !constant_);
-    return buffer_->bytes.get();
 }
 
 std::uint64_t* Vector::writable_nulls() {
@@ -113,12 +103,9 @@ std::uint64_t* Vector::writable_nulls() {
     return buffer_->nulls.get();
 }
 
-bool Vector::has_nulls() const {
-    return buffer_->nulls_in_use;
-}
-
 void Vector::set_null(std::size_t row) {
     writable_nulls()[row / 64] |= std::uint64_t{1} << (row % 64);
+    if (buffer_->decimal_form) return;
     // A NULL's value is never read, but it is copied: keep it defined.
     dispatch_physical(physical_, [&]<class T>() { data<T>()[row] = T{}; });
 }
@@ -164,6 +151,8 @@ void Vector::set_constant_null() {
 void Vector::reserve(std::size_t capacity) {
     ASSERT(is_flat() && buffer_.use_count() == 1);
     if (capacity <= buffer_->capacity) return;
+    drop_decimals();
+    buffer_->decimals.reset();
     std::size_t width = physical_width(physical_);
     auto bytes = std::make_unique_for_overwrite<char[]>(width * capacity);
     std::memcpy(bytes.get(), buffer_->bytes.get(), width * buffer_->capacity);
@@ -180,6 +169,7 @@ std::size_t Vector::bytes_reserved() const {
     if (!buffer_) return 0;
     return physical_width(physical_) * buffer_->capacity +
            (buffer_->nulls ? null_words(buffer_->capacity) * 8 : 0) +
+           (buffer_->decimals ? buffer_->capacity * sizeof(std::int64_t) : 0) +
            (buffer_->heap ? buffer_->heap->bytes_reserved() : 0);
 }
 
@@ -189,6 +179,8 @@ void Vector::reset() {
     if (buffer_ && buffer_.use_count() == 1 && buffer_->capacity >= kVectorSize) {
         buffer_->nulls_in_use = false;
         buffer_->dictionary_size = 0;
+        buffer_->decimal_form.reset();
+        buffer_->lacks_bytes.store(false, std::memory_order_relaxed);
         if (buffer_->heap) buffer_->heap->clear();
         buffer_->kept_alive.clear();
         return;
@@ -205,9 +197,8 @@ Vector Vector::slice(const SelectionPtr& selection) const {
         return sliced;
     }
     auto composed = std::make_shared<Selection>(selection->size());
-    for (std::size_t row = 0; row < selection->size(); ++row) {
-        (*composed)[row] = (*selection_)[(*selection)[row]];
-    }
+    std::ranges::transform(*selection, composed->begin(),
+                           [of = selection_->data()](std::uint32_t row) { return of[row]; });
     sliced.selection_ = std::move(composed);
     return sliced;
 }

@@ -1,7 +1,10 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <memory>
+#include <mutex>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -41,6 +44,12 @@ struct VectorView {
     }
 };
 
+/// What numerics have in common that a vector holds as integers: each is its integer / 10^scale.
+struct DecimalForm {
+    int scale = 0;
+    int bits = 0;  ///< no magnitude takes more, behind NULLs neither; at most 63
+};
+
 /// A column of a batch: flat values, one constant, or a selection of another vector (dictionary).
 /// Copies share the buffer; only the holder of the single reference may write (reset() gives it
 /// one). Not thread-safe while written; immutable and freely shared afterwards.
@@ -59,15 +68,24 @@ class Vector final {
     bool is_flat() const { return !constant_ && !selection_; }
     std::size_t capacity() const;
 
-    VectorView view() const;
-    bool is_null(std::size_t row) const { return view().is_null(row); }
+    VectorView view() const {
+        if (buffer_->lacks_bytes.load(std::memory_order_acquire)) [[unlikely]]
+            encode_decimals();
+        return view_of(buffer_->bytes.get());
+    }
+    /// The same without values, which may cost less.
+    VectorView nulls_view() const { return view_of(nullptr); }
+    bool is_null(std::size_t row) const { return nulls_view().is_null(row); }
     Datum at(std::size_t row) const;
     Value value(std::size_t row) const;
 
     /// Writing, flat vectors only. Bytes set through `set` are copied into the vector's heap.
     template <class T>
     T* data() {
-        return static_cast<T*>(writable_data());
+        ASSERT(is_flat());
+        if (buffer_->decimal_form) [[unlikely]]
+            drop_decimals();
+        return reinterpret_cast<T*>(buffer_->bytes.get());
     }
     void set_null(std::size_t row);
     void set(std::size_t row, Datum datum);
@@ -79,9 +97,17 @@ class Vector final {
     void keep_alive(std::shared_ptr<const void> bytes);
     /// NULL bits, allocated (all clear) on first use.
     std::uint64_t* writable_nulls();
-    bool has_nulls() const;
+    bool has_nulls() const { return buffer_->nulls_in_use; }
     /// All rows NULL, as a constant.
     void set_constant_null();
+
+    /// Instead of data(), of numerics: where to write the integers of so many rows. Their bytes are
+    /// made when somebody asks for view().
+    std::int64_t* make_decimals(std::size_t count, DecimalForm form);
+    /// Nothing: it has only bytes.
+    const std::optional<DecimalForm>& decimal_form() const { return buffer_->decimal_form; }
+    /// Of std::int64_t. REQUIRES: decimal_form().
+    VectorView decimals() const { return view_of(buffer_->decimals.get()); }
 
     /// Room for at least `capacity` rows; what is there stays. REQUIRES: flat, sole holder.
     void reserve(std::size_t capacity);
@@ -108,9 +134,32 @@ class Vector final {
     Vector flatten(std::size_t count) const;
 
   private:
-    struct Buffer;
+    struct Buffer {
+        Buffer(std::size_t width, std::size_t capacity);
+        ~Buffer();
+
+        std::unique_ptr<char[]> bytes;
+        std::size_t capacity;
+        std::unique_ptr<std::uint64_t[]> nulls;
+        bool nulls_in_use = false;
+        std::atomic<bool> lacks_bytes{false};  // of its decimals
+        std::optional<DecimalForm> decimal_form;
+        std::size_t dictionary_size = 0, decimal_count = 0;
+        std::unique_ptr<Arena> heap;
+        std::vector<std::shared_ptr<const void>> kept_alive;
+        std::unique_ptr<std::int64_t[]> decimals;
+        std::mutex encoding;
+    };
     friend struct Chunk;
-    void* writable_data();
+    static const std::uint32_t kAllZero[kVectorSize];
+
+    VectorView view_of(const void* data) const {
+        const std::uint32_t* selection = selection_ ? selection_->data() : nullptr;
+        return {data, constant_ ? kAllZero : selection,
+                buffer_->nulls_in_use ? buffer_->nulls.get() : nullptr};
+    }
+    void encode_decimals() const;
+    void drop_decimals();
 
     Type type_;
     Physical physical_ = Physical::kInt64;

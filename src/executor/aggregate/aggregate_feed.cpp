@@ -74,7 +74,7 @@ Status AggregateFeed::evaluate_arguments(Input& input) const {
 
 void AggregateFeed::drop_nulls(Input& input) {
     std::vector<VectorView> arguments;
-    for (const Vector& argument : input.arguments) arguments.push_back(argument.view());
+    for (const Vector& argument : input.arguments) arguments.push_back(argument.nulls_view());
     input.select([&](std::uint32_t row) {
         return std::ranges::none_of(arguments,
                                     [&](const VectorView& values) { return values.is_null(row); });

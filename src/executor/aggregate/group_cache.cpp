@@ -16,8 +16,9 @@ std::uint64_t bits_of(const T& value) {
 
 /// Whatever lies behind a NULL is packed too: it only makes more words of one group.
 void pack_values(const Vector& values, unsigned at, std::vector<std::uint64_t>& words) {
-    const VectorView view = values.view();
-    dispatch_physical(values.physical(), [&]<class T>() {
+    const bool is_decimal = values.decimal_form().has_value();
+    const VectorView view = is_decimal ? values.decimals() : values.view();
+    dispatch_physical(is_decimal ? Physical::kInt64 : values.physical(), [&]<class T>() {
         for (std::size_t row = 0; row < words.size(); ++row)
             words[row] |= bits_of(view.get<T>(row)) << at;
     });
@@ -33,15 +34,18 @@ bool GroupCache::pack(const std::vector<Vector>& values, std::size_t rows) {
         const Vector& column = values[i];
         const bool is_coded = column.dictionary_size() > 0;
         const Column form{is_coded ? column.dictionary() : Vector(),
-                          columns_[i].has_nulls || (!is_coded && column.has_nulls())};
+                          columns_[i].has_nulls || (!is_coded && column.has_nulls()),
+                          column.decimal_form() ? column.decimal_form()->scale : -1};
         if (!form.dictionary.shares_buffer(columns_[i].dictionary) ||
-            form.has_nulls != columns_[i].has_nulls) {
+            form.scale != columns_[i].scale || form.has_nulls != columns_[i].has_nulls) {
             columns_[i] = form;
             clear(slots_.size());
         }
-        const std::size_t bits = is_coded ? kCodeBits : physical_width(column.physical()) * 8;
+        const std::size_t bits = is_coded          ? kCodeBits
+                                 : form.scale >= 0 ? kWordBits
+                                                   : physical_width(column.physical()) * 8;
         if (at + bits + form.has_nulls > kWordBits) return false;
-        const VectorView view = column.view();
+        const VectorView view = column.nulls_view();
         if (is_coded) {
             for (std::size_t row = 0; row < rows; ++row)
                 words_[row] |= std::uint64_t{view.selection[row]} << at;

@@ -29,6 +29,7 @@ class GroupCache {
     struct Column {
         Vector dictionary;
         bool has_nulls = false;
+        int scale = -1;  // of decimals
     };
 
     bool pack(const std::vector<Vector>& values, std::size_t rows);

@@ -24,7 +24,8 @@ class BooleanNode final : public Evaluator {
         Vector value = TRY(child_->evaluate(chunk));
         out_.reset();
         bool* to = out_.data<bool>();
-        VectorView view = value.view();
+        const bool needs_values = record_ || value.physical() == Physical::kBool;
+        const VectorView view = needs_values ? value.view() : value.nulls_view();
         for (std::size_t row = 0; row < chunk.size; ++row) {
             bool is_null = view.is_null(row);
             if (record_ && (test_ == Test::kIsNull || test_ == Test::kIsNotNull)) {

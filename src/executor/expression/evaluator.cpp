@@ -1,6 +1,7 @@
 #include "executor/expression/evaluator.h"
 
 #include "executor/expression/nodes.h"
+#include "types/number_loops.h"
 
 namespace aerolith {
 
@@ -39,7 +40,7 @@ SelectionPtr true_rows(const Vector& truth, std::size_t count) {
         }
     };
     if (truth.is_flat() && !view.nulls)
-        gather([&](std::size_t row) { return view.get_at<bool>(row); });
+        next += find_true({&view.get_at<bool>(0), count}, next);
     else if (!view.nulls)
         gather([&](std::size_t row) { return view.get_at<bool>(view.selection[row]); });
     else

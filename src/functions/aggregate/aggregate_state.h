@@ -12,7 +12,10 @@ namespace aerolith {
 ///   void|Status add(const VectorView* arguments, std::size_t row, Arena&)   no argument is NULL
 ///   void|Status merge(const State& other, Arena&)
 ///   void|Status finish(Vector& out, std::size_t row) const
-/// and starts as State{}. With `void fields(auto& archive)` it can travel between nodes.
+/// and starts as State{}. With `void fields(auto& archive)` it can travel between nodes. Of one argument
+/// it may have faster ways, which return false where they do not apply:
+///   bool add_all(const Vector&, std::size_t count, Arena&)                  it is flat, without NULLs
+///   static bool add_each(const Vector&, std::size_t count, Arena&, auto state_of_row)
 struct AggregateCode {
     std::uint32_t state_size;
     void (*initialise)(std::byte*);
@@ -79,6 +82,11 @@ struct AggregateFunctions {
     }
     static Status update_one(std::span<const Vector> arguments, std::size_t count, std::byte* state,
                              Arena& arena) {
+        if constexpr (requires { at(state).add_all(arguments[0], count, arena); }) {
+            if (count <= kVectorSize && arguments[0].is_flat() && !arguments[0].has_nulls() &&
+                at(state).add_all(arguments[0], count, arena))
+                return {};
+        }
         State local = at(state);  // may live in registers
         TRY(add_rows(arguments, count, arena, [&](std::size_t) -> State& { return local; }));
         at(state) = local;
@@ -86,6 +94,9 @@ struct AggregateFunctions {
     }
     [[gnu::always_inline]] static Status add_rows(std::span<const Vector> arguments,
                                                   std::size_t count, Arena& arena, auto state_of) {
+        if constexpr (requires { State::add_each(arguments[0], count, arena, state_of); }) {
+            if (State::add_each(arguments[0], count, arena, state_of)) return {};
+        }
         VectorView views[kMaxAggregateArguments];
         bool any_nulls = false;
         for (std::size_t i = 0; i < arguments.size(); ++i) {

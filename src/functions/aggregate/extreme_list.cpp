@@ -2,6 +2,7 @@
 #include "functions/aggregate/growing_text.h"
 #include "functions/families.h"
 #include "functions/typed_order.h"
+#include "types/number_loops.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -52,7 +53,26 @@ struct Extreme {
 
     static Status update(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                          std::byte* const* states, Arena& arena) {
-        const Vector& values = arguments[0];
+        return add_rows(arguments[0], count, arena,
+                        [states](std::size_t row) -> State& { return at(states[row]); });
+    }
+    static Status update_one(std::span<const Vector> arguments, std::size_t count, std::byte* state,
+                             Arena& arena) {
+        Vector values = arguments[0];
+        if (count > 1 && values.is_flat() && !values.has_nulls() &&
+            has_order_of_numbers(values.type().oid)) {
+            dispatch_physical(values.physical(), [&]<class T>() {
+                if constexpr (std::is_integral_v<T> && std::is_signed_v<T>) {
+                    const auto range = range_of(std::span(&values.view().get_at<T>(0), count));
+                    values = Vector::constant(
+                        Value::of<T>(values.type(), smallest ? range.first : range.second));
+                    count = 1;
+                }
+            });
+        }
+        return add_rows(values, count, arena, [state](std::size_t) -> State& { return at(state); });
+    }
+    static Status add_rows(const Vector& values, std::size_t count, Arena& arena, auto state_of) {
         const TypeInfo& type = type_info(values.type().oid);
         TRY(comparison_of(type, false));
         VectorView view = values.view();
@@ -61,7 +81,7 @@ struct Extreme {
             for (std::size_t row = 0; row < count; ++row) {
                 std::size_t index = view.index(row);
                 if (view.nulls && view.is_null_at(index)) continue;
-                State& state = at(states[row]);
+                State& state = state_of(row);
                 if constexpr (std::is_arithmetic_v<T>) {
                     const T number = view.get_at<T>(index), best = state.best.template as<T>();
                     if (are_numbers && state.any &&
@@ -127,7 +147,7 @@ struct Extreme {
         });
     }
     static constexpr AggregateCode kCode = {sizeof(State), initialise, update, combine,
-                                            finish,        encode,     decode};
+                                            finish,        encode,     decode, update_one};
 };
 
 constexpr AggregateCode kMin = Extreme<true>::kCode, kMax = Extreme<false>::kCode;

@@ -51,6 +51,10 @@ void NumericSum::add_integer(__int128 value, Arena& arena) {
     carry(of_int128(value, 0), arena);
 }
 
+void NumericSum::add_rescaled(SmallNumeric value, Arena& arena) {
+    add_any(of_int128(value.value, value.scale), arena);
+}
+
 void NumericSum::add_any(const Numeric& value, Arena& arena) {
     if (!value.finite()) {
         if (value.nan)

@@ -2,7 +2,7 @@
 
 #include "common/arena.h"
 #include "functions/function.h"
-#include "types/numeric/small_numeric.h"
+#include "types/numeric/numeric.h"
 
 namespace aerolith {
 
@@ -22,13 +22,19 @@ struct NumericSum {
     }
 
     void add(std::string_view bytes, Arena& arena) {
+        if (const std::optional<SmallNumeric> small = SmallNumeric::decode(bytes))
+            return add_decimals(*small, 1, arena);
         ++count;
-        const std::optional<SmallNumeric> small = SmallNumeric::decode(bytes);
+        add_any(decode_numeric(bytes), arena);
+    }
+    /// The sum of so many values.
+    void add_decimals(SmallNumeric value, std::int64_t values, Arena& arena) {
+        count += values;
         __int128 total;
-        if (small && small->scale == scale && !__builtin_add_overflow(sum, small->value, &total))
+        if (value.scale == scale && !__builtin_add_overflow(sum, value.value, &total)) [[likely]]
             sum = total;
         else
-            add_any(decode_numeric(bytes), arena);
+            add_rescaled(value, arena);
     }
     void add_integer(__int128 value, Arena& arena);
     void merge(const NumericSum& other, Arena& arena);
@@ -37,6 +43,7 @@ struct NumericSum {
     bool special() const { return nan || positive_infinity || negative_infinity; }
 
   private:
+    void add_rescaled(SmallNumeric value, Arena& arena);
     void add_any(const Numeric& value, Arena& arena);
     bool add_scaled(__int128 value, int value_scale);
     void carry(const Numeric& value, Arena& arena);

@@ -7,6 +7,7 @@
 #include "functions/families.h"
 #include "types/datetime/interval.h"
 #include "types/integer/integer.h"
+#include "types/number_loops.h"
 #include "types/numeric/numeric_math.h"
 
 namespace aerolith {
@@ -43,6 +44,10 @@ struct SumSmallIntegers {
     Status add(const VectorView* arguments, std::size_t row, Arena&) {
         return add_sum(arguments[0].get<T>(row));
     }
+    bool add_all(const Vector& values, std::size_t count, Arena&) requires(sizeof(T) <= 4) {
+        return count > 0 && magnitude_bits(sum) < 62 &&
+               add_sum(sum_of(std::span(&values.view().get_at<T>(0), count))).ok();
+    }
     Status merge(const SumSmallIntegers& other, Arena&) {
         if (!other.any) return {};
         return add_sum(other.sum);
@@ -74,6 +79,11 @@ struct WideIntegers {
         add_sum(arguments[0].get<T>(row));
         ++count;
     }
+    bool add_all(const Vector& values, std::size_t rows, Arena&) requires(sizeof(T) <= 4) {
+        add_sum(sum_of(std::span(&values.view().get_at<T>(0), rows)));
+        count += static_cast<std::int64_t>(rows);
+        return true;
+    }
     void merge(const WideIntegers& other, Arena&) {
         add_sum(other.sum());
         count += other.count;
@@ -99,6 +109,22 @@ struct NumericTotal {
     void fields(auto& archive) { archive(sum); }
     void add(const VectorView* arguments, std::size_t row, Arena& arena) {
         sum.add(arguments[0].get<std::string_view>(row), arena);
+    }
+    bool add_all(const Vector& values, std::size_t count, Arena& arena) {
+        const std::optional<DecimalForm> form = values.decimal_form();
+        if (!form || count == 0 || form->bits + std::bit_width(count) > 63) return false;
+        const std::span integers(&values.decimals().get_at<std::int64_t>(0), count);
+        sum.add_decimals({sum_of(integers), form->scale}, std::ssize(integers), arena);
+        return true;
+    }
+    static bool add_each(const Vector& values, std::size_t count, Arena& arena, auto state_of) {
+        if (!values.decimal_form()) return false;
+        const int scale = values.decimal_form()->scale;
+        const VectorView view = values.decimals();
+        for (std::size_t row = 0; row < count; ++row)
+            if (!view.is_null(row))
+                state_of(row).sum.add_decimals({view.get<std::int64_t>(row), scale}, 1, arena);
+        return true;
     }
     void merge(const NumericTotal& other, Arena& arena) { sum.merge(other.sum, arena); }
     Status finish(Vector& out, std::size_t row) const {

@@ -2,11 +2,12 @@
 #include <functional>
 
 #include "functions/families.h"
+#include "functions/numeric/decimals.h"
 #include "functions/spec.h"
 #include "functions/typed_order.h"
 #include "functions/vectorise.h"
 #include "types/floating/floating.h"
-#include "types/numeric/small_numeric.h"
+#include "types/numeric/numeric.h"
 #include "types/text/text.h"
 #include "types/type_info.h"
 
@@ -73,7 +74,22 @@ bool order_numerics(std::string_view left, std::string_view right) {
     return Is::of(compare_numeric_bytes(left, right), 0);
 }
 template <class Is>
-constexpr ScalarKernel kNumericOrder = vectorise<order_numerics<Is>>;
+Status order_all_numerics(EvalContext& context, std::span<const Vector> arguments,
+                          std::size_t count, Vector& out) {
+    if (arguments[0].decimal_form() || arguments[1].decimal_form()) {
+        Vector differences({type_oid::kNumeric}, Physical::kBytes, count);
+        if (subtract_decimals(arguments, count, differences)) {
+            detail::propagate_nulls(arguments, count, out);
+            const std::int64_t* difference = &differences.decimals().get_at<std::int64_t>(0);
+            std::transform(difference, difference + count, out.data<bool>(),
+                           [](std::int64_t each) { return Is::of(each, std::int64_t{0}); });
+            return {};
+        }
+    }
+    return vectorise<order_numerics<Is>>(context, arguments, count, out);
+}
+template <class Is>
+constexpr ScalarKernel kNumericOrder = order_all_numerics<Is>;
 
 template <class Is>
 constexpr ScalarKernel kTypedOrder = order_typed<Is>;

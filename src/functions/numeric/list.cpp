@@ -1,5 +1,6 @@
 #include "functions/families.h"
 #include "functions/math/buckets.h"
+#include "functions/numeric/decimals.h"
 #include "functions/numeric/numeric_kernel.h"
 #include "functions/numeric/to_float.h"
 #include "functions/spec.h"
@@ -128,6 +129,14 @@ void integer_to_numeric(T value, std::string& out) {
     encode_numeric(Numeric::of(value), out);
 }
 
+template <class T>
+Status integers_to_numerics(EvalContext& context, std::span<const Vector> arguments,
+                            std::size_t count, Vector& out) {
+    detail::propagate_nulls(arguments, count, out);
+    if (widen_to_decimals(arguments[0], count, out)) return {};
+    return vectorise<integer_to_numeric<T>>(context, arguments, count, out);
+}
+
 Result<double> to_float8(std::string_view bytes) {
     return numeric_to_float8(decode_numeric(bytes));
 }
@@ -148,11 +157,11 @@ Status apply_numeric_typmod(std::string_view value, std::int32_t typmod, std::st
 
 constexpr FunctionSpec kNumericFunctions[] = {
     internal(1724, "numeric_add(numeric, numeric) -> numeric",
-             numeric_arithmetic<add_small, add_numerics>),
+             numeric_arithmetic<add_decimals, add_small, add_numerics>),
     internal(1725, "numeric_sub(numeric, numeric) -> numeric",
-             numeric_arithmetic<subtract_small, subtract_numerics>),
+             numeric_arithmetic<subtract_decimals, subtract_small, subtract_numerics>),
     internal(1726, "numeric_mul(numeric, numeric) -> numeric",
-             numeric_arithmetic<multiply_small, multiply_numerics>),
+             numeric_arithmetic<multiply_decimals, multiply_small, multiply_numerics>),
     internal(1727, "numeric_div(numeric, numeric) -> numeric", kNumericBinary<divide_numerics>),
     internal(1729, "numeric_mod(numeric, numeric) -> numeric", kNumericBinary<modulo_numerics>),
     internal(1739, "numeric_power(numeric, numeric) -> numeric", kNumericBinary<power_numeric>),
@@ -214,9 +223,9 @@ constexpr FunctionSpec kNumericFunctions[] = {
     function(1376, "factorial(bigint) -> numeric", vectorise<factorial>,
              "Product of the numbers up to this one.", {"SELECT factorial(5)", "120"}),
     internal(1703, "numeric(numeric, integer) -> numeric", vectorise<apply_numeric_typmod>),
-    internal(1782, "numeric(smallint) -> numeric", vectorise<integer_to_numeric<std::int16_t>>),
-    internal(1740, "numeric(integer) -> numeric", vectorise<integer_to_numeric<std::int32_t>>),
-    internal(1781, "numeric(bigint) -> numeric", vectorise<integer_to_numeric<std::int64_t>>),
+    internal(1782, "numeric(smallint) -> numeric", integers_to_numerics<std::int16_t>),
+    internal(1740, "numeric(integer) -> numeric", integers_to_numerics<std::int32_t>),
+    internal(1781, "numeric(bigint) -> numeric", integers_to_numerics<std::int64_t>),
     internal(1742, "numeric(real) -> numeric", vectorise<from_float4>),
     internal(1743, "numeric(double precision) -> numeric", vectorise<from_float8>),
     internal(1783, "int2(numeric) -> smallint", vectorise<numeric_to_integer<std::int16_t>>),

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "functions/vectorise.h"
-#include "types/numeric/small_numeric.h"
+#include "types/numeric/numeric.h"
 
 namespace aerolith {
 
@@ -29,11 +29,12 @@ Status numeric_binary(EvalContext& context, std::string_view left, std::string_v
     return {};
 }
 
-/// `small` does what `fn` does, where it can.
-template <auto small, auto fn>
+/// `decimals` does what `fn` does, for all rows, and `small` for one, where they can.
+template <auto decimals, auto small, auto fn>
 Status numeric_arithmetic(EvalContext& context, std::span<const Vector> arguments,
                           std::size_t count, Vector& out) {
     const bool has_nulls = detail::propagate_nulls(arguments, count, out);
+    if (decimals(arguments, count, out)) return {};
     const VectorView lefts = arguments[0].view(), rights = arguments[1].view();
     auto* results = out.data<std::string_view>();
     char* room = static_cast<char*>(out.heap().allocate(count * SmallNumeric::kMostBytes, 1));

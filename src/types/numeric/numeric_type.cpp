@@ -49,7 +49,12 @@ struct NumericType {
         return Datum();
     }
     static void print(Datum value, const FormatSettings&, std::string& out) {
-        print_numeric(of(value), out);
+        char room[SmallNumeric::kMostTextBytes];
+        const auto small = SmallNumeric::decode(value.as<std::string_view>());
+        if (small && small->scale <= SmallNumeric::kMostPrintedScale)
+            out += small->print(room);
+        else
+            print_numeric(of(value), out);
     }
     static Result<Datum> receive(std::string_view wire, std::int32_t typmod, std::string& bytes) {
         Numeric value = TRY(receive_numeric(wire));

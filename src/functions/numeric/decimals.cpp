@@ -1,0 +1,133 @@
+#include "functions/numeric/decimals.h"
+
+#include "types/number_loops.h"
+#include "types/numeric/small_numeric.h"
+
+namespace aerolith {
+namespace {
+
+constexpr int kMostDecimalBits = 63;
+/// Fewer are not worth a second form.
+constexpr std::size_t kLeastDecimals = 16;
+
+/// The rows of a vector as integers side by side, or the one that all are.
+class DecimalOperand {
+  public:
+    /// false: they are not all small and of one scale.
+    bool load(const Vector& numerics, std::size_t count) {
+        is_constant = numerics.is_constant();
+        if (is_constant) count = 1;
+        if (!numerics.decimal_form()) return decode(numerics.view(), count);
+        form = *numerics.decimal_form();
+        const VectorView view = numerics.decimals();
+        values = {&view.get_at<std::int64_t>(0), count};
+        if (!view.selection) return true;
+        std::int64_t* picked = make_room(count);
+        for (std::size_t row = 0; row < count; ++row) picked[row] = view.get<std::int64_t>(row);
+        return true;
+    }
+
+    /// What the values are multiplied by to have the scale; nothing: they would not fit then.
+    std::optional<std::int64_t> rescale(int scale) {
+        constexpr int kMostDigits = 18;
+        if (scale - form.scale > kMostDigits) return std::nullopt;
+        std::int64_t factor = 1;
+        for (; form.scale < scale; ++form.scale) factor *= 10;
+        form.bits += factor == 1 ? 0 : magnitude_bits(factor);
+        return form.bits < kMostDecimalBits ? std::optional(factor) : std::nullopt;
+    }
+
+    std::span<const std::int64_t> values;
+    DecimalForm form;
+    bool is_constant = false;
+
+  private:
+    std::int64_t* make_room(std::size_t count) {
+        room_ = std::make_unique_for_overwrite<std::int64_t[]>(count);
+        values = {room_.get(), count};
+        return room_.get();
+    }
+
+    bool decode(const VectorView& view, std::size_t count) {
+        std::int64_t* decoded = make_room(count);
+        std::optional<int> scale;
+        for (std::size_t row = 0; row < count; ++row) {
+            decoded[row] = 0;
+            if (view.is_null(row)) continue;
+            const auto small = SmallNumeric::decode(view.get<std::string_view>(row));
+            if (!small || small->scale != scale.value_or(small->scale)) return false;
+            scale = small->scale;
+            decoded[row] = small->value;
+        }
+        const auto [least, greatest] = range_of(values);
+        form = {scale.value_or(0), std::max(magnitude_bits(least), magnitude_bits(greatest))};
+        return true;
+    }
+
+    std::unique_ptr<std::int64_t[]> room_;
+};
+
+bool load_both(std::span<const Vector> operands, std::size_t count, DecimalOperand& left,
+               DecimalOperand& right) {
+    return count >= kLeastDecimals && !(operands[0].is_constant() && operands[1].is_constant()) &&
+           left.load(operands[0], count) && right.load(operands[1], count);
+}
+
+/// `sign`: of the second.
+bool add_signed(std::span<const Vector> operands, std::int64_t sign, std::size_t count,
+                Vector& out) {
+    DecimalOperand left, right;
+    if (!load_both(operands, count, left, right)) return false;
+    const int scale = std::max(left.form.scale, right.form.scale);
+    const auto left_factor = left.rescale(scale), right_factor = right.rescale(scale);
+    if (!left_factor || !right_factor) return false;
+    std::int64_t* sums =
+        out.make_decimals(count, {scale, std::max(left.form.bits, right.form.bits) + 1});
+    if (left.is_constant)
+        scale_and_shift(right.values, sign * *right_factor, left.values[0] * *left_factor, sums);
+    else if (right.is_constant)
+        scale_and_shift(left.values, *left_factor, sign * right.values[0] * *right_factor, sums);
+    else
+        scale_and_add(left.values, *left_factor, right.values.data(), sign * *right_factor, sums);
+    return true;
+}
+
+}  // namespace
+
+bool add_decimals(std::span<const Vector> operands, std::size_t count, Vector& out) {
+    return add_signed(operands, 1, count, out);
+}
+
+bool subtract_decimals(std::span<const Vector> operands, std::size_t count, Vector& out) {
+    return add_signed(operands, -1, count, out);
+}
+
+bool multiply_decimals(std::span<const Vector> operands, std::size_t count, Vector& out) {
+    DecimalOperand left, right;
+    if (!load_both(operands, count, left, right)) return false;
+    const DecimalForm form{left.form.scale + right.form.scale, left.form.bits + right.form.bits};
+    if (form.scale > kNumericMaxScale || form.bits > kMostDecimalBits) return false;
+    if (left.is_constant) std::swap(left, right);
+    if (right.is_constant)
+        scale_and_shift(left.values, right.values[0], 0, out.make_decimals(count, form));
+    else
+        multiply_pairs(left.values, right.values.data(), out.make_decimals(count, form));
+    return true;
+}
+
+bool widen_to_decimals(const Vector& integers, std::size_t count, Vector& out) {
+    if (count < kLeastDecimals) return false;
+    const VectorView view = integers.view();
+    std::vector<std::int64_t> wide(count);
+    dispatch_physical(integers.physical(), [&]<class T>() {
+        if constexpr (std::is_integral_v<T>)
+            for (std::size_t row = 0; row < count; ++row) wide[row] = view.get<T>(row);
+    });
+    const auto [least, greatest] = range_of(wide);
+    const int bits = std::max(magnitude_bits(least), magnitude_bits(greatest));
+    if (bits > kMostDecimalBits) return false;
+    std::ranges::copy(wide, out.make_decimals(count, {0, bits}));
+    return true;
+}
+
+}  // namespace aerolith
