@@ -40,6 +40,10 @@ target_compile_definitions(pkg_spdlog INTERFACE SPDLOG_SHARED_LIB SPDLOG_COMPILE
 target_link_libraries(pkg_spdlog INTERFACE fmt::fmt)
 aerolith_package(jemalloc LIBRARIES jemalloc)
 aerolith_package(doctest HEADER doctest/doctest.h)
+aerolith_package(lz4 HEADER lz4.h LIBRARIES lz4)
+# Of Abseil only a container is used; these are what it calls when it fails.
+aerolith_package(absl HEADER absl/container/btree_set.h
+                 LIBRARIES libabsl_throw_delegate.a libabsl_raw_logging_internal.a)
 aerolith_package(zstd HEADER zstd.h LIBRARIES zstd)
 aerolith_package(curl HEADER curl/curl.h LIBRARIES curl)
 aerolith_package(ldap HEADER ldap.h LIBRARIES ldap lber)

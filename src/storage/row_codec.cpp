@@ -1,6 +1,7 @@
 #include "storage/row_codec.h"
 
 #include "common/bytes.h"
+#include "common/short_bytes.h"
 
 namespace aerolith {
 
@@ -60,8 +61,9 @@ void RowLayout::encode(std::span<const RowValue> values, std::string& out) const
     const bool wide = variable_bytes > UINT16_MAX;
     const std::size_t end_size = wide ? 4 : 2;
     const std::size_t data_at = ends_at_ + end_size * variable_count_;
-    out.assign(data_at, '\0');
-    out.reserve(data_at + variable_bytes);
+    out.resize(data_at + variable_bytes);
+    std::memset(out.data(), 0, data_at);
+    std::uint32_t end = 0;
     store_little(out.data(), version_);
     if (wide) out[2] = static_cast<char>(out[2] | kWideEnds);
     for (std::size_t c = 0; c < kinds_.size(); ++c) {
@@ -72,12 +74,14 @@ void RowLayout::encode(std::span<const RowValue> values, std::string& out) const
             byte = static_cast<char>(byte | 1 << (c % 8));
         }
         if (kinds_[c] == PhysicalKind::kVariable) {
-            if (!value.is_null) out.append(value.bytes);
-            auto end = static_cast<std::uint32_t>(out.size() - data_at);
-            std::memcpy(out.data() + ends_at_ + end_size * places_[c], &end, end_size);
+            const std::string_view bytes = value.is_null ? std::string_view() : value.bytes;
+            copy_short(out.data() + data_at + end, bytes);
+            end += static_cast<std::uint32_t>(bytes.size());
+            char* at = out.data() + ends_at_ + end_size * places_[c];
+            wide ? store_little(at, end) : store_little(at, static_cast<std::uint16_t>(end));
         } else if (!value.is_null) {
             ASSERT(value.bytes.size() == fixed_size(kinds_[c]));
-            std::memcpy(out.data() + places_[c], value.bytes.data(), value.bytes.size());
+            copy_short(out.data() + places_[c], value.bytes);
         }
     }
 }

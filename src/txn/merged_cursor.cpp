@@ -8,43 +8,22 @@ MergedCursor::MergedCursor(std::unique_ptr<ScanCursor> base, const WriteSet& own
       own_(own),
       span_(std::move(span)),
       direction_(direction),
-      visible_before_(visible_before) {
-    const WriteSet::Map& entries = own_.entries();
-    if (direction_ == Direction::kForward) {
-        at_ = entries.lower_bound(std::string_view(span_.start));
-    } else {
-        at_ = span_.end.empty() ? entries.end() : entries.lower_bound(std::string_view(span_.end));
-        if (at_ == entries.begin()) {
-            own_done_ = true;
-        } else {
-            --at_;
-        }
-    }
-    skip_unseen();
-}
+      visible_before_(visible_before) {}
 
-bool MergedCursor::own_in_span() const {
-    if (own_done_ || at_ == own_.entries().end()) return false;
-    return direction_ == Direction::kForward ? span_.end.empty() || at_->first < span_.end
-                                             : at_->first >= span_.start;
-}
-
-void MergedCursor::skip_unseen() {
-    for (; own_in_span(); advance_own()) {
-        version_ = WriteSet::visible(at_->second, visible_before_);
-        if (version_) return;
-    }
-    own_done_ = true;
-}
-
-void MergedCursor::advance_own() {
-    if (direction_ == Direction::kForward) {
-        ++at_;
-    } else if (at_ == own_.entries().begin()) {
-        own_done_ = true;
-    } else {
-        --at_;
-    }
+void MergedCursor::fetch_own(std::size_t most) {
+    own_rows_.clear();
+    own_at_ = 0;
+    own_.scan(span_, direction_, visible_before_,
+              [&](std::string_view key, const WriteSet::Version* version) {
+                  if (version) own_rows_.push_back({key, version});
+                  return own_rows_.size() < most;
+              });
+    own_done_ = own_rows_.size() < most;
+    if (own_done_) return;
+    if (direction_ == Direction::kForward)
+        span_.start = KeySpan::of_key(own_rows_.back().key).end;
+    else
+        span_.end = own_rows_.back().key;
 }
 
 Status MergedCursor::next(KeyValueBatch& batch, std::size_t max_rows) {
@@ -55,17 +34,17 @@ Status MergedCursor::next(KeyValueBatch& batch, std::size_t max_rows) {
             base_at_ = 0;
             base_done_ = base_rows_.empty();
         }
-        const bool has_base = base_at_ < base_rows_.size();
-        if (own_done_ && !has_base) break;
-        if (own_done_ || (has_base && before(base_rows_.key(base_at_), at_->first))) {
+        if (own_at_ == own_rows_.size() && !own_done_) fetch_own(max_rows);
+        const bool has_base = base_at_ < base_rows_.size(), has_own = own_at_ < own_rows_.size();
+        if (!has_own && !has_base) break;
+        if (!has_own || (has_base && before(base_rows_.key(base_at_), own_rows_[own_at_].key))) {
             batch.add(base_rows_.key(base_at_), base_rows_.value(base_at_));
             ++base_at_;
             continue;
         }
-        if (has_base && base_rows_.key(base_at_) == at_->first) ++base_at_;
-        if (!version_->deleted()) batch.add(at_->first, version_->row());
-        advance_own();
-        skip_unseen();
+        const auto [key, version] = own_rows_[own_at_++];
+        if (has_base && base_rows_.key(base_at_) == key) ++base_at_;
+        if (!version->deleted()) batch.add(key, version->row());
     }
     batch.finish();
     return {};

@@ -17,21 +17,25 @@ class MergedCursor final : public ScanCursor {
     Status next(KeyValueBatch& batch, std::size_t max_rows) override;
 
   private:
-    bool own_in_span() const;
-    void skip_unseen();
-    void advance_own();
+    struct OwnRow {
+        std::string_view key;
+        const WriteSet::Version* version;
+    };
+
+    /// The next ones that it sees; none: there are no more.
+    void fetch_own(std::size_t most);
     bool before(std::string_view a, std::string_view b) const {
         return direction_ == Direction::kForward ? a < b : a > b;
     }
 
     std::unique_ptr<ScanCursor> base_;
     const WriteSet& own_;
-    KeySpan span_;
+    KeySpan span_;  // of own rows that are not fetched yet
     Direction direction_;
     CommandId visible_before_;
-    WriteSet::Map::const_iterator at_;
+    std::vector<OwnRow> own_rows_;
+    std::size_t own_at_ = 0;
     bool own_done_ = false;
-    const WriteSet::Version* version_ = nullptr;  // of at_, visible
     KeyValueBatch base_rows_;
     std::size_t base_at_ = 0;
     bool base_done_ = false;

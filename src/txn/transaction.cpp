@@ -250,10 +250,7 @@ Timestamp Transaction::visible() const {
 
 Result<bool> Transaction::untouched(std::string_view first, std::string_view last) {
     KeySpan span{std::string(first), std::string(last) + '\0'};
-    if (write_set_) {
-        auto own = write_set_->entries().lower_bound(first);
-        if (own != write_set_->entries().end() && own->first <= last) return false;
-    }
+    if (has_written_in(span)) return false;
     return manager_.rows_.untouched(span, session_.cancel_);
 }
 
@@ -323,9 +320,7 @@ std::size_t Transaction::write_bytes() const {
 }
 
 bool Transaction::has_written_in(const KeySpan& span) const {
-    if (!write_set_) return false;
-    const auto first = write_set_->entries().lower_bound(span.start);
-    return first != write_set_->entries().end() && (span.end.empty() || first->first < span.end);
+    return write_set_ && write_set_->has_key_in(span);
 }
 
 bool Transaction::changes_catalog() const {
@@ -337,12 +332,12 @@ bool Transaction::changes_catalog() const {
 std::vector<std::string> Transaction::catalog_keys() const {
     std::vector<std::string> keys;
     if (!write_set_) return keys;
-    std::string end;
-    append_big(end, kPreparedIndexId);
-    for (const auto& [key, version] : write_set_->entries()) {
-        if (key >= end) break;
+    KeySpan catalog;
+    append_big(catalog.end, kPreparedIndexId);
+    write_set_->scan(catalog, Direction::kForward, 0, [&](std::string_view key, const auto*) {
         keys.emplace_back(key);
-    }
+        return true;
+    });
     return keys;
 }
 

@@ -1,42 +1,129 @@
 #include "txn/write_set.h"
 
-#include "common/bytes.h"
+#include <absl/container/btree_set.h>
+
+#include "common/short_bytes.h"
 
 namespace aerolith {
+namespace {
 
-WriteSet::Version*& WriteSet::slot(std::string_view key) {
-    std::size_t number = key.size() >= 4 ? static_cast<std::uint8_t>(key[3]) % hints_.size() : 0;
-    if (hinted_[number] && hints_[number]->first < key) {
-        // From the last node on, the next one is a walk to the root.
-        const bool last = hints_[number] == std::prev(entries_.end());
-        auto after = last ? entries_.end() : std::next(hints_[number]);
-        if (after == entries_.end() || key < after->first) {
-            hints_[number] = entries_.emplace_hint(after, arena_.copy(key), nullptr);
-            return hints_[number]->second;
-        }
+/// Gives memory from an arena and never takes it back.
+template <class T>
+struct ArenaAllocator {
+    using value_type = T;
+    explicit ArenaAllocator(Arena& arena) : arena(&arena) {}
+    template <class U>
+    ArenaAllocator(const ArenaAllocator<U>& other) : arena(other.arena) {}
+    T* allocate(std::size_t n) {
+        return static_cast<T*>(arena->allocate(n * sizeof(T), alignof(T)));
     }
-    auto place = entries_.lower_bound(key);
-    if (place == entries_.end() || place->first != key)
-        place = entries_.emplace_hint(place, arena_.copy(key), nullptr);
-    hints_[number] = place;
-    hinted_[number] = true;
-    return place->second;
+    void deallocate(T*, std::size_t) {}
+    bool operator==(const ArenaAllocator&) const = default;
+    Arena* arena;
+};
+
+/// Its key lies behind it.
+struct Chain {
+    WriteSet::Version* newest;
+    std::size_t key_size;
+};
+
+/// Most keys are told apart by their first 16 bytes, without a look at memory outside the tree.
+struct KeyHead {
+    explicit KeyHead(std::string_view key) {
+        char bytes[16] = {};
+        copy_short(bytes, key.substr(0, sizeof bytes));
+        high = load_big<std::uint64_t>(bytes);
+        low = load_big<std::uint64_t>(bytes + 8);
+    }
+    std::uint64_t high, low;
+};
+
+struct KeptKey : KeyHead {
+    std::string_view key() const { return {reinterpret_cast<char*>(chain + 1), chain->key_size}; }
+    Chain* chain;
+};
+
+struct SoughtKey : KeyHead {
+    explicit SoughtKey(std::string_view key) : KeyHead(key), bytes(key) {}
+    std::string_view key() const { return bytes; }
+    std::string_view bytes;
+};
+
+struct IsBefore {
+    using is_transparent = void;
+    bool operator()(const auto& left, const auto& right) const {
+        if (left.high != right.high) return left.high < right.high;
+        if (left.low != right.low) return left.low < right.low;
+        return compare_short(left.key(), right.key()) < 0;
+    }
+};
+
+bool is_within(const KeptKey& kept, const KeySpan& span) {
+    return kept.key() >= span.start && (span.end.empty() || kept.key() < span.end);
 }
 
+const WriteSet::Version* visible_version(const KeptKey& kept, CommandId visible_before) {
+    const WriteSet::Version* version = kept.chain->newest;
+    while (version && version->command >= visible_before) version = version->older;
+    return version;
+}
+
+}  // namespace
+
+struct WriteSet::Keys {
+    explicit Keys(Arena& arena) : tree(IsBefore(), ArenaAllocator<KeptKey>(arena)) {}
+
+    Chain& chain_of(std::string_view key, Arena& arena) {
+        const SoughtKey sought(key);
+        const bool is_last = tree.empty() || IsBefore()(*tree.rbegin(), sought);
+        const auto place = is_last ? tree.end() : tree.lower_bound(sought);
+        if (!is_last && !IsBefore()(sought, *place)) return *place->chain;
+        void* room = arena.allocate(sizeof(Chain) + key.size(), alignof(Chain));
+        Chain* chain = new (room) Chain{nullptr, key.size()};
+        copy_short(reinterpret_cast<char*>(chain + 1), key);
+        tree.insert(place, KeptKey{sought, chain});
+        return *chain;
+    }
+
+    absl::btree_set<KeptKey, IsBefore, ArenaAllocator<KeptKey>> tree;
+};
+
+WriteSet::WriteSet() : keys_(*new (arena_.allocate(sizeof(Keys), alignof(Keys))) Keys(arena_)) {}
+
 void WriteSet::add(std::string_view key, std::string_view row, WriteKind kind, CommandId command) {
-    Version*& newest = slot(key);
+    Version*& newest = keys_.chain_of(key, arena_).newest;
     Version version{newest, command, static_cast<std::uint32_t>(row.size()),
                     static_cast<std::uint32_t>(kind)};
     void* place = arena_.allocate(sizeof(Version) + row.size(), alignof(Version));
     newest = new (place) Version(version);
-    if (!row.empty()) std::memcpy(newest + 1, row.data(), row.size());
+    copy_short(reinterpret_cast<char*>(newest + 1), row);
     undo_.push_back(&newest);
     content_bytes_ += key.size() + row.size();
 }
 
 const WriteSet::Version* WriteSet::find(std::string_view key, CommandId visible_before) const {
-    auto found = entries_.find(key);
-    return found == entries_.end() ? nullptr : visible(found->second, visible_before);
+    const auto found = keys_.tree.find(SoughtKey(key));
+    return found == keys_.tree.end() ? nullptr : visible_version(*found, visible_before);
+}
+
+void WriteSet::scan(const KeySpan& span, Direction direction, CommandId visible_before,
+                    const Visitor& visit) const {
+    const auto& tree = keys_.tree;
+    auto goes_on = [&](const KeptKey& kept) {
+        return is_within(kept, span) && visit(kept.key(), visible_version(kept, visible_before));
+    };
+    if (direction == Direction::kForward) {
+        std::find_if_not(tree.lower_bound(SoughtKey(span.start)), tree.end(), goes_on);
+        return;
+    }
+    const auto end = span.end.empty() ? tree.end() : tree.lower_bound(SoughtKey(span.end));
+    std::find_if_not(std::make_reverse_iterator(end), tree.rend(), goes_on);
+}
+
+bool WriteSet::has_key_in(const KeySpan& span) const {
+    const auto first = keys_.tree.lower_bound(SoughtKey(span.start));
+    return first != keys_.tree.end() && is_within(*first, span);
 }
 
 void WriteSet::undo_after(std::size_t position) {
@@ -48,7 +135,9 @@ void WriteSet::undo_after(std::size_t position) {
 }
 
 void WriteSet::for_each_final(const Final& each) const {
-    for (const auto& [key, newest] : entries_) {
+    for (const KeptKey& kept_key : keys_.tree) {
+        const std::string_view key = kept_key.key();
+        const Version* newest = kept_key.chain->newest;
         if (!newest) continue;
         const Version* first = newest;
         bool kept = true;

@@ -1,9 +1,7 @@
 #pragma once
 
-#include <array>
 #include <deque>
 #include <functional>
-#include <map>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -14,23 +12,8 @@
 
 namespace aerolith {
 
-/// Gives memory from an arena and never takes it back.
-template <class T>
-struct ArenaAllocator {
-    using value_type = T;
-    explicit ArenaAllocator(Arena& arena) : arena(&arena) {}
-    template <class U>
-    ArenaAllocator(const ArenaAllocator<U>& other) : arena(other.arena) {}
-    T* allocate(std::size_t n) {
-        return static_cast<T*>(arena->allocate(n * sizeof(T), alignof(T)));
-    }
-    void deallocate(T*, std::size_t) {}
-    bool operator==(const ArenaAllocator&) const = default;
-    Arena* arena;
-};
-
-/// A transaction's uncommitted writes: per key a chain of versions, newest first. Keys stay when
-/// their versions are undone, so iterators never die. Not thread-safe for writing.
+/// A transaction's uncommitted writes: per key a chain of versions, newest first. Keys and
+/// versions stay where they are, also when they are undone. Not thread-safe for writing.
 class WriteSet {
   public:
     static constexpr std::size_t kMaxRowBytes = (std::size_t{1} << 30) - 1;
@@ -49,12 +32,8 @@ class WriteSet {
         /// Of a deletion: the key the row moved to, or nothing.
         std::string_view row() const { return {reinterpret_cast<const char*>(this + 1), row_size}; }
     };
-    using Map = std::map<std::string_view, Version*, std::less<>,
-                         ArenaAllocator<std::pair<const std::string_view, Version*>>>;
 
-    WriteSet()
-        : entries_(*new (arena_.allocate(sizeof(Map), alignof(Map)))
-                       Map(Map::key_compare(), Map::allocator_type(arena_))) {}
+    WriteSet();
 
     /// REQUIRES: kind is not kErase.
     void put(std::string_view key, std::string_view row, WriteKind kind, CommandId command) {
@@ -66,11 +45,13 @@ class WriteSet {
 
     /// The newest version by a command below the bound; nullptr when there is none.
     const Version* find(std::string_view key, CommandId visible_before) const;
-    static const Version* visible(const Version* newest, CommandId visible_before) {
-        while (newest && newest->command >= visible_before) newest = newest->older;
-        return newest;
-    }
-    const Map& entries() const { return entries_; }
+    /// Calls `visit` with the keys of the span in that direction, while it returns true, and with that
+    /// version of each. Those that have none are among them. An empty end is none.
+    using Visitor = std::function<bool(std::string_view key, const Version* version)>;
+    void scan(const KeySpan& span, Direction direction, CommandId visible_before,
+              const Visitor& visit) const;
+    /// Whether any key of the span was written, undone or not.
+    bool has_key_in(const KeySpan& span) const;
 
     std::size_t position() const { return undo_.size(); }
     void undo_after(std::size_t position);
@@ -83,14 +64,12 @@ class WriteSet {
     std::size_t bytes() const { return arena_.bytes_reserved() + undo_.size() * sizeof(Version**); }
 
   private:
-    Version*& slot(std::string_view key);
+    struct Keys;
+
     void add(std::string_view key, std::string_view row, WriteKind kind, CommandId command);
 
     Arena arena_;
-    Map& entries_;  // goes with the arena: nothing in it needs a visit to its end
-    /// Rows arrive mostly in key order per index: where the last one of an index went.
-    std::array<Map::iterator, 8> hints_{};
-    std::array<bool, 8> hinted_{};
+    Keys& keys_;  // goes with the arena: nothing in it needs a visit to its end
     std::size_t content_bytes_ = 0;
     std::deque<Version**> undo_;  // grows without copies
 };

@@ -1,0 +1,51 @@
+#include "txn/write_set.h"
+
+#include <doctest/doctest.h>
+
+#include <map>
+
+#include "runtime/random.h"
+
+namespace aerolith {
+namespace {
+
+TEST_CASE("a write set has what a map has, in both directions, whatever the order of the writes") {
+    for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+        INFO("seed ", seed);
+        SeededRandom random(seed);
+        // Keys begin each other, and differ only behind their first 16 bytes.
+        auto any_key = [&] {
+            std::string key(random.below(3) * 8, 'k');
+            for (std::size_t more = 1 + random.below(6); more-- > 0;)
+                key += "\0a\xFF"[random.below(3)];
+            return key;
+        };
+        WriteSet writes;
+        std::map<std::string, std::string> model;
+        for (int i = 0; i < 1000; ++i) {
+            const std::string key = seed % 2 && i % 4 ? fmt::format("z{:04}", i) : any_key();
+            writes.put(key, model[key] = std::to_string(i), WriteSet::WriteKind::kReplace, 1);
+
+            KeySpan span{any_key(), any_key()};
+            if (span.end < span.start) span.end.clear();
+            using Rows = std::vector<std::pair<std::string, std::string>>;
+            Rows wanted(model.lower_bound(span.start),
+                        span.end.empty() ? model.end() : model.lower_bound(span.end)),
+                got;
+            REQUIRE(writes.has_key_in(span) == !wanted.empty());
+            const bool is_forward = random.below(2);
+            if (!is_forward) std::ranges::reverse(wanted);
+            writes.scan(span, is_forward ? Direction::kForward : Direction::kReverse, 2,
+                        [&](std::string_view found, const WriteSet::Version* version) {
+                            got.emplace_back(found, version->row());
+                            return true;
+                        });
+            REQUIRE(got == wanted);
+            const std::string asked = any_key();
+            REQUIRE((writes.find(asked, 2) != nullptr) == model.contains(asked));
+        }
+    }
+}
+
+}  // namespace
+}  // namespace aerolith
