@@ -23,7 +23,7 @@ Status copy_node(const fs::path& from, const fs::path& to) {
         for (fs::recursive_directory_iterator each(from), end; each != end; ++each) {
             const fs::path name = each->path().lexically_relative(from);
             std::error_code not_linked;
-            if (name == "cluster" || name == "tmp")
+            if (name == "cluster" || name == "tmp" || name == "segments")
                 each.disable_recursion_pending();
             else if (each->is_directory())
                 fs::create_directory(to / name);

@@ -101,6 +101,7 @@ InstanceOptions instance_options(const ServerOptions& options) {
     instance.storage.block_cache_bytes =
         options.cache_bytes > 0 ? options.cache_bytes : memory_limit(options) / 4;
     instance.storage.segment_bytes = options.segment_bytes.value_or(memory_limit(options) / 4);
+    instance.storage.segment_disk_bytes = options.segment_disk_bytes;
     instance.storage.tiny_segments = options.tiny_segments;
     instance.storage.shard_bytes = options.shard_bytes;
     instance.storage.shard_writes = options.shard_writes;

@@ -24,10 +24,11 @@ struct ServerOptions {
     std::string key_file;
     std::string client_authority_file;
     std::string log_level = "info";
-    std::uint64_t work_mem_bytes = 0;            // 0: the default of the setting
-    std::uint64_t cache_bytes = 0;               // 0: a quarter of the machine's memory
-    std::uint64_t memory_bytes = 0;              // 0: four fifths of the machine's memory
-    std::optional<std::uint64_t> segment_bytes;  // nothing: a quarter of that
+    std::uint64_t work_mem_bytes = 0;               // 0: the default of the setting
+    std::uint64_t cache_bytes = 0;                  // 0: a quarter of the machine's memory
+    std::uint64_t memory_bytes = 0;                 // 0: four fifths of the machine's memory
+    std::optional<std::uint64_t> segment_bytes;     // nothing: a quarter of that
+    std::optional<std::size_t> segment_disk_bytes;  // see NodeStorageOptions
     std::uint64_t shard_bytes = 512u
                                 << 20;  // from which on a shard of a cluster is split; 0: never
     std::uint64_t shard_writes = 0;     // per second, from which on a shard is split; 0: never

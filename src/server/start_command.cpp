@@ -91,6 +91,11 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
                     "0: none (default: a quarter of the memory limit)")
         ->transform(CLI::AsSizeValue(false));
     command
+        .add_option("--segment-disk", options.segment_disk_bytes,
+                    "Room in the data directory for the column segments beyond that; 0: none "
+                    "(default: four times their memory, at most a tenth of what is free)")
+        ->transform(CLI::AsSizeValue(false));
+    command
         .add_option("--work-mem", options.work_mem_bytes,
                     "Memory of one sort or hash before it spills, for example 16MB (default: 4MB)")
         ->transform(CLI::AsSizeValue(false));

@@ -12,6 +12,7 @@ namespace aerolith {
 ///   AEROLITH   names the directory ours and gives its format version
 ///   lock       locked while a server runs
 ///   store/     the ordered store      log/   the log
+///   segments/  column segments, of no use to the next process
 class DataDirectory {
   public:
     static constexpr int kFormatVersion = 2;
@@ -20,6 +21,7 @@ class DataDirectory {
 
     bool was_created() const { return was_created_; }
     std::string store_path() const { return path_ + "/store"; }
+    std::string segments_path() const { return path_ + "/segments"; }
     std::string log_path() const { return path_ + "/log"; }
 
   private:

@@ -1,5 +1,6 @@
 #include "txn/node_storage.h"
 
+#include <filesystem>
 #include <thread>
 
 #include "cluster/damaged_store.h"
@@ -61,7 +62,7 @@ struct NodeStorage::Parts {
     DigestOptions digest_options(const NodeStorageOptions& options) const;
     DigestService& digests() { return cluster ? cluster->digests() : alone->digests(); }
     void make_transactions(const NodeStorageOptions& options);
-    void start_segments(const NodeStorageOptions& options);
+    Status start_segments(const NodeStorageOptions& options);
     Status load_shard_map();
 };
 
@@ -78,7 +79,7 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
     log = TRY(open_segment_log(directory->log_path(), {options.log_segment_bytes, {}}, runtime));
     store = std::make_unique<MvccStore>(
         std::move(engine), [this] { (void)log->sync(); }, row_cache_bytes(options));
-    if (options.segment_bytes > 0) start_segments(options);
+    TRY(start_segments(options));
     TRY(load_shard_map());
     if (TRY(NodeIdentity(data_directory).exists(runtime.disk)))
         TRY(join_cluster(data_directory, options));
@@ -154,16 +155,31 @@ void NodeStorage::Parts::make_transactions(const NodeStorageOptions& options) {
     sequences = std::make_unique<SequenceManager>(source);
 }
 
-void NodeStorage::Parts::start_segments(const NodeStorageOptions& options) {
-    SegmentOptions segments{options.segment_bytes};
+Status NodeStorage::Parts::start_segments(const NodeStorageOptions& options) {
+    const std::string files = directory->segments_path();
+    TRY(runtime.disk.create_directories(files));
+    for (const std::string& name : TRY(runtime.disk.list(files)))
+        TRY(runtime.disk.remove(files + "/" + name));
+    if (options.segment_bytes == 0) return {};
+    SegmentOptions segments{
+        .memory_bytes = options.segment_bytes, .disk = &runtime.disk, .directory = files};
+    std::error_code unknown;
+    segments.disk_bytes = options.segment_disk_bytes.value_or(std::min<std::size_t>(
+        4 * options.segment_bytes, std::filesystem::space(files, unknown).available / 10));
+    if (options.report)
+        segments.report = [report = options.report](const Error& failure) {
+            report(Severity::kWarning, failure.message() + "; it is built anew from the rows");
+        };
     if (options.tiny_segments) {
         segments.sizes.rows = 100;
         segments.sizes.block_rows = 16;
         segments.automatic = SegmentUse::kOn;
+        segments.files_every = 4;
     }
     store->segments().enable(segments, runtime.clock, [this] { segment_builder->wake(); });
     segment_builder = runtime.scheduler.start_service(
         {"segments"}, [this] { return store->segments().build_next(); });
+    return {};
 }
 
 /// It is not written down before it says something.

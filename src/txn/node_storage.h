@@ -30,6 +30,8 @@ struct NodeStorageOptions {
     std::size_t block_cache_bytes = 0;
     /// Memory of all column segments; 0: there are none.
     std::size_t segment_bytes = 0;
+    /// Of the files of those beyond; nothing: four times as much, at most a tenth of what is free.
+    std::optional<std::size_t> segment_disk_bytes;
     /// Of a hundred rows each, which every scan builds: for tests.
     bool tiny_segments = false;
     /// Flush, and with it bound the replay after a crash, when the log has grown by this much.

@@ -39,12 +39,17 @@ std::optional<SegmentRequest> segment_request(const PhysicalScan& scan,
                                               const ExecContext& context) {
     const IndexRange& range = scan.range;
     const bool has_range = !range.equal.empty() || range.low || range.high;
-    if (scan.index || scan.reverse || scan.by_place ||
+    if (scan.index || scan.reverse || scan.by_place || range.skips_first ||
         (has_range && !context.scope && scan.scanned_rows < kLeastRangeRows) ||
         std::ranges::any_of(scan.output, [](std::int16_t number) { return number <= 0; }))
         return std::nullopt;
     SegmentRequest request{KeySpan::of_prefix(index_prefix(scan.table->storage)),
                            table_format(scan.table)->shape()};
+    request.columns = {};
+    for (const std::int16_t number : scan.output)
+        request.columns.add(ColumnMask::of(static_cast<std::size_t>(number) - 1));
+    request.reads_files = !scan.search;
+    request.name = scan.table->name;
     const std::string_view option = scan.table->option("segments");
     if (const std::optional<bool> on = option.empty() ? std::nullopt : parse_boolean_word(option))
         request.use = *on ? SegmentUse::kOn : SegmentUse::kOff;

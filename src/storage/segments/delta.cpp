@@ -7,7 +7,7 @@ Delta::Size Delta::add(const RowChange& change) {
     unplaced_.push_back(
         {arena_.copy(change.key), arena_.copy(change.row), change.commit, change.deleted});
     ++size_.changes;
-    size_.bytes += sizeof(Change) + change.key.size() + change.row.size();
+    size_.bytes += sizeof(PlacedChange) + change.key.size() + change.row.size();
     return size_;
 }
 
@@ -16,7 +16,7 @@ Delta::Size Delta::size() const {
     return size_;
 }
 
-Delta::Changes Delta::changes(const Segment& segment) {
+Delta::ChangesPtr Delta::changes(const Segment& segment) {
     std::lock_guard placing(placing_);
     std::vector<RowChange> news;
     {
@@ -24,18 +24,22 @@ Delta::Changes Delta::changes(const Segment& segment) {
         news.swap(unplaced_);
     }
     if (news.empty()) return placed_;
-    auto all = std::make_shared<std::vector<Change>>(*placed_);
-    // Where the segment would end was not known when its build began.
-    for (const RowChange& change : news)
-        if (segment.span().contains(change.key)) all->push_back({change, segment.find(change.key)});
-    auto before = [](const Change& left, const Change& right) {
+    auto next = std::make_shared<Changes>(Changes{{}, placed_->differ, placed_->are_updates});
+    std::vector<PlacedChange> fresh;
+    for (const RowChange& change : news) {
+        // Where the segment would end was not known when its build began.
+        if (!segment.span.contains(change.key)) continue;
+        next->differ.add(fresh.emplace_back(segment.place(change)).differs);
+        next->are_updates &= fresh.back().is_update();
+    }
+    auto before = [](const PlacedChange& left, const PlacedChange& right) {
         return std::tie(left.place.row, left.key, left.commit) <
                std::tie(right.place.row, right.key, right.commit);
     };
-    const auto first_new = all->begin() + std::ssize(*placed_);
-    std::stable_sort(first_new, all->end(), before);
-    std::inplace_merge(all->begin(), first_new, all->end(), before);
-    return placed_ = std::move(all);
+    std::ranges::stable_sort(fresh, before);
+    next->all.reserve(placed_->all.size() + fresh.size());
+    std::ranges::merge(placed_->all, fresh, std::back_inserter(next->all), before);
+    return placed_ = std::move(next);
 }
 
 }  // namespace aerolith

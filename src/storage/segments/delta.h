@@ -2,7 +2,6 @@
 
 #include <mutex>
 
-#include "storage/segments/row_change.h"
 #include "storage/segments/segment.h"
 
 namespace aerolith {
@@ -11,11 +10,13 @@ namespace aerolith {
 /// Who applies only appends; who reads finds out where in the segment they belong.
 class Delta {
   public:
-    struct Change : RowChange {
-        Segment::Place place;
+    struct Changes {
+        /// By key, then by commit. Their bytes live as long as the delta.
+        std::vector<PlacedChange> all;
+        ColumnMask differ;  ///< in any of them
+        bool are_updates = true;
     };
-    /// By key, then by commit. Their bytes live as long as the delta.
-    using Changes = std::shared_ptr<const std::vector<Change>>;
+    using ChangesPtr = std::shared_ptr<const Changes>;
 
     struct Size {
         std::size_t changes = 0, bytes = 0;
@@ -23,8 +24,8 @@ class Delta {
     /// Copies it.
     Size add(const RowChange& change);
     Size size() const;
-    /// All that were added before. REQUIRES: always the same segment.
-    Changes changes(const Segment& segment);
+    /// All that were added before. REQUIRES: always the same segment, with whichever of its columns.
+    ChangesPtr changes(const Segment& segment);
 
   private:
     mutable std::mutex mutex_;
@@ -33,7 +34,7 @@ class Delta {
     Size size_;
 
     std::mutex placing_;  // before mutex_
-    Changes placed_ = std::make_shared<const std::vector<Change>>();
+    ChangesPtr placed_ = std::make_shared<const Changes>();
 };
 
 }  // namespace aerolith

@@ -11,17 +11,17 @@ namespace aerolith {
 /// behind them if there is one. Immutable.
 class Dictionary {
   public:
-    /// Also fills `codes`, one for each value. Nothing: there are too many for it to pay.
-    static std::optional<Dictionary> of(std::span<const RowValue> values,
-                                        std::vector<std::int64_t>& codes);
+    /// Appends one, and fills `codes`, one for each value. false: there are too many for it to pay.
+    static bool write(std::span<const RowValue> values, std::vector<std::int64_t>& codes,
+                      std::string& out);
+    /// Takes from the front what write() has made.
+    explicit Dictionary(std::string_view& bytes);
 
     std::optional<std::uint32_t> find(const RowValue& value) const;
     /// See Vector::seal_as_dictionary().
     const Vector& entries() const { return entries_; }
 
   private:
-    Dictionary(std::span<const std::string_view> sorted, bool with_null);
-
     Vector entries_;
     std::span<const std::string_view> sorted_;  // in entries_
 };

@@ -2,7 +2,7 @@
 
 #include <cstdint>
 #include <span>
-#include <vector>
+#include <string>
 
 #include "common/bytes.h"
 
@@ -18,48 +18,33 @@ struct BlockRows {
     }
 };
 
-/// Integers as distances from the least of them (frame of reference), each in as few whole bytes as
-/// the greatest needs: 0, 1, 2, 4 or 8. Immutable.
+/// Integers as distances from the least of them (frame of reference), in as few bits as the greatest
+/// needs, or in whole bytes where these are hardly more; or as runs of equal ones, where those are
+/// long. A view of bytes that only this process reads.
 class PackedIntegers {
   public:
+    /// Appends them.
+    static void write(std::span<const std::int64_t> values, std::string& out);
+
     PackedIntegers() = default;
-    explicit PackedIntegers(std::span<const std::int64_t> values);
+    /// Takes from the front what write() has made.
+    explicit PackedIntegers(std::string_view& bytes);
 
-    std::int64_t least() const { return least_; }
-    std::int64_t greatest() const { return greatest_; }
-    std::size_t bytes() const { return bytes_.size(); }
-
-    /// Calls `use(at)`, where `at(i)` is the i-th integer: one loop for each width.
-    template <class Use>
-    decltype(auto) read(Use&& use) const {
-        switch (width_) {
-            case 0:
-                return use([least = least_](std::size_t) { return least; });
-            case 1:
-                return use(reader<std::uint8_t>());
-            case 2:
-                return use(reader<std::uint16_t>());
-            case 4:
-                return use(reader<std::uint32_t>());
-            default:
-                return use(reader<std::uint64_t>());
-        }
-    }
-    /// `out` gets the low bytes of each of the rows' integers.
+    std::int64_t least() const { return head_.least; }
+    std::int64_t greatest() const { return head_.greatest; }
+    /// `out` gets the low `width` bytes of each of the rows' integers: 1, 2, 4 or 8.
     void unpack(BlockRows rows, std::size_t width, void* out) const;
 
-  private:
-    template <class Distance>
-    auto reader() const {
-        return [least = static_cast<std::uint64_t>(least_), bytes = bytes_.data()](std::size_t i) {
-            return static_cast<std::int64_t>(least +
-                                             load_little<Distance>(bytes + i * sizeof(Distance)));
-        };
-    }
+    struct Head {
+        std::int64_t least = 0, greatest = 0;
+        std::uint32_t bits = 0;  // of each distance
+        std::uint32_t runs = 0;  // in their place: the end of each (u32), then the integers (i64)
+        std::uint64_t bytes = 0;
+    };
 
-    std::int64_t least_ = 0, greatest_ = 0;
-    std::size_t width_ = 0;
-    std::vector<char> bytes_;
+  private:
+    Head head_;
+    const char* bytes_ = nullptr;
 };
 
 }  // namespace aerolith

@@ -1,44 +1,31 @@
 #include "storage/segments/segment.h"
 
-#include <ranges>
-
-#include "common/byte_numbers.h"
-#include "common/huge_pages.h"
-#include "common/short_bytes.h"
 #include "storage/mvcc_format.h"
 
 namespace aerolith {
+namespace {
 
-struct Segment::Rows {
+struct SegmentRows {
     Arena arena{1u << 20};
     std::vector<std::string_view> keys, values;
 };
 
-Result<SegmentPtr> Segment::build(OrderedStore& store, KeySpan span, RowShapePtr shape,
-                                  SegmentSizes sizes) {
-    std::shared_ptr<Segment> segment(new Segment(std::move(span), std::move(shape)));
-    Rows rows;
-    TRY(segment->read(store, sizes, rows));
-    segment->cut_into_blocks(rows, sizes);
-    for (std::size_t column = 0; column < segment->shape_->size(); ++column)
-        segment->add_column(rows, column);
-    return SegmentPtr(std::move(segment));
-}
-
-Status Segment::read(OrderedStore& store, SegmentSizes sizes, Rows& rows) {
-    auto stored = store.iterate(Family::kRows, span_.start, span_.end, Caching::kSpare);
+/// Ends the segment's span where it is full.
+Status read_rows(OrderedStore& store, SegmentSizes sizes, Segment& segment, SegmentRows& rows) {
+    auto stored =
+        store.iterate(Family::kRows, segment.span.start, segment.span.end, Caching::kSpare);
     std::size_t bytes = 0, deletions = 0;
-    for (stored->seek(span_.start); stored->valid(); stored->next()) {
+    for (stored->seek(segment.span.start); stored->valid(); stored->next()) {
         if (std::max(rows.keys.size(), deletions) >= sizes.rows || bytes >= sizes.bytes) {
-            span_.end = stored->key();
+            segment.span.end = stored->key();
             break;
         }
         const VersionHead head = TRY(read_version_head(stored->value()));
-        newest_ = std::max(newest_, head.timestamp);
+        segment.newest = std::max(segment.newest, head.timestamp);
         deletions += head.deleted;
         if (head.deleted) continue;
         const std::string_view row = stored->value().substr(VersionHead::kBytes);
-        TRY(shape_->check(row));
+        TRY(segment.shape->check(row));
         if (row.size() > sizes.bytes)
             return Error(SqlState::kProgramLimitExceeded, "row is too long for a segment");
         rows.keys.push_back(rows.arena.copy(stored->key()));
@@ -48,90 +35,91 @@ Status Segment::read(OrderedStore& store, SegmentSizes sizes, Rows& rows) {
     return stored->status();
 }
 
-char* Segment::make_room(std::size_t bytes) {
-    char* room = rooms_.emplace_back(std::make_unique_for_overwrite<char[]>(bytes)).get();
-    prefer_huge_pages(room, bytes);
-    return room;
-}
-
-void Segment::cut_into_blocks(const Rows& rows, SegmentSizes sizes) {
-    std::size_t end = 0;
+std::vector<std::uint32_t> block_ends(std::span<const std::string_view> rows, SegmentSizes sizes) {
+    std::vector<std::uint32_t> ends;
+    std::uint32_t end = 0;
     do {
-        const std::size_t first = end;
-        for (std::size_t bytes = 0;
-             end < rows.keys.size() && end - first < sizes.block_rows && bytes < sizes.block_bytes;)
-            bytes += rows.values[end++].size();
-        Block& block = blocks_.emplace_back(
-            Block{static_cast<std::uint32_t>(first), static_cast<std::uint32_t>(end - first)});
-        if (first == end) break;
-        std::vector<std::string_view> keys(&rows.keys[first], &rows.keys[end - 1] + 1);
-        block.key_prefix.assign(keys[0].begin(), std::ranges::mismatch(keys[0], keys.back()).in1);
-        block.first_key = keys[0];
-        for (std::string_view& key : keys) key.remove_prefix(block.key_prefix.size());
-        if (keys[0].size() <= 8 &&
-            std::ranges::all_of(keys, [&](auto key) { return key.size() == keys[0].size(); })) {
-            block.key_width = keys[0].size();
-            block.least_key = number_of_bytes(keys[0]);
-            block.greatest_key = number_of_bytes(keys.back());
-        }
-        std::size_t key_bytes = 0;
-        for (std::string_view key : keys) key_bytes += key.size();
-        char* room = make_room(key_bytes);
-        block.keys = PackedBytes(keys, room);
-        bytes_ += sizeof block + block.keys.bytes();
-    } while (end < rows.keys.size());
+        const std::size_t last = std::min(rows.size(), end + sizes.block_rows);
+        for (std::size_t bytes = 0; end < last && bytes < sizes.block_bytes;)
+            bytes += rows[end++].size();
+        ends.push_back(end);
+    } while (end < rows.size());
+    return ends;
 }
 
-void Segment::add_column(const Rows& rows, std::size_t column) {
-    std::vector<RowValue> values(rows.values.size());
-    for (std::size_t row = 0; row < values.size(); ++row)
-        values[row] = shape_->value(rows.values[row], column);
-    const PhysicalKind kind = shape_->kind(column);
-    std::vector<std::int64_t> codes;
-    const std::optional<Dictionary>& dictionary = dictionaries_.emplace_back(
-        kind == PhysicalKind::kVariable ? Dictionary::of(values, codes) : std::nullopt);
-    if (dictionary) bytes_ += dictionary->entries().bytes_reserved();
-    std::size_t text_bytes = 0;
-    if (!dictionary && !ColumnBlock::has_integers(kind))
-        for (const RowValue& value : values) text_bytes += value.bytes.size();
-    char* room = make_room(text_bytes);
-    for (Block& block : blocks_) {
-        if (dictionary)
-            block.columns.emplace_back(std::span(codes).subspan(block.first, block.rows));
-        else
-            block.columns.emplace_back(kind, std::span(values).subspan(block.first, block.rows),
-                                       room);
-        bytes_ += block.columns.back().bytes();
+SegmentColumnPtr make_column(const Segment& segment, std::size_t column,
+                             std::span<const RowValue> values) {
+    const RowShape::Column& of = segment.shape->column(column);
+    return std::make_shared<const SegmentColumn>(
+        of, SegmentColumn::write(of, values, segment.keys->ends()));
+}
+
+SegmentColumnPtr updated_column(const Segment& segment, std::size_t column,
+                                std::span<const PlacedChange> changes) {
+    std::vector<SegmentColumn::Room> rooms(segment.rows());
+    std::vector<RowValue> values(segment.rows());
+    for (std::size_t number = 0; const SegmentKeys::Block& block : segment.keys->blocks()) {
+        for (std::uint32_t row = 0, at = block.first; row < block.rows; ++row, ++at)
+            values[at] = segment.columns[column]->value(number, row, rooms[at]);
+        ++number;
     }
+    for (const PlacedChange& change : changes)
+        values[change.place.row] = segment.shape->value(change.row, column);
+    return make_column(segment, column, values);
 }
 
-std::pair<std::uint32_t, bool> Segment::Block::find(std::string_view key,
-                                                    std::uint32_t from) const {
-    if (compare_short(key.substr(0, key_prefix.size()), key_prefix) != 0) return {rows, false};
-    key.remove_prefix(key_prefix.size());
-    if (key_width == 0 || key.size() != key_width) return keys.find(key, from, rows);
-    const std::uint64_t number = number_of_bytes(key);
-    if (number > greatest_key) return {rows, false};
-    const std::uint64_t gaps = greatest_key - least_key - (rows - 1), latest = number - least_key;
-    if (gaps == 0) return {static_cast<std::uint32_t>(latest), true};
-    const auto earliest = static_cast<std::uint32_t>(latest - std::min(latest, gaps));
-    return keys.find(key, std::max(from, earliest), rows);
+}  // namespace
+
+Result<SegmentPtr> Segment::build(OrderedStore& store, KeySpan span, RowShapePtr shape,
+                                  SegmentSizes sizes) {
+    auto segment = std::make_shared<Segment>(Segment{std::move(span), std::move(shape)});
+    SegmentRows rows;
+    TRY(read_rows(store, sizes, *segment, rows));
+    segment->keys = std::make_shared<const SegmentKeys>(rows.keys, block_ends(rows.values, sizes));
+    std::vector<RowValue> values(rows.values.size());
+    for (std::size_t column = 0; column < segment->shape->size(); ++column) {
+        for (std::size_t row = 0; row < values.size(); ++row)
+            values[row] = segment->shape->value(rows.values[row], column);
+        segment->columns.push_back(make_column(*segment, column, values));
+    }
+    return SegmentPtr(std::move(segment));
 }
 
-Segment::Place Segment::find(std::string_view key) const {
-    auto order = [key](const Block& block, std::size_t row) {
-        const std::string& prefix = block.key_prefix;
-        if (const int first = prefix.compare(key.substr(0, prefix.size()))) return first;
-        return block.keys.at(row).compare(key.substr(prefix.size()));
+PlacedChange Segment::place(const RowChange& change) const {
+    PlacedChange placed{change, keys->find(change.key), ColumnMask::all()};
+    if (!placed.is_update() || !shape->check(change.row).ok()) return placed;
+    placed.differs = {};
+    const std::size_t block = keys->block_of(placed.place.row);
+    const std::uint32_t row = placed.place.row - keys->blocks()[block].first;
+    SegmentColumn::Room room;
+    auto is_alike = [&](std::size_t column) {
+        const RowValue had = columns[column]->value(block, row, room),
+                       has = shape->value(change.row, column);
+        return had.is_null == has.is_null && (had.is_null || had.bytes == has.bytes);
     };
-    const auto block = std::ranges::partition_point(blocks_, [&](const Block& candidate) {
-        return candidate.rows == 0 || order(candidate, candidate.rows - 1) < 0;
-    });
-    if (block == blocks_.end()) return {rows(), false};
-    const auto all = std::views::iota(0u, block->rows);
-    const std::uint32_t row = *std::ranges::partition_point(
-        all, [&](std::uint32_t candidate) { return order(*block, candidate) < 0; });
-    return {block->first + row, order(*block, row) == 0};
+    for (std::size_t column = 0; column < columns.size(); ++column)
+        if (!columns[column] || !is_alike(column)) placed.differs.add(ColumnMask::of(column));
+    return placed;
+}
+
+SegmentPtr Segment::updated(std::span<const PlacedChange> changes) const {
+    if (std::ranges::count(columns, nullptr) > 0) return nullptr;
+    auto next = std::make_shared<Segment>(*this);
+    ColumnMask changed;
+    for (const PlacedChange& change : changes) {
+        if (!change.is_update() || !shape->check(change.row).ok()) return nullptr;
+        changed.add(change.differs);
+        next->newest = std::max(next->newest, change.commit);
+    }
+    for (std::size_t column = 0; column < columns.size(); ++column)
+        if (changed.has(column)) next->columns[column] = updated_column(*this, column, changes);
+    return next;
+}
+
+std::size_t Segment::memory() const {
+    std::size_t bytes = keys->memory();
+    for (const SegmentColumnPtr& column : columns) bytes += column ? column->memory() : 0;
+    return bytes;
 }
 
 }  // namespace aerolith

@@ -1,45 +1,62 @@
 #include "storage/segments/segment_batch.h"
 #include "common/short_bytes.h"
+#include "types/numeric/small_numeric.h"
 
 #include <numeric>
 
 namespace aerolith {
+namespace {
 
-bool SegmentBatch::may_have(std::size_t column, std::int64_t low, std::int64_t high) const {
-    if (block_->columns[column].may_have(low, high)) return true;
-    return std::ranges::any_of(patches_, [&](const Patch& patch) {
-        const RowValue value = segment_->shape().value(patch.row, column);
-        if (value.is_null) return false;
-        const std::int64_t integer = signed_integer(value.bytes);
-        return integer >= low && integer <= high;
+void clear_null(Vector& values, std::size_t row) {
+    if (values.has_nulls()) values.writable_nulls()[row / 64] &= ~(std::uint64_t{1} << row % 64);
+}
+
+}  // namespace
+
+bool SegmentBatch::each_patch(std::size_t column, const auto& visit) const {
+    return std::ranges::all_of(patches_, [&](const Patch& patch) {
+        return !patch.change->differs.has(column) ||
+               visit(patch.at, segment_->shape->value(patch.change->row, column));
     });
 }
 
+bool SegmentBatch::may_have(std::size_t column, std::int64_t low, std::int64_t high) const {
+    return segment_->columns[column]->may_have(block_, low, high) ||
+           !each_patch(column, [&](std::uint32_t, const RowValue& value) {
+               return value.is_null || signed_integer(value.bytes) < low ||
+                      signed_integer(value.bytes) > high;
+           });
+}
+
 Vector SegmentBatch::column(std::size_t column, Type type, Physical physical) const {
-    if (const Dictionary* dictionary = segment_->dictionary(column)) {
-        Vector values = coded_column(column, *dictionary);
+    const SegmentColumn& packed = *segment_->columns[column];
+    if (packed.form() == SegmentColumn::Form::kDecimals) return decimal_column(column, type);
+    if (packed.form() == SegmentColumn::Form::kCodes) {
+        Vector values = coded_column(column);
         values.set_type(type);
         return values;
     }
     Vector values(type, physical, count_);
-    if (physical == Physical::kBytes) values.keep_alive(segment_);
-    block_->columns[column].unpack(rows(), values);
+    if (physical == Physical::kBytes) values.keep_alive(segment_->columns[column]);
+    packed.unpack(block_, rows(), values);
     patch(column, values);
     return values;
 }
 
-Vector SegmentBatch::coded_column(std::size_t column, const Dictionary& dictionary) const {
-    auto codes = std::make_shared<Selection>();
-    block_->columns[column].unpack_codes(rows(), *codes);
-    const bool has_codes = std::ranges::all_of(patches_, [&](const Patch& patch) {
-        const auto code = dictionary.find(segment_->shape().value(patch.row, column));
-        if (code) (*codes)[patch.at] = *code;
+Vector SegmentBatch::coded_column(std::size_t column) const {
+    const Dictionary& dictionary = segment_->columns[column]->dictionary();
+    auto codes = std::make_shared<Selection>(count_);
+    segment_->columns[column]->unpack_integers(block_, rows(), sizeof(std::uint32_t),
+                                               codes->data());
+    const bool has_codes = each_patch(column, [&](std::uint32_t at, const RowValue& value) {
+        const std::optional<std::uint32_t> code = dictionary.find(value);
+        if (code) (*codes)[at] = *code;
         return code.has_value();
     });
     if (has_codes) return dictionary.entries().slice(codes);
     const VectorView entries = dictionary.entries().view();
     Vector values(dictionary.entries().type(), Physical::kBytes, count_);
-    values.keep_alive(segment_);
+    values.keep_alive(dictionary.entries());
     auto* texts = values.data<std::string_view>();
     for (std::size_t row = 0; row < count_; ++row) {
         texts[row] = entries.get_at<std::string_view>((*codes)[row]);
@@ -49,59 +66,88 @@ Vector SegmentBatch::coded_column(std::size_t column, const Dictionary& dictiona
     return values;
 }
 
+Vector SegmentBatch::decimal_column(std::size_t column, Type type) const {
+    const SegmentColumn& packed = *segment_->columns[column];
+    DecimalForm form = packed.decimal_form(block_);
+    Vector values(type, Physical::kBytes, count_);
+    std::int64_t* integers = values.make_decimals(count_, form);
+    packed.unpack_integers(block_, rows(), sizeof *integers, integers);
+    packed.unpack_nulls(block_, rows(), values);
+    const bool are_decimals = each_patch(column, [&](std::uint32_t at, const RowValue& value) {
+        if (value.is_null) return values.set_null(at), true;
+        const std::optional<SmallNumeric> small = SmallNumeric::decode(value.bytes);
+        if (!small || small->scale != form.scale) return false;
+        clear_null(values, at);
+        integers[at] = small->value;
+        form.bits = std::max(form.bits, magnitude_bits(small->value));
+        return true;
+    });
+    values.make_decimals(count_, form);
+    if (!are_decimals) patch(column, values);
+    return values;
+}
+
 void SegmentBatch::patch(std::size_t column, Vector& values) const {
     if (patches_.empty()) return;
     const bool is_bytes = values.physical() == Physical::kBytes;
     if (is_bytes) values.keep_alive(delta_);
-    for (const auto [at, row] : patches_) {
-        const RowValue value = segment_->shape().value(row, column);
-        if (value.is_null) {
-            values.set_null(at);
-            continue;
-        }
-        if (values.has_nulls()) values.writable_nulls()[at / 64] &= ~(std::uint64_t{1} << at % 64);
+    each_patch(column, [&](std::uint32_t at, const RowValue& value) {
+        if (value.is_null) return values.set_null(at), true;
+        clear_null(values, at);
         if (is_bytes)
             values.data<std::string_view>()[at] = value.bytes;
         else
-            value.bytes.copy(values.data<char>() + at * value.bytes.size(), value.bytes.size());
-    }
+            copy_short(values.data<char>() + at * value.bytes.size(), value.bytes);
+        return true;
+    });
 }
 
 void SegmentBatch::select(const Selection& kept) {
     auto next = kept.begin();
     std::size_t patches = 0;
-    for (const auto [at, row] : patches_) {
+    for (const auto [at, change] : patches_) {
         next = std::lower_bound(next, kept.end(), at);
         if (next != kept.end() && *next == at)
-            patches_[patches++] = {static_cast<std::uint32_t>(next - kept.begin()), row};
+            patches_[patches++] = {static_cast<std::uint32_t>(next - kept.begin()), change};
     }
     patches_.resize(patches);
-    const BlockRows before = rows();
-    if (picked_.empty()) picked_.resize(kept.size());
-    for (std::size_t i = 0; i < kept.size(); ++i) picked_[i] = before[kept[i]];
+    if (picked_.empty()) {
+        picked_ = kept;
+        if (from_ > 0) std::ranges::for_each(picked_, [from = from_](auto& row) { row += from; });
+    } else {
+        std::ranges::transform(kept, picked_.begin(),
+                               [of = picked_.data()](auto i) { return of[i]; });
+    }
     count_ = static_cast<std::uint32_t>(kept.size());
 }
 
 SegmentCursor::SegmentCursor(SegmentPtr segment, std::shared_ptr<Delta> delta, const KeySpan& span,
-                             Timestamp at)
+                             Timestamp at, ColumnMask wanted)
     : segment_(std::move(segment)),
       delta_(std::move(delta)),
       all_changes_(delta_->changes(*segment_)),
       at_(at),
-      row_(segment_->find(span.start).row),
-      end_(segment_->find(span.end).row) {
+      wanted_(wanted),
+      row_(segment_->keys->find(span.start).row),
+      end_(segment_->keys->find(span.end).row),
+      block_(segment_->keys->block_of(row_)) {
     auto first_from = [this](std::string_view key) {
-        return std::ranges::lower_bound(*all_changes_, key, {}, &Delta::Change::key);
+        return std::ranges::lower_bound(all_changes_->all, key, {}, &PlacedChange::key);
     };
     changes_ = {first_from(span.start), first_from(span.end)};
+    has_changes_ = !changes_.empty();
+    if (all_changes_->are_updates && !all_changes_->differ.meets(wanted)) changes_ = {};
 }
 
-/// The version that the snapshot sees of the next key that it sees one of; it stays the next.
-const Delta::Change* SegmentCursor::next_change() {
+/// The version that the snapshot sees of the next key that it sees otherwise than the segment has it;
+/// it stays the next.
+const PlacedChange* SegmentCursor::next_change() {
     for (; !changes_.empty(); changes_ = changes_.subspan(1)) {
-        if (changes_[0].commit > at_) continue;
-        if (changes_.size() == 1 || changes_[1].commit > at_ || changes_[1].key != changes_[0].key)
-            return &changes_[0];
+        const PlacedChange& change = changes_[0];
+        if (change.commit > at_ || (change.is_update() && !change.differs.meets(wanted_))) continue;
+        if (changes_.size() == 1 || changes_[1].place.row != change.place.row ||
+            changes_[1].commit > at_ || changes_[1].key != change.key)
+            return &change;
     }
     return nullptr;
 }
@@ -110,29 +156,30 @@ const Delta::Change* SegmentCursor::next_change() {
 void SegmentCursor::start(SegmentBatch& batch) const {
     if (batch.segment_ != segment_) batch.segment_ = segment_;
     if (batch.delta_ != delta_) batch.delta_ = delta_;
-    batch.block_ = &segment_->blocks()[block_];
+    if (batch.changes_ != all_changes_) batch.changes_ = all_changes_;
+    batch.block_ = block_;
     batch.count_ = 0;
     batch.picked_.clear();
     batch.patches_.clear();
 }
 
 Status SegmentCursor::next(SegmentBatch& batch) {
-    const std::vector<Segment::Block>& blocks = segment_->blocks();
+    const std::vector<SegmentKeys::Block>& blocks = segment_->keys->blocks();
     batch.count_ = 0;
     while (batch.count_ == 0 && (row_ < end_ || next_change())) {
         while (block_ + 1 < blocks.size() && blocks[block_ + 1].first <= row_) ++block_;
         start(batch);
-        TRY(fill(batch, std::min(end_, batch.block_->first + batch.block_->rows)));
+        TRY(fill(batch, std::min(end_, blocks[block_].first + blocks[block_].rows)));
     }
     return {};
 }
 
 Status SegmentCursor::pick(std::span<const std::string_view>& keys, SegmentBatch& batch) {
-    const std::vector<Segment::Block>& blocks = segment_->blocks();
+    const std::vector<SegmentKeys::Block>& blocks = segment_->keys->blocks();
     while (block_ + 1 < blocks.size() && compare_short(blocks[block_ + 1].first_key, keys[0]) <= 0)
         ++block_;
     start(batch);
-    const Segment::Block& block = *batch.block_;
+    const SegmentKeys::Block& block = blocks[block_];
     for (std::uint32_t row = 0; !keys.empty() && batch.count_ < kVectorSize;
          keys = keys.subspan(1)) {
         const std::string_view key = keys[0];
@@ -147,15 +194,15 @@ Status SegmentCursor::pick(std::span<const std::string_view>& keys, SegmentBatch
             batch.count_ += is_there;
             continue;
         }
-        const Delta::Change* change = next_change();
+        const PlacedChange* change = next_change();
         for (; change && change->key < key; change = next_change()) changes_ = changes_.subspan(1);
         if (change && change->key != key) change = nullptr;
         if (change ? change->deleted : !is_there) continue;
         if (change) {
-            TRY(segment_->shape().check(change->row));
-            batch.patches_.push_back({batch.count_, change->row});
+            TRY(segment_->shape->check(change->row));
+            batch.patches_.push_back({batch.count_, change});
         }
-        batch.picked_.push_back(change ? 0 : row);
+        batch.picked_.push_back(is_there ? row : 0);
         ++batch.count_;
     }
     return {};
@@ -163,7 +210,7 @@ Status SegmentCursor::pick(std::span<const std::string_view>& keys, SegmentBatch
 
 /// With the rows before `end` and the changes among them, and those behind the last row of all.
 Status SegmentCursor::fill(SegmentBatch& batch, std::uint32_t end) {
-    const std::uint32_t first = batch.block_->first;
+    const std::uint32_t first = segment_->keys->blocks()[block_].first;
     batch.from_ = row_ - first;
     Selection& picked = batch.picked_;
     bool follows = true;  // only rows of the block, or new versions of them, and none left out
@@ -178,7 +225,7 @@ Status SegmentCursor::fill(SegmentBatch& batch, std::uint32_t end) {
         batch.count_ += count;
         row_ += count;
     };
-    while (const Delta::Change* change = next_change()) {
+    while (const PlacedChange* change = next_change()) {
         if (change->place.row >= end && end < end_) break;
         take_rows_before(change->place.row);
         if (batch.count_ == kVectorSize) return {};
@@ -186,9 +233,9 @@ Status SegmentCursor::fill(SegmentBatch& batch, std::uint32_t end) {
         row_ += change->place.is_taken;
         changes_ = changes_.subspan(1);
         if (change->deleted) continue;
-        TRY(segment_->shape().check(change->row));
-        batch.patches_.push_back({batch.count_++, change->row});
-        if (!follows) picked.push_back(0);
+        TRY(segment_->shape->check(change->row));
+        batch.patches_.push_back({batch.count_++, change});
+        if (!follows) picked.push_back(change->place.is_taken ? change->place.row - first : 0);
     }
     take_rows_before(end);
     return {};

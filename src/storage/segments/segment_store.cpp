@@ -13,6 +13,8 @@ constexpr std::size_t kRowsPerChangeWorn = 16, kRowsPerChangeDropped = 4;
 /// A segment that was read since makes no room: scans of more than fits would only drive out what
 /// they need next.
 constexpr std::int64_t kIdleNanos = 60'000'000'000;
+/// A file is read whole, column by column: for fewer of its rows these are read instead.
+constexpr std::size_t kLoadedRowsPerWanted = 16;
 constexpr std::size_t kMostWishes = 1024;
 
 bool overlap(const KeySpan& left, const KeySpan& right) {
@@ -28,7 +30,7 @@ bool outgrows(Delta::Size delta, std::size_t rows, std::size_t rows_per_change,
 }  // namespace
 
 void SegmentStore::enable(SegmentOptions options, Clock& clock, std::function<void()> wake) {
-    options_ = options;
+    options_ = std::move(options);
     clock_ = &clock;
     wake_ = std::move(wake);
 }
@@ -36,17 +38,18 @@ void SegmentStore::enable(SegmentOptions options, Clock& clock, std::function<vo
 SegmentStore::Entries::iterator SegmentStore::first_behind(std::string_view key) {
     const auto next = entries_.upper_bound(key);
     if (next == entries_.begin()) return next;
-    return key < std::prev(next)->second.segment->span().end ? std::prev(next) : next;
+    return key < std::prev(next)->second.segment->span.end ? std::prev(next) : next;
 }
 
 SegmentStore::Entries::iterator SegmentStore::drop(Entries::iterator entry) {
-    bytes_ -= entry->second.segment->bytes();
+    bytes_ -= entry->second.segment->memory();
+    if (entry->second.file) disk_bytes_ -= entry->second.file->bytes();
     return entries_.erase(entry);
 }
 
 void SegmentStore::drop_overlapping(const KeySpan& span) {
     auto entry = first_behind(span.start);
-    while (entry != entries_.end() && overlap(entry->second.segment->span(), span))
+    while (entry != entries_.end() && overlap(entry->second.segment->span, span))
         entry = drop(entry);
 }
 
@@ -93,7 +96,7 @@ SegmentPiece SegmentStore::first_piece(const SegmentRequest& request, const KeyS
     std::unique_lock lock(mutex_);
     auto found = first_behind(span.start);
     auto is_found = [&] { return found != entries_.end() && found->first <= span.start; };
-    if (is_found() && found->second.segment->shape() != *request.shape) found = drop(found);
+    if (is_found() && *found->second.segment->shape != *request.shape) found = drop(found);
     if (!is_found()) {
         KeySpan gap = span;
         if (found != entries_.end()) gap.end = std::min(gap.end, found->first);
@@ -101,16 +104,33 @@ SegmentPiece SegmentStore::first_piece(const SegmentRequest& request, const KeyS
         found = first_behind(span.start);
     }
     Entry& entry = found->second;
-    SegmentPiece piece{{span.start, std::min(span.end, entry.segment->span().end)}};
-    if (at < entry.segment->newest()) return piece;
+    SegmentPiece piece{{span.start, std::min(span.end, entry.segment->span.end)}};
+    if (at < entry.segment->newest) return piece;
     entry.used_at = clock_->monotonic_nanos();
     ++entry.scans;
-    if (is_worn(entry) && add_wish(request, entry.segment->span(), kRowsWorthBuilding)) wake_();
-    SegmentPtr segment = entry.segment;
-    std::shared_ptr<Delta> delta = entry.delta;
+    if (is_worn(entry) && add_wish(request, entry.segment->span, kRowsWorthBuilding)) wake_();
+    Entry read = entry;
     lock.unlock();
-    piece.cursor.emplace(std::move(segment), std::move(delta), piece.span, at);
+    if (read.file) read.segment = load(read, request, piece.span);
+    if (read.segment)
+        piece.cursor.emplace(std::move(read.segment), std::move(read.delta), piece.span, at,
+                             request.columns);
     return piece;
+}
+
+SegmentPtr SegmentStore::load(const Entry& entry, const SegmentRequest& request,
+                              const KeySpan& span) {
+    const SegmentKeys& keys = *entry.segment->keys;
+    const std::size_t rows = keys.find(span.end).row - keys.find(span.start).row;
+    if (!request.reads_files || rows * kLoadedRowsPerWanted < keys.rows()) return nullptr;
+    Result<SegmentPtr> loaded = entry.file->load(*entry.segment, request.columns);
+    if (loaded.ok()) return *std::move(loaded);
+    options_.report(loaded.error());
+    const std::lock_guard lock(mutex_);
+    const auto found = entries_.find(entry.segment->span.start);
+    if (found != entries_.end() && found->second.file == entry.file) drop(found);
+    if (add_wish(request, entry.segment->span, kRowsWorthBuilding)) wake_();
+    return nullptr;
 }
 
 void SegmentStore::missed(const SegmentRequest& request, const KeySpan& span, std::size_t rows) {
@@ -134,51 +154,119 @@ bool SegmentStore::build_next() {
     std::unique_lock lock(mutex_);
     const auto found = std::ranges::find_if(
         wishes_, [](const auto& wish) { return wish.second.rows >= kRowsWorthBuilding; });
-    if (found == wishes_.end()) return false;
+    if (found == wishes_.end()) {
+        for (auto& [table, progress] : std::exchange(progress_, {})) progress.job.finish();
+        return false;
+    }
     Wish wish = std::move(wishes_.extract(found).mapped());
     KeySpan span{wish.span.start, wish.request.table.end};
     auto is_good = [&](const Entry& entry) {
-        return entry.segment->shape() == *wish.request.shape && !is_worn(entry);
+        return *entry.segment->shape == *wish.request.shape && !is_worn(entry);
     };
     auto next = first_behind(span.start);
     for (; next != entries_.end() && next->first <= span.start && is_good(next->second); ++next)
-        span.start = next->second.segment->span().end;
+        span.start = next->second.segment->span.end;
     if (span.start >= wish.span.end) return true;
-    if (next != entries_.end() && next->first <= span.start) span.start = next++->first;
+    const bool replaces = next != entries_.end() && next->first <= span.start;
+    if (replaces) span.start = next++->first;
     if (next != entries_.end()) span.end = std::min(span.end, next->first);
-    const std::optional<std::string> end = build(lock, span, wish.request.shape);
-    if (end && *end < wish.span.end) add_wish(wish.request, {*end, wish.span.end}, wish.rows);
+    const SegmentPtr built = build(lock, span, wish.request.shape);
+    if (built && built->span.end < wish.span.end)
+        add_wish(wish.request, {built->span.end, wish.span.end}, wish.rows);
+    lock.unlock();
+    if (!replaces) show_progress(wish, built.get());
     return true;
 }
 
-bool SegmentStore::make_room() {
-    while (bytes_ + (builds_.size() + 1) * options_.sizes.bytes > options_.memory_bytes) {
-        const auto oldest = std::ranges::min_element(
-            entries_, {}, [](const auto& entry) { return entry.second.used_at; });
+/// The total is an estimate, by the bytes that are done and left.
+void SegmentStore::show_progress(const Wish& wish, const Segment* built) {
+    auto found = progress_.find(wish.request.table.start);
+    if (built && found == progress_.end())
+        found = progress_
+                    .emplace(wish.request.table.start,
+                             Progress{jobs().begin("segment build", wish.request.name),
+                                      built->span.start})
+                    .first;
+    if (found == progress_.end()) return;
+    Progress& progress = found->second;
+    progress.rows += built ? built->rows() : 0;
+    if (!built || built->span.end >= wish.span.end) {
+        progress.job.progress(progress.rows, progress.rows);
+        progress.job.finish();
+        progress_.erase(found);
+        return;
+    }
+    const auto done = rows_.approximate_bytes(Family::kRows, progress.start, built->span.end),
+               left = rows_.approximate_bytes(Family::kRows, built->span.end, wish.span.end);
+    const double more = static_cast<double>(left) / static_cast<double>(done + 1);
+    progress.job.progress(
+        progress.rows, static_cast<std::uint64_t>(static_cast<double>(progress.rows) * (1 + more)));
+}
+
+SegmentStore::Home SegmentStore::make_room(const Entry* replaced) {
+    const std::size_t needed = (builds_.size() + 1) * options_.sizes.bytes;
+    auto drop_idle = [&](bool with_file) {
+        auto oldest = entries_.end();
+        for (auto entry = entries_.begin(); entry != entries_.end(); ++entry)
+            if ((entry->second.file || !with_file) && &entry->second != replaced &&
+                (oldest == entries_.end() || entry->second.used_at < oldest->second.used_at))
+                oldest = entry;
         if (oldest == entries_.end() ||
             clock_->monotonic_nanos() - oldest->second.used_at < kIdleNanos)
             return false;
         drop(oldest);
+        return true;
+    };
+    const std::size_t freed = replaced ? replaced->segment->memory() : 0;
+    auto fits = [&](std::size_t most) { return bytes_ - freed + needed <= most; };
+    // The keys of those in files are in memory, too.
+    const std::size_t for_columns =
+        options_.memory_bytes - (options_.disk_bytes > 0 ? options_.memory_bytes / 4 : 0);
+    const bool is_forced = options_.files_every > 0 && ++begun_ % options_.files_every == 0;
+    while (!is_forced && !fits(for_columns) && drop_idle(false)) {
     }
-    return true;
+    if (!is_forced && fits(for_columns)) return Home::kMemory;
+    while (disk_bytes_ + needed > options_.disk_bytes)
+        if (!drop_idle(true)) return Home::kNone;
+    return fits(options_.memory_bytes) ? Home::kFile : Home::kNone;
 }
 
-std::optional<std::string> SegmentStore::build(std::unique_lock<std::mutex>& lock,
-                                               const KeySpan& span, RowShapePtr shape) {
-    if (!make_room()) return std::nullopt;
+Result<SegmentStore::Entry> SegmentStore::make_entry(const Entry& old, const KeySpan& span,
+                                                     RowShapePtr shape, Home home) {
+    Entry entry;
+    if (old.segment && *old.segment->shape == *shape)
+        entry.segment = old.segment->updated(old.delta->changes(*old.segment)->all);
+    if (!entry.segment)
+        entry.segment = TRY(Segment::build(rows_, span, std::move(shape), options_.sizes));
+    if (home == Home::kMemory) return entry;
+    entry.file = TRY(SegmentFile::write(*entry.segment, *options_.disk,
+                                        fmt::format("{}/{}", options_.directory, ++files_)));
+    auto keys_only = std::make_shared<Segment>(*entry.segment);
+    std::ranges::fill(keys_only->columns, nullptr);
+    entry.segment = std::move(keys_only);
+    return entry;
+}
+
+SegmentPtr SegmentStore::build(std::unique_lock<std::mutex>& lock, const KeySpan& span,
+                               RowShapePtr shape) {
+    const auto found = entries_.find(span.start);
+    const Home home = make_room(found == entries_.end() ? nullptr : &found->second);
+    if (home == Home::kNone) return nullptr;
+    const Entry old = found == entries_.end() ? Entry() : found->second;
     const auto build = builds_.insert(builds_.end(), {span, std::make_shared<Delta>()});
     lock.unlock();
-    // What is wrong with a row, the scan that reads it will say.
-    Result<SegmentPtr> built = Segment::build(rows_, span, std::move(shape), options_.sizes);
+    // What is wrong with a row, the scan that reads it will say; with the disk, who writes.
+    Result<Entry> entry = make_entry(old, span, std::move(shape), home);
     lock.lock();
     std::shared_ptr<Delta> delta = std::move(build->delta);
     builds_.erase(build);
-    if (!built.ok() || !delta) return std::nullopt;
-    const SegmentPtr& segment = *built;
-    drop_overlapping(segment->span());
-    bytes_ += segment->bytes();
-    entries_[span.start] = {segment, std::move(delta), clock_->monotonic_nanos()};
-    return segment->span().end;
+    if (!entry.ok() || !delta) return nullptr;
+    drop_overlapping(entry->segment->span);
+    bytes_ += entry->segment->memory();
+    if (entry->file) disk_bytes_ += entry->file->bytes();
+    entry->delta = std::move(delta);
+    entry->used_at = clock_->monotonic_nanos();
+    return (entries_[span.start] = std::move(*entry)).segment;
 }
 
 std::vector<SegmentStore::Line> SegmentStore::list() const {
@@ -186,8 +274,9 @@ std::vector<SegmentStore::Line> SegmentStore::list() const {
     std::vector<Line> lines;
     for (const auto& [start, entry] : entries_) {
         const Delta::Size delta = entry.delta->size();
-        lines.push_back({entry.segment->span(), entry.segment->rows(),
-                         entry.segment->bytes() + delta.bytes, delta.changes, entry.scans});
+        lines.push_back({entry.segment->span, entry.segment->rows(),
+                         entry.segment->memory() + delta.bytes,
+                         entry.file ? entry.file->bytes() : 0, delta.changes, entry.scans});
     }
     return lines;
 }

@@ -5,7 +5,9 @@
 #include <map>
 
 #include "runtime/clock.h"
+#include "runtime/jobs.h"
 #include "storage/segments/segment_batch.h"
+#include "storage/segments/segment_file.h"
 
 namespace aerolith {
 
@@ -22,6 +24,15 @@ struct SegmentOptions {
     SegmentSizes sizes;
     /// What kAuto is; kOn for tests.
     SegmentUse automatic = SegmentUse::kAuto;
+
+    /// Of the files of those for which there is no memory; 0: there are none.
+    std::size_t disk_bytes = 0;
+    Disk* disk = nullptr;
+    std::string directory;  ///< it is there, and empty
+    /// One of so many goes to a file though there is memory; 0: none. For tests.
+    std::size_t files_every = 0;
+    /// Told of a file that cannot be read.
+    std::function<void(const Error&)> report = [](const Error&) {};
 };
 
 /// What a scan wants to read.
@@ -29,6 +40,9 @@ struct SegmentRequest {
     KeySpan table;  // all of its keys
     RowShapePtr shape;
     SegmentUse use = SegmentUse::kAuto;
+    ColumnMask columns = ColumnMask::all();
+    bool reads_files = true;  ///< false: it wants too few of the rows for that
+    std::string name;         ///< of the table
 };
 
 /// The first part of a span: of one segment, or up to the next one.
@@ -66,15 +80,20 @@ class SegmentStore {
 
     struct Line {
         KeySpan span;
-        std::size_t rows, bytes, changes, scans;
+        std::size_t rows, bytes, disk_bytes, changes, scans;
     };
     std::vector<Line> list() const;
+    /// In memory.
     std::size_t bytes() const;
-    std::size_t most_bytes() const { return options_.memory_bytes; }
+    /// In memory and in files.
+    std::size_t most_bytes() const {
+        return options_.memory_bytes == 0 ? 0 : options_.memory_bytes + options_.disk_bytes;
+    }
 
   private:
     struct Entry {
         SegmentPtr segment;
+        std::shared_ptr<const SegmentFile> file;  // null: the segment has its columns
         std::shared_ptr<Delta> delta;
         std::int64_t used_at = 0;  // monotonic nanoseconds
         std::size_t scans = 0;
@@ -90,6 +109,13 @@ class SegmentStore {
         KeySpan span;
         std::size_t rows = 0;
     };
+    /// Of the builds for a wish.
+    struct Progress {
+        Job job;
+        std::string start;  // of the first
+        std::uint64_t rows = 0;
+    };
+    enum class Home : std::uint8_t { kNone, kMemory, kFile };
 
     /// The first that ends behind the key.
     Entries::iterator first_behind(std::string_view key);
@@ -98,10 +124,15 @@ class SegmentStore {
     bool is_worn(const Entry& entry) const;
     /// Whether it is time to build.
     bool add_wish(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
-    bool make_room();
-    /// Unlocks meanwhile. Where the new segment ends; nothing: there is none.
-    std::optional<std::string> build(std::unique_lock<std::mutex>& lock, const KeySpan& span,
-                                     RowShapePtr shape);
+    /// Without the lock. Null: it is to be read from the rows.
+    SegmentPtr load(const Entry& entry, const SegmentRequest& request, const KeySpan& span);
+    /// Where a new one has room, when those that are idle have gone.
+    Home make_room(const Entry* replaced);
+    /// Unlocks meanwhile. Null: there is no new segment.
+    SegmentPtr build(std::unique_lock<std::mutex>& lock, const KeySpan& span, RowShapePtr shape);
+    /// Without the lock, and all but its delta. `old`: what may only have to be brought up to date.
+    Result<Entry> make_entry(const Entry& old, const KeySpan& span, RowShapePtr shape, Home home);
+    void show_progress(const Wish& wish, const Segment* built);
 
     OrderedStore& rows_;
     SegmentOptions options_;
@@ -110,9 +141,11 @@ class SegmentStore {
 
     mutable std::mutex mutex_;
     Entries entries_;
-    std::size_t bytes_ = 0;
+    std::size_t bytes_ = 0, disk_bytes_ = 0, begun_ = 0;
+    std::atomic<std::size_t> files_{0};
     std::list<Build> builds_;
-    std::map<std::string, Wish> wishes_;  // by the first key of the table
+    std::map<std::string, Wish> wishes_;        // by the first key of the table
+    std::map<std::string, Progress> progress_;  // the same; of who calls build_next()
 };
 
 }  // namespace aerolith

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include <unistd.h>
+#include <filesystem>
 #include <thread>
 
 #include "runtime/random.h"
@@ -202,6 +204,49 @@ TEST_CASE("segments go when rows change past them, and stay within their memory"
     narrow.request.use = SegmentUse::kOn;
     narrow.commit(random, 200, 400);
     CHECK(narrow.check(narrow.request.table, {narrow.visible}, random) == 64);
+}
+
+TEST_CASE("a segment's file with a flipped bit is noticed, dropped and built anew") {
+    const std::string directory = std::filesystem::temp_directory_path() /
+                                  fmt::format("aerolith_segments_test_{}", ::getpid());
+    Disk& disk = system_disk();
+    REQUIRE(disk.create_directories(directory).ok());
+    {
+        SeededRandom random(1);
+        SegmentedTable table(64);
+        std::size_t reports = 0;
+        table.store.segments().enable({.memory_bytes = 1u << 30,
+                                       .sizes = {.rows = 64, .block_rows = 16},
+                                       .disk_bytes = 1u << 30,
+                                       .disk = &disk,
+                                       .directory = directory,
+                                       .files_every = 1,
+                                       .report = [&](const Error&) { ++reports; }},
+                                      system_clock(), [] {});
+        table.commit(random, 200, 400);
+        auto check_all = [&] { return table.check(table.request.table, {table.visible}, random); };
+        auto build_all = [&] {
+            while (table.store.segments().build_next()) {
+            }
+        };
+        CHECK(check_all() == 0);
+        build_all();
+        const std::size_t rows = check_all();
+        REQUIRE(rows > 100);
+        for (std::size_t round = 1; round <= 50; ++round) {
+            const std::vector<std::string> names = disk.list(directory).value();
+            REQUIRE(names.size() == table.store.segments().list().size());
+            const std::string path = directory + "/" + names[random.below(names.size())];
+            std::string bytes = disk.read_file(path).value();
+            bytes[random.below(bytes.size())] ^= static_cast<char>(1 << random.below(8));
+            REQUIRE(disk.open(path, OpenMode::kReadWrite).value()->pwrite(bytes, 0).ok());
+            CHECK(check_all() < rows);
+            CHECK(reports == round);
+            build_all();
+            CHECK(check_all() == rows);
+        }
+    }
+    CHECK(std::filesystem::remove(directory));
 }
 
 }  // namespace

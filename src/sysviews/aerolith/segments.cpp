@@ -14,6 +14,7 @@ Status produce_segments(SystemViewContext& context, const VirtualTable::Emit& em
         const auto relation = relations.find(line.span.start.substr(0, sizeof(IndexId)));
         if (relation == relations.end()) continue;
         row.set("relation", relation->second).set("rows", line.rows).set("bytes", line.bytes);
+        row.set("disk_bytes", line.disk_bytes);
         TRY(row.set("changes", line.changes).set("scans", line.scans).emit());
     }
     return {};

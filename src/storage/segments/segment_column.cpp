@@ -1,0 +1,188 @@
+#include "storage/segments/segment_column.h"
+
+#include "common/huge_pages.h"
+#include "types/numeric/small_numeric.h"
+
+// bytes = form (u8) scale (u16) [dictionary] block*
+// block = size of its NULL bits (u32; 0: there are none), the bits, packed integers or bytes
+
+namespace aerolith {
+namespace {
+
+using Form = SegmentColumn::Form;
+
+/// Fills `integers`, and gives the scale. Nothing: they are not all small and of one scale.
+std::optional<int> as_decimals(std::span<const RowValue> values,
+                               std::vector<std::int64_t>& integers) {
+    std::optional<int> scale;
+    integers.assign(values.size(), 0);
+    for (std::size_t i = 0; i < values.size(); ++i) {
+        if (values[i].is_null) continue;
+        const std::optional<SmallNumeric> small = SmallNumeric::decode(values[i].bytes);
+        if (!small || small->scale != scale.value_or(small->scale)) return std::nullopt;
+        scale = small->scale;
+        integers[i] = small->value;
+    }
+    return scale;
+}
+
+/// Fills `integers`, unless the values stay bytes.
+Form write_column_head(const RowShape::Column& column, std::span<const RowValue> values,
+                       std::vector<std::int64_t>& integers, std::string& out) {
+    out.assign(3, '\0');
+    if (column.kind == PhysicalKind::kFixed16) return Form::kBytes;
+    if (column.kind != PhysicalKind::kVariable) {
+        integers.reserve(values.size());
+        for (const RowValue& value : values)
+            integers.push_back(value.is_null ? 0 : signed_integer(value.bytes));
+        return Form::kIntegers;
+    }
+    if (const auto scale = column.is_numeric ? as_decimals(values, integers) : std::nullopt) {
+        store_little(out.data() + 1, static_cast<std::uint16_t>(*scale));
+        return Form::kDecimals;
+    }
+    return Dictionary::write(values, integers, out) ? Form::kCodes : Form::kBytes;
+}
+
+void write_null_bits(std::span<const RowValue> values, std::string& out) {
+    const bool has_some = std::ranges::any_of(values, &RowValue::is_null);
+    const std::size_t size = has_some ? (values.size() + 63) / 64 * 8 : 0;
+    append_little(out, static_cast<std::uint32_t>(size));
+    out.resize(out.size() + size);
+    char* bits = out.data() + out.size() - size;
+    for (std::size_t i = 0; has_some && i < values.size(); ++i)
+        bits[i / 8] = static_cast<char>(bits[i / 8] | values[i].is_null << i % 8);
+}
+
+/// A NULL is as the value before it, which keeps the range narrow and runs long.
+void fill_in_nulls(std::span<const RowValue> values, std::span<std::int64_t> integers) {
+    const auto some = std::ranges::find(values, false, &RowValue::is_null);
+    if (some == values.end()) return;
+    std::int64_t before = integers.begin()[some - values.begin()];
+    for (std::size_t i = 0; i < values.size(); ++i)
+        before = integers[i] = values[i].is_null ? before : integers[i];
+}
+
+void write_texts(std::span<const RowValue> values, std::string& out) {
+    std::vector<std::string_view> texts(values.size());
+    std::ranges::transform(values, texts.begin(), &RowValue::bytes);
+    PackedBytes::write(texts, out);
+}
+
+}  // namespace
+
+std::int64_t signed_integer(std::string_view bytes) {
+    switch (bytes.size()) {
+        case 1:
+            return load_little<std::int8_t>(bytes.data());
+        case 2:
+            return load_little<std::int16_t>(bytes.data());
+        case 4:
+            return load_little<std::int32_t>(bytes.data());
+        default:
+            return load_little<std::int64_t>(bytes.data());
+    }
+}
+
+std::string SegmentColumn::write(const RowShape::Column& column, std::span<const RowValue> values,
+                                 std::span<const std::uint32_t> ends) {
+    std::string out;
+    std::vector<std::int64_t> integers;
+    const Form form = write_column_head(column, values, integers, out);
+    out[0] = static_cast<char>(form);
+    if (form == Form::kBytes) {
+        std::size_t most = out.size() + ends.size() * 24 + values.size() / 8;
+        for (const RowValue& value : values) most += value.bytes.size() + sizeof(std::uint32_t);
+        out.reserve(most);
+        prefer_huge_pages(out.data(), out.capacity());
+    }
+    for (std::uint32_t begin = 0; const std::uint32_t end : ends) {
+        const std::span<const RowValue> some = values.subspan(begin, end - begin);
+        write_null_bits(form == Form::kCodes ? some.first(0) : some, out);
+        if (form == Form::kBytes) {
+            write_texts(some, out);
+        } else {
+            const std::span<std::int64_t> theirs = std::span(integers).subspan(begin, some.size());
+            if (form != Form::kCodes) fill_in_nulls(some, theirs);
+            PackedIntegers::write(theirs, out);
+        }
+        begin = end;
+    }
+    if (out.capacity() > out.size() + out.size() / 16) out.shrink_to_fit();
+    return out;
+}
+
+SegmentColumn::SegmentColumn(const RowShape::Column& column, std::string bytes)
+    : bytes_(std::move(bytes)),
+      kind_(column.kind),
+      form_(static_cast<Form>(bytes_[0])),
+      scale_(load_little<std::uint16_t>(bytes_.data() + 1)) {
+    std::string_view rest = std::string_view(bytes_).substr(3);
+    if (form_ == Form::kCodes) dictionary_.emplace(rest);
+    while (!rest.empty()) {
+        Block& block = blocks_.emplace_back();
+        const auto null_bytes = load_little<std::uint32_t>(rest.data());
+        if (null_bytes > 0) block.nulls = rest.data() + sizeof null_bytes;
+        rest.remove_prefix(sizeof null_bytes + null_bytes);
+        if (form_ == Form::kBytes)
+            block.texts = PackedBytes(rest);
+        else
+            block.integers = PackedIntegers(rest);
+    }
+}
+
+std::size_t SegmentColumn::memory() const {
+    return sizeof *this + bytes_.capacity() + blocks_.capacity() * sizeof(Block) +
+           (dictionary_ ? dictionary_->entries().bytes_reserved() : 0);
+}
+
+DecimalForm SegmentColumn::decimal_form(std::size_t block) const {
+    const PackedIntegers& integers = blocks_[block].integers;
+    return {scale_,
+            std::max(magnitude_bits(integers.least()), magnitude_bits(integers.greatest()))};
+}
+
+void SegmentColumn::unpack_nulls(std::size_t block, BlockRows rows, Vector& out) const {
+    const Block& of = blocks_[block];
+    if (!of.nulls) return;
+    for (std::size_t first = 0; first < rows.count; first += 64) {
+        const std::size_t count = std::min<std::size_t>(64, rows.count - first);
+        std::uint64_t word = 0;
+        if (!rows.picked && rows.from % 8 == 0 && count == 64)
+            word = load_little<std::uint64_t>(of.nulls + (rows.from + first) / 8);
+        else
+            for (std::size_t i = 0; i < count; ++i)
+                word |= std::uint64_t{of.is_null(rows[first + i])} << i;
+        if (word != 0) out.writable_nulls()[first / 64] = word;
+    }
+}
+
+void SegmentColumn::unpack(std::size_t block, BlockRows rows, Vector& out) const {
+    const std::size_t width = physical_width(out.physical());
+    const Block& of = blocks_[block];
+    if (form_ == Form::kIntegers) {
+        of.integers.unpack(rows, width, out.data<char>());
+    } else if (out.physical() == Physical::kBytes) {
+        of.texts.unpack(rows, out.data<std::string_view>());
+    } else {
+        std::memset(out.data<char>(), 0, rows.count * width);
+        for (std::size_t i = 0; i < rows.count; ++i)
+            of.texts.at(rows[i]).copy(out.data<char>() + i * width, width);
+    }
+    unpack_nulls(block, rows, out);
+}
+
+RowValue SegmentColumn::value(std::size_t block, std::uint32_t row, Room& room) const {
+    const Block& of = blocks_[block];
+    if (of.is_null(row)) return {true};
+    if (form_ == Form::kBytes) return {false, of.texts.at(row)};
+    of.integers.unpack({row, 1}, sizeof(std::int64_t), room.data());
+    if (form_ == Form::kIntegers) return {false, {room.data(), fixed_size(kind_)}};
+    const auto integer = load_little<std::int64_t>(room.data());
+    if (form_ == Form::kDecimals) return {false, SmallNumeric{integer, scale_}.encode(room.data())};
+    const VectorView entries = dictionary_->entries().view();
+    const auto code = static_cast<std::size_t>(integer);
+    return {entries.is_null(code), entries.get<std::string_view>(code)};
+}
+
+}  // namespace aerolith
