@@ -63,9 +63,11 @@ Result<bool> RowCache::get(std::string_view key, std::string& value, Caching cac
     if (read(shard.young)) return true;
     if (!read(shard.old)) {
         const std::uint64_t changes = shard.changes;
+        const bool is_kept = caching != Caching::kSpare &&
+                             (shard.old_bytes == 0 || ++shard.misses % kMissesPerKept == 0);
         lock.unlock();
         if (!TRY(engine_.get(Family::kRows, key, value))) return false;
-        if (caching == Caching::kSpare) return true;
+        if (!is_kept) return true;
         lock.lock();
         catch_up(shard);
         if (shard.changes != changes || shard.young.contains(key)) return true;

@@ -21,7 +21,7 @@ class RowCache {
     RowCache(OrderedStore& engine, std::size_t most_bytes)
         : engine_(engine), generation_bytes_(most_bytes / kShards / 2) {}
 
-    /// As OrderedStore::get(). `caching`: whether a row that was not there is afterwards.
+    /// As OrderedStore::get(). `caching`: whether a row that was not there may be afterwards.
     Result<bool> get(std::string_view key, std::string& value, Caching caching = Caching::kKeep);
     /// The value is the concatenation of the two parts.
     void written(std::string_view key, std::string_view value, std::string_view more);
@@ -31,6 +31,9 @@ class RowCache {
 
   private:
     static constexpr std::size_t kShards = 64, kLongestRow = 8192;
+    /// Once it is full. A row that is asked for often gets in all the same, and where more rows are asked
+    /// for than fit, not each costs a copy and another one's place.
+    static constexpr std::size_t kMissesPerKept = 8;
 
     struct Entry {
         std::unique_ptr<char[]> bytes;  // key and value
@@ -44,6 +47,7 @@ class RowCache {
         Generation young, old;
         std::size_t young_bytes = 0, old_bytes = 0;
         std::uint64_t epoch = 0;
+        std::uint64_t misses = 0;
         std::uint64_t changes = 0;  // what was read while this grew may be outdated
     };
 
