@@ -30,6 +30,9 @@ struct ColumnStatistics {
     std::vector<Value> histogram;
     double correlation = 0;
     CommonTerms terms;  // by its type's default operator class
+    /// What some rows have, the same ones for all columns of a table: it tells how they depend on each
+    /// other. 0 is NULL, then come the common values, then the buckets, of which there is at least one.
+    std::vector<std::uint16_t> sample;
 };
 
 struct TableStatistics {

@@ -58,6 +58,10 @@ std::string encode_statistics(const TableStatistics& statistics) {
         for (const auto& [term, share] : column.terms.shares)
             out.put(std::string_view(term)).put(share);
     }
+    for (const auto& [number, column] : statistics.columns) {
+        out.put(static_cast<std::uint32_t>(column.sample.size()));
+        for (const std::uint16_t code : column.sample) out.put(code);
+    }
     return out.take();
 }
 
@@ -88,6 +92,11 @@ Result<TableStatistics> decode_statistics(std::string_view bytes) {
             const std::string_view term = TRY(in.get_string());
             column.terms.shares.emplace_back(term, TRY(in.get<float>()));
         }
+    }
+    for (auto& [number, column] : statistics.columns) {
+        if (in.at_end()) break;
+        for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left)
+            column.sample.push_back(TRY(in.get<std::uint16_t>()));
     }
     return statistics;
 }

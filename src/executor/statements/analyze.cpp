@@ -150,6 +150,33 @@ ColumnStatistics summarise(ColumnSample sample, std::size_t sampled_rows, double
     return statistics;
 }
 
+/// Of the rows of ColumnStatistics::sample; a table that has fewer is planned well enough without.
+constexpr std::size_t kJointRows = 1000;
+
+std::vector<std::uint16_t> sample_codes(const ColumnStatistics& statistics,
+                                        std::span<const SampledValue> values,
+                                        const TypeInfo& info) {
+    auto is_less = [&](const Value& left, const Value& right) {
+        return info.compare(left.datum(), right.datum()) < 0;
+    };
+    std::map<Value, std::size_t, decltype(is_less)> common(is_less);
+    for (const Value& value : statistics.common_values) common.emplace(value, common.size());
+    const std::vector<Value>& edges = statistics.histogram;
+    auto code_of = [&](const SampledValue& sampled) -> std::size_t {
+        if (sampled.value.is_null()) return sampled.width == 0 ? 0 : 1 + common.size();
+        if (const auto found = common.find(sampled.value); found != common.end())
+            return 1 + found->second;
+        if (edges.size() < 2) return 1 + common.size();
+        const auto above =
+            std::upper_bound(edges.begin() + 1, edges.end() - 1, sampled.value, is_less);
+        return common.size() + static_cast<std::size_t>(above - edges.begin());
+    };
+    std::vector<std::uint16_t> codes;
+    for (const SampledValue& value : values)
+        codes.push_back(static_cast<std::uint16_t>(code_of(value)));
+    return codes;
+}
+
 /// Draws evenly from all rows that it reads (Vitter's algorithm R), and decodes only those drawn.
 class RowSample {
   public:
@@ -229,6 +256,9 @@ void RowSample::keep(const Chunk& rows, std::size_t row, std::size_t place) {
 Result<TableStatistics> RowSample::finish() {
     TableStatistics statistics;
     statistics.rows = static_cast<double>(seen_);
+    std::vector<std::size_t> joint_places;
+    while (live_.size() > 1 && rows_.size() >= kJointRows && joint_places.size() < kJointRows)
+        joint_places.push_back(random_() % rows_.size());
     for (std::size_t i = 0; i < live_.size(); ++i) {
         TRY(eval_.check_interrupts());
         const std::size_t target = target_of(table_->column(live_[i]), eval_);
@@ -236,6 +266,8 @@ Result<TableStatistics> RowSample::finish() {
         const TypeInfo& info = type_info(table_->column(live_[i]).type.oid);
         CommonTerms terms;
         if (classes_[i] && job_) terms = common_terms(rows_, i, *classes_[i], target);
+        std::vector<SampledValue> joint;
+        for (const std::size_t place : joint_places) joint.push_back(rows_[place][i]);
         ColumnSample column;
         for (std::vector<SampledValue>& row : rows_) {
             SampledValue& value = row[i];
@@ -250,6 +282,7 @@ Result<TableStatistics> RowSample::finish() {
         ColumnStatistics summary =
             summarise(std::move(column), rows_.size(), statistics.rows, target, info);
         summary.terms = std::move(terms);
+        if (info.compare) summary.sample = sample_codes(summary, joint, info);
         statistics.bytes += summary.average_width * statistics.rows;
         statistics.columns[live_[i]] = std::move(summary);
     }

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "catalog/index_methods.h"
+#include "planner/cost/joint_shares.h"
 #include "planner/cost/term_shares.h"
 #include "planner/logical/comparisons.h"
 #include "types/type_info.h"
@@ -43,30 +44,83 @@ bool is_of(const ColumnStatistics& statistics, const Type& type) {
     return are(statistics.common_values) && are(statistics.histogram);
 }
 
-void Estimator::learn(const LogicalOp& op) {
-    if (op.kind == LogicalKind::kScan) {
-        const auto& scan = static_cast<const LogicalScan&>(op);
-        for (const ScanColumn& column : scan.columns) {
-            ColumnFacts facts;
-            facts.table_rows = table_rows(scan);
-            facts.keep = scan.statistics;
-            if (scan.statistics) {
-                auto found = scan.statistics->columns.find(column.number);
-                if (found != scan.statistics->columns.end() && is_of(found->second, column.type))
-                    facts.statistics = &found->second;
-            }
-            facts.table = scan.table;
-            facts.number = column.number;
-            facts.scan = scan.columns.front().id;
-            facts.unique = includes_unique_key(*scan.table, {column.number});
-            if (facts.statistics)
-                facts.terms = term_shares_of(*scan.table, column.number, *facts.statistics);
-            columns_[column.id] = facts;
+void Estimator::learn_scan(const LogicalScan& scan) {
+    for (const ScanColumn& column : scan.columns) {
+        ColumnFacts facts;
+        facts.table_rows = facts.scan_rows = facts.kept_rows = table_rows(scan);
+        facts.keep = scan.statistics;
+        if (scan.statistics) {
+            auto found = scan.statistics->columns.find(column.number);
+            if (found != scan.statistics->columns.end() && is_of(found->second, column.type))
+                facts.statistics = &found->second;
+        }
+        facts.table = scan.table;
+        facts.number = column.number;
+        facts.scan = scan.columns.front().id;
+        facts.unique = includes_unique_key(*scan.table, {column.number});
+        if (facts.statistics)
+            facts.terms = term_shares_of(*scan.table, column.number, *facts.statistics);
+        columns_[column.id] = facts;
+    }
+}
+
+void Estimator::learn_definition(const LogicalCte& cte) {
+    learn(cte.child(0));
+    CteFacts learnt{rows(cte.child(0))};
+    for (const ColumnId id : cte.columns) {
+        const auto known = columns_.find(id);
+        learnt.columns.push_back(known == columns_.end() ? std::nullopt
+                                                         : std::optional(known->second));
+    }
+    ctes_[cte.cte] = std::move(learnt);
+}
+
+void Estimator::learn_cte_scan(const LogicalCteScan& scan) {
+    const auto cte = ctes_.find(scan.cte);
+    for (std::size_t i = 0; cte != ctes_.end() && i < scan.columns.size(); ++i) {
+        if (!cte->second.columns[i]) continue;
+        ColumnFacts& facts = columns_[scan.columns[i].id] = *cte->second.columns[i];
+        facts.table = nullptr;
+        facts.scan = scan.columns.front().id;
+        facts.scan_rows = facts.kept_rows = cte->second.rows;
+    }
+}
+
+void Estimator::learn_kept_rows(const LogicalFilter& filter) {
+    const double kept = rows(filter);
+    for (const ScanColumn& column : static_cast<const LogicalScan&>(filter.child()).columns)
+        columns_[column.id].kept_rows = kept;
+}
+
+void Estimator::learn(const LogicalOp& op, bool is_grouped) {
+    if (op.kind == LogicalKind::kScan) return learn_scan(static_cast<const LogicalScan&>(op));
+    if (op.kind == LogicalKind::kCteScan)
+        return learn_cte_scan(static_cast<const LogicalCteScan&>(op));
+    if (op.kind == LogicalKind::kCte) {
+        learn_definition(static_cast<const LogicalCte&>(op));
+        return learn(op.child(1), is_grouped);
+    }
+    is_grouped |= op.kind == LogicalKind::kDistinct ||
+                  (op.kind == LogicalKind::kAggregate &&
+                   !static_cast<const LogicalAggregate&>(op).groups.empty());
+    for (const LogicalPtr& child : op.children) learn(*child, is_grouped);
+    if (is_grouped && op.kind == LogicalKind::kFilter && op.child().kind == LogicalKind::kScan)
+        learn_kept_rows(static_cast<const LogicalFilter&>(op));
+    if (op.kind == LogicalKind::kSetOperation) {
+        // Where all arms have a column from one table.
+        const auto& set = static_cast<const LogicalSetOperation&>(op);
+        const auto is_alike = [&](std::size_t i, const ColumnFacts& first) {
+            return std::ranges::all_of(set.inputs, [&](const std::vector<ColumnId>& arm) {
+                const auto known = columns_.find(arm[i]);
+                return known != columns_.end() && known->second.statistics == first.statistics;
+            });
+        };
+        for (std::size_t i = 0; !set.inputs.empty() && i < set.columns.size(); ++i) {
+            const auto first = columns_.find(set.inputs[0][i]);
+            if (first != columns_.end() && first->second.statistics && is_alike(i, first->second))
+                columns_[set.columns[i].id] = first->second;
         }
     }
-    for (const LogicalPtr& child : op.children) learn(*child);
-    if (op.kind == LogicalKind::kCte)
-        cte_rows_[static_cast<const LogicalCte&>(op).cte] = rows(op.child(0));
     const auto pass_on = [this](const std::vector<ProjectItem>& items) {
         for (const ProjectItem& item : items)
             if (item.expr->kind == ExprKind::kColumn && facts(*item.expr))
@@ -139,6 +193,32 @@ double Estimator::join_rows(const LogicalJoin& join) const {
     return matched;
 }
 
+/// The columns of one table have no more combinations than it has rows left.
+double Estimator::groups(const std::vector<const Expr*>& keys, double input_rows) const {
+    struct OfTable {
+        double combinations = 1, rows = 0;
+        std::vector<const ColumnStatistics*> columns;
+    };
+    std::map<std::pair<ColumnId, const TableStatistics*>, OfTable> tables;
+    double all = 1;
+    for (const Expr* key : keys) {
+        const ColumnFacts* column = facts(*key);
+        if (!column || !column->statistics) {
+            all *= distinct(*key, input_rows);
+            continue;
+        }
+        OfTable& table = tables[{column->scan, column->keep.get()}];
+        table.combinations *= distinct(*key, input_rows);
+        table.rows = std::min(column->kept_rows, column->table_rows);
+        table.columns.push_back(column->statistics);
+    }
+    for (const auto& [scan, table] : tables) {
+        const double share = table.columns.size() > 1 ? combination_share(table.columns) : 1;
+        all *= std::min(table.combinations * share, table.rows);
+    }
+    return std::max(1.0, std::min(all, input_rows));
+}
+
 double Estimator::rows(const LogicalOp& op) const {
     switch (op.kind) {
         case LogicalKind::kEmpty:
@@ -154,22 +234,21 @@ double Estimator::rows(const LogicalOp& op) const {
         case LogicalKind::kProjectSet:
             return rows(op.child()) * 100;
         case LogicalKind::kFilter:
-            return std::max(1.0, rows(op.child()) *
-                                     selectivity(static_cast<const LogicalFilter&>(op).conditions));
+            return std::max(1.0,
+                            rows(op.child()) * selectivity(static_cast<const LogicalFilter&>(op)));
         case LogicalKind::kJoin:
             return join_rows(static_cast<const LogicalJoin&>(op));
         case LogicalKind::kAggregate: {
-            const auto& aggregate = static_cast<const LogicalAggregate&>(op);
-            double input = rows(op.child()), groups = 1;
-            for (const ProjectItem& group : aggregate.groups)
-                groups *= distinct(*group.expr, input);
-            return std::max(1.0, std::min(groups, input));
+            std::vector<const Expr*> keys;
+            for (const ProjectItem& group : static_cast<const LogicalAggregate&>(op).groups)
+                keys.push_back(group.expr.get());
+            return keys.empty() ? 1 : groups(keys, rows(op.child()));
         }
         case LogicalKind::kDistinct: {
-            double input = rows(op.child()), groups = 1;
+            std::vector<const Expr*> keys;
             for (const ExprPtr& key : static_cast<const LogicalDistinct&>(op).keys)
-                groups *= distinct(*key, input);
-            return std::max(1.0, std::min(groups, input));
+                keys.push_back(key.get());
+            return groups(keys, rows(op.child()));
         }
         case LogicalKind::kLimit: {
             const auto& limit = static_cast<const LogicalLimit&>(op);
@@ -191,8 +270,8 @@ double Estimator::rows(const LogicalOp& op) const {
         case LogicalKind::kRecursive:
             return rows(op.child(0)) * 10;
         case LogicalKind::kCteScan: {
-            auto known = cte_rows_.find(static_cast<const LogicalCteScan&>(op).cte);
-            return known == cte_rows_.end() ? 100 : known->second;
+            auto known = ctes_.find(static_cast<const LogicalCteScan&>(op).cte);
+            return known == ctes_.end() ? 100 : known->second.rows;
         }
         default:
             return op.children.empty() ? 1 : rows(op.child());

@@ -16,12 +16,15 @@ class Estimator {
   public:
     /// Learns the columns below an operator; call once with the root of a statement (subqueries are
     /// learnt when met).
-    void learn(const LogicalOp& op);
+    void learn(const LogicalOp& op) { learn(op, false); }
+    /// Of a WITH query that plans to come may read.
+    void learn_definition(const LogicalCte& cte);
 
     double rows(const LogicalOp& op) const;
     /// Fraction of rows that pass.
     double selectivity(const Expr& condition) const;
     double selectivity(const std::vector<ExprPtr>& conditions) const;
+    double selectivity(const LogicalFilter& filter) const;
     /// One for each condition, whose product is that of all. Of those that are not independent, as
     /// the two ends of a range and the columns of one key are, the first has it for all.
     std::vector<double> selectivities(std::span<const Expr* const> conditions) const;
@@ -39,9 +42,11 @@ class Estimator {
         bool unique = false;
         TableStatisticsPtr keep;
         std::shared_ptr<TermShares> terms;
-        RelationPtr table;
+        RelationPtr table;  // null: the scan is of a WITH query
         std::int16_t number = 0;
-        ColumnId scan = 0;  // the first column of its scan
+        ColumnId scan = 0;     // the first column of its scan, of a table or a WITH query
+        double scan_rows = 0;  // that it has
+        double kept_rows = 0;  // that its conditions leave; known where rows are grouped
 
         bool is_known() const { return statistics || unique; }
     };
@@ -55,18 +60,39 @@ class Estimator {
         bool is_below() const;
         bool is_above() const;
     };
+    /// A column is so to one of some constants.
+    struct Restriction {
+        const ColumnFacts* column;
+        OperatorSpec::Kind kind;
+        std::vector<Value> values;
+    };
+    struct CteFacts {
+        double rows = 0;
+        std::vector<std::optional<ColumnFacts>> columns;
+    };
+
+    void learn(const LogicalOp& op, bool is_grouped);
+    void learn_scan(const LogicalScan& scan);
+    void learn_cte_scan(const LogicalCteScan& scan);
+    void learn_kept_rows(const LogicalFilter& filter);
     const ColumnFacts* facts(const Expr& expr) const;
     std::optional<Comparison> comparison_of(const Expr& condition) const;
+    std::optional<Restriction> restriction_of(const Expr& condition) const;
     double call_selectivity(const Expr& call) const;
     double equal_selectivity(const ColumnFacts* column, const Expr& other) const;
+    double any_selectivity(const Expr& condition) const;
+    double or_selectivity(const Expr& condition) const;
+    /// Corrects `shares` of conditions on several columns of one table.
+    void add_dependence(std::span<const Expr* const> conditions, std::vector<double>& shares) const;
     std::optional<double> bound_selectivity(const Comparison& bound) const;
     double range_selectivity(const Comparison& one, const Comparison& other) const;
     double key_selectivity(std::span<const Comparison> equalities) const;
     std::optional<double> matched_share(const LogicalJoin& join, double right_rows) const;
     double join_rows(const LogicalJoin& join) const;
+    double groups(const std::vector<const Expr*>& keys, double input_rows) const;
 
     std::map<ColumnId, ColumnFacts> columns_;
-    std::map<std::uint32_t, double> cte_rows_;
+    std::map<std::uint32_t, CteFacts> ctes_;
 };
 
 inline constexpr double kDefaultTableRows = 1000;

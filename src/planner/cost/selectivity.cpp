@@ -1,8 +1,12 @@
 #include "planner/cost/estimate.h"
+#include "planner/cost/joint_shares.h"
 #include "planner/cost/term_shares.h"
 #include "planner/cost/value_shares.h"
 #include "planner/logical/comparisons.h"
+#include "types/array/array.h"
 #include "types/type_info.h"
+
+#include <numeric>
 
 namespace aerolith {
 namespace {
@@ -24,6 +28,35 @@ double like_selectivity(const ColumnStatistics* column, const Expr& call) {
         pattern.is_constant() && !pattern.is_null_constant())
         share = share_like(*column, pattern.value().as<std::string_view>());
     return name.starts_with('!') ? 1 - share.value_or(kDefaultLike) : share.value_or(kDefaultLike);
+}
+
+/// Nothing: they are not all constants, or are converted.
+std::optional<std::vector<Value>> constant_elements(const Expr& list) {
+    const Expr* array = &strip_relabels(list);
+    if (array->kind == ExprKind::kArrayCast &&
+        strip_relabels(*array->children[1]).kind == ExprKind::kElement)
+        array = array->children[0].get();
+    std::vector<Value> values;
+    if (array->is_constant() && !array->is_null_constant()) {
+        const ArrayView elements(array->value().as<std::string_view>());
+        const Type type{elements.element_type()};
+        for (ArrayView::Cursor element = elements.elements(); element.next();)
+            if (!element.is_null())
+                values.push_back(Value::from(type, physical_of_type(type.oid), element.datum()));
+        return values;
+    }
+    if (array->kind != ExprKind::kArray) return std::nullopt;
+    for (const ExprPtr& element : array->children) {
+        if (!element->is_constant()) return std::nullopt;
+        if (!element->is_null_constant()) values.push_back(element->value());
+    }
+    return values;
+}
+
+bool is_in_list(const Expr& condition) {
+    if (condition.kind != ExprKind::kAnyAll) return false;
+    const auto& call = condition.get<AnyAllCall>();
+    return call.op && call.op->kind == OperatorKind::kEqual && !call.all;
 }
 
 }  // namespace
@@ -53,21 +86,67 @@ double Estimator::equal_selectivity(const ColumnFacts* column, const Expr& other
     if (column->unique) return 1.0 / std::max(1.0, column->table_rows);
     const ColumnStatistics* statistics = column->statistics;
     if (!statistics) return std::max(kDefaultEqual, 1.0 / std::max(1.0, column->table_rows));
-    double common_total = 0;
-    const TypeInfo* info = nullptr;
-    for (std::size_t i = 0; i < statistics->common_values.size(); ++i) {
-        common_total += statistics->common_frequencies[i];
-        if (!other.is_constant() || other.value().is_null()) continue;
-        const Value& common = statistics->common_values[i];
-        if (common.type().oid != other.value().type().oid) continue;
-        info = &type_info(common.type().oid);
-        if (info->compare && info->compare(common.datum(), other.value().datum()) == 0)
-            return statistics->common_frequencies[i];
-    }
-    double rest =
-        std::max(1.0, statistics->distinct - static_cast<double>(statistics->common_values.size()));
-    if (other.is_constant()) return clamp((1 - common_total - statistics->null_fraction) / rest);
+    if (other.is_constant() && is_comparable(*statistics, other.value()))
+        return share_equal(*statistics, other.value());
     return clamp((1 - statistics->null_fraction) / std::max(1.0, statistics->distinct));
+}
+
+double Estimator::any_selectivity(const Expr& condition) const {
+    constexpr std::size_t kMostLookedUp = 100;
+    if (!is_in_list(condition)) return 0.5;
+    const Expr &left = *condition.children[0], &array = *condition.children[1];
+    const ColumnFacts* column = facts(left);
+    const std::optional<std::vector<Value>> values = constant_elements(array);
+    if (values && values->size() <= kMostLookedUp) {
+        double share = 0;
+        for (const Value& value : *values)
+            share += equal_selectivity(column, *make_constant(value));
+        return clamp(share);
+    }
+    const std::size_t elements = values                           ? values->size()
+                                 : array.kind == ExprKind::kArray ? array.children.size()
+                                                                  : 10;
+    return clamp(static_cast<double>(elements) *
+                 equal_selectivity(column, *make_column(0, left.type)));
+}
+
+/// What it implies for each of several tables has been asked of their rows before (imply_conditions).
+double Estimator::or_selectivity(const Expr& condition) const {
+    struct Implied {
+        double none = 1;
+        std::size_t arms = 0;
+    };
+    std::map<ColumnId, Implied> by_scan;
+    std::set<ColumnId> all_scans;
+    double none = 1;
+    for (const ExprPtr& arm : condition.children) {
+        none *= 1 - selectivity(*arm);
+        std::map<ColumnId, std::vector<const Expr*>> parts;
+        for (const ExprPtr& part :
+             arm->kind == ExprKind::kAnd ? std::span(arm->children) : std::span(&arm, 1)) {
+            std::set<ColumnId> scans;
+            walk(*part, [&](const Expr& node) {
+                if (node.kind == ExprKind::kColumn)
+                    scans.insert(facts(node) ? facts(node)->scan : 0);
+            });
+            if (scans.size() == 1 && *scans.begin() != 0)
+                parts[*scans.begin()].push_back(part.get());
+            all_scans.merge(scans);
+        }
+        if (arm->kind != ExprKind::kAnd) continue;
+        for (const auto& [scan, own] : parts) {
+            if (own.size() == arm->children.size()) continue;
+            const std::vector<double> shares = selectivities(own);
+            by_scan[scan].none *=
+                1 - std::reduce(shares.begin(), shares.end(), 1.0, std::multiplies());
+            ++by_scan[scan].arms;
+        }
+    }
+    double share = 1 - none;
+    for (const auto& [scan, implied] : by_scan)
+        if (all_scans.size() > 1 && implied.arms == condition.children.size() && implied.none < 1)
+            share /= 1 - implied.none;
+    return clamp(share);
 }
 
 /// Nothing: the statistics do not say.
@@ -104,8 +183,8 @@ double Estimator::key_selectivity(std::span<const Comparison> equalities) const 
             combinations *= distinct(is_left ? *equality.left : *equality.right, column.table_rows);
         }
         const ColumnFacts& side = *(is_left ? equalities[0].column : equalities[0].other);
-        most = std::max(most, std::min(combinations, side.table_rows));
-        if (includes_unique_key(*side.table, numbers))
+        most = std::max(most, std::min(combinations, side.scan_rows));
+        if (side.table && includes_unique_key(*side.table, numbers))
             most_of_key = std::max(most_of_key, side.table_rows);
     }
     return 1 / (most_of_key > 0 ? most_of_key : most);
@@ -129,6 +208,7 @@ double Estimator::call_selectivity(const Expr& call) const {
     const std::optional<Comparison> found = comparison_of(call);
     if (!found) return kDefaultOther;
     const auto& [left, kind, right, column, other] = *found;
+    if (left->is_constant() && right->is_constant()) return 1;  // or there are no rows to plan for
     switch (kind) {
         case OperatorKind::kEqual:
             if (right->kind != ExprKind::kColumn) return equal_selectivity(column, *right);
@@ -157,11 +237,8 @@ double Estimator::selectivity(const Expr& condition) const {
             return !condition.value().is_null() && condition.value().as<bool>() ? 1 : 0;
         case ExprKind::kAnd:
             return selectivity(condition.children);
-        case ExprKind::kOr: {
-            double none = 1;
-            for (const ExprPtr& child : condition.children) none *= 1 - selectivity(*child);
-            return 1 - none;
-        }
+        case ExprKind::kOr:
+            return or_selectivity(condition);
         case ExprKind::kNot:
             return 1 - selectivity(*condition.children.front());
         case ExprKind::kFunction:
@@ -172,17 +249,8 @@ double Estimator::selectivity(const Expr& condition) const {
             double nulls = column && column->statistics ? column->statistics->null_fraction : 0.005;
             return condition.kind == ExprKind::kIsNull ? nulls : 1 - nulls;
         }
-        case ExprKind::kAnyAll: {
-            const auto& call = condition.get<AnyAllCall>();
-            const Expr& array = *condition.children[1];
-            double elements =
-                array.kind == ExprKind::kArray ? static_cast<double>(array.children.size()) : 10;
-            const Expr& left = *condition.children[0];
-            bool equal = call.op && call.op->kind == OperatorSpec::Kind::kEqual && !call.all;
-            return equal ? clamp(elements *
-                                 equal_selectivity(facts(left), *make_column(0, left.type)))
-                         : 0.5;
-        }
+        case ExprKind::kAnyAll:
+            return any_selectivity(condition);
         case ExprKind::kSubquery:
             return 0.5;
         default:
@@ -195,7 +263,70 @@ double Estimator::selectivity(const std::vector<ExprPtr>& conditions) const {
     for (const ExprPtr& condition : conditions) all.push_back(condition.get());
     double product = 1;
     for (double share : selectivities(all)) product *= share;
-    return product;
+    return clamp(product);
+}
+
+/// Who asks an outer join for NULLs wants the rows without a partner, of which a column's statistics know
+/// nothing.
+double Estimator::selectivity(const LogicalFilter& filter) const {
+    const auto* join = filter.child().kind == LogicalKind::kJoin
+                           ? &static_cast<const LogicalJoin&>(filter.child())
+                           : nullptr;
+    if (!join || (join->join != JoinKind::kLeft && join->join != JoinKind::kRight &&
+                  join->join != JoinKind::kFull))
+        return selectivity(filter.conditions);
+    double share = 1;
+    for (const ExprPtr& condition : filter.conditions)
+        share *= condition->kind == ExprKind::kIsNull ? 0.5 : selectivity(*condition);
+    return share;
+}
+
+std::optional<Estimator::Restriction> Estimator::restriction_of(const Expr& condition) const {
+    if (const std::optional<Comparison> found = comparison_of(condition)) {
+        if (!found->column || !found->right->is_constant()) return std::nullopt;
+        return Restriction{found->column, found->kind, {found->right->value()}};
+    }
+    if (is_in_list(condition)) {
+        const ColumnFacts* column = facts(*condition.children[0]);
+        auto values = column ? constant_elements(*condition.children[1]) : std::nullopt;
+        if (!values) return std::nullopt;
+        return Restriction{column, OperatorKind::kEqual, *std::move(values)};
+    }
+    if (condition.kind != ExprKind::kOr) return std::nullopt;
+    Restriction all{nullptr, OperatorKind::kEqual};
+    for (const ExprPtr& arm : condition.children) {
+        const std::optional<Restriction> one = restriction_of(*arm);
+        if (!one || one->kind != all.kind || (all.column && one->column != all.column))
+            return std::nullopt;
+        all.column = one->column;
+        all.values.insert(all.values.end(), one->values.begin(), one->values.end());
+    }
+    return all;
+}
+
+void Estimator::add_dependence(std::span<const Expr* const> conditions,
+                               std::vector<double>& shares) const {
+    struct OfTable {
+        std::size_t first;
+        JointShares joint;
+    };
+    std::map<std::pair<ColumnId, const TableStatistics*>, OfTable> tables;
+    std::map<const ColumnFacts*, std::size_t> lists;
+    for (std::size_t at = 0; at < conditions.size(); ++at) {
+        const std::optional<Restriction> found = restriction_of(*conditions[at]);
+        if (!found || !found->column->statistics) continue;
+        const ColumnFacts& column = *found->column;
+        if (column.unique && found->kind == OperatorKind::kEqual) return;
+        if (found->kind == OperatorKind::kEqual) {
+            // Of two lists of a column's values one mostly has the other's.
+            const auto [first, is_new] = lists.try_emplace(&column, at);
+            if (!is_new)
+                shares[first->second] = std::min(shares[first->second], shares[at]), shares[at] = 1;
+        }
+        tables.try_emplace({column.scan, column.keep.get()}, OfTable{at})
+            .first->second.joint.add(*column.statistics, found->kind, found->values);
+    }
+    for (const auto& [scan, table] : tables) shares[table.first] *= table.joint.dependence();
 }
 
 std::vector<double> Estimator::selectivities(std::span<const Expr* const> conditions) const {
@@ -228,6 +359,7 @@ std::vector<double> Estimator::selectivities(std::span<const Expr* const> condit
             shares[at] = 1;
         }
     }
+    if (conditions.size() > 1) add_dependence(conditions, shares);
     return shares;
 }
 

@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "functions/text/text_functions.h"
+#include "types/numeric/small_numeric.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -25,22 +26,19 @@ std::optional<double> position_of(const Value& value) {
             return value.as<float>();
         case type_oid::kFloat8:
             return value.as<double>();
+        case type_oid::kNumeric:
+            if (const auto small = SmallNumeric::decode(value.as<std::string_view>()))
+                return static_cast<double>(small->value) / std::pow(10.0, small->scale);
+            [[fallthrough]];
         default:
             return std::nullopt;
     }
 }
 
-bool is_comparable(const Value& value, const Value& bound) {
-    const TypeInfo &ours = type_info(value.type().oid), &theirs = type_info(bound.type().oid);
-    if (&ours == &theirs) return ours.compare != nullptr;
-    return ours.category == 'N' && theirs.category == 'N' && position_of(value) &&
-           position_of(bound);
-}
-
-int order_of(const Value& value, const Value& bound) {
-    if (value.type().oid == bound.type().oid)
-        return type_info(value.type().oid).compare(value.datum(), bound.datum());
-    return (position_of(value) > position_of(bound)) - (position_of(value) < position_of(bound));
+/// As text and varchar are.
+bool are_ordered_alike(const TypeInfo& one, const TypeInfo& other) {
+    return one.compare && one.compare == other.compare && one.category == other.category &&
+           (&one == &other || one.category == 'S');
 }
 
 double histogram_below(const std::vector<Value>& edges, const Value& bound) {
@@ -49,8 +47,8 @@ double histogram_below(const std::vector<Value>& edges, const Value& bound) {
         edges, [&](const Value& edge) { return order_of(edge, bound) <= 0; });
     if (above == edges.begin() || above == edges.end()) return above == edges.end();
     double within = 0.5;
-    if (const std::optional<double> at = position_of(bound))
-        within = (*at - *position_of(above[-1])) / (*position_of(*above) - *position_of(above[-1]));
+    const auto low = position_of(above[-1]), at = position_of(bound), high = position_of(*above);
+    if (low && at && high) within = (*at - *low) / (*high - *low);
     return (static_cast<double>(above - edges.begin() - 1) + (std::isnan(within) ? 0.5 : within)) /
            static_cast<double>(edges.size() - 1);
 }
@@ -69,10 +67,33 @@ double common_share(const ColumnStatistics& column, const auto& is_wanted) {
 
 }  // namespace
 
+bool is_comparable(const ColumnStatistics& column, const Value& value) {
+    if (value.is_null()) return false;
+    const std::vector<Value>& known =
+        column.common_values.empty() ? column.histogram : column.common_values;
+    if (known.empty()) return true;
+    const TypeInfo &ours = type_info(known[0].type().oid), &theirs = type_info(value.type().oid);
+    return are_ordered_alike(ours, theirs) || (ours.category == 'N' && theirs.category == 'N' &&
+                                               position_of(known[0]) && position_of(value));
+}
+
+int order_of(const Value& known, const Value& value) {
+    const TypeInfo& ours = type_info(known.type().oid);
+    if (known.type().oid == value.type().oid || ours.category == 'S')
+        return ours.compare(known.datum(), value.datum());
+    return (position_of(known) > position_of(value)) - (position_of(known) < position_of(value));
+}
+
+double share_equal(const ColumnStatistics& column, const Value& value) {
+    for (std::size_t i = 0; i < column.common_values.size(); ++i)
+        if (order_of(column.common_values[i], value) == 0) return column.common_frequencies[i];
+    return share_of_others(column) /
+           std::max(1.0, column.distinct - static_cast<double>(column.common_values.size()));
+}
+
 std::optional<double> share_below(const ColumnStatistics& column, const Value& bound,
                                   bool or_equal) {
-    for (const std::vector<Value>* known : {&column.common_values, &column.histogram})
-        if (!known->empty() && !is_comparable(known->front(), bound)) return std::nullopt;
+    if (!is_comparable(column, bound)) return std::nullopt;
     const auto is_below = [&](const Value& value) { return order_of(value, bound) < or_equal; };
     return common_share(column, is_below) +
            histogram_below(column.histogram, bound) * share_of_others(column);

@@ -89,6 +89,38 @@ bool may_fail(const Expr& condition) {
     return fails;
 }
 
+bool is_harmless(const Expr& condition) {
+    bool is_total = true;
+    walk(condition, [&](const Expr& node) {
+        is_total = is_total && node_is_total(node) &&
+                   (node.kind != ExprKind::kFunction || !node.call().function->routine) &&
+                   (node.kind != ExprKind::kAnyAll || !node.get<AnyAllCall>().comparison->routine);
+    });
+    return is_total && volatility_of(condition) != Volatility::kVolatile;
+}
+
+std::vector<std::vector<ExprPtr>> split_disjunction(const Expr& condition) {
+    std::vector<std::vector<ExprPtr>> arms;
+    if (condition.kind != ExprKind::kOr) split_conjunction(condition.clone(), arms.emplace_back());
+    for (std::size_t i = 0; condition.kind == ExprKind::kOr && i < condition.children.size(); ++i)
+        std::ranges::move(split_disjunction(*condition.children[i]), std::back_inserter(arms));
+    return arms;
+}
+
+ExprPtr disjunction(std::vector<std::vector<ExprPtr>> arms) {
+    std::vector<ExprPtr> parts;
+    for (std::vector<ExprPtr>& arm : arms) {
+        ExprPtr part = conjunction(std::move(arm));
+        auto is_it = [&](const ExprPtr& other) { return same_expr(*part, *other); };
+        constexpr std::size_t kMostCompared = 32;
+        if (parts.size() > kMostCompared || volatility_of(*part) == Volatility::kVolatile ||
+            std::ranges::none_of(parts, is_it))
+            parts.push_back(std::move(part));
+    }
+    if (parts.size() == 1) return std::move(parts[0]);
+    return make_expr(ExprKind::kOr, {type_oid::kBool}, std::move(parts));
+}
+
 std::vector<ExprPtr> in_order(std::vector<PushedCondition> conditions) {
     struct Place {
         int level;

@@ -16,6 +16,14 @@ struct PushedCondition {
 /// Whether evaluating it may raise an error for some values of the columns it reads.
 bool may_fail(const Expr& condition);
 
+/// Whether it may be asked anywhere, and of any row, with nothing but its value to show for it.
+bool is_harmless(const Expr& condition);
+
+/// The conditions that each arm of an OR is the AND of; of another condition there is one arm.
+std::vector<std::vector<ExprPtr>> split_disjunction(const Expr& condition);
+/// The OR of the ANDs.
+ExprPtr disjunction(std::vector<std::vector<ExprPtr>> arms);
+
 /// In the order to evaluate them in: from the innermost query outwards, and cheap ones first, as
 /// PostgreSQL does. Those that cannot fail go where they cost least.
 std::vector<ExprPtr> in_order(std::vector<PushedCondition> conditions);

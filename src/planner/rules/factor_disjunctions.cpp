@@ -12,12 +12,6 @@ namespace {
 
 using Conjuncts = std::vector<ExprPtr>;
 
-void split_disjunction(const Expr& condition, std::vector<Conjuncts>& arms) {
-    if (condition.kind != ExprKind::kOr)
-        return split_conjunction(condition.clone(), arms.emplace_back());
-    for (const ExprPtr& arm : condition.children) split_disjunction(*arm, arms);
-}
-
 /// Takes them out of the arms.
 Conjuncts take_common(std::vector<Conjuncts>& arms) {
     Conjuncts common;
@@ -38,7 +32,7 @@ Conjuncts take_common(std::vector<Conjuncts>& arms) {
 void factor(Conjuncts& conditions) {
     for (ExprPtr& condition : std::exchange(conditions, {})) {
         std::vector<Conjuncts> arms;
-        if (condition->kind == ExprKind::kOr) split_disjunction(*condition, arms);
+        if (condition->kind == ExprKind::kOr) arms = split_disjunction(*condition);
         Conjuncts common = arms.empty() ? Conjuncts() : take_common(arms);
         if (common.empty()) {
             conditions.push_back(std::move(condition));
@@ -46,9 +40,7 @@ void factor(Conjuncts& conditions) {
         }
         std::ranges::move(common, std::back_inserter(conditions));
         if (std::ranges::any_of(arms, &Conjuncts::empty)) continue;
-        Conjuncts rests;
-        for (Conjuncts& arm : arms) rests.push_back(conjunction(std::move(arm)));
-        conditions.push_back(make_expr(ExprKind::kOr, condition->type, std::move(rests)));
+        conditions.push_back(disjunction(std::move(arms)));
     }
 }
 

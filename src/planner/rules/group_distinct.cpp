@@ -38,9 +38,7 @@ void group_distinct(LogicalPtr& root, RuleContext& context) {
         std::ranges::count(output_columns(outer.child()), column->column()) == 0 ||
         std::ranges::count(output_columns(outer), column->column()) > 0)
         return;
-    Estimator estimator;
-    estimator.learn(outer);
-    if (estimator.rows(outer.child()) < kLeastDistinctRows) return;
+    if (context.estimator_for(outer).rows(outer.child()) < kLeastDistinctRows) return;
     auto inner = std::make_unique<LogicalAggregate>();
     for (ProjectItem& group : outer.groups) {
         ExprPtr value = make_column(group.column.id, group.expr->type);

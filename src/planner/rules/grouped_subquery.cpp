@@ -22,7 +22,10 @@ bool is_total_aggregate(const Expr& expr) {
            name == "bool_or";
 }
 
-bool is_total_plan(const LogicalOp& op) {
+/// A WITH query is computed whole for the first who reads it.
+bool is_total_plan(const LogicalOp& op, const LogicalOp& left) {
+    if (op.kind == LogicalKind::kCteScan)
+        return reads_cte(left, {static_cast<const LogicalCteScan&>(op).cte});
     bool is_total = op.kind == LogicalKind::kScan || op.kind == LogicalKind::kFilter ||
                     op.kind == LogicalKind::kProject || op.kind == LogicalKind::kJoin ||
                     op.kind == LogicalKind::kSetOperation || op.kind == LogicalKind::kAggregate;
@@ -30,8 +33,9 @@ bool is_total_plan(const LogicalOp& op) {
         is_total = is_total && !may_fail(expr) && !contains_kind(expr, ExprKind::kSubquery) &&
                    (expr.kind != ExprKind::kAggregate || is_total_aggregate(expr));
     });
-    return is_total && std::ranges::all_of(op.children,
-                                           [](const auto& child) { return is_total_plan(*child); });
+    return is_total && std::ranges::all_of(op.children, [&](const auto& child) {
+               return is_total_plan(*child, left);
+           });
 }
 
 /// Makes the inner side of an equality a group, which has the id of its column.
@@ -75,25 +79,46 @@ void count_no_rows(ExprPtr& value, const LogicalAggregate& aggregate) {
     });
 }
 
-}  // namespace
-
-std::optional<GroupedSubquery> GroupedSubquery::of(const SubqueryCall& call,
-                                                   const std::set<ColumnId>& outer) {
+/// With an aggregation that has no groups yet, and for EXISTS no value.
+std::optional<GroupedSubquery> as_aggregation(const SubqueryCall& call) {
+    if (call.kind == SubqueryKind::kExists) {
+        GroupedSubquery grouped{std::make_unique<LogicalAggregate>()};
+        grouped.groups->children.push_back(call.plan->clone());
+        return grouped;
+    }
     if (call.kind != SubqueryKind::kScalar || call.plan->kind != LogicalKind::kProject ||
-        call.plan->child().kind != LogicalKind::kAggregate || !is_repeatable(*call.plan))
+        call.plan->child().kind != LogicalKind::kAggregate)
         return std::nullopt;
     const auto& items = static_cast<const LogicalProject&>(*call.plan).items;
     if (items.size() != 1 || contains_kind(*items[0].expr, ExprKind::kSubquery))
         return std::nullopt;
-    GroupedSubquery grouped{call.plan->child().clone(), {}, items[0].expr->clone()};
-    auto& aggregate = static_cast<LogicalAggregate&>(*grouped.groups);
+    return GroupedSubquery{call.plan->child().clone(), {}, items[0].expr->clone()};
+}
+
+}  // namespace
+
+std::optional<GroupedSubquery> GroupedSubquery::of(const SubqueryCall& call,
+                                                   const LogicalOp& left) {
+    std::optional<GroupedSubquery> grouped = as_aggregation(call);
+    if (!grouped || !is_repeatable(*call.plan)) return std::nullopt;
+    auto& aggregate = static_cast<LogicalAggregate&>(*grouped->groups);
     if (!aggregate.groups.empty() || !aggregate.grouping_sets.empty() ||
-        !pull_correlated(aggregate.children[0], grouped.conditions) || grouped.conditions.empty() ||
-        !free_columns(aggregate).empty() || !is_total_plan(aggregate))
+        !pull_correlated(aggregate.children[0], grouped->conditions) ||
+        grouped->conditions.empty() || !free_columns(aggregate).empty() ||
+        !is_total_plan(aggregate, left))
         return std::nullopt;
-    for (ExprPtr& condition : grouped.conditions)
-        if (!group_by(*condition, outer, aggregate)) return std::nullopt;
-    count_no_rows(grouped.value, aggregate);
+    const std::vector<ColumnId> outer = output_columns(left);
+    for (ExprPtr& condition : grouped->conditions)
+        if (!group_by(*condition, {outer.begin(), outer.end()}, aggregate)) return std::nullopt;
+    if (grouped->value) {
+        count_no_rows(grouped->value, aggregate);
+        return grouped;
+    }
+    const OutputColumn& key = aggregate.groups[0].column;
+    if (key.type.oid == type_oid::kRecord) return std::nullopt;  // IS NOT NULL asks of its fields
+    std::vector<ExprPtr> found;
+    found.push_back(make_column(key.id, key.type));
+    grouped->value = make_expr(ExprKind::kIsNotNull, {type_oid::kBool}, std::move(found));
     return grouped;
 }
 

@@ -12,6 +12,8 @@ constexpr Rule kRules[] = {
     {"factor_disjunctions", factor_disjunctions},
     {"unnest_subqueries", unnest_subqueries},
     {"simplify_outer_joins", simplify_outer_joins},
+    {"filter_ctes", filter_ctes},
+    {"imply_conditions", imply_conditions},
     {"push_filters", push_filters, true},
     {"prune_partitions", prune_partitions},
     {"unnest_aggregates", unnest_aggregates},
@@ -21,6 +23,7 @@ constexpr Rule kRules[] = {
 };
 
 void apply_to_subqueries(LogicalOp& op, RuleContext& context) {
+    if (op.kind == LogicalKind::kCte) context.outer.learn_definition(static_cast<LogicalCte&>(op));
     for_each_expr(op, [&](ExprPtr& expr) {
         walk(*expr, [&](const Expr& node) {
             if (node.kind != ExprKind::kSubquery) return;
@@ -56,6 +59,11 @@ Result<std::uint32_t> parse_rules(std::string_view names) {
         rules |= found;
     }
     return rules;
+}
+
+void apply_rules_before(decltype(Rule::apply) rule, LogicalPtr& root, RuleContext& context) {
+    for (std::size_t i = 0; kRules[i].apply != rule; ++i)
+        if ((context.disabled >> i & 1) == 0) kRules[i].apply(root, context);
 }
 
 void apply_rules(LogicalPtr& root, RuleContext& context) {

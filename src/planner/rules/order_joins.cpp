@@ -169,10 +169,8 @@ void reorder(LogicalPtr& op, const Estimator& estimator) {
 
 }  // namespace
 
-void order_joins(LogicalPtr& root, RuleContext&) {
-    Estimator estimator;
-    estimator.learn(*root);
-    reorder(root, estimator);
+void order_joins(LogicalPtr& root, RuleContext& context) {
+    reorder(root, context.estimator_for(*root));
 }
 
 }  // namespace aerolith

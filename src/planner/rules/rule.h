@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "functions/eval_context.h"
+#include "planner/cost/estimate.h"
 #include "planner/logical/operators.h"
 
 namespace aerolith {
@@ -11,6 +12,14 @@ namespace aerolith {
 struct RuleContext {
     EvalContext& eval;
     std::uint32_t disabled = 0;  // by position in all_rules
+    /// It knows the WITH queries around the plan at hand.
+    Estimator outer = {};
+
+    Estimator estimator_for(const LogicalOp& plan) const {
+        Estimator estimator = outer;
+        estimator.learn(plan);
+        return estimator;
+    }
 };
 
 /// A rewrite of the whole tree that keeps its meaning. Each file says in SQL what a broader rule
@@ -37,6 +46,8 @@ void postpone_targets(LogicalPtr& root, RuleContext& context);
 void factor_disjunctions(LogicalPtr& root, RuleContext& context);
 void unnest_subqueries(LogicalPtr& root, RuleContext& context);
 void simplify_outer_joins(LogicalPtr& root, RuleContext& context);
+void filter_ctes(LogicalPtr& root, RuleContext& context);
+void imply_conditions(LogicalPtr& root, RuleContext& context);
 void push_filters(LogicalPtr& root, RuleContext& context);
 void prune_partitions(LogicalPtr& root, RuleContext& context);
 void unnest_aggregates(LogicalPtr& root, RuleContext& context);
@@ -46,6 +57,9 @@ void prune_columns(LogicalPtr& root, RuleContext& context);
 
 /// What fold_constants() does to each expression.
 void fold_expression(ExprPtr& expr, EvalContext& eval);
+
+/// Those that come before one, over a plan that is to become part of what this works on.
+void apply_rules_before(decltype(Rule::apply) rule, LogicalPtr& root, RuleContext& context);
 
 /// Runs the rules over a plan and, first, over the plans of its subqueries.
 void apply_rules(LogicalPtr& root, RuleContext& context);

@@ -3,7 +3,7 @@
 #include "planner/rules/grouped_subquery.h"
 #include "planner/rules/rule.h"
 
-/// Correlated subqueries that aggregate become joins (grouped_subquery.h), where that costs less than
+/// Correlated subqueries that aggregate, and EXISTS that is not all of a condition, become joins (grouped_subquery.h), where that costs less than
 /// running them for each row. Not where only the first rows may be asked for:
 ///   SELECT (SELECT count(*) FROM u WHERE u.k = t.k) FROM t LIMIT 20
 /// nor above a sort, whose order a join does not keep. A condition with one leaves the joins that it
@@ -19,14 +19,15 @@ constexpr double kLeastOuterRows = 4;
 bool is_join_tree(const LogicalOp& op) {
     if (op.kind == LogicalKind::kFilter) return is_join_tree(op.child());
     return op.kind == LogicalKind::kScan || op.kind == LogicalKind::kJoin ||
-           op.kind == LogicalKind::kAggregate;
+           op.kind == LogicalKind::kAggregate || op.kind == LogicalKind::kCteScan;
 }
 
-bool has_scalar_subquery(const Expr& expr) {
+bool has_joinable_subquery(const Expr& expr) {
     bool has = false;
     walk(expr, [&](const Expr& node) {
         has = has || (node.kind == ExprKind::kSubquery &&
-                      node.get<SubqueryCall>().kind == SubqueryKind::kScalar);
+                      (node.get<SubqueryCall>().kind == SubqueryKind::kScalar ||
+                       node.get<SubqueryCall>().kind == SubqueryKind::kExists));
     });
     return has;
 }
@@ -47,7 +48,7 @@ struct JoinConditions {
         collect(op->children[0]);
         if (join) is_inner ? collect(op->children[1]) : inputs.push_back(&op->children[1]);
         for_each_expr(*op, [&](ExprPtr& condition) {
-            if (is_inner && has_scalar_subquery(*condition) &&
+            if (is_inner && has_joinable_subquery(*condition) &&
                 volatility_of(*condition) != Volatility::kVolatile)
                 with_subqueries.push_back(&condition);
             else
@@ -81,6 +82,8 @@ class AggregateUnnester {
             tree.collect(op);
             if (tree.inputs[0] != &op) return unnest_conditions(op, tree, wants_all);
         }
+        if (op->kind == LogicalKind::kCte)
+            context_.outer.learn_definition(static_cast<LogicalCte&>(*op));
         const bool reads_all =
             op->kind == LogicalKind::kSort || op->kind == LogicalKind::kAggregate;
         for (LogicalPtr& child : op->children)
@@ -113,7 +116,7 @@ class AggregateUnnester {
     }
 
     void join_subqueries(ExprPtr& expr, LogicalPtr& input) {
-        if (!has_scalar_subquery(*expr)) return;
+        if (!has_joinable_subquery(*expr)) return;
         std::vector<Join> joins;
         take_subqueries(expr, *input, rows_of(*input), joins);
         add_joins(input, std::move(joins));
@@ -122,11 +125,10 @@ class AggregateUnnester {
     /// Puts values over the columns of further joins in their place.
     void take_subqueries(ExprPtr& expr, const LogicalOp& input, double rows,
                          std::vector<Join>& joins) {
-        const std::vector<ColumnId> columns = output_columns(input);
         rewrite(expr, [&](ExprPtr& node) {
             if (node->kind != ExprKind::kSubquery) return;
             const auto& call = node->get<SubqueryCall>();
-            std::optional<Join> grouped = Join::of(call, {columns.begin(), columns.end()});
+            std::optional<Join> grouped = Join::of(call, input);
             if (!grouped || !is_cheaper(*grouped, call, rows)) return;
             // Copies of a subquery have the same ids, which only one join can have.
             if (!joined_.insert(output_columns(*grouped->groups).back()).second) return;
@@ -157,15 +159,10 @@ class AggregateUnnester {
         }
     }
 
-    static double rows_of(const LogicalOp& op) {
-        Estimator estimator;
-        estimator.learn(op);
-        return estimator.rows(op);
-    }
+    double rows_of(const LogicalOp& op) const { return context_.estimator_for(op).rows(op); }
 
     double cost_of(const LogicalOp& op) const {
-        Estimator estimator;
-        estimator.learn(op);
+        const Estimator estimator = context_.estimator_for(op);
         return PhysicalBuilder(estimator, plan_methods(context_.eval)).build_plan(op).root->cost;
     }
 

@@ -10,7 +10,7 @@ namespace aerolith {
 namespace {
 
 /// Makes the join when the condition is one this rule serves; null otherwise.
-std::unique_ptr<LogicalJoin> join_for(const Expr& condition) {
+std::unique_ptr<LogicalJoin> join_for(const Expr& condition, RuleContext& context) {
     bool negated = condition.kind == ExprKind::kNot;
     const Expr& inner = negated ? *condition.children.front() : condition;
     if (inner.kind != ExprKind::kSubquery) return nullptr;
@@ -22,6 +22,7 @@ std::unique_ptr<LogicalJoin> join_for(const Expr& condition) {
     auto join = std::make_unique<LogicalJoin>();
     join->join = negated ? JoinKind::kAnti : JoinKind::kSemi;
     LogicalPtr plan = call.plan->clone();
+    apply_rules_before(unnest_subqueries, plan, context);
     if (!pull_correlated(plan, join->conditions)) return nullptr;
     if (any) split_conjunction(call.comparison->clone(), join->conditions);
     join->children.push_back(nullptr);
@@ -36,7 +37,7 @@ void unnest(LogicalPtr& op, RuleContext& context) {
     if (filter.is_barrier) return;
     std::vector<ExprPtr> kept;
     for (ExprPtr& condition : filter.conditions) {
-        std::unique_ptr<LogicalJoin> join = join_for(*condition);
+        std::unique_ptr<LogicalJoin> join = join_for(*condition, context);
         if (!join) {
             kept.push_back(std::move(condition));
             continue;

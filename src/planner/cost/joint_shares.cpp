@@ -1,0 +1,103 @@
+#include "planner/cost/joint_shares.h"
+
+#include <cmath>
+#include <numeric>
+#include <set>
+
+#include "planner/cost/value_shares.h"
+
+namespace aerolith {
+namespace {
+
+/// Whether a value from `low` to `high` may compare so with another; the two are their orders to that.
+bool may_compare(OperatorSpec::Kind comparison, int low, int high) {
+    switch (comparison) {
+        case OperatorSpec::Kind::kEqual:
+            return low <= 0 && high >= 0;
+        case OperatorSpec::Kind::kNotEqual:
+            return low != 0 || high != 0;
+        case OperatorSpec::Kind::kLess:
+            return low < 0;
+        case OperatorSpec::Kind::kLessEqual:
+            return low <= 0;
+        case OperatorSpec::Kind::kGreater:
+            return high > 0;
+        case OperatorSpec::Kind::kGreaterEqual:
+            return high >= 0;
+        default:
+            return true;
+    }
+}
+
+void mark_codes(const ColumnStatistics& column, OperatorSpec::Kind comparison, const Value& value,
+                std::span<std::uint8_t> may_match) {
+    const std::span<std::uint8_t> buckets = may_match.subspan(1 + column.common_values.size());
+    for (std::size_t i = 0; i < column.common_values.size(); ++i) {
+        const int order = order_of(column.common_values[i], value);
+        may_match[1 + i] |= may_compare(comparison, order, order);
+        if (order == 0 && comparison == OperatorSpec::Kind::kEqual) return;
+    }
+    const std::vector<Value>& edges = column.histogram;
+    int low = -1;  // the outer buckets have whatever lies beyond them
+    for (std::size_t i = 0; i < buckets.size(); ++i) {
+        const int high = i + 1 < buckets.size() ? order_of(edges[i + 1], value) : 1;
+        buckets[i] |= may_compare(comparison, std::exchange(low, high), high);
+    }
+}
+
+}  // namespace
+
+void JointShares::add(const ColumnStatistics& column, OperatorSpec::Kind comparison,
+                      std::span<const Value> values) {
+    constexpr std::size_t kMostValues = 100;
+    auto is_known = [&](const Value& value) { return is_comparable(column, value); };
+    if (column.sample.empty() || values.size() > kMostValues ||
+        !std::ranges::all_of(values, is_known) ||
+        (!columns_.empty() && columns_[0].statistics->sample.size() != column.sample.size()))
+        return;
+    std::vector<std::uint8_t> may_match(column.common_values.size() +
+                                        std::max<std::size_t>(column.histogram.size(), 2));
+    for (const Value& value : values) mark_codes(column, comparison, value, may_match);
+    const auto known = std::ranges::find(columns_, &column, &Column::statistics);
+    if (known == columns_.end()) return columns_.push_back({&column, std::move(may_match)});
+    std::ranges::transform(known->may_match, may_match, known->may_match.begin(), std::bit_and());
+}
+
+double JointShares::dependence() const {
+    if (columns_.size() < 2) return 1;
+    std::vector<std::uint8_t> meets_all(columns_[0].statistics->sample.size(), 1);
+    const auto rows = static_cast<double>(meets_all.size());
+    double expected = rows;
+    for (const auto& [statistics, may_match] : columns_) {
+        std::size_t matches = 0;
+        for (std::size_t row = 0; const std::uint16_t code : statistics->sample) {
+            const bool is_match = code < may_match.size() && may_match[code];
+            matches += is_match;
+            meets_all[row++] &= is_match;
+        }
+        expected *= static_cast<double>(matches) / rows;
+    }
+    // Counts of rows that were drawn by chance are off by about their root.
+    const auto seen = static_cast<double>(std::ranges::count(meets_all, 1));
+    if (expected == 0 || std::abs(seen - expected) <= 3 * std::sqrt(std::max(expected, 1.0)))
+        return 1;
+    return std::max(seen, 0.5) / expected;
+}
+
+double combination_share(std::span<const ColumnStatistics* const> columns) {
+    std::vector<std::uint64_t> combinations;  // by row, hashed
+    double possible = 1;
+    for (const ColumnStatistics* column : columns) {
+        if (column->sample.empty() || !column->histogram.empty()) continue;
+        combinations.resize(column->sample.size());
+        for (std::size_t row = 0; row < combinations.size(); ++row)
+            combinations[row] = combinations[row] * 1000003 + column->sample[row];
+        possible *= std::max(1.0, column->distinct);
+    }
+    const std::size_t seen = std::set(combinations.begin(), combinations.end()).size();
+    // Where each has come several times, there will hardly be others.
+    if (seen == 0 || seen * 4 > combinations.size()) return 1;
+    return std::min(1.0, static_cast<double>(seen) / possible);
+}
+
+}  // namespace aerolith
