@@ -164,7 +164,7 @@ Status replace_grouped(BindContext& context, ExprPtr& expr, SelectLevel& level) 
     return {};
 }
 
-/// Items of the select list that are keys of grouping sets themselves.
+/// Items of the select list that are keys themselves: of grouping sets, or with a subquery.
 void replace_grouped_targets(SelectLevel& level) {
     for (std::size_t i = 0; i < level.group_targets.size(); ++i) {
         if (level.group_targets[i] == SIZE_MAX) continue;
@@ -231,7 +231,8 @@ Result<std::size_t> bind_group_expr(BindContext& context, const ast::Expr& synta
     for (std::size_t i = 0; i < level.visible_targets && target == SIZE_MAX; ++i) {
         if (same_expr(*level.targets[i].expr, *expr)) target = i;
     }
-    if (!level.has_grouping_sets) target = SIZE_MAX;
+    // Nothing else tells that an EXISTS is the copy of another.
+    if (!level.has_grouping_sets && !contains_kind(*expr, ExprKind::kSubquery)) target = SIZE_MAX;
     bool is_first = true;
     for (std::size_t i = 0; i < level.groups.size(); ++i) {
         if (!same_expr(*level.groups[i].expr, *expr)) continue;
