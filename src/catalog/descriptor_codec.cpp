@@ -191,6 +191,7 @@ void fields(A& a, D& d) {
     a.since(kDetailsFormat, d.method);
     a.since(kPartitionsFormat, d.parent);
     a.since(kMaintenanceFormat, d.clustered);
+    a.since(kIncludedFormat, d.stores_included);
 }
 
 template <class A, class D>

@@ -46,6 +46,8 @@ inline constexpr std::uint8_t kMaintenanceFormat = 18;
 inline constexpr std::uint8_t kTextSearchFormat = 19;
 /// Before it all documents lay in their rows.
 inline constexpr std::uint8_t kOverflowFormat = 20;
+/// Before it no index had the values of its included columns.
+inline constexpr std::uint8_t kIncludedFormat = 21;
 
 /// The oldest that can hold it: a cluster's nodes may run different programs for a while.
 inline std::uint8_t format_of(const DatabaseDescriptor& database) {
@@ -68,6 +70,8 @@ bool has_collations(const auto& columns) {
                                [](const auto& column) { return !column.collation.empty(); });
 }
 inline std::uint8_t format_of(const RelationDescriptor& relation) {
+    if (std::ranges::any_of(relation.indexes, &IndexDescriptor::stores_included))
+        return kIncludedFormat;
     if (relation.overflow != 0) return kOverflowFormat;
     if (std::ranges::any_of(relation.indexes, has_impacts)) return kTextSearchFormat;
     if (relation.detach_pending ||

@@ -144,6 +144,8 @@ struct IndexDescriptor {
     Oid constraint = kInvalidOid;  // of the constraint it enforces
     std::vector<IndexColumn> columns;
     std::vector<std::int16_t> included;
+    /// Its entries have the values of these; an index from before cluster version 16 only names them.
+    bool stores_included = false;
     std::string predicate_sql;
     std::vector<std::string> options;  // WITH (...), "name=value"
     std::string comment;

@@ -1,6 +1,7 @@
 #include "executor/operators/key_range.h"
 
 #include "executor/expression/evaluator.h"
+#include "executor/rows/entry_columns.h"
 #include "executor/rows/row_place.h"
 #include "executor/rows/table_format.h"
 #include "planner/logical/comparisons.h"
@@ -173,6 +174,63 @@ Result<std::vector<std::string>> keys_at_places(const PhysicalScan& scan, ExecCo
     return keys;
 }
 
+/// Of the keys that begin with the prefix, behind which the parts are.
+Status add_spans(const PhysicalScan& scan, const std::vector<KeyPart>& parts, std::string prefix,
+                 ExecContext& context, std::vector<KeySpan>& spans) {
+    const IndexRange& range = scan.range;
+    std::size_t single = range.equal.size() - (range.last_is_array ? 1 : 0);
+    for (std::size_t i = 0; i < single; ++i) {
+        const Expr& expr = *range.equal[i];
+        Value value = TRY(evaluate_scalar(expr, context));
+        if (value.is_null() || !append_equal(parts[i], expr.type.oid, value.datum(), prefix))
+            return {};
+    }
+    if (!range.last_is_array) {
+        finish_key(scan, prefix);
+        TRY(add_range(scan, parts, single, prefix, context, spans));
+        return {};
+    }
+    const Expr& expr = *range.equal.back();
+    Value array = TRY(evaluate_scalar(expr, context));
+    if (array.is_null()) return {};
+    ArrayView view(array.as<std::string_view>());
+    std::vector<std::string> keys;
+    for (ArrayView::Cursor element = view.elements(); element.next();) {
+        std::string key = prefix;
+        if (element.is_null() ||
+            !append_equal(parts[single], view.element_type(), element.datum(), key))
+            continue;
+        finish_key(scan, key);
+        keys.push_back(std::move(key));
+    }
+    // In index order, each key once: the scan's order holds and no row comes twice.
+    std::ranges::sort(keys);
+    keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
+    for (const std::string& key : keys) spans.push_back(KeySpan::of_prefix(key));
+    return {};
+}
+
+/// Looks for each value that the first column has.
+Status add_skipping_spans(const PhysicalScan& scan, ExecContext& context,
+                          std::vector<KeySpan>& spans) {
+    const std::vector<KeyPart> parts = key_parts(scan), others(parts.begin() + 1, parts.end());
+    KeySpan rest = KeySpan::of_prefix(key_start(scan));
+    KeyValueBatch first;
+    for (std::size_t skips = 0; skips < kMostSkips; ++skips) {
+        TRY(context.eval.check_interrupts());
+        TRY(TRY(context.transaction.scan(context.snapshot, rest))->next(first, 1));
+        if (first.empty()) return {};
+        KeyReader key(first.key(0));
+        TRY(key.index_id());
+        TRY(read_key_column(key, parts[0].format, parts[0].type.oid, nullptr, 0));
+        const std::string prefix(first.key(0).begin(), key.rest().begin());
+        TRY(add_spans(scan, others, prefix, context, spans));
+        rest.start = prefix_end(prefix);
+    }
+    spans.push_back(std::move(rest));
+    return {};
+}
+
 }  // namespace
 
 Result<std::string> lookup_key(const PhysicalScan& scan, ExecContext& context) {
@@ -193,44 +251,15 @@ Result<std::string> lookup_key(const PhysicalScan& scan, ExecContext& context) {
 }
 
 Result<std::vector<KeySpan>> key_spans(const PhysicalScan& scan, ExecContext& context) {
-    const IndexRange& range = scan.range;
-    std::vector<KeyPart> parts = key_parts(scan);
-    std::string prefix = key_start(scan);
     std::vector<KeySpan> spans;
     if (scan.by_place) {
         for (const std::string& key : TRY(keys_at_places(scan, context)))
             spans.push_back(KeySpan::of_prefix(key));
-        return spans;
+    } else if (scan.range.skips_first) {
+        TRY(add_skipping_spans(scan, context, spans));
+    } else {
+        TRY(add_spans(scan, key_parts(scan), key_start(scan), context, spans));
     }
-    std::size_t single = range.equal.size() - (range.last_is_array ? 1 : 0);
-    for (std::size_t i = 0; i < single; ++i) {
-        const Expr& expr = *range.equal[i];
-        Value value = TRY(evaluate_scalar(expr, context));
-        if (value.is_null() || !append_equal(parts[i], expr.type.oid, value.datum(), prefix))
-            return spans;
-    }
-    if (!range.last_is_array) {
-        finish_key(scan, prefix);
-        TRY(add_range(scan, parts, single, prefix, context, spans));
-        return spans;
-    }
-    const Expr& expr = *range.equal.back();
-    Value array = TRY(evaluate_scalar(expr, context));
-    if (array.is_null()) return spans;
-    ArrayView view(array.as<std::string_view>());
-    std::vector<std::string> keys;
-    for (ArrayView::Cursor element = view.elements(); element.next();) {
-        std::string key = prefix;
-        if (element.is_null() ||
-            !append_equal(parts[single], view.element_type(), element.datum(), key))
-            continue;
-        finish_key(scan, key);
-        keys.push_back(std::move(key));
-    }
-    // In index order, each key once: the scan's order holds and no row comes twice.
-    std::ranges::sort(keys);
-    keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
-    for (const std::string& key : keys) spans.push_back(KeySpan::of_prefix(key));
     return spans;
 }
 

@@ -39,6 +39,8 @@ OperatorPtr make_plain(const PhysicalNode& node, ExecContext& context) {
             return make_nested_loop_join(as<PhysicalNestedLoopJoin>(node), context);
         case PlanKind::kHashJoin:
             return make_hash_join(as<PhysicalHashJoin>(node), context);
+        case PlanKind::kMergeJoin:
+            return make_merge_join(as<PhysicalMergeJoin>(node), context);
         case PlanKind::kAggregate:
             return make_aggregate(as<PhysicalAggregate>(node), context);
         case PlanKind::kSort:

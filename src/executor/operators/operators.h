@@ -17,6 +17,7 @@ OperatorPtr make_project(const PhysicalProject& node, ExecContext& context);
 OperatorPtr make_filter(const PhysicalFilter& node, ExecContext& context);
 OperatorPtr make_nested_loop_join(const PhysicalNestedLoopJoin& node, ExecContext& context);
 OperatorPtr make_hash_join(const PhysicalHashJoin& node, ExecContext& context);
+OperatorPtr make_merge_join(const PhysicalMergeJoin& node, ExecContext& context);
 OperatorPtr make_aggregate(const PhysicalAggregate& node, ExecContext& context);
 OperatorPtr make_sort(const PhysicalSort& node, ExecContext& context);
 OperatorPtr make_limit(const PhysicalLimit& node, ExecContext& context);

@@ -3,6 +3,7 @@
 #include "executor/operators/key_range.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/segment_scan.h"
+#include "executor/rows/entry_columns.h"
 #include "executor/rows/entry_rows.h"
 #include "executor/rows/table_format.h"
 
@@ -44,6 +45,11 @@ class ScanOperator final : public Operator {
         if (!TRY(context_.transaction.get(context_.snapshot, key, row_, context_.ahead))) return {};
         if (node_.index && may_have_reused_keys(*node_.table, context_)) {
             TRY(run_rows(KeySpan::of_key(key), target));
+            return {};
+        }
+        if (const std::string_view entry = key, value = row_.view();
+            TRY(decode_entries(&entry, &value, 1))) {
+            TRY(push_decoded(target));
             return {};
         }
         if (node_.index) {
@@ -110,6 +116,8 @@ class ScanOperator final : public Operator {
 
     /// Rows behind a batch of index entries; long ones are passed on before all are read.
     Result<bool> fetch_rows(PushTarget& target) {
+        if (TRY(decode_entries(batch_.keys(), batch_.values(), batch_.size())))
+            return push_decoded(target);
         std::vector<std::string> keys;
         keys.reserve(batch_.size());
         EntryRows entries(*format_, context_);
@@ -140,10 +148,22 @@ class ScanOperator final : public Operator {
         return true;
     }
 
+    /// false: their rows are needed.
+    Result<bool> decode_entries(const std::string_view* keys, const std::string_view* values,
+                                std::size_t count) {
+        if (!node_.index_only || may_have_reused_keys(*node_.table, context_)) return false;
+        if (!entry_columns_) entry_columns_.emplace(*format_, *node_.index, node_.output);
+        return entry_columns_->decode(keys, values, count, node_.types, chunk_);
+    }
+
     Result<bool> push_rows(const std::string_view* keys, const std::string_view* rows,
                            std::size_t count, PushTarget& target) {
-        counter_.read(count);
         TRY(format_->decode(keys, rows, count, node_.output, node_.types, chunk_, batch_.loan()));
+        return push_decoded(target);
+    }
+
+    Result<bool> push_decoded(PushTarget& target) {
+        counter_.read(chunk_.size);
         Chunk chunk = std::move(chunk_);
         chunk_ = Chunk();
         if (filter_.is_volatile() || overflow_.reader().has_roots(chunk))
@@ -174,6 +194,7 @@ class ScanOperator final : public Operator {
     KeyValueBatch batch_;
     RowBuffer row_;
     Chunk chunk_;
+    std::optional<EntryColumns> entry_columns_;
     std::optional<SegmentRequest> request_;
     std::optional<SegmentScan> segments_;
     std::size_t rows_read_ = 0;

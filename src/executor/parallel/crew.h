@@ -10,6 +10,23 @@ namespace aerolith {
 
 struct ExecContext;
 
+/// Work for a statement that goes on beside it. Who lets go of it waits for its end.
+class CrewTask {
+  public:
+    CrewTask(WorkerPool& pool, StatementUse& use, std::function<Status()> work);
+    ~CrewTask() { wait_uninterrupted(done_); }
+
+    /// Once.
+    Status finish() {
+        wait_uninterrupted(done_);
+        return std::move(outcome_);
+    }
+
+  private:
+    Event done_;
+    Status outcome_;
+};
+
 /// Threads that share work of a statement that needs nothing of its session.
 struct Crew {
     WorkerPool* pool = nullptr;  ///< null: the caller does it all

@@ -43,6 +43,7 @@ ParallelPipeline::Worker::Worker(ParallelPipeline& pipeline, RemoteFragment* rem
     context.work_mem_bytes = pipeline.context_.work_mem_bytes;
     context.hash_mem_bytes = pipeline.context_.hash_mem_bytes;
     context.parameters = pipeline.context_.parameters;
+    context.correlations = pipeline.context_.correlations;
     context.filters = pipeline.context_.filters;
     context.cluster = pipeline.context_.cluster;
     context.fragments = pipeline.context_.fragments;

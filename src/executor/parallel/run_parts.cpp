@@ -36,6 +36,18 @@ Status run_parts_on(WorkerPool& pool, std::size_t threads, std::size_t parts, St
     return failure;
 }
 
+CrewTask::CrewTask(WorkerPool& pool, StatementUse& use, std::function<Status()> work) {
+    pool.post([this, &use, work = std::move(work)] {
+        {
+            StatementMeter meter(use);
+            const StatementMeter::Scope statement(meter);
+            bool threw = false;
+            outcome_ = guarded(threw, work);
+        }
+        done_.set();
+    });
+}
+
 Crew Crew::for_maintenance(WorkerPool& pool, const ExecContext& statement) {
     const auto more = static_cast<std::size_t>(
         number_setting(statement.eval, "max_parallel_maintenance_workers"));

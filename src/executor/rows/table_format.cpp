@@ -2,9 +2,11 @@
 
 #include <boost/container/small_vector.hpp>
 
+#include "catalog/index_cover.h"
 #include "catalog/system_columns.h"
 #include "common/bytes.h"
 #include "executor/overflow/stored_pieces.h"
+#include "executor/rows/entry_value.h"
 #include "executor/rows/row_place.h"
 #include "planner/logical/operators.h"
 #include "storage/crc32c.h"
@@ -36,12 +38,14 @@ PhysicalKind layout_kind(Physical physical) {
     UNREACHABLE();
 }
 
-// Values of index entries. On disk: never change.
-//   unique entry                 'V' row key without its index id
-//   other (and NULL in a unique) 'K' length of the row key at the end of the entry's key (u32,
-//   little endian)
-constexpr char kKeyInValue = 'V';
-constexpr char kKeyInKey = 'K';
+/// Its bytes are the vector's.
+[[gnu::flatten]] RowValue stored_value(const Vector& column, std::size_t row) {
+    const VectorView view = column.view();
+    if (view.is_null(row)) return {true};
+    if (column.physical() == Physical::kBytes) return {false, view.get<std::string_view>(row)};
+    const std::size_t width = physical_width(column.physical());
+    return {false, {static_cast<const char*>(view.data) + view.index(row) * width, width}};
+}
 
 std::string stored_bytes(Datum datum, Physical physical) {
     std::string bytes;
@@ -105,7 +109,8 @@ TableFormat::TableFormat(RelationPtr table) : table_(std::move(table)) {
     FormatSettings settings;
     for (const ColumnDescriptor& column : table_->columns) {
         const TypeInfo& info = type_info(column.type.oid);
-        columns.push_back({layout_kind(info.physical)});
+        columns.push_back(
+            {layout_kind(info.physical), std::nullopt, info.oid == type_oid::kNumeric});
         live_position_.push_back(column.dropped ? -1 : static_cast<int>(live_.size()));
         if (table_->overflow != 0 && holds_documents(column))
             documents_.push_back(
@@ -149,20 +154,12 @@ KeyColumnFormat TableFormat::key_format(const IndexColumn& column) {
 }
 
 void TableFormat::encode_row(const Chunk& chunk, std::size_t row, std::string& out) const {
-    boost::container::small_vector<RowValue, 16> values(table_->columns.size());
+    boost::container::small_vector<RowValue, 32> values(table_->columns.size(),
+                                                        boost::container::default_init);
     for (std::size_t i = 0; i < values.size(); ++i) {
         const int position = live_position_[i + 1];
-        values[i].is_null = position < 0;
-        if (position < 0) continue;
-        const Vector& column = chunk.columns[static_cast<std::size_t>(position)];
-        const VectorView view = column.view();
-        if ((values[i].is_null = view.is_null(row))) continue;
-        values[i].bytes = dispatch_physical(column.physical(), [&]<class T>() -> std::string_view {
-            if constexpr (std::is_same_v<T, std::string_view>)
-                return view.get<T>(row);
-            else
-                return {reinterpret_cast<const char*>(&view.get<T>(row)), sizeof(T)};
-        });
+        values[i] =
+            position < 0 ? RowValue{true} : stored_value(chunk.columns.begin()[position], row);
     }
     shape_->layout(shape_->size()).encode(values, out);
 }
@@ -224,31 +221,18 @@ void TableFormat::index_entry(const IndexDescriptor& index, const Chunk& chunk, 
     append_columns(index, chunk, row, computed, entry.key, has_null);
     std::string_view suffix = row_key.substr(sizeof(IndexId));
     entry.unique = index.unique && (!has_null || index.nulls_not_distinct);
-    if (entry.unique) {
-        entry.value = kKeyInValue;
-        entry.value.append(suffix);
-        return;
+    if (!entry.unique) entry.key.append(suffix);
+    EntryValue::encode(suffix, entry.unique, index.stores_included, entry.value);
+    for (const std::int16_t number : stored_columns(index)) {
+        const Vector& column = chunk.columns.begin()[live_position_.begin()[number]];
+        EntryValue::append_column(number, stored_value(column, row), entry.value);
     }
-    entry.key.append(suffix);
-    entry.value = kKeyInKey;
-    append_little(entry.value, static_cast<std::uint32_t>(suffix.size()));
 }
 
 Result<std::string> TableFormat::row_key_of(std::string_view entry_key,
                                             std::string_view entry_value) const {
-    std::string key = index_prefix(table_->storage);
-    if (entry_value.empty()) return Error(SqlState::kIndexCorrupted, "index entry is damaged");
-    if (entry_value[0] == kKeyInKey) {
-        if (entry_value.size() != 5)
-            return Error(SqlState::kIndexCorrupted, "index entry is damaged");
-        auto size = load_little<std::uint32_t>(entry_value.data() + 1);
-        if (size > entry_key.size())
-            return Error(SqlState::kIndexCorrupted, "index entry is damaged");
-        key.append(entry_key.substr(entry_key.size() - size));
-        return key;
-    }
-    key.append(entry_value.substr(1));
-    return key;
+    return index_prefix(table_->storage)
+        .append(TRY(EntryValue::decode(entry_key, entry_value)).row);
 }
 
 Result<const RowLayout*> TableFormat::layout_for(std::string_view row) const {

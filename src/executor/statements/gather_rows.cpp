@@ -19,7 +19,7 @@ class IndexedRowReader {
         exec_.catalog = statement.catalog;
         for (const std::int16_t number : format_->live_columns()) {
             const Type type = table->column(number).type;
-            if (has_expressions(index) ||
+            if (has_expressions(index) || std::ranges::count(index.included, number) > 0 ||
                 std::ranges::count(index.columns, number, &IndexColumn::number) > 0) {
                 positions_.push_back(nulls_.size());
                 numbers_.push_back(number);

@@ -46,6 +46,11 @@ Status check_class_options(ast::List<ast::Option> options, const IndexDescriptor
     return {};
 }
 
+bool can_store_included(const IndexDescriptor& index, StatementContext& context) {
+    return !index.included.empty() && !index.primary &&
+           require_version(kIncludedColumnsVersion, {}, context).ok();
+}
+
 Status check_method(const IndexDescriptor& index, bool unique = false) {
     const IndexMethod& method = method_of(index);
     auto refused = [&](std::string_view what) {
@@ -144,6 +149,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     }
     for (const ast::Identifier& name : syntax.including)
         index.included.push_back(TRY(column_named(name.name, name.location))->number);
+    index.stores_included = can_store_included(index, context_);
     std::string joined;
     for (const std::string& name : names) joined += (joined.empty() ? "" : "_") + name;
     index.name =
@@ -302,6 +308,7 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
         joined += "_" + std::string(element.column);
     }
     TRY(check_method(index, index.unique));
+    index.stores_included = can_store_included(index, context_);
     if (kind_of(index) == IndexKind::kInverted) {
         constexpr std::size_t kMostColumns = 32;
         if (index.columns.size() > kMostColumns)

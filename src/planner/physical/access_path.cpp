@@ -1,3 +1,4 @@
+#include "catalog/index_cover.h"
 #include "catalog/index_methods.h"
 #include "catalog/system_columns.h"
 #include "planner/logical/comparisons.h"
@@ -195,19 +196,53 @@ bool usable(const LogicalScan& scan, const std::vector<ExprPtr>& conditions,
     });
 }
 
-AccessPath ordered_path(PathFinder& finder, const IndexDescriptor& index,
-                        const IndexExpressions* expressions) {
+std::vector<KeyColumn> key_of(const IndexDescriptor& index, const IndexExpressions* expressions) {
     std::vector<KeyColumn> key;
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         const IndexColumn& column = index.columns[i];
         key.push_back({column.number, column.descending, column.nulls_first, column.type,
                        column.number ? nullptr : expressions->columns[i].get()});
     }
+    return key;
+}
+
+AccessPath ordered_path(PathFinder& finder, const IndexDescriptor& index,
+                        const IndexExpressions* expressions) {
+    const std::vector<KeyColumn> key = key_of(index, expressions);
     AccessPath path = finder.find(key);
     path.index = &index;
     path.unique_lookup =
         index.unique && path.range.equal.size() == key.size() && !path.range.last_is_array;
     return path;
+}
+
+/// Through indexes whose first column has few values, where conditions begin with the second.
+void add_skip_paths(const LogicalScan& scan, const std::vector<ExprPtr>& conditions,
+                    const Estimator& estimator, std::vector<AccessPath>& paths) {
+    if (!scan.statistics || conditions.empty()) return;
+    PathFinder finder(scan, conditions, estimator);
+    for (std::size_t i = 0, plain = paths.size(); i < plain; ++i) {
+        const IndexDescriptor* index =
+            paths[i].is_table_key ? scan.table->primary_key() : paths[i].index;
+        if (!index || !paths[i].consumed.empty() || index->columns.size() < 2 ||
+            !is_readable_key(index->columns[0].type.oid) ||
+            (paths[i].is_table_key &&
+             (index->storage != scan.table->storage || scan.table->sharding.is_hashed())))
+            continue;
+        const auto first = scan.statistics->columns.find(index->columns[0].number);
+        if (first == scan.statistics->columns.end() || first->second.distinct > kMostSkips / 2)
+            continue;
+        std::vector<KeyColumn> key = key_of(*index, expressions_of(scan, *index));
+        key.erase(key.begin());
+        AccessPath path = finder.find(key);
+        if (path.consumed.empty()) continue;
+        path.index = paths[i].index;
+        path.is_table_key = paths[i].is_table_key;
+        path.range.skips_first = true;
+        path.seeks = 2 * (first->second.distinct + 1);
+        path.order.clear();
+        paths.push_back(std::move(path));
+    }
 }
 
 }  // namespace
@@ -270,7 +305,9 @@ std::vector<AccessPath> access_paths(const LogicalScan& scan,
                              std::ranges::count_if(paths, [](const AccessPath& path) {
                                  return !path.consumed.empty();
                              }) > 1;
-    if (!may_combine || std::ranges::any_of(paths, &AccessPath::unique_lookup)) return paths;
+    if (std::ranges::any_of(paths, &AccessPath::unique_lookup)) return paths;
+    add_skip_paths(scan, conditions, estimator, paths);
+    if (!may_combine) return paths;
     if (std::optional<AccessPath> path = bitmap_path(scan, conditions, estimator)) {
         path->order = paths.front().order;
         paths.push_back(std::move(*path));

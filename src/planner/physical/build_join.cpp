@@ -3,6 +3,7 @@
 #include "catalog/index_methods.h"
 #include "planner/logical/comparisons.h"
 #include "planner/physical/builder.h"
+#include "planner/physical/join_shape.h"
 #include "planner/physical/node_shape.h"
 #include "planner/physical/row_search.h"
 #include "planner/physical/runtime_filters.h"
@@ -29,64 +30,6 @@ bool has_inverted_index(const LogicalOp& op) {
     return op.kind == LogicalKind::kScan &&
            std::ranges::count(static_cast<const LogicalScan&>(op).table->indexes,
                               IndexKind::kInverted, kind_of) > 0;
-}
-
-bool contains_all(const std::set<ColumnId>& ids, const Expr& expr) {
-    std::set<ColumnId> read;
-    collect_columns(expr, read);
-    return !read.empty() && std::ranges::includes(ids, read);
-}
-
-std::set<ColumnId> id_set(const std::vector<ColumnId>& ids) {
-    return {ids.begin(), ids.end()};
-}
-
-/// The type in which values of both are alike exactly when they are equal; kInvalidOid: there is
-/// none.
-Oid common_key_type(Oid a, Oid b) {
-    if (a == b) return type_info(a).hash ? a : kInvalidOid;
-    if (is_integer_type(a) && is_integer_type(b)) return type_oid::kInt8;
-    const auto is_float = [](Oid type) {
-        return type == type_oid::kFloat4 || type == type_oid::kFloat8;
-    };
-    return is_float(a) && is_float(b) ? type_oid::kFloat8 : kInvalidOid;
-}
-
-/// left = right with one side each of the join, hashable in a common type.
-struct EquiCondition {
-    const Expr* left = nullptr;
-    const Expr* right = nullptr;
-    Oid type = kInvalidOid;
-};
-
-EquiCondition equi_condition(const Expr& condition, const std::set<ColumnId>& left,
-                             const std::set<ColumnId>& right) {
-    if (condition.kind != ExprKind::kFunction || !condition.call().op ||
-        condition.call().op->kind != OperatorSpec::Kind::kEqual)
-        return {};
-    const Expr& a = *condition.children[0];
-    const Expr& b = *condition.children[1];
-    if (volatility_of(condition) == Volatility::kVolatile) return {};
-    Oid type = common_key_type(a.type.oid, b.type.oid);
-    if (type == kInvalidOid) return {};
-    if (contains_all(left, a) && contains_all(right, b)) return {&a, &b, type};
-    if (contains_all(left, b) && contains_all(right, a)) return {&b, &a, type};
-    return {};
-}
-
-void set_join_shape(PhysicalNode& node, const PhysicalNode& left, const PhysicalNode& right,
-                    JoinKind kind) {
-    node.types = left.types;
-    node.columns = left.columns;
-    if (kind == JoinKind::kSemi || kind == JoinKind::kAnti) return;
-    node.types.insert(node.types.end(), right.types.begin(), right.types.end());
-    node.columns.insert(node.columns.end(), right.columns.begin(), right.columns.end());
-}
-
-std::vector<ColumnId> both_sides(const PhysicalNode& left, const PhysicalNode& right) {
-    std::vector<ColumnId> slots = left.columns;
-    slots.insert(slots.end(), right.columns.begin(), right.columns.end());
-    return slots;
 }
 
 /// The equalities of a join that runtime filters can serve.
@@ -144,7 +87,8 @@ PhysicalPtr without_unneeded(PhysicalPtr side, const LogicalJoin& op) {
 
 }  // namespace
 
-PhysicalBuilder::Built PhysicalBuilder::build_join(const LogicalJoin& op) {
+PhysicalBuilder::Built PhysicalBuilder::build_join(const LogicalJoin& op,
+                                                   const WantedOrder& wanted) {
     std::set<ColumnId> left_ids = id_set(output_columns(op.child(0))),
                        right_ids = id_set(output_columns(op.child(1)));
     std::size_t equi = 0;
@@ -180,21 +124,25 @@ PhysicalBuilder::Built PhysicalBuilder::build_join(const LogicalJoin& op) {
     double hash_cost = build_cost(*right.node, share) +
                        probe_cost(op, *left.node, *right.node, estimator_.rows(op));
     if (!methods_.hash_join) hash_cost += kDisabledCost;
-    if (equi > 0 && loop_kind && methods_.nested_loop) {
-        const auto by_left = lookup(op, op.join, op.child(1), *left.node);
-        // An inner join's sides may change places; so may a semi join's if each key comes once.
-        std::optional<Loop> by_right;
-        const bool is_semi = op.join == JoinKind::kSemi && equi == op.conditions.size();
-        if (op.join == JoinKind::kInner || is_semi)
-            by_right = lookup(op, JoinKind::kInner, op.child(0), *right.node);
-        if (by_right &&
-            by_right->cost < (by_left ? std::min(by_left->cost, hash_cost) : hash_cost)) {
-            if (is_semi) right = distinct_keys(op, std::move(right));
-            return loop_over(right, *by_right);
-        }
-        if (by_left && by_left->cost < hash_cost) return loop_over(left, *by_left);
-        if (!methods_.hash_join) return loop_over(left, plain);
+    const bool is_semi = op.join == JoinKind::kSemi && equi == op.conditions.size();
+    const bool may_loop = equi > 0 && loop_kind && methods_.nested_loop;
+    std::optional<Loop> by_left, by_right;
+    if (may_loop) by_left = lookup(op, op.join, op.child(1), *left.node);
+    // An inner join's sides may change places; so may a semi join's if each key comes once.
+    if (may_loop && (op.join == JoinKind::kInner || is_semi))
+        by_right = lookup(op, JoinKind::kInner, op.child(0), *right.node);
+    const double least = by_left ? std::min(by_left->cost, hash_cost) : hash_cost;
+    if (equi > 0 && loop_kind && methods_.merge_join) {
+        const double other_cost = by_right ? std::min(by_right->cost, least) : least;
+        if (auto merged = merge_join(op, left, *right.node, wanted, other_cost))
+            return *std::move(merged);
     }
+    if (by_right && by_right->cost < least) {
+        if (is_semi) right = distinct_keys(op, std::move(right));
+        return loop_over(right, *by_right);
+    }
+    if (by_left && by_left->cost < hash_cost) return loop_over(left, *by_left);
+    if (may_loop && !methods_.hash_join) return loop_over(left, plain);
     return {hash_join(op, std::move(left), std::move(right), share), {}};
 }
 
@@ -313,7 +261,8 @@ std::optional<PhysicalBuilder::Loop> PhysicalBuilder::lookup(const LogicalJoin& 
     double best = -1;
     bool is_unique = false;
     for (const AccessPath& path : access_paths(scan, conditions, estimator_)) {
-        if (path.search ? !methods_.bitmap_scan || path.selectivity >= 1 : path.range.equal.empty())
+        if (path.search ? !methods_.bitmap_scan || path.selectivity >= 1
+                        : path.range.equal.empty() || path.range.skips_first)
             continue;
         double matches = path.unique_lookup ? 1 : std::max(1.0, rows * path.selectivity);
         double cost = path.search          ? path.search->rows.cost + matches * 2.4

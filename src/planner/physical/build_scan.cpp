@@ -1,5 +1,6 @@
 #include <cmath>
 
+#include "catalog/index_cover.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/row_search.h"
 #include "planner/physical/scan_costs.h"
@@ -39,12 +40,20 @@ struct Choice {
     double cost = 0;
     bool reverse = false;
     bool ordered = false;
+    bool index_only = false;
 };
+
+bool is_covered(const LogicalScan& scan, const AccessPath& path) {
+    if (!path.index) return false;
+    std::vector<std::int16_t> numbers;
+    for (const ScanColumn& column : scan.columns) numbers.push_back(column.number);
+    return covers(*scan.table, *path.index, numbers);
+}
 
 /// `by_rows`: what segments would spare counts for nothing.
 Choice cost_of(const LogicalScan& scan, AccessPath& path, double table_rows,
-               const WantedOrder& wanted, bool by_rows) {
-    Choice choice;
+               const WantedOrder& wanted, bool by_rows, const PlanMethods& methods) {
+    Choice choice{.index_only = methods.index_only_scan && is_covered(scan, path)};
     for (bool reverse : {false, true}) {
         std::vector<WantedOrder::Key> have = path.order;
         ignore_null_order(scan, have, wanted, reverse);
@@ -60,14 +69,17 @@ Choice cost_of(const LogicalScan& scan, AccessPath& path, double table_rows,
     } else if (path.search) {
         choice.cost =
             path.search->rows.cost + fraction * named_rows_cost(path.selectivity, table_rows);
+    } else if (choice.index_only) {
+        choice.cost =
+            path.seeks * kSeekCost * cache_miss_factor(table_rows) + fraction * rows * kEntryCost;
     } else if (path.index) {
-        choice.cost = (kSeekCost + fraction * rows * (kRowCost + kLookupCost)) *
+        choice.cost = (path.seeks * kSeekCost + fraction * rows * (kRowCost + kLookupCost)) *
                       cache_miss_factor(table_rows);
     } else {
-        choice.cost =
-            kSeekCost * cache_miss_factor(table_rows) +
-            (by_rows || choice.reverse ? fraction * rows * kRowCost
-                                       : table_scan_cost(scan, table_rows, fraction * rows));
+        choice.cost = path.seeks * kSeekCost * cache_miss_factor(table_rows) +
+                      (by_rows || choice.reverse || path.range.skips_first
+                           ? fraction * rows * kRowCost
+                           : table_scan_cost(scan, table_rows, fraction * rows));
     }
     if (!wanted.keys.empty() && !choice.ordered)
         choice.cost += rows * kSortRowCost * std::log2(rows + 2);
@@ -76,7 +88,8 @@ Choice cost_of(const LogicalScan& scan, AccessPath& path, double table_rows,
 
 /// From one end of the table to the other.
 bool reads_all(const AccessPath& path) {
-    return !path.index && path.range.equal.empty() && !path.range.low && !path.range.high;
+    return !path.index && path.range.equal.empty() && !path.range.low && !path.range.high &&
+           !path.range.skips_first;
 }
 
 bool is_enabled(const AccessPath& path, const PlanMethods& methods) {
@@ -121,7 +134,7 @@ PhysicalBuilder::Built PhysicalBuilder::build_scan(const LogicalScan& op,
     std::size_t best = 0;
     Choice chosen;
     for (std::size_t i = 0; i < paths.size(); ++i) {
-        Choice choice = cost_of(op, paths[i], table_rows, wanted, by_rows);
+        Choice choice = cost_of(op, paths[i], table_rows, wanted, by_rows, methods_);
         if (!is_enabled(paths[i], methods_)) choice.cost += kDisabledCost;
         // A unique lookup is taken whatever the statistics say.
         if (i == 0 || choice.cost < chosen.cost) best = i, chosen = choice;
@@ -133,6 +146,7 @@ PhysicalBuilder::Built PhysicalBuilder::build_scan(const LogicalScan& op,
     scan->index = path.index;
     scan->unique_lookup = path.unique_lookup;
     scan->by_place = path.by_place;
+    scan->index_only = chosen.index_only;
     scan->reverse = chosen.reverse && chosen.ordered;
     for (const ScanColumn& column : op.columns) {
         if (const auto paths = op.parts.find(column.id); paths != op.parts.end())
@@ -149,8 +163,9 @@ PhysicalBuilder::Built PhysicalBuilder::build_scan(const LogicalScan& op,
     if (path.search) selectivity = std::min(selectivity, path.selectivity);
     for (std::size_t i = 0; i < conditions.size(); ++i) {
         bool consumed = std::ranges::find(path.consumed, i) != path.consumed.end();
-        (consumed ? scan->index_conditions : scan->filter)
-            .push_back(resolve(*conditions[i], scan->columns));
+        if (consumed) scan->index_conditions.push_back(resolve(*conditions[i], scan->columns));
+        if (!consumed || scan->range.skips_first)
+            scan->filter.push_back(resolve(*conditions[i], scan->columns));
     }
     if (path.search) {
         each_expr(path.search->rows, resolve_fixed,

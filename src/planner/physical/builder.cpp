@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "planner/physical/node_shape.h"
+#include "planner/physical/parallel.h"
 #include "planner/physical/row_search.h"
 #include "types/type_info.h"
 
@@ -20,6 +21,7 @@ std::uint32_t slot_of(const std::vector<ColumnId>& slots, ColumnId id) {
 
 PhysicalPlan PhysicalBuilder::build_plan(const LogicalOp& root) {
     PhysicalPlan plan;
+    root_ = &root;
     plan.root = build(root, {}).node;
     plan.correlation_count = next_correlation_;
     plan.read_only = read_only_;
@@ -44,7 +46,7 @@ PhysicalBuilder::Built PhysicalBuilder::build(const LogicalOp& op, const WantedO
         case LogicalKind::kFilter:
             return build_filter(static_cast<const LogicalFilter&>(op), wanted);
         case LogicalKind::kJoin:
-            return build_join(static_cast<const LogicalJoin&>(op));
+            return build_join(static_cast<const LogicalJoin&>(op), wanted);
         case LogicalKind::kAggregate:
             return build_aggregate(static_cast<const LogicalAggregate&>(op));
         case LogicalKind::kSort:
@@ -133,6 +135,7 @@ ExprPtr PhysicalBuilder::resolve_subquery(const Expr& expr, const Slots& slots) 
     const auto& call = expr.get<SubqueryCall>();
     auto physical = std::make_shared<PhysicalSubquery>();
     physical->kind = call.kind;
+    physical->number = ++subqueries_;
     Estimator inner_estimator = estimator_;
     inner_estimator.learn(*call.plan);
     physical->constant = is_constant(*call.plan);
@@ -141,9 +144,14 @@ ExprPtr PhysicalBuilder::resolve_subquery(const Expr& expr, const Slots& slots) 
         inner.outer_parameters_ = outer_parameters_;
         inner.varying_ctes_ = varying_ctes_;
         inner.next_correlation_ = next_correlation_;
+        inner.subqueries_ = subqueries_;
+        inner.is_repeatable_ = only_reads();
         physical->plan = inner.build(*call.plan, {}).node;
         next_correlation_ = inner.next_correlation_;
+        subqueries_ = inner.subqueries_;
     });
+    if (physical->constant && call.kind != SubqueryKind::kExists && only_reads())
+        add_parallelism(physical->plan, parallel_settings(methods_.eval));
     if (call.comparison) {
         // The comparison was resolved over the outer slots by the rewrite; what is left are the
         // subquery's columns.
@@ -190,7 +198,7 @@ PhysicalBuilder::Built PhysicalBuilder::build_filter(const LogicalFilter& op,
     auto filter = std::make_unique<PhysicalFilter>();
     take_shape(*filter, *child.node);
     filter->conditions = resolve_all(op.conditions, filter->columns);
-    filter->rows = std::max(1.0, child.node->rows * estimator_.selectivity(op.conditions));
+    filter->rows = std::max(1.0, child.node->rows * estimator_.selectivity(op));
     filter->cost = child.node->cost + child.node->rows * 0.02;
     filter->children.push_back(std::move(child.node));
     return {std::move(filter), std::move(child.order)};
@@ -394,6 +402,11 @@ PhysicalBuilder::Built PhysicalBuilder::build_set_operation(const LogicalSetOper
     return {std::move(node), {}};
 }
 
+bool PhysicalBuilder::only_reads() {
+    if (!is_repeatable_) is_repeatable_ = is_repeatable(*root_);
+    return *is_repeatable_;
+}
+
 /// Whether every run of the plan within the statement gives the same rows.
 bool PhysicalBuilder::is_constant(const LogicalOp& plan) const {
     return free_columns(plan).empty() && (varying_ctes_.empty() || !reads_cte(plan, varying_ctes_));
@@ -440,6 +453,7 @@ PhysicalBuilder::Built PhysicalBuilder::build_cte_scan(const LogicalCteScan& op)
     node->alias = op.alias;
     add_columns(op.columns, *node);
     for (std::uint32_t i = 0; i < op.columns.size(); ++i) node->output.push_back(i);
+    for (const OutputColumn& column : op.columns) node->names.push_back(column.name);
     node->rows = estimator_.rows(op);
     node->cost = node->rows * 0.02;
     return {std::move(node), {}};

@@ -46,7 +46,13 @@ class PhysicalBuilder {
     /// `limit`: of the rows it gives.
     Built build_project(const LogicalProject& op, const WantedOrder& wanted,
                         const LogicalLimit* limit);
-    Built build_join(const LogicalJoin& op);
+    Built build_join(const LogicalJoin& op, const WantedOrder& wanted);
+    /// `left`: that side as it is built without a wish, which it may take. Nothing: the sides do not come
+    /// in the order of a key, or `other_cost` is less.
+    std::optional<Built> merge_join(const LogicalJoin& op, Built& left, const PhysicalNode& right,
+                                    const WantedOrder& wanted, double other_cost);
+    /// In the ascending order of the column, for any range of it. No node: it is no such scan.
+    Built scan_in_order(const LogicalOp& op, ColumnId column);
     /// `right_share`: below 1, what the keys of the left side leave of the right one.
     PhysicalPtr hash_join(const LogicalJoin& op, Built left, Built right, double right_share);
     /// A way to join by a loop over one side.
@@ -82,6 +88,7 @@ class PhysicalBuilder {
     PhysicalPtr filtered(PhysicalPtr input, const std::vector<ExprPtr>& conditions);
     Built build_values(const LogicalValues& op);
     bool is_constant(const LogicalOp& plan) const;
+    bool only_reads();
     Built build_cte(const LogicalCte& op, const WantedOrder& wanted);
     Built build_cte_scan(const LogicalCteScan& op);
     Built build_recursive(const LogicalRecursive& op);
@@ -112,7 +119,9 @@ class PhysicalBuilder {
     std::map<ColumnId, std::uint32_t> outer_parameters_;
     std::set<std::uint32_t> varying_ctes_;  // WITH queries whose rows differ from run to run
     std::map<const Route*, std::shared_ptr<const PhysicalRoute>> routes_;
-    std::uint32_t next_correlation_ = 0;
+    std::uint32_t next_correlation_ = 0, subqueries_ = 0;
+    const LogicalOp* root_ = nullptr;
+    std::optional<bool> is_repeatable_;  // of that, once it is known
     bool read_only_ = true;
 };
 
@@ -123,7 +132,7 @@ struct AccessPath {
     IndexRange range;  // expressions over columns of other relations: not yet resolved
     std::shared_ptr<BitmapSearch> search;  // in the place of both; the same
     std::vector<std::size_t> consumed;     // conditions the range stands for, by position
-    std::vector<ExprPtr> extra_filter;
+    double seeks = 1;
     double selectivity = 1;
     bool unique_lookup = false;
     bool by_place = false;  // see PhysicalScan

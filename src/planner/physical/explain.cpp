@@ -58,12 +58,6 @@ void name_aggregate(ExplainedNode& out, bool has_groups, std::string_view mode =
     identify(out, "Partial Mode", mode.empty() ? "Simple" : mode);
 }
 
-Names printed(const std::vector<ExprPtr>& exprs, const Names& names) {
-    Names texts;
-    for (const ExprPtr& expr : exprs) texts.push_back(print_expr(*expr, names));
-    return texts;
-}
-
 void add_list(ExplainedNode& out, std::string label, const Names& texts) {
     if (texts.empty()) return;
     JsonTree& list = out.details.emplace_back(std::move(label), JsonTree::array()).second;
@@ -103,7 +97,12 @@ class Explainer {
     Names add(const PhysicalNode& plan, ExplainedNode& parent) {
         ExplainedNode out = estimated(plan, plan.startup_cost);
         out.measured = measured(plan);
+        std::vector<const PhysicalSubquery*> outer = std::exchange(subqueries_, {});
         Names names = describe(plan, out);
+        for (const PhysicalSubquery* subquery : std::exchange(subqueries_, std::move(outer))) {
+            add(*subquery->plan, out);
+            out.children.back().subplan = fmt::format("SubPlan {}", subquery->number);
+        }
         if (verbose_ && std::ranges::any_of(names, std::not_fn(&std::string::empty))) {
             add_list(out, "Output", names);
             std::rotate(out.details.begin(), out.details.end() - 1, out.details.end());
@@ -119,6 +118,20 @@ class Explainer {
     }
 
   private:
+    /// Notes their subqueries for the node at hand.
+    Names printed(const std::vector<ExprPtr>& exprs, const Names& names) {
+        Names texts;
+        for (const ExprPtr& expr : exprs) {
+            texts.push_back(print_expr(*expr, names));
+            walk(*expr, [&](const Expr& part) {
+                if (part.kind == ExprKind::kSubquery)
+                    subqueries_.push_back(
+                        part.get<std::shared_ptr<const PhysicalSubquery>>().get());
+            });
+        }
+        return texts;
+    }
+
     /// Their notes belong to a node of PostgreSQL's that is none of ours.
     static bool notes_are_below(const PhysicalNode& plan) {
         return plan.kind == PlanKind::kHashJoin ||
@@ -167,6 +180,15 @@ class Explainer {
                 name_node(out, "Nested Loop");
                 return join(node.join, node.conditions, std::move(left), right, out);
             }
+            case PlanKind::kMergeJoin: {
+                const auto& node = static_cast<const PhysicalMergeJoin&>(plan);
+                Names left = add(node.child(0), out), right = add(node.child(1), out);
+                name_node(out, "Merge Join");
+                add_conditions(
+                    out, "Merge Cond",
+                    {fmt::format("({} = {})", left[node.left_key], right[node.right_key])});
+                return join(node.join, node.conditions, std::move(left), right, out);
+            }
             case PlanKind::kAggregate:
                 return aggregate(static_cast<const PhysicalAggregate&>(plan), out);
             case PlanKind::kGather:
@@ -203,7 +225,7 @@ class Explainer {
         for (const PhysicalPtr& side : source->children) divide(side->child());
     }
 
-    Names scan(const PhysicalScan& node, ExplainedNode& out) const {
+    Names scan(const PhysicalScan& node, ExplainedNode& out) {
         Names names;
         for (std::int16_t column : node.output)
             names.push_back(column == kRowKeyColumn ? "ctid"
@@ -217,7 +239,7 @@ class Explainer {
         } else if (node.uses_index()) {
             const IndexDescriptor* index = node.index ? node.index : node.table->primary_key();
             const std::string name = index ? index->name : "row id";
-            name_node(out, "Index Scan");
+            name_node(out, node.index_only ? "Index Only Scan" : "Index Scan");
             out.title += fmt::format("{} using {}", node.reverse ? " Backward" : "", name);
             identify(out, "Scan Direction", node.reverse ? "Backward" : "Forward");
             identify(out, "Index Name", name);
@@ -235,13 +257,18 @@ class Explainer {
             rank.push_back(node.search->ranked->rank->clone());
             add_conditions(out, "Highest First", printed(rank, names));
         }
-        add_conditions(out, "Filter",
-                       printed(node.search ? node.search->other_conditions : node.filter, names));
+        Names filter = printed(node.search ? node.search->other_conditions : node.filter, names);
+        if (node.range.skips_first) {
+            const IndexDescriptor* index = node.index ? node.index : node.table->primary_key();
+            add_list(out, "Skipped Column", {node.table->column(index->columns[0].number).name});
+            for (const std::string& again : printed(node.index_conditions, names))
+                std::erase(filter, again);
+        }
+        add_conditions(out, "Filter", filter);
         return names;
     }
 
-    static ExplainedNode search(const RowSearch& rows, const PhysicalScan& scan,
-                                const Names& names) {
+    ExplainedNode search(const RowSearch& rows, const PhysicalScan& scan, const Names& names) {
         ExplainedNode out{.cost = rows.cost,
                           .rows = std::max(1.0, rows.share * scan.search->table_rows)};
         for (const RowSearch& part : rows.parts) out.children.push_back(search(part, scan, names));
@@ -297,8 +324,8 @@ class Explainer {
         return names;
     }
 
-    static Names join(JoinKind kind, const std::vector<ExprPtr>& conditions, Names names,
-                      const Names& right, ExplainedNode& out) {
+    Names join(JoinKind kind, const std::vector<ExprPtr>& conditions, Names names,
+               const Names& right, ExplainedNode& out) {
         if (out.title.ends_with(" Join") && kind != JoinKind::kInner)
             out.title.resize(out.title.rfind(' '));
         if (kind != JoinKind::kInner) out.title += fmt::format(" {} Join", join_name(kind));
@@ -335,7 +362,7 @@ class Explainer {
         return Names(node.columns.size());
     }
 
-    void set_function(const PhysicalSetFunction& node, Names& names, ExplainedNode& out) const {
+    void set_function(const PhysicalSetFunction& node, Names& names, ExplainedNode& out) {
         const bool is_scan = node.kind == PlanKind::kSetFunction;
         const SetFunction* only = node.items.size() == 1 ? node.items[0].function : nullptr;
         name_node(out, is_scan ? "Function Scan" : "ProjectSet");
@@ -392,6 +419,7 @@ class Explainer {
                 const std::string& alias = static_cast<const PhysicalCteScan&>(plan).alias;
                 name_node(out, "CTE Scan");
                 name_target(out, "CTE Name", alias, alias);
+                names = static_cast<const PhysicalCteScan&>(plan).names;
                 break;
             }
             case PlanKind::kCte:
@@ -423,6 +451,7 @@ class Explainer {
     const bool verbose_;
     const Measure& measure_;
     std::set<const PhysicalNode*> divided_;
+    std::vector<const PhysicalSubquery*> subqueries_;
 };
 
 }  // namespace

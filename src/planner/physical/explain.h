@@ -21,6 +21,7 @@ struct Measured {
 /// A node as PostgreSQL's EXPLAIN would have it, which has some that we have not and lacks others.
 struct ExplainedNode {
     std::string title;
+    std::string subplan;  ///< its name, if an expression of its parent runs it
     /// What the title says, for programs: "Node Type", "Relation Name" ...
     std::vector<JsonMember> identity;
     double startup_cost = 0, cost = 0, rows = 0, width = 0;

@@ -19,22 +19,25 @@ std::string measurement(const Measured& measured, bool timing) {
                        per_loop(static_cast<double>(measured.rows), measured), measured.loops);
 }
 
-void add_lines(const ExplainedNode& node, const ExplainOutput& output, std::size_t depth,
+void add_lines(const ExplainedNode& node, const ExplainOutput& output, std::size_t margin,
                Lines& lines) {
     std::string head =
-        depth == 0 ? node.title : std::string(depth * 6 - 4, ' ') + "->  " + node.title;
+        margin == 0 ? node.title : std::string(margin - 4, ' ') + "->  " + node.title;
     if (output.costs)
         head += fmt::format("  (cost={:.2f}..{:.2f} rows={:.0f} width={:.0f})", node.startup_cost,
                             node.cost, node.rows, node.width);
     lines.push_back(node.measured ? head + measurement(*node.measured, output.timing) : head);
-    const std::string indent(depth * 6 + 2, ' ');
+    const std::string indent(margin + 2, ' ');
     for (const auto& [name, value] : node.details) {
         std::string text = value.text;
         for (const JsonTree& item : value.items) text += (text.empty() ? "" : ", ") + item.text;
         lines.push_back(fmt::format("{}{}: {}", indent, name, text));
     }
     for (const std::string& note : node.notes) lines.push_back(indent + note);
-    for (const ExplainedNode& child : node.children) add_lines(child, output, depth + 1, lines);
+    for (const ExplainedNode& child : node.children) {
+        if (!child.subplan.empty()) lines.push_back(indent + child.subplan);
+        add_lines(child, output, margin + (child.subplan.empty() ? 6 : 8), lines);
+    }
 }
 
 void add_number(JsonTree& object, std::string name, double value, int digits) {
@@ -58,6 +61,10 @@ void add_note(std::string_view note, JsonTree& object) {
 JsonTree tree_of(const ExplainedNode& node, const ExplainOutput& output) {
     JsonTree tree = JsonTree::object();
     tree.members = node.identity;
+    if (!node.subplan.empty())
+        tree.members.insert(tree.members.begin() + 1,
+                            {{"Parent Relationship", JsonTree::string("SubPlan")},
+                             {"Subplan Name", JsonTree::string(node.subplan)}});
     if (output.costs) {
         add_number(tree, "Startup Cost", node.startup_cost, 2);
         add_number(tree, "Total Cost", node.cost, 2);

@@ -29,10 +29,7 @@ bool prints_names(Oid type) {
 }
 
 bool converts_anywhere(const Expr& expr) {
-    // Only the session knows the constraints of domains.
-    const bool is_checked =
-        expr.type.oid >= kFirstCatalogType && type_info(expr.type.oid).kind != 'e';
-    return !is_checked && !prints_names(expr.type.oid) && prints_no_names(expr.children);
+    return parses_anywhere(expr.type.oid) && prints_no_names(expr.children);
 }
 
 /// Only the session knows the configurations and dictionaries that somebody has made.
@@ -68,6 +65,12 @@ bool node_runs_anywhere(const Expr& node) {
 }
 
 }  // namespace
+
+bool parses_anywhere(Oid type) {
+    // Only the session knows the constraints of domains.
+    const bool is_checked = type >= kFirstCatalogType && type_info(type).kind != 'e';
+    return !is_checked && !prints_names(type);
+}
 
 bool runs_anywhere(const Expr& expr) {
     bool all = true;

@@ -9,6 +9,9 @@ namespace aerolith {
 bool runs_anywhere(const Expr& expr);
 bool all_run_anywhere(const std::vector<ExprPtr>& exprs);
 
+/// The same of reading a value of the type from its text.
+bool parses_anywhere(Oid type);
+
 /// Whether their values become texts without the catalog.
 bool prints_no_names(const std::vector<ExprPtr>& exprs);
 

@@ -25,7 +25,8 @@ bool is_uncorrelated(const ExprPtr& expr) {
 
 bool can_divide(const PhysicalScan& scan) {
     if (scan.search && scan.search->ranked) return false;
-    return !scan.unique_lookup && !scan.reverse && all_run_anywhere(scan.filter) &&
+    return !scan.unique_lookup && !scan.reverse && !scan.range.skips_first &&
+           all_run_anywhere(scan.filter) &&
            std::ranges::all_of(scan.range.equal, is_uncorrelated) &&
            is_uncorrelated(scan.range.low) && is_uncorrelated(scan.range.high);
 }
@@ -79,7 +80,7 @@ void add_gather(PhysicalPtr& node, const ParallelSettings& settings) {
 bool begins_pipeline(const PhysicalNode& node) {
     return node.kind == PlanKind::kScan || node.kind == PlanKind::kProject ||
            node.kind == PlanKind::kFilter || node.kind == PlanKind::kProjectSet ||
-           node.kind == PlanKind::kHashJoin;
+           node.kind == PlanKind::kHashJoin || node.kind == PlanKind::kMergeJoin;
 }
 
 }  // namespace
@@ -110,6 +111,14 @@ const PhysicalNode* pipeline_source(const PhysicalNode& pipeline) {
             if (is_partitioned(join)) return &join;
             const bool keeps_right = join.join == JoinKind::kRight || join.join == JoinKind::kFull;
             return keeps_right ? nullptr : pipeline_source(join.child());
+        }
+        case PlanKind::kMergeJoin: {
+            const auto& join = static_cast<const PhysicalMergeJoin&>(pipeline);
+            const auto& right = static_cast<const PhysicalScan&>(join.child(1));
+            const bool is_free = all_run_anywhere(join.conditions) &&
+                                 all_run_anywhere(right.filter) &&
+                                 all_run_anywhere(right.range.equal) && !right.gate;
+            return is_free ? pipeline_source(join.child()) : nullptr;
         }
         default:
             return nullptr;

@@ -46,6 +46,7 @@ enum class PlanKind : std::uint8_t {
     kShippedRows,
     kMerge,
     kCommands,
+    kMergeJoin,
 };
 
 /// Who runs the parts of a plan that is cut into parts.
@@ -83,6 +84,7 @@ struct Correlation {
 
 struct PhysicalSubquery {
     SubqueryKind kind = SubqueryKind::kScalar;
+    std::uint32_t number = 0;  // for EXPLAIN
     PhysicalPtr plan;
     std::vector<Correlation> correlations;
     /// Reads nothing of any outer row: one run serves the statement.
@@ -103,6 +105,9 @@ struct PhysicalEmpty : PhysicalNode {
 /// Bounds of a scan in index order: equal values for a prefix of the index's columns, then a range
 /// of the next. Expressions have no slots: constants, parameters and stable functions of them.
 struct IndexRange {
+    /// All that follows is of the columns behind the first, for each value of that (a skip scan). It may
+    /// then name more rows than it stands for.
+    bool skips_first = false;
     std::vector<ExprPtr> equal;
     /// The last of `equal` is an array whose elements are looked up one after another.
     bool last_is_array = false;
@@ -111,6 +116,9 @@ struct IndexRange {
     bool next_is_null = false;   // IS NULL on the column after the prefix
     bool next_not_null = false;  // a range ends before (or starts after) the NULLs
 };
+
+/// Behind so many values of the first column a skip scan reads on without skipping.
+inline constexpr std::size_t kMostSkips = 4096;
 
 struct BitmapSearch;  // row_search.h
 
@@ -124,6 +132,7 @@ struct PhysicalScan : PhysicalNode {
     bool unique_lookup = false;                  // at most one row: a get, no iterator
     bool by_place = false;                       // `range.equal` is a ctid, or an array of them
     bool reverse = false;
+    bool index_only = false;                // the entries have the output. Fragments do without it
     std::vector<std::int16_t> output;       // per slot: attnum, system columns too, kRowKeyColumn
     std::vector<ExprPtr> filter;            // over the output slots
     std::vector<ExprPtr> index_conditions;  // for EXPLAIN: what the range stands for
@@ -200,6 +209,18 @@ struct PhysicalHashJoin : PhysicalNode {
     /// The left side runs first and is kept, so that its keys can filter the right one. Not of
     /// kRight and kFull, nor in a pipeline.
     bool left_first = false;
+};
+
+/// Both sides come in the ascending order of their key. The right one is a scan, which runs once for
+/// each chunk of the left one: from its first key to its last, which are correlation parameters.
+/// kInner, kLeft, kSemi, kAnti.
+struct PhysicalMergeJoin : PhysicalNode {
+    PhysicalMergeJoin() : PhysicalNode(PlanKind::kMergeJoin) {}
+    JoinKind join = JoinKind::kInner;
+    std::uint32_t left_key = 0, right_key = 0;  // slots
+    Oid key_type = kInvalidOid;                 // as of a hash join
+    std::uint32_t first_key = 0, last_key = 0;
+    std::vector<ExprPtr> conditions;  // the rest, over left slots followed by right slots
 };
 
 /// Divides the child's rows by the hash of their keys, for whoever joins a partition of them.
@@ -284,6 +305,7 @@ struct PhysicalCteScan : PhysicalNode {
     std::uint32_t cte = 0;
     std::string alias;
     std::vector<std::uint32_t> output;  // positions in the definition's output
+    std::vector<std::string> names;     // of these, for EXPLAIN
     bool is_only_reader = false;        // and reads once: nothing needs to be kept
 };
 

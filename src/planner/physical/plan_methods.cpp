@@ -10,8 +10,11 @@ PlanMethods plan_methods(EvalContext& eval) {
     return {.seq_scan = is_on("enable_seqscan"),
             .index_scan = is_on("enable_indexscan"),
             .bitmap_scan = is_on("enable_bitmapscan"),
+            .index_only_scan = is_on("enable_indexonlyscan"),
             .hash_join = is_on("enable_hashjoin"),
-            .nested_loop = is_on("enable_nestloop")};
+            .merge_join = is_on("enable_mergejoin"),
+            .nested_loop = is_on("enable_nestloop"),
+            .eval = eval};
 }
 
 }  // namespace aerolith

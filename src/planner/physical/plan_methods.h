@@ -10,8 +10,11 @@ struct PlanMethods {
     bool seq_scan = true;
     bool index_scan = true;
     bool bitmap_scan = true;  ///< enable_bitmapscan
+    bool index_only_scan = true;
     bool hash_join = true;
+    bool merge_join = true;
     bool nested_loop = true;
+    EvalContext& eval;  ///< for what only a plan over much data asks
 };
 
 /// What choosing a method that is off adds to a cost.

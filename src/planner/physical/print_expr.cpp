@@ -74,7 +74,8 @@ class ExprPrinter {
             case ExprKind::kWindow:
                 return print_window_call(expr);
             case ExprKind::kSubquery:
-                return "(SubPlan)";
+                return fmt::format("(SubPlan {})",
+                                   expr.get<std::shared_ptr<const PhysicalSubquery>>()->number);
             case ExprKind::kCase:
                 return print_case(expr);
             case ExprKind::kDistinct: {

@@ -57,6 +57,11 @@ std::optional<ScanSlot> filterable_source(const PhysicalNode& node, std::uint32_
         }
         case PlanKind::kHashJoin:
             return source_in_join(static_cast<const PhysicalHashJoin&>(node), slot);
+        case PlanKind::kMergeJoin:
+            if (slot >= node.child().types.size() ||
+                !all_run_anywhere(static_cast<const PhysicalMergeJoin&>(node).conditions))
+                return std::nullopt;
+            return filterable_source(node.child(), slot);
         default:
             return std::nullopt;
     }

@@ -9,6 +9,8 @@ namespace aerolith {
 // In microseconds of one core, from the measurements behind the storage design.
 inline constexpr double kSeekCost = 4;
 inline constexpr double kRowCost = 0.12;
+/// Of a row that is read from an entry of an index.
+inline constexpr double kEntryCost = 0.2;
 inline constexpr double kLookupCost = 2.2;
 inline constexpr double kSortRowCost = 0.15;
 

@@ -1,0 +1,58 @@
+#include "planner/physical/join_shape.h"
+
+#include "planner/logical/comparisons.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+bool contains_all(const std::set<ColumnId>& ids, const Expr& expr) {
+    std::set<ColumnId> read;
+    collect_columns(expr, read);
+    return !read.empty() && std::ranges::includes(ids, read);
+}
+
+/// The type in which values of both are alike exactly when they are equal; kInvalidOid: there is
+/// none.
+Oid common_key_type(Oid a, Oid b) {
+    if (a == b) return type_info(a).hash ? a : kInvalidOid;
+    if (is_integer_type(a) && is_integer_type(b)) return type_oid::kInt8;
+    const auto is_float = [](Oid type) {
+        return type == type_oid::kFloat4 || type == type_oid::kFloat8;
+    };
+    return is_float(a) && is_float(b) ? type_oid::kFloat8 : kInvalidOid;
+}
+
+}  // namespace
+
+EquiCondition equi_condition(const Expr& condition, const std::set<ColumnId>& left,
+                             const std::set<ColumnId>& right) {
+    if (condition.kind != ExprKind::kFunction || !condition.call().op ||
+        condition.call().op->kind != OperatorSpec::Kind::kEqual)
+        return {};
+    const Expr& a = *condition.children[0];
+    const Expr& b = *condition.children[1];
+    if (volatility_of(condition) == Volatility::kVolatile) return {};
+    Oid type = common_key_type(a.type.oid, b.type.oid);
+    if (type == kInvalidOid) return {};
+    if (contains_all(left, a) && contains_all(right, b)) return {&a, &b, type};
+    if (contains_all(left, b) && contains_all(right, a)) return {&b, &a, type};
+    return {};
+}
+
+void set_join_shape(PhysicalNode& node, const PhysicalNode& left, const PhysicalNode& right,
+                    JoinKind kind) {
+    node.types = left.types;
+    node.columns = left.columns;
+    if (kind == JoinKind::kSemi || kind == JoinKind::kAnti) return;
+    node.types.insert(node.types.end(), right.types.begin(), right.types.end());
+    node.columns.insert(node.columns.end(), right.columns.begin(), right.columns.end());
+}
+
+std::vector<ColumnId> both_sides(const PhysicalNode& left, const PhysicalNode& right) {
+    std::vector<ColumnId> slots = left.columns;
+    slots.insert(slots.end(), right.columns.begin(), right.columns.end());
+    return slots;
+}
+
+}  // namespace aerolith
