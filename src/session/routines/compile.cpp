@@ -115,7 +115,8 @@ class SqlBody final : public plpgsql::Step {
             return {};
         }
         KeptRows rows;
-        return sql.run_other(function, rows);
+        TRY(sql.run_other(function, rows));
+        return {};
     }
 
     PreparedPtr checked_;

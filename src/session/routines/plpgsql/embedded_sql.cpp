@@ -199,11 +199,15 @@ Result<std::uint64_t> EmbeddedSql::run(Activation& function, PushTarget& target)
     return with_statement(rows.take_error());
 }
 
-Status EmbeddedSql::run_other(Activation& function, Client& client) {
+Result<std::optional<std::uint64_t>> EmbeddedSql::run_other(Activation& function, Client& client) {
     const PreparedPtr prepared = TRY(prepare(function));
     Names names(*this, function);
     Result<std::string> tag = function.sql.run_other(*prepared, names, function.values, client);
-    return tag.ok() ? Status() : with_statement(tag.take_error());
+    if (!tag.ok()) return with_statement(tag.take_error());
+    std::optional<std::uint64_t> count;
+    if (!tag->empty() && std::isdigit(tag->back()))
+        count = std::stoull(tag->substr(tag->rfind(' ')));
+    return count;
 }
 
 Error EmbeddedSql::with_statement(Error failure) const {

@@ -183,7 +183,8 @@ class EmbeddedSql {
     Result<PreparedPtr> prepare(Activation& function);
     Result<std::uint64_t> run(Activation& function, PushTarget& target);
     /// A statement that is no query.
-    Status run_other(Activation& function, Client& client);
+    /// The count of its command tag, if that has one.
+    Result<std::optional<std::uint64_t>> run_other(Activation& function, Client& client);
     /// A variable that it could name; null: none is called so.
     const std::uint32_t* find(std::string_view name) const;
     /// A cursor over its rows, with the values of this moment; gives the cursor's name.

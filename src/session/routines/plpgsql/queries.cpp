@@ -109,7 +109,7 @@ class ExecuteStep final : public Step {
                                     ? TRY(run_query(sql, *prepared, values))
                                     : TRY(run_other(sql, *prepared, values, function));
         function.row_count = outcome.count;
-        if (!query.is_dynamic) function.set_found(outcome.count > 0);
+        if (!query.is_dynamic && prepared->is_query) function.set_found(outcome.count > 0);
         if (into.empty()) return {};
         if (outcome.fields.empty())
             return Error(SqlState::kSyntaxError,
@@ -149,11 +149,11 @@ class ExecuteStep final : public Step {
     static Result<Outcome> run_other(EmbeddedSql& sql, const Prepared& prepared, Activation& values,
                                      Activation& function) {
         KeptRows kept;
-        TRY(sql.run_other(values, kept));
+        const std::optional<std::uint64_t> tagged = TRY(sql.run_other(values, kept));
         if (prepared.kind == ast::StatementKind::kCall && !kept.rows.empty())
             TRY(take_outputs(prepared.raw->statement->as<ast::CallStatement>(), kept, sql,
                              function));
-        return Outcome{kept.fields, std::move(kept.rows), kept.count, true};
+        return Outcome{kept.fields, std::move(kept.rows), tagged.value_or(kept.count), true};
     }
 
     /// CALL p(x): what comes back goes into the variables that were given.
