@@ -3,13 +3,19 @@
 #include <chrono>
 
 #include "common/bytes.h"
+#include "planner/physical/mobility.h"
+#include "session/copy/copy_csv_reader.h"
 #include "session/copy/copy_json_reader.h"
 #include "types/text/utf8.h"
 #include "types/text/wire_text.h"
 
-#include <deque>
-
 namespace aerolith {
+namespace {
+
+/// So many bytes are read without help, and a block has about so many.
+constexpr std::size_t kUnsharedBytes = 1u << 20, kCopyBlockBytes = 512u << 10;
+
+}  // namespace
 
 CopyReader::CopyReader(CopyInput input, CopyOptions options, std::string table,
                        std::vector<CopyColumn> columns, const FormatSettings& format)
@@ -59,76 +65,110 @@ Status CopyReader::set_field(Chunk& out, std::size_t row, std::size_t column,
         vector.data<std::string_view>()[row] = vector.copy_bytes(text);
         return {};
     }
-    const Unparsed field{row, column, line_};
-    if (info.oid != type_oid::kJsonb || crew_.threads < 2)
-        return parse_field(vector, field, text, vector.heap(), bytes_);
-    vector.data<std::string_view>()[row] = texts_.copy(text);
-    unparsed_.push_back(field);
-    return {};
-}
-
-Status CopyReader::parse_field(Vector& out, const Unparsed& field, std::string_view text,
-                               Arena& heap, std::string& scratch) const {
-    const TypeInfo& info = *types_[field.column];
-    const CopyColumn& column = columns_[field.column];
-    scratch.clear();
-    auto parsed = info.parse(text, column.type.typmod, format_, scratch);
+    bytes_.clear();
+    Result<Datum> parsed = info.parse(text, typmod, format_, bytes_);
     if (!parsed.ok())
         return parsed.take_error().context(fmt::format("COPY {}, line {}, column {}: \"{}\"",
-                                                       table_, field.line, column.name,
+                                                       table_, line_, columns_[column].name,
                                                        text.substr(0, 100)));
-    if (info.physical == Physical::kBytes)
-        out.data<std::string_view>()[field.row] = heap.copy(scratch);
-    else
-        out.set(field.row, *parsed);
+    vector.set(row,
+               info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes_) : *parsed);
     return {};
 }
 
-/// Gives the error of the first field that has one.
-Status CopyReader::parse_documents(Chunk& out) {
-    constexpr std::size_t kFieldsPerPart = 256;
-    const std::vector<Unparsed> fields = std::exchange(unparsed_, {});
-    const std::size_t parts = (fields.size() + kFieldsPerPart - 1) / kFieldsPerPart;
-    if (parts == 0) return {};
-    const auto heaps = std::make_shared<std::deque<Arena>>(parts);
-    for (Vector& column : out.columns) column.keep_alive(heaps);
-    std::vector<Status> outcomes(parts);
-    TRY(crew_.run(parts, [&](std::size_t part) {
-        std::string scratch;
-        const std::size_t end = std::min(fields.size(), (part + 1) * kFieldsPerPart);
-        for (std::size_t at = part * kFieldsPerPart; at < end && outcomes[part].ok(); ++at) {
-            Vector& column = out.columns[fields[at].column];
-            outcomes[part] =
-                parse_field(column, fields[at], column.data<std::string_view>()[fields[at].row],
-                            (*heaps)[part], scratch);
-        }
-        return Status();
-    }));
-    texts_.clear();
-    for (Status& outcome : outcomes) TRY(std::move(outcome));
+Status CopyReader::skip_rest() {
+    has_end_marker_ = true;
+    do consume(buffered().size());
+    while (TRY(fill(1)));
     return {};
+}
+
+bool CopyReader::may_share() const {
+    return crew_.pool && crew_.threads > 1 && consumed_ >= kUnsharedBytes &&
+           std::ranges::all_of(types_, [](const TypeInfo* type) {
+               return type->oid < kFirstCatalogType && parses_anywhere(type->oid);
+           });
+}
+
+void CopyReader::start_blocks() {
+    while (failure_.ok() && blocks_.size() <= crew_.threads) {
+        if (Result<bool> filled = fill(kCopyBlockBytes); !filled.ok())
+            failure_ = filled.take_error();
+        const std::string_view text = buffered().substr(0, 2 * kCopyBlockBytes);
+        const std::size_t bytes = whole_rows(text);
+        if (bytes == 0) return;
+        Block& block = blocks_.emplace_back();
+        block.text = text.substr(0, bytes);
+        consume(bytes);
+        block.task.emplace(*crew_.pool, *crew_.use,
+                           [this, &block] { return parse_block(block, 0); });
+    }
+}
+
+Status CopyReader::parse_block(Block& block, std::uint64_t line) const {
+    CopyOptions options = options_;
+    options.header = false;
+    const auto reader = make_copy_reader(nullptr, std::move(options), table_, columns_, format_);
+    reader->buffer_ = block.text;
+    reader->input_ended_ = true;
+    reader->line_ = line;
+    block.chunks.clear();
+    for (;;) {
+        Chunk chunk;
+        TRY(reader->next(chunk));
+        if (chunk.size == 0) break;
+        block.chunks.push_back(std::move(chunk));
+    }
+    block.lines = reader->line_ - line;
+    block.has_end_marker = reader->has_end_marker_;
+    return {};
+}
+
+Status CopyReader::finish_block() {
+    Block& block = blocks_.front();
+    // Only now is it known which line is the wrong one.
+    if (!block.task->finish().ok()) TRY(parse_block(block, line_));
+    chunks_ = std::move(block.chunks);
+    line_ += block.lines;
+    const bool is_last = block.has_end_marker;
+    blocks_.pop_front();
+    if (!is_last) return {};
+    blocks_.clear();
+    TRY(std::exchange(failure_, {}));
+    return skip_rest();
 }
 
 Status CopyReader::next(Chunk& out) {
+    while (chunks_.empty() && may_share()) {
+        start_blocks();
+        if (blocks_.empty()) break;
+        TRY(finish_block());
+    }
+    if (!chunks_.empty()) {
+        out = std::move(chunks_.front());
+        chunks_.pop_front();
+        return {};
+    }
+    if (!failure_.ok())
+        return failure_.take_error().context(fmt::format("COPY {}, line {}", table_, line_ + 1));
     out = Chunk();
     for (const CopyColumn& column : columns_) out.columns.emplace_back(column.type);
-    Status read = read_rows(out);
-    TRY(parse_documents(out));
-    return read;
+    return read_rows(out);
 }
 
 Status CopyReader::read_rows(Chunk& out) {
     // Of a slow stream rows are taken as they come: what is wrong with one is told before the end.
     constexpr std::chrono::milliseconds kPatience(50);
     const auto start = std::chrono::steady_clock::now();
+    const std::uint64_t consumed_before = consumed_;
     while (out.size < kVectorSize) {
         if (!TRY(read_row(out, out.size))) break;
         ++out.size;
+        if (consumed_ - consumed_before > kVectorBytes) break;
         if (std::exchange(has_asked_, false) &&
             std::chrono::steady_clock::now() - start > kPatience)
             break;
     }
-    rows_ += out.size;
     return {};
 }
 
@@ -150,21 +190,23 @@ class TextCopyReader final : public CopyReader {
             break;
         }
         if (line_text_ == "\\.") {
-            // What follows the end marker is not data.
-            while (!input_ended_) {
-                consume(buffered().size());
-                TRY(fill(1));
-            }
-            consume(buffered().size());
+            TRY(skip_rest());
             return false;
         }
         TRY(split(out, row));
         return true;
     }
 
+    /// One that ends behind a backslash may go on.
+    std::size_t whole_rows(std::string_view text) const override {
+        std::size_t end = text.rfind('\n');
+        while (end != text.npos && end > 0 && text[end - 1] == '\\')
+            end = text.rfind('\n', end - 1);
+        return end + 1;
+    }
+
     /// A line without its end; a backslash before the end continues it.
     Result<bool> read_line() {
-        line_text_.clear();
         std::size_t scanned = 0;
         for (;;) {
             std::string_view data = buffered();
@@ -172,6 +214,7 @@ class TextCopyReader final : public CopyReader {
             if (end == std::string_view::npos) {
                 scanned = data.size();
                 if (TRY(fill(scanned + 1))) continue;
+                data = buffered();
                 if (data.empty()) return false;
                 line_text_ = data;
                 consume(data.size());
@@ -185,7 +228,7 @@ class TextCopyReader final : public CopyReader {
             }
             line_text_ = data.substr(0, end);
             consume(end + 1);
-            if (line_text_.ends_with('\r')) line_text_.pop_back();
+            if (line_text_.ends_with('\r')) line_text_.remove_suffix(1);
             return true;
         }
     }
@@ -220,6 +263,7 @@ class TextCopyReader final : public CopyReader {
     }
 
     Status split(Chunk& out, std::size_t row) {
+        const bool has_escapes = line_text_.find('\\') != line_text_.npos;
         std::size_t column = 0, at = 0;
         for (;; ++column) {
             if (column >= columns_.size()) {
@@ -228,12 +272,12 @@ class TextCopyReader final : public CopyReader {
             }
             std::size_t end = std::min(line_text_.find(options_.delimiter, at), line_text_.size());
             const bool escaped =
-                std::string_view(line_text_).substr(at, end - at).find('\\') != line_text_.npos;
+                has_escapes && line_text_.substr(at, end - at).find('\\') != line_text_.npos;
             if (escaped) end = at;
             while (end < line_text_.size() && line_text_[end] != options_.delimiter)
                 end += line_text_[end] == '\\' ? 2 : 1;
             end = std::min(end, line_text_.size());
-            std::string_view raw = std::string_view(line_text_).substr(at, end - at);
+            std::string_view raw = line_text_.substr(at, end - at);
             if (raw == options_.null_text)
                 out.columns[column].set_null(row);
             else
@@ -249,8 +293,8 @@ class TextCopyReader final : public CopyReader {
     }
 
     Error with_line(Error error) const {
-        return std::move(error).context(fmt::format("COPY {}, line {}: \"{}\"", table_, line_,
-                                                    std::string_view(line_text_).substr(0, 100)));
+        return std::move(error).context(
+            fmt::format("COPY {}, line {}: \"{}\"", table_, line_, line_text_.substr(0, 100)));
     }
 
     Result<std::string_view> unescape(std::string_view raw) {
@@ -322,123 +366,8 @@ class TextCopyReader final : public CopyReader {
         return i;
     }
 
-    std::string line_text_, field_;
-};
-
-class CsvCopyReader final : public CopyReader {
-  public:
-    using CopyReader::CopyReader;
-
-  private:
-    struct Field {
-        std::string text;
-        bool quoted = false;
-    };
-
-    Result<bool> read_row(Chunk& out, std::size_t row) override {
-        for (;;) {
-            if (!TRY(read_record())) return false;
-            ++line_;
-            if (options_.header && line_ == 1) {
-                TRY(check_header());
-                continue;
-            }
-            break;
-        }
-        if (count_ == 1 && !fields_[0].quoted && fields_[0].text == "\\.") {
-            while (TRY(fill(1))) consume(buffered().size());
-            return false;
-        }
-        if (count_ > columns_.size())
-            return in_row(
-                Error(SqlState::kBadCopyFileFormat, "extra data after last expected column"));
-        if (count_ < columns_.size()) {
-            return in_row(error(SqlState::kBadCopyFileFormat, "missing data for column \"{}\"",
-                                columns_[count_].name));
-        }
-        for (std::size_t column = 0; column < columns_.size(); ++column) {
-            const Field& field = fields_[column];
-            const std::string& name = columns_[column].name;
-            bool matches = field.text == options_.null_text;
-            bool is_null = matches && (field.quoted ? options_.force_null.contains(name)
-                                                    : !options_.force_not_null.contains(name));
-            if (is_null)
-                out.columns[column].set_null(row);
-            else
-                TRY(set_field(out, row, column, field.text));
-        }
-        return true;
-    }
-
-    Result<bool> read_record() {
-        count_ = 0;
-        if (!TRY(fill(1))) return false;
-        start_field();
-        bool in_quotes = false;
-        for (;;) {
-            if (!TRY(fill(1))) {
-                if (in_quotes)
-                    return in_row(
-                        Error(SqlState::kBadCopyFileFormat, "unterminated CSV quoted field"));
-                return true;
-            }
-            char c = buffered()[0];
-            Field& field = fields_[count_ - 1];
-            if (in_quotes) {
-                if (c == options_.escape && TRY(fill(2)) &&
-                    (buffered()[1] == options_.quote || buffered()[1] == options_.escape)) {
-                    field.text += buffered()[1];
-                    consume(2);
-                    continue;
-                }
-                if (c == options_.quote)
-                    in_quotes = false;
-                else
-                    field.text += c;
-                if (c == '\n') ++line_;
-                consume(1);
-                continue;
-            }
-            consume(1);
-            if (c == options_.quote) {
-                in_quotes = true;
-                field.quoted = true;
-            } else if (c == options_.delimiter) {
-                start_field();
-            } else if (c == '\n') {
-                return true;
-            } else if (c == '\r') {
-                if (TRY(fill(1)) && buffered()[0] == '\n') consume(1);
-                return true;
-            } else {
-                field.text += c;
-            }
-        }
-    }
-    void start_field() {
-        if (count_ == fields_.size()) fields_.emplace_back();
-        fields_[count_].text.clear();
-        fields_[count_].quoted = false;
-        ++count_;
-    }
-    Status check_header() {
-        if (!options_.header_match) return {};
-        if (count_ != columns_.size())
-            return in_row(error(SqlState::kBadCopyFileFormat,
-                                "wrong number of fields in header line: got {}, expected {}",
-                                count_, columns_.size()));
-        for (std::size_t i = 0; i < count_; ++i) {
-            if (fields_[i].text == columns_[i].name) continue;
-            return in_row(
-                error(SqlState::kBadCopyFileFormat,
-                      "column name mismatch in header line field {}: got \"{}\", expected \"{}\"",
-                      i + 1, fields_[i].text, columns_[i].name));
-        }
-        return {};
-    }
-
-    std::vector<Field> fields_;
-    std::size_t count_ = 0;
+    std::string_view line_text_;  // in the buffer
+    std::string field_;
 };
 
 class BinaryCopyReader final : public CopyReader {
@@ -472,7 +401,7 @@ class BinaryCopyReader final : public CopyReader {
         auto count = load_big<std::int16_t>(buffered().data());
         consume(2);
         if (count == -1) {
-            while (TRY(fill(1))) consume(buffered().size());
+            TRY(skip_rest());
             return false;
         }
         if (static_cast<std::size_t>(count) != columns_.size()) {

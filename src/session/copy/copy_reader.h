@@ -1,5 +1,6 @@
 #pragma once
 
+#include <deque>
 #include <functional>
 
 #include "executor/context.h"
@@ -25,17 +26,20 @@ class CopyReader : public RowSource {
     CopyReader(CopyInput input, CopyOptions options, std::string table,
                std::vector<CopyColumn> columns, const FormatSettings& format);
     Status next(Chunk& out) override;
-    std::uint64_t rows() const { return rows_; }
-    /// From now on they share the parsing of documents.
+    /// From now on they parse a long stream, block by block, while the caller takes the rows before.
     void set_crew(Crew crew) { crew_ = crew; }
 
   protected:
     /// One row into `row` of the chunk; false at the end of the data.
     virtual Result<bool> read_row(Chunk& out, std::size_t row) = 0;
+    /// How many bytes at the front are whole rows; 0: it cannot be told.
+    virtual std::size_t whole_rows(std::string_view) const { return 0; }
+    /// At the end marker: what follows is not data.
+    Status skip_rest();
     /// Makes at least `wanted` bytes readable; false when the stream ends before.
     Result<bool> fill(std::size_t wanted);
     std::string_view buffered() const { return std::string_view(buffer_).substr(at_); }
-    void consume(std::size_t bytes) { at_ += bytes; }
+    void consume(std::size_t bytes) { at_ += bytes, consumed_ += bytes; }
     Status set_field(Chunk& out, std::size_t row, std::size_t column, std::string_view text);
     Error in_row(Error error, std::string_view column = {}) const;
 
@@ -51,23 +55,33 @@ class CopyReader : public RowSource {
     bool input_ended_ = false;
     bool has_asked_ = false;  // for more of the stream, since the last row
     std::uint64_t line_ = 0;
-    std::uint64_t rows_ = 0;
     std::string bytes_;
 
   private:
-    /// A field whose text stands in its place until the chunk is full.
-    struct Unparsed {
-        std::size_t row, column;
-        std::uint64_t line;
+    /// Some whole rows of the stream, and what a reader of their own makes of them.
+    struct Block {
+        std::string text;
+        std::deque<Chunk> chunks;
+        std::uint64_t lines = 0;
+        bool has_end_marker = false;
+        std::optional<CrewTask> task;  // last: it ends first
     };
+
     Status read_rows(Chunk& out);
-    Status parse_field(Vector& out, const Unparsed& field, std::string_view text, Arena& heap,
-                       std::string& scratch) const;
-    Status parse_documents(Chunk& out);
+    bool may_share() const;
+    /// As many as there are threads, and one.
+    void start_blocks();
+    /// `line`: the number of the one before it.
+    Status parse_block(Block& block, std::uint64_t line) const;
+    /// Its rows are the next.
+    Status finish_block();
 
     Crew crew_;
-    std::vector<Unparsed> unparsed_;
-    Arena texts_;  // of these
+    std::uint64_t consumed_ = 0;
+    bool has_end_marker_ = false;
+    Status failure_;            // of the stream, behind the blocks
+    std::deque<Chunk> chunks_;  // before the blocks
+    std::deque<Block> blocks_;
 };
 
 std::unique_ptr<CopyReader> make_copy_reader(CopyInput input, CopyOptions options,

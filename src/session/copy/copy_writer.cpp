@@ -2,6 +2,7 @@
 
 #include "common/bytes.h"
 #include "functions/json/to_json.h"
+#include "planner/logical/comparisons.h"
 #include "types/text/wire_text.h"
 
 namespace aerolith {
@@ -14,6 +15,11 @@ CopyWriter::CopyWriter(Client& client, CopyOptions options, std::vector<CopyColu
         text_escapes_[static_cast<unsigned char>(pair[0])] = pair[1];
     char& delimiter = text_escapes_[static_cast<unsigned char>(options_.delimiter)];
     if (delimiter == '\0') delimiter = options_.delimiter;  // a tab has its letter
+    const bool is_usual = options_.format == CopyFormat::kText && options_.delimiter == '\t';
+    for (const TypeInfo* type : types_)
+        are_plain_.push_back(is_usual &&
+                             (is_integer_type(type->oid) || type->oid == type_oid::kNumeric ||
+                              type->oid == type_oid::kDate || type->oid == type_oid::kTimestamp));
 }
 
 Status CopyWriter::begin() {
@@ -40,8 +46,10 @@ Status CopyWriter::begin() {
 }
 
 void CopyWriter::append_text(std::string_view value) {
+    char any = 0;
+    for (const char byte : value) any |= text_escapes_[static_cast<unsigned char>(byte)];
     std::size_t copied = 0;
-    for (std::size_t at = 0; at < value.size(); ++at) {
+    for (std::size_t at = 0; any != 0 && at < value.size(); ++at) {
         char letter = text_escapes_[static_cast<unsigned char>(value[at])];
         if (letter == '\0') continue;
         out_.append(value, copied, at - copied);
@@ -72,7 +80,8 @@ void CopyWriter::append_csv(std::string_view value, std::size_t column, bool sin
 
 std::string_view CopyWriter::text_of(std::size_t column, Datum value) {
     const TypeInfo& type = *types_[column];
-    if (type.oid == type_oid::kText || type.oid == type_oid::kVarchar)
+    if (type.oid == type_oid::kText || type.oid == type_oid::kVarchar ||
+        type.oid == type_oid::kBpchar)
         return value.as<std::string_view>();
     value_.clear();
     type.print(value, format_, value_);
@@ -85,6 +94,10 @@ void CopyWriter::append_row(const Chunk& chunk, std::size_t row) {
         const Vector& column = chunk.columns[i];
         if (column.is_null(row)) {
             out_ += options_.null_text;
+            continue;
+        }
+        if (are_plain_[i]) {
+            types_[i]->print(column.at(row), format_, out_);
             continue;
         }
         std::string_view text = text_of(i, column.at(row));

@@ -33,6 +33,7 @@ class CopyWriter final : public RowSink {
     std::vector<CopyColumn> columns_;
     const FormatSettings& format_;
     std::vector<const TypeInfo*> types_;
+    std::vector<std::uint8_t> are_plain_;  // by column: its texts have nothing to escape
     std::array<char, 256>
         text_escapes_{};  // by byte: what follows its backslash, 0 when it stands for itself
     std::string out_, value_;
