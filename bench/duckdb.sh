@@ -9,8 +9,6 @@ duckdb() { (cd "$work" && node "$here/duckdb.mjs" duckdb.db "$@"); }
 least_time() { awk '/^Time: / && (least == "" || $2 < least) { least = $2 } END { print least }'; }
 timed() { { echo "$2"; echo '\timing on'; for _ in $(seq "$runs"); do echo "$2"; done; } | sql "$1" | least_time; }
 our_cpu_millis() { awk -v hz="$(getconf CLK_TCK)" '{ print ($14 + $15) * 1000 / hz }' "/proc/$our_pid/stat"; }
-# DuckDB divides in floating point and does not pad texts.
-rounded() { awk -F '|' -v OFS='|' '{ for (i = 1; i <= NF; i++) { sub(/ +$/, "", $i); if ($i ~ /^-?[0-9.]+$/) $i = sprintf("%.9g", $i) } print }' | sort; }
 
 begin_comparison() {
     printf '\n%-34s %9s %9s %11s %8s %9s %8s\n' milliseconds aerolith 'its CPU' postgresql '' duckdb ''

@@ -4,6 +4,8 @@ pg_bin=${PG_BIN:-/usr/lib/postgresql/15/bin}
 as_postgres() { if [ "$(id -u)" = 0 ]; then runuser -u postgres -- "$@"; else "$@"; fi; }
 free_port() { python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'; }
 sql() { psql -h "${host[$1]}" -p "${port[$1]}" -U postgres -XqAt -v ON_ERROR_STOP=1 "${@:2}" postgres; }
+# DuckDB divides in floating point and does not pad texts.
+rounded() { awk -F '|' -v OFS='|' '{ for (i = 1; i <= NF; i++) { sub(/ +$/, "", $i); if ($i ~ /^-?[0-9.]+$/) $i = sprintf("%.9g", $i) } print }' | sort; }
 
 declare -A host=([pg]=$work/pgsock [ours]=$work/oursock) port=([pg]=$(free_port) [ours]=$(free_port))
 chmod 755 "$work"; mkdir "$work/pg" "$work/pgsock" "$work/ours" "$work/oursock"
