@@ -43,6 +43,7 @@ class SystemFile final : public File {
         return done;
     }
     Status pwrite(std::string_view bytes, std::uint64_t offset) override {
+        if (bytes.size() > 4 * kStreamedBytes) return stream(bytes, offset);
         while (!bytes.empty()) {
             ssize_t n =
                 ::pwrite(descriptor_, bytes.data(), bytes.size(), static_cast<off_t>(offset));
@@ -85,6 +86,26 @@ class SystemFile final : public File {
     }
 
   private:
+    static constexpr std::size_t kStreamedBytes = 4u << 20;
+
+    /// The disk takes one piece while the next is copied, and the page cache holds only these two.
+    Status stream(std::string_view bytes, std::uint64_t offset) {
+        constexpr auto kPiece = static_cast<off_t>(kStreamedBytes);
+        for (std::size_t done = 0; done < bytes.size(); done += kStreamedBytes) {
+            TRY(pwrite(bytes.substr(done, kStreamedBytes), offset + done));
+            const auto at = static_cast<off_t>(offset + done);
+            (void)::sync_file_range(descriptor_, at, kPiece, SYNC_FILE_RANGE_WRITE);
+            if (done == 0) continue;
+            // A failure that is told here is not told by the next sync.
+            if (::sync_file_range(descriptor_, at - kPiece, kPiece, SYNC_FILE_RANGE_WAIT_BEFORE) !=
+                    0 &&
+                errno != ENOSYS)
+                return disk_error("write to", path_);
+            (void)::posix_fadvise(descriptor_, at - kPiece, kPiece, POSIX_FADV_DONTNEED);
+        }
+        return {};
+    }
+
     int descriptor_;
     std::string path_;
 };

@@ -13,9 +13,10 @@ namespace {
 constexpr std::size_t kFilesAtOnce = 3;
 constexpr std::size_t kLoadedSizesBytes = 2 * sizeof(std::uint32_t);
 
-/// Small at first, so that a small load has work for several threads too.
+/// Small at first, so that a small load has work for several threads too; and never so large that the
+/// memory of one could not serve the next.
 std::size_t next_file_bytes(std::size_t loaded) {
-    return std::clamp<std::size_t>(loaded / 4, 4u << 20, 64u << 20);
+    return std::clamp<std::size_t>(loaded / 4, 4u << 20, 16u << 20);
 }
 
 rocksdb::Status write_table_file(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family,

@@ -20,6 +20,17 @@ namespace aerolith {
 namespace {
 /// Above it a transaction no longer fits one log entry.
 constexpr std::size_t kMaxWriteBytes = std::size_t{2} << 30;
+
+std::string entry_of(const std::vector<std::uint32_t>& dropped_indexes, WriteSet* writes,
+                     auto visit) {
+    WriteTransactionBuilder builder(dropped_indexes);
+    if (!writes) return builder.take();
+    builder.reserve(writes->position(), writes->content_bytes());
+    (writes->*visit)([&](WriteEffect effect, std::string_view key, std::string_view row) {
+        builder.add(effect, key, row);
+    });
+    return builder.take();
+}
 }  // namespace
 
 Transaction::Transaction(TransactionManager& manager, SessionSlot& session,
@@ -415,18 +426,13 @@ Result<bool> Transaction::foresee_commit() {
 
 /// As a WriteTransaction.
 std::string Transaction::effects() const {
-    WriteTransactionBuilder builder(dropped_indexes_);
-    if (!write_set_) return builder.take();
-    builder.reserve(write_set_->position(), write_set_->content_bytes());
-    write_set_->for_each_final([&](WriteEffect effect, std::string_view key, std::string_view row) {
-        builder.add(effect, key, row);
-    });
-    return builder.take();
+    return entry_of(dropped_indexes_, write_set_.get(), &WriteSet::for_each_final);
 }
 
 Status Transaction::propose_writes(const CommitOptions& options) {
     CommitRequest request;
-    request.entry = effects();
+    request.entry =
+        entry_of(dropped_indexes_, std::exchange(write_set_, {}).get(), &WriteSet::drain);
     if (request.entry.size() == WriteTransactionBuilder::kEmptyBytes &&
         options.notifications.empty())
         return commit_reads();

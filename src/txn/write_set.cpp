@@ -3,6 +3,7 @@
 #include <absl/container/btree_set.h>
 
 #include "common/short_bytes.h"
+#include "common/spent_pages.h"
 
 namespace aerolith {
 namespace {
@@ -69,6 +70,31 @@ const WriteSet::Version* visible_version(const KeptKey& kept, CommandId visible_
     return version;
 }
 
+void visit_final(const KeptKey& kept_key, const WriteSet::Final& each) {
+    using enum WriteSet::WriteKind;
+    const WriteSet::Version *newest = kept_key.chain->newest, *first = newest;
+    if (!newest) return;
+    bool kept = true;
+    for (;; first = first->older) {
+        kept = kept && first->is(kReplaceKeepingKeys);
+        if (!first->older) break;
+    }
+    const bool was_absent = first->is(kInsertNew);
+    if (!newest->deleted())
+        each(was_absent ? WriteEffect::kInsertNew
+             : kept     ? WriteEffect::kReplaceKeepingKeys
+                        : WriteEffect::kReplace,
+             kept_key.key(), newest->row());
+    else if (!was_absent)
+        each(newest->row().empty() ? WriteEffect::kDelete : WriteEffect::kMove, kept_key.key(),
+             newest->row());
+}
+
+/// Chains and versions lie behind each other without gaps.
+std::size_t padded_bytes(std::size_t bytes) {
+    return (bytes + alignof(Chain) - 1) / alignof(Chain) * alignof(Chain);
+}
+
 }  // namespace
 
 struct WriteSet::Keys {
@@ -79,7 +105,7 @@ struct WriteSet::Keys {
         const bool is_last = tree.empty() || IsBefore()(*tree.rbegin(), sought);
         const auto place = is_last ? tree.end() : tree.lower_bound(sought);
         if (!is_last && !IsBefore()(sought, *place)) return *place->chain;
-        void* room = arena.allocate(sizeof(Chain) + key.size(), alignof(Chain));
+        void* room = arena.allocate(padded_bytes(sizeof(Chain) + key.size()), alignof(Chain));
         Chain* chain = new (room) Chain{nullptr, key.size()};
         copy_short(reinterpret_cast<char*>(chain + 1), key);
         tree.insert(place, KeptKey{sought, chain});
@@ -89,13 +115,13 @@ struct WriteSet::Keys {
     absl::btree_set<KeptKey, IsBefore, ArenaAllocator<KeptKey>> tree;
 };
 
-WriteSet::WriteSet() : keys_(*new (arena_.allocate(sizeof(Keys), alignof(Keys))) Keys(arena_)) {}
+WriteSet::WriteSet() : keys_(*new (nodes_.allocate(sizeof(Keys), alignof(Keys))) Keys(nodes_)) {}
 
 void WriteSet::add(std::string_view key, std::string_view row, WriteKind kind, CommandId command) {
     Version*& newest = keys_.chain_of(key, arena_).newest;
     Version version{newest, command, static_cast<std::uint32_t>(row.size()),
                     static_cast<std::uint32_t>(kind)};
-    void* place = arena_.allocate(sizeof(Version) + row.size(), alignof(Version));
+    void* place = arena_.allocate(padded_bytes(sizeof(Version) + row.size()), alignof(Version));
     newest = new (place) Version(version);
     copy_short(reinterpret_cast<char*>(newest + 1), row);
     undo_.push_back(&newest);
@@ -135,27 +161,19 @@ void WriteSet::undo_after(std::size_t position) {
 }
 
 void WriteSet::for_each_final(const Final& each) const {
-    for (const KeptKey& kept_key : keys_.tree) {
-        const std::string_view key = kept_key.key();
-        const Version* newest = kept_key.chain->newest;
-        if (!newest) continue;
-        const Version* first = newest;
-        bool kept = true;
-        for (;; first = first->older) {
-            kept = kept && first->is(WriteKind::kReplaceKeepingKeys);
-            if (!first->older) break;
+    for (const KeptKey& kept : keys_.tree) visit_final(kept, each);
+}
+
+void WriteSet::drain(const Final& each) {
+    if (content_bytes_ < 4 * SpentPages::kPageBytes) return for_each_final(each);
+    SpentPages spent;
+    for (const KeptKey& kept : keys_.tree) {
+        visit_final(kept, each);
+        for (Version* version = kept.chain->newest; version;) {
+            Version* passed = std::exchange(version, version->older);
+            spent.add(passed, padded_bytes(sizeof(Version) + passed->row_size));
         }
-        const bool was_absent = first->is(WriteKind::kInsertNew);
-        if (newest->deleted()) {
-            if (!was_absent)
-                each(newest->row().empty() ? WriteEffect::kDelete : WriteEffect::kMove, key,
-                     newest->row());
-        } else {
-            each(was_absent ? WriteEffect::kInsertNew
-                 : kept     ? WriteEffect::kReplaceKeepingKeys
-                            : WriteEffect::kReplace,
-                 key, newest->row());
-        }
+        spent.add(kept.chain, padded_bytes(sizeof(Chain) + kept.chain->key_size));
     }
 }
 

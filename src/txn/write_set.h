@@ -59,17 +59,22 @@ class WriteSet {
     /// What commits: per key the last write, seen against what was there before the transaction.
     using Final = std::function<void(WriteEffect, std::string_view key, std::string_view row)>;
     void for_each_final(const Final& each) const;
+    /// The same, while the memory of what has been passed goes back to the system: a large commit
+    /// would else be there twice. Afterwards it may only be destroyed.
+    void drain(const Final& each);
     /// Keys and rows, those included that were written over.
     std::size_t content_bytes() const { return content_bytes_; }
-    std::size_t bytes() const { return arena_.bytes_reserved() + undo_.size() * sizeof(Version**); }
+    std::size_t bytes() const {
+        return arena_.bytes_reserved() + nodes_.bytes_reserved() + undo_.size() * sizeof(Version**);
+    }
 
   private:
     struct Keys;
 
     void add(std::string_view key, std::string_view row, WriteKind kind, CommandId command);
 
-    Arena arena_;
-    Keys& keys_;  // goes with the arena: nothing in it needs a visit to its end
+    Arena arena_, nodes_{2048};
+    Keys& keys_;  // goes with the nodes: nothing in it needs a visit to its end
     std::size_t content_bytes_ = 0;
     std::deque<Version**> undo_;  // grows without copies
 };

@@ -47,5 +47,31 @@ TEST_CASE("a write set has what a map has, in both directions, whatever the orde
     }
 }
 
+TEST_CASE("a write set that gives its memory back on the way has all of its rows") {
+    constexpr std::size_t kRows = 100'000;
+    auto key_of = [](std::size_t i) { return fmt::format("{:06}", i); };
+    auto row_of = [](std::size_t i) {
+        return std::string(i == 7 ? 5'000'000 : i % 2000, 'a' + i % 26);
+    };
+    WriteSet writes;
+    for (std::size_t i = 0; i < kRows; ++i) {
+        // Some pages keep a row that comes much later, or one that was undone.
+        if (i % 9000 == 0)
+            writes.put(key_of(kRows - 1 - i), "", WriteSet::WriteKind::kInsertNew, 1);
+        writes.put(key_of(i), row_of(i), WriteSet::WriteKind::kInsertNew, 2);
+        if (i % 7000 > 0) continue;
+        writes.put(key_of(i / 2), "undone", WriteSet::WriteKind::kReplace, 3);
+        writes.undo_after(writes.position() - 1);
+    }
+    std::size_t next = 0;
+    writes.drain([&](WriteEffect, std::string_view key, std::string_view row) {
+        REQUIRE(key == key_of(next));
+        const bool is_emptied = (kRows - 1 - next) % 9000 == 0 && next < kRows / 2;
+        REQUIRE(row == (is_emptied ? "" : row_of(next)));
+        ++next;
+    });
+    CHECK(next == kRows);
+}
+
 }  // namespace
 }  // namespace aerolith
