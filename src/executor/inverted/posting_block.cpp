@@ -7,6 +7,7 @@
 #include "common/byte_numbers.h"
 #include "common/bytes.h"
 #include "common/short_bytes.h"
+#include "common/vectorised.h"
 
 namespace aerolith {
 namespace {
@@ -68,6 +69,27 @@ bool take_rest(std::string_view& in, std::uint64_t shared, std::string& text) {
     text.resize(shared);
     text += rest;
     return true;
+}
+
+/// How many bits its highs have; 0: they do not end. All of `steps` is written.
+VECTORISED std::size_t decode_pack(const char* lows, std::size_t count, std::size_t bits,
+                                   std::uint32_t least, std::uint32_t* __restrict steps) {
+    std::uint32_t ends[1 + 2 * kRowsOfPack];  // of the highs
+    std::size_t found = 0;
+    ends[0] = 0;
+    for (std::uint32_t word = 0; word < kMostHighBytes && found < count; word += 8)
+        for (auto ones = load_little<std::uint64_t>(lows + (count * bits + 7) / 8 + word);
+             ones != 0; ones &= ones - 1)
+            ends[++found] = word * 8 + static_cast<std::uint32_t>(std::countr_zero(ones)) + 1;
+    if (found < count) return 0;
+    if (count < kRowsOfPack) std::fill(ends + count + 1, ends + kRowsOfPack + 1, 0);
+    for (std::size_t at = 0; at < kRowsOfPack; ++at)
+        steps[at] = least + (bits < 32 ? (ends[at + 1] - ends[at] - 1) << bits : 0);
+    const std::uint64_t mask = (std::uint64_t{1} << bits) - 1;
+    for (std::size_t at = 0, bit = 0; bits > 0 && at < count; ++at, bit += bits)
+        steps[at] += static_cast<std::uint32_t>(
+            load_little<std::uint64_t>(lows + bit / 8) >> bit % 8 & mask);
+    return ends[count];
 }
 
 }  // namespace
@@ -228,20 +250,9 @@ bool PostingBlockReader::unpack() {
                     '\0');
         lows = padded;
     }
-    const std::uint64_t mask = (std::uint64_t{1} << bits) - 1;
-    std::size_t at = 0, high_bit = 0;
-    for (std::size_t word = 0; word < kMostHighBytes; word += 8) {
-        for (auto ones = load_little<std::uint64_t>(lows + bytes + word); ones != 0 && at < count;
-             ones &= ones - 1, ++at) {
-            const std::size_t one = word * 8 + static_cast<std::size_t>(std::countr_zero(ones));
-            const std::uint64_t high = one - std::exchange(high_bit, one + 1),
-                                low = load_little<std::uint64_t>(lows + at * bits / 8) >>
-                                          at * bits % 8 &
-                                      mask;
-            steps_[at] = static_cast<std::uint32_t>(least + (high << bits | low));
-        }
-    }
-    if (at < count) return fail();
+    const std::size_t high_bit =
+        decode_pack(lows, count, bits, static_cast<std::uint32_t>(least), steps_.data());
+    if (high_bit == 0) return fail();
     rows_.remove_prefix(bytes + (high_bit + 7) / 8);
     step_at_ = 0;
     step_count_ = count;
@@ -270,7 +281,8 @@ void PostingBlockReader::append_numbers(std::size_t width, std::vector<std::uint
         const std::uint64_t first = number_of_bytes(row_);
         std::uint64_t numbers[kRowsOfPack + 1], number = numbers[0] = first;
         std::size_t count = 1;
-        for (std::size_t at = std::exchange(step_at_, step_count_); at < step_count_; ++at)
+#pragma GCC unroll 8
+        for (std::size_t at = std::exchange(step_at_, step_count_), end = step_at_; at < end; ++at)
             numbers[count++] = number += steps_[at];
         out.insert(out.end(), numbers, numbers + count);
         add_to_row_number(row_, static_cast<std::int64_t>(number - first));
