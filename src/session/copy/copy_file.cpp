@@ -44,7 +44,6 @@ Result<std::unique_ptr<CopyFile>> CopyFile::open(std::string_view path, bool for
 }
 
 Result<std::optional<std::string_view>> CopyFile::read_copy_data() {
-    constexpr std::size_t kPiece = 64 * 1024;
     buffer_.resize(kPiece);
     std::size_t size = TRY(file_->pread(buffer_.data(), kPiece, offset_));
     offset_ += size;
@@ -53,8 +52,14 @@ Result<std::optional<std::string_view>> CopyFile::read_copy_data() {
 }
 
 Status CopyFile::send_copy_data(std::string_view data) {
-    TRY(file_->pwrite(data, offset_));
-    offset_ += data.size();
+    buffer_ += data;
+    return buffer_.size() < kPiece ? Status() : flush();
+}
+
+Status CopyFile::flush() {
+    TRY(file_->pwrite(buffer_, offset_));
+    offset_ += buffer_.size();
+    buffer_.clear();
     return {};
 }
 

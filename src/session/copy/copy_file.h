@@ -19,7 +19,7 @@ class CopyFile final : public Client {
     Result<std::optional<std::string_view>> read_copy_data() override;
     Status begin_copy_out(bool, std::size_t) override { return {}; }
     Status send_copy_data(std::string_view data) override;
-    Status end_copy_out() override { return {}; }
+    Status end_copy_out() override { return flush(); }
 
     Status describe_rows(std::span<const ResultField>, std::span<const ValueFormat>) override;
     Status send_rows(const Chunk&, std::span<const ValueFormat>) override;
@@ -29,7 +29,10 @@ class CopyFile final : public Client {
     void parameter_status(std::string_view, std::string_view) override {}
 
   private:
+    static constexpr std::size_t kPiece = 64 * 1024;
+
     explicit CopyFile(std::unique_ptr<File> file) : file_(std::move(file)) {}
+    Status flush();
 
     std::unique_ptr<File> file_;
     std::uint64_t offset_ = 0;
