@@ -2,6 +2,7 @@
 // text or in binary.
 #include "round_trip.h"
 #include "types/json/jsonb.h"
+#include "types/numeric/numeric.h"
 
 using namespace aerolith;
 using namespace aerolith::testing;

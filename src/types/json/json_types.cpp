@@ -1,5 +1,6 @@
 #include "types/behaviours.h"
 #include "types/json/jsonb.h"
+#include "types/numeric/numeric.h"
 #include "types/text/utf8.h"
 #include "types/type_parts.h"
 

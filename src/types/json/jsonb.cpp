@@ -5,6 +5,7 @@
 
 #include "common/bytes.h"
 #include "common/stop_point.h"
+#include "types/numeric/numeric.h"
 #include "types/text/text.h"
 
 namespace aerolith {

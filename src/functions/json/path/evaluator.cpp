@@ -4,6 +4,7 @@
 
 #include "common/stack_depth.h"
 #include "common/stop_point.h"
+#include "types/numeric/numeric.h"
 
 namespace aerolith {
 

@@ -3,6 +3,7 @@
 #include "functions/json/path/method_families.h"
 #include "types/datetime/calendar.h"
 #include "types/datetime/zone.h"
+#include "types/numeric/numeric.h"
 #include "types/type_info.h"
 
 namespace aerolith {

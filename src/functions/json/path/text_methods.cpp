@@ -1,6 +1,7 @@
 #include "functions/json/path/evaluator.h"
 #include "functions/json/path/method_families.h"
 #include "functions/registry.h"
+#include "types/numeric/numeric.h"
 
 namespace aerolith {
 
