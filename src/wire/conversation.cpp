@@ -29,7 +29,6 @@ void Conversation::handle(const Frame& frame) {
     MessageReader body(frame.body, &session_.client_encoding());
     Status status = call(kind, body);
     channel_.return_to_io_thread();
-    channel_.keep_frame(false);
     if (!status.ok() && !ended_) {
         report(status.error());
         if (client_.lost_synchronization()) {
@@ -43,6 +42,7 @@ void Conversation::handle(const Frame& frame) {
         }
     }
     statement_text_ = {};
+    channel_.keep_frame(false);  // in which that text lay
     end_if_terminated();
 }
 
