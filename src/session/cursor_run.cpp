@@ -1,7 +1,7 @@
 #include "session/cursor_run.h"
 
 #include "common/scoped_value.h"
-#include "common/statement_boundary.h"
+#include "common/metered.h"
 #include "runtime/fiber.h"
 
 namespace aerolith {
@@ -59,10 +59,8 @@ Status CursorRun::resume() {
     if (!shared_->started) {
         shared_->started = true;
         Fiber::start(*shared_->executor, [shared = shared_] {
-            const StatementMeter::Scope statement(shared->meter);
             Target target(*shared);
-            bool threw = false;
-            shared->status = guarded(threw, [&] { return shared->body(target); });
+            shared->status = metered(shared->meter, [&] { return shared->body(target); });
             shared->finished = true;
             shared->produced.set();
         });

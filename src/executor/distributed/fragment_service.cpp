@@ -1,6 +1,6 @@
 #include "executor/distributed/fragment_service.h"
 
-#include "common/statement_boundary.h"
+#include "common/metered.h"
 #include "runtime/fiber.h"
 
 namespace aerolith {
@@ -178,10 +178,7 @@ Result<std::string> FragmentService::called(RaftNode from, std::string_view byte
         return Error(SqlState::kProtocolViolation, "fragment is of another version");
     Fiber::current()->move_to(host_->workers);
     StatementUse use{cancel};
-    StatementMeter meter(use);
-    const StatementMeter::Scope statement(meter);
-    bool threw = false;
-    return guarded(threw, [&] { return answer(from, kind, reader, cancel); });
+    return metered(use, [&] { return answer(from, kind, reader, cancel); });
 }
 
 Result<std::string> FragmentService::answer(RaftNode from, FragmentRequest kind,

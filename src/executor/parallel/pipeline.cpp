@@ -1,6 +1,6 @@
 #include "executor/parallel/pipeline.h"
 
-#include "common/statement_boundary.h"
+#include "common/metered.h"
 #include "executor/distributed/rows_codec.h"
 #include "executor/joins/hash_join.h"
 #include "executor/parallel/morsels.h"
@@ -155,10 +155,7 @@ void ParallelPipeline::start_part(Worker& worker, std::size_t part) {
 }
 
 void ParallelPipeline::run_part(Worker& worker, std::size_t part) {
-    StatementMeter meter(*context_.use);
-    const StatementMeter::Scope statement(meter);
-    bool threw = false;
-    Status status = guarded(threw, [&] { return worker.work(part); });
+    Status status = metered(*context_.use, [&] { return worker.work(part); });
     std::lock_guard lock(mutex_);
     const bool lost = !status.ok() && worker.remote && worker.remote->lost() && !worker.passes_rows;
     if (lost && !stop_.load(std::memory_order_relaxed)) {

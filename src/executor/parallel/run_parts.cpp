@@ -2,7 +2,7 @@
 
 #include <thread>
 
-#include "common/statement_boundary.h"
+#include "common/metered.h"
 #include "executor/parallel/crew.h"
 #include "planner/physical/division.h"
 
@@ -21,13 +21,8 @@ Status run_parts_on(WorkerPool& pool, std::size_t threads, std::size_t parts, St
             if (--running == 0) done.set();
             return;
         }
-        {
-            StatementMeter meter(use);
-            const StatementMeter::Scope statement(meter);
-            bool threw = false;
-            Status status = guarded(threw, [&] { return work(thread, part); });
-            if (!status.ok() && !stop.exchange(true)) failure = std::move(status);
-        }
+        Status status = metered(use, [&] { return work(thread, part); });
+        if (!status.ok() && !stop.exchange(true)) failure = std::move(status);
         pool.post([&take_turn, thread] { take_turn(thread); });
     };
     for (std::size_t thread = 0; thread < threads; ++thread)
@@ -38,12 +33,7 @@ Status run_parts_on(WorkerPool& pool, std::size_t threads, std::size_t parts, St
 
 CrewTask::CrewTask(WorkerPool& pool, StatementUse& use, std::function<Status()> work) {
     pool.post([this, &use, work = std::move(work)] {
-        {
-            StatementMeter meter(use);
-            const StatementMeter::Scope statement(meter);
-            bool threw = false;
-            outcome_ = guarded(threw, work);
-        }
+        outcome_ = metered(use, work);
         done_.set();
     });
 }

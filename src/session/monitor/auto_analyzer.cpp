@@ -1,6 +1,6 @@
 #include "session/monitor/auto_analyzer.h"
 
-#include "common/statement_boundary.h"
+#include "common/metered.h"
 #include "executor/parallel/restricted_eval.h"
 #include "executor/statements/analyze.h"
 #include "session/instance_parts.h"
@@ -131,10 +131,7 @@ Status AutoAnalyzer::analyze(Oid database, const RelationPtr& table) {
     return run_as_job("AUTO ANALYZE", table->name, [&](Job& job) -> Status {
         AnalyzerEval eval(*node_.setting_files, stop_);
         StatementUse use{stop_};
-        StatementMeter meter(use);
-        bool threw = false;
-        const TableStatistics statistics = TRY(guarded(threw, [&] {
-            const StatementMeter::Scope metered(meter);
+        const TableStatistics statistics = TRY(metered(use, [&] {
             return gather_statistics(table, snapshot, *reader, eval, job);
         }));
         if (!TRY(store(database, *table, &statistics))) return {};
