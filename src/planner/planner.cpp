@@ -3,7 +3,6 @@
 #include "common/stack_depth.h"
 #include "planner/cost/estimate.h"
 #include "planner/physical/builder.h"
-#include "planner/physical/node_shape.h"
 #include "planner/physical/parallel.h"
 #include "planner/rules/check_constants.h"
 #include "planner/rules/row_turns.h"

@@ -132,7 +132,7 @@ Status FragmentRun::prepare(CancelToken& cancel) {
 }
 
 Status FragmentRun::find_source() {
-    scope_.source = pipeline_source(pipeline_of(*plan_));
+    scope_.source = pipeline_of(*plan_).pipeline_source();
     if (!scope_.source) return damaged_fragment();
     if (scope_.source->kind != PlanKind::kHashJoin) return {};
     if (request_.sides.size() != 2) return damaged_fragment();

@@ -7,8 +7,8 @@ JoinFilters::JoinFilters(const PhysicalHashJoin& join, std::size_t side, ExecCon
     const auto &own = side == 0 ? join.left_keys : join.right_keys,
                &other = side == 0 ? join.right_keys : join.left_keys;
     for (std::size_t i = 0; i < own.size(); ++i) {
-        if (!has_filter_keys(*own[i], *other[i])) continue;
-        if (const auto target = filterable_source(join.child(1 - side), other[i]->column()))
+        if (!PhysicalHashJoin::are_filter_keys(*own[i], *other[i])) continue;
+        if (const auto target = join.child(1 - side).filterable_source(other[i]->column()))
             columns_.push_back({own[i]->column(), *target});
     }
 }

@@ -2,7 +2,7 @@
 
 #include "executor/context.h"
 #include "executor/joins/runtime_filter.h"
-#include "planner/physical/runtime_filters.h"
+#include "planner/physical/plan.h"
 
 namespace aerolith {
 

@@ -33,7 +33,7 @@ std::string shipped_rows(const RowStore& rows) {
 
 ParallelPipeline::ParallelPipeline(Divided divided, ExecContext& context)
     : divided_(divided), context_(context) {
-    scope_.source = pipeline_source(divided.pipeline);
+    scope_.source = divided.pipeline.pipeline_source();
 }
 
 ParallelPipeline::~ParallelPipeline() {

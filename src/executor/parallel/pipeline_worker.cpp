@@ -26,7 +26,7 @@ void each_below(const PhysicalNode& node, const std::function<void(const Physica
     visit(node);
     const bool joins = node.kind == PlanKind::kHashJoin;
     if (node.children.empty() ||
-        (joins && is_partitioned(static_cast<const PhysicalHashJoin&>(node))))
+        (joins && static_cast<const PhysicalHashJoin&>(node).is_partitioned()))
         return;
     // Of a join the right side is another's: it was run before.
     each_below(node.child(), visit);

@@ -142,7 +142,7 @@ TEST_CASE("Of a partitioned join the sides travel by themselves") {
     Result<PhysicalPtr> arrived = decode_plan(bytes, only(table));
     REQUIRE(arrived.ok());
     const PhysicalNode& arrived_join = (*arrived)->child();
-    CHECK(is_partitioned(static_cast<const PhysicalHashJoin&>(arrived_join)));
+    CHECK(static_cast<const PhysicalHashJoin&>(arrived_join).is_partitioned());
     for (std::size_t of = 0; of < 2; ++of) {
         CHECK(arrived_join.child(of).kind == PlanKind::kShippedRows);
         CHECK(arrived_join.child(of).types == join.child(of).types);

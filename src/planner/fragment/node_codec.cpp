@@ -99,7 +99,7 @@ bool is_sound_join(const PhysicalHashJoin& join) {
     const std::vector<Type>& right = join.child(1).types;
     const bool keeps_right = join.join == JoinKind::kRight || join.join == JoinKind::kFull;
     if (join.join == JoinKind::kInner || join.join == JoinKind::kLeft ||
-        (keeps_right && is_partitioned(join)))
+        (keeps_right && join.is_partitioned()))
         output.insert(output.end(), right.begin(), right.end());
     else if (join.join != JoinKind::kSemi && join.join != JoinKind::kAnti)
         return false;
@@ -228,7 +228,7 @@ void PlanReader::read(RelationPtr& relation) {
 
 void PlanWriter::write_node(const PhysicalNode& node) {
     const bool joins = node.kind == PlanKind::kHashJoin;
-    const bool partitioned = joins && is_partitioned(static_cast<const PhysicalHashJoin&>(node));
+    const bool partitioned = joins && static_cast<const PhysicalHashJoin&>(node).is_partitioned();
     PhysicalShippedRows shipped;
     if (joins) shipped.number = joins_++;
     (*this)(node.kind, node.types, static_cast<std::uint32_t>(node.children.size()));
@@ -271,7 +271,7 @@ double row_bytes(const std::vector<Type>& types) {
 ShippedSize shipped_size(const PhysicalNode& root) {
     const bool joins = root.kind == PlanKind::kHashJoin;
     if (root.children.empty() ||
-        (joins && is_partitioned(static_cast<const PhysicalHashJoin&>(root))))
+        (joins && static_cast<const PhysicalHashJoin&>(root).is_partitioned()))
         return {};
     ShippedSize size = shipped_size(root.child());
     if (!joins) return size;
@@ -350,7 +350,7 @@ bool can_travel(const PhysicalNode& node) {
             const auto& join = static_cast<const PhysicalHashJoin&>(node);
             return all_travel(join.left_keys) && all_travel(join.right_keys) &&
                    all_travel(join.conditions) && can_travel(join.child()) &&
-                   (!is_partitioned(join) || can_travel(join.child(1)));
+                   (!join.is_partitioned() || can_travel(join.child(1)));
         }
         case PlanKind::kExchange:
             return all_travel(static_cast<const PhysicalExchange&>(node).keys) &&

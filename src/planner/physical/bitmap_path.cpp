@@ -69,8 +69,7 @@ class SearchFinder {
         search.range->range = std::move(path.range);
         for (std::size_t i : path.consumed) search.conditions.push_back(conditions[i]->clone());
         search.share = path.unique_lookup ? 1 / table_rows_ : path.selectivity;
-        // Its keys are read, kept and sorted.
-        search.cost = kSeekCost + search.share * table_rows_ * (2 * kRowCost + kSortRowCost);
+        search.cost = kSeekCost + search.share * table_rows_ * kSortedKeyCost;
         return search;
     }
 

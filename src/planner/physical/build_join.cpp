@@ -4,9 +4,7 @@
 #include "planner/logical/comparisons.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/join_shape.h"
-#include "planner/physical/node_shape.h"
 #include "planner/physical/row_search.h"
-#include "planner/physical/runtime_filters.h"
 #include "planner/physical/scan_costs.h"
 #include "types/type_info.h"
 #include "types/vector.h"
@@ -14,9 +12,6 @@
 namespace aerolith {
 namespace {
 
-constexpr double kHashBuildCost = 0.15;
-constexpr double kHashProbeCost = 0.08;
-constexpr double kLoopRowCost = 0.02;
 /// Asking another node for a row, as a small call between nodes takes.
 constexpr double kAwayCost = 180;
 /// The same for one of many that are asked for together.
@@ -39,23 +34,18 @@ std::vector<EquiCondition> filter_keys(const LogicalJoin& op, const PhysicalNode
     std::vector<EquiCondition> keys;
     for (const ExprPtr& condition : op.conditions) {
         const EquiCondition equi = equi_condition(*condition, left_ids, right_ids);
-        if (equi.left && has_filter_keys(*equi.left, *equi.right)) keys.push_back(equi);
+        if (equi.left && PhysicalHashJoin::are_filter_keys(*equi.left, *equi.right))
+            keys.push_back(equi);
     }
     return keys;
 }
 
-double build_cost(const PhysicalNode& right, double share) {
-    return right.cost + right.rows * share * kHashBuildCost;
-}
-
-/// Rows without a partner are mostly stopped by a runtime filter, at a fraction of the cost.
-double probe_cost(const LogicalJoin& op, const PhysicalNode& left, const PhysicalNode& right,
-                  double joined_rows) {
-    constexpr double kFilterRowCost = 0.01;
+double hash_join_cost(const LogicalJoin& op, const PhysicalNode& left, const PhysicalNode& right,
+                      double right_share, double rows) {
     const bool is_filtered = (op.join == JoinKind::kInner || op.join == JoinKind::kSemi) &&
                              !filter_keys(op, left, right).empty();
-    const double stopped = is_filtered ? std::max(0.0, left.rows - joined_rows) : 0;
-    return left.cost + (left.rows - stopped) * kHashProbeCost + stopped * kFilterRowCost;
+    return PhysicalHashJoin::build_cost(right, right_share) +
+           PhysicalHashJoin::probe_cost(left, is_filtered ? left.rows - rows : 0);
 }
 
 /// The share of the right side that is left when the keys of the left one filter it; 1: they cannot,
@@ -69,7 +59,7 @@ double partner_share(const LogicalJoin& op, const PhysicalNode& left, const Phys
     for (const EquiCondition& equi : filter_keys(op, left, right)) {
         const auto slot = std::ranges::find(right.columns, equi.right->column());
         const std::optional<ScanSlot> source =
-            filterable_source(right, static_cast<std::uint32_t>(slot - right.columns.begin()));
+            right.filterable_source(static_cast<std::uint32_t>(slot - right.columns.begin()));
         // Filters do not travel to other nodes.
         if (source && !may_be_away(*source->scan->table))
             share = std::min(share, left.rows / estimator.distinct(*equi.right, right.rows));
@@ -121,8 +111,7 @@ PhysicalBuilder::Built PhysicalBuilder::build_join(const LogicalJoin& op,
     }
     Built right = build(op.child(1), {});
     const double share = partner_share(op, *left.node, *right.node, estimator_);
-    double hash_cost = build_cost(*right.node, share) +
-                       probe_cost(op, *left.node, *right.node, estimator_.rows(op));
+    double hash_cost = hash_join_cost(op, *left.node, *right.node, share, estimator_.rows(op));
     if (!methods_.hash_join) hash_cost += kDisabledCost;
     const bool is_semi = op.join == JoinKind::kSemi && equi == op.conditions.size();
     const bool may_loop = equi > 0 && loop_kind && methods_.nested_loop;
@@ -154,22 +143,18 @@ PhysicalBuilder::Built PhysicalBuilder::distinct_keys(const LogicalJoin& op, Bui
     for (const ExprPtr& condition : op.conditions)
         distinct->keys.push_back(
             resolve(*equi_condition(*condition, left_ids, right_ids).right, right.node->columns));
-    distinct->types = right.node->types;
-    distinct->columns = right.node->columns;
     distinct->rows = right.node->rows;
-    distinct->cost = right.node->cost + right.node->rows * kHashBuildCost;
-    distinct->children.push_back(std::move(right.node));
-    return {std::move(distinct), {}};
+    return {finish(std::move(distinct), std::move(right.node)), {}};
 }
 
 PhysicalPtr PhysicalBuilder::hash_join(const LogicalJoin& op, Built left, Built right,
                                        double right_share) {
     auto join = std::make_unique<PhysicalHashJoin>();
     join->left_first = right_share < 1;
+    join->right_share = right_share;
     right.node = without_unneeded(std::move(right.node), op);
     if (join->left_first) left.node = without_unneeded(std::move(left.node), op);
     join->join = op.join;
-    set_join_shape(*join, *left.node, *right.node, op.join);
     std::set<ColumnId> left_ids = id_set(left.node->columns),
                        right_ids = id_set(right.node->columns);
     Slots both = both_sides(*left.node, *right.node);
@@ -184,12 +169,7 @@ PhysicalPtr PhysicalBuilder::hash_join(const LogicalJoin& op, Built left, Built 
         }
     }
     join->rows = estimator_.rows(op);
-    join->startup_cost = build_cost(*right.node, right_share);
-    join->cost = join->startup_cost + probe_cost(op, *left.node, *right.node, join->rows) +
-                 join->rows * kLoopRowCost;
-    join->children.push_back(std::move(left.node));
-    join->children.push_back(std::move(right.node));
-    return join;
+    return finish(std::move(join), std::move(left.node), std::move(right.node));
 }
 
 /// The inner side runs once per row of the outer one (lateral, or with conditions pushed to its
@@ -219,7 +199,6 @@ PhysicalPtr PhysicalBuilder::nested_loop(const LogicalJoin& op, Built left, cons
         for (const ExprPtr& condition : pushed) conditions.push_back(condition->clone());
         right = build_scan(static_cast<const LogicalScan&>(*scan), std::move(conditions), {}).node;
     });
-    set_join_shape(*join, *left.node, *right, loop.kind);
     Slots both = both_sides(*left.node, *right);
     for (const ExprPtr& condition : op.conditions) {
         bool done = false;
@@ -227,13 +206,7 @@ PhysicalPtr PhysicalBuilder::nested_loop(const LogicalJoin& op, Built left, cons
         if (!done) join->conditions.push_back(resolve(*condition, both));
     }
     join->rows = estimator_.rows(op);
-    bool correlated = !join->correlations.empty();
-    join->cost =
-        left.node->cost + (correlated ? left.node->rows * right->cost
-                                      : right->cost + left.node->rows * right->rows * kLoopRowCost);
-    join->children.push_back(std::move(left.node));
-    join->children.push_back(std::move(right));
-    return join;
+    return finish(std::move(join), std::move(left.node), std::move(right));
 }
 
 /// The inner side as an index lookup, once per row of the outer one.

@@ -1,5 +1,3 @@
-#include <cmath>
-
 #include "planner/physical/builder.h"
 #include "planner/physical/join_shape.h"
 #include "planner/physical/partition.h"
@@ -8,7 +6,6 @@
 namespace aerolith {
 namespace {
 
-constexpr double kMergeRowCost = 0.03;
 /// Of writing a row of a join to a partition and reading it again.
 constexpr double kSpilledRowCost = 0.15;
 /// A merge reads whole chunks, however few rows are wanted.
@@ -78,16 +75,14 @@ std::optional<PhysicalBuilder::Built> PhysicalBuilder::merge_join(const LogicalJ
         auto* scan = static_cast<PhysicalScan*>(inner.node.get());
         if (!scan || scan->range.low || scan->range.high) continue;
 
-        const double cost =
-            outer.node->cost + scan->cost + (outer.node->rows + scan->rows) * kMergeRowCost;
+        const double cost = PhysicalMergeJoin::cost_over(*outer.node, *scan);
         const double spared = (spills ? (left.node->rows + right.rows) * kSpilledRowCost : 0) +
-                              (is_wanted ? rows * kSortRowCost * std::log2(rows + 2) : 0);
+                              (is_wanted ? PhysicalSort::cost_of(rows) : 0);
         if (kMergeStartupCost + cost * (is_wanted ? wanted.fraction : 1) >= other_cost + spared)
             continue;
 
         auto join = std::make_unique<PhysicalMergeJoin>();
         join->join = op.join;
-        set_join_shape(*join, *outer.node, *scan, op.join);
         join->left_key = key_slot(*outer.node, left_key);
         join->right_key = key_slot(*scan, right_key);
         join->key_type = equi.type;
@@ -100,10 +95,8 @@ std::optional<PhysicalBuilder::Built> PhysicalBuilder::merge_join(const LogicalJ
             if (other != condition)
                 join->conditions.push_back(resolve(*other, both_sides(*outer.node, *scan)));
         join->rows = rows;
-        join->cost = cost;
-        join->children.push_back(std::move(outer.node));
-        join->children.push_back(std::move(inner.node));
-        return Built{std::move(join), is_wanted ? wanted.keys : std::vector<WantedOrder::Key>()};
+        return Built{finish(std::move(join), std::move(outer.node), std::move(inner.node)),
+                     is_wanted ? wanted.keys : std::vector<WantedOrder::Key>()};
     }
     return std::nullopt;
 }

@@ -115,10 +115,7 @@ PhysicalPtr PhysicalBuilder::build_insert(const LogicalInsert& op) {
         insert->values.push_back(resolve(*value.expr, child.node->columns));
     fill_modify(op, *insert, written_columns(op));
     fill_conflict(op, op, *insert);
-    insert->rows = child.node->rows;
-    insert->cost = child.node->cost + child.node->rows * 2;
-    insert->children.push_back(std::move(child.node));
-    return insert;
+    return finish(std::move(insert), std::move(child.node));
 }
 
 PhysicalPtr PhysicalBuilder::build_update(const LogicalUpdate& op) {
@@ -134,10 +131,7 @@ PhysicalPtr PhysicalBuilder::build_update(const LogicalUpdate& op) {
             {position_of(op.row, assignment.number), resolve(*assignment.expr, slots)});
     }
     update->recheck = resolve_all(op.recheck, slots);
-    update->rows = child.node->rows;
-    update->cost = child.node->cost + child.node->rows * 5;
-    update->children.push_back(std::move(child.node));
-    return update;
+    return finish(std::move(update), std::move(child.node));
 }
 
 PhysicalPtr PhysicalBuilder::build_delete(const LogicalDelete& op) {
@@ -149,10 +143,7 @@ PhysicalPtr PhysicalBuilder::build_delete(const LogicalDelete& op) {
     fill_modify(op, *erase, returning);
     erase->mark = resolve_mark(op.mark, slots);
     erase->recheck = resolve_all(op.recheck, slots);
-    erase->rows = child.node->rows;
-    erase->cost = child.node->cost + child.node->rows * 3;
-    erase->children.push_back(std::move(child.node));
-    return erase;
+    return finish(std::move(erase), std::move(child.node));
 }
 
 std::unique_ptr<PhysicalMerge> PhysicalBuilder::merge_into(const LogicalMerge& op,
@@ -187,10 +178,7 @@ PhysicalPtr PhysicalBuilder::build_merge(const LogicalMerge& op) {
     std::unique_ptr<PhysicalMerge> merge = merge_into(op, op, child.node->columns);
     for (const auto& member : op.members)
         merge->members.push_back(merge_into(op, *member, child.node->columns));
-    merge->rows = child.node->rows;
-    merge->cost = child.node->cost + child.node->rows * 5;
-    merge->children.push_back(std::move(child.node));
-    return merge;
+    return finish(std::move(merge), std::move(child.node));
 }
 
 PhysicalPtr PhysicalBuilder::build_commands(const LogicalCommands& op) {
@@ -198,29 +186,20 @@ PhysicalPtr PhysicalBuilder::build_commands(const LogicalCommands& op) {
     auto commands = std::make_unique<PhysicalCommands>();
     commands->counted = op.counted;
     commands->returning = op.returning;
-    for (const LogicalPtr& child : op.children) {
+    for (const LogicalPtr& child : op.children)
         commands->children.push_back(build(*child, {}).node);
-        commands->cost += commands->children.back()->cost;
-    }
-    if (!op.returning) return commands;
-    commands->columns = commands->child(*op.returning).columns;
-    commands->types = commands->child(*op.returning).types;
-    return commands;
+    return finish(std::move(commands));
 }
 
 PhysicalBuilder::Built PhysicalBuilder::build_lock_rows(const LogicalLockRows& op,
                                                         const WantedOrder& wanted) {
     Built child = build(op.child(), wanted);
     auto lock = std::make_unique<PhysicalLockRows>();
-    lock->types = child.node->types;
-    lock->columns = child.node->columns;
-    lock->rows = child.node->rows;
-    lock->cost = child.node->cost + child.node->rows;
-    for (const RowMark& mark : op.marks) lock->marks.push_back(resolve_mark(mark, lock->columns));
-    lock->recheck = resolve_all(op.recheck, lock->columns);
-    lock->children.push_back(std::move(child.node));
+    for (const RowMark& mark : op.marks)
+        lock->marks.push_back(resolve_mark(mark, child.node->columns));
+    lock->recheck = resolve_all(op.recheck, child.node->columns);
     read_only_ = false;
-    return {std::move(lock), std::move(child.order)};
+    return {finish(std::move(lock), std::move(child.node)), std::move(child.order)};
 }
 
 }  // namespace aerolith

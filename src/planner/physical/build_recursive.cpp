@@ -7,10 +7,7 @@ PhysicalBuilder::Built PhysicalBuilder::build_recursive(const LogicalRecursive& 
     node->cte = op.cte;
     node->all = op.all;
     varying_ctes_.insert(op.cte);
-    for (const OutputColumn& column : op.columns) {
-        node->columns.push_back(column.id);
-        node->types.push_back(column.type);
-    }
+    add_columns(op.columns, *node);
     node->rows = estimator_.rows(op);
     for (std::size_t i = 0; i < op.children.size(); ++i) {
         Built child = build(op.child(i), {});
@@ -21,10 +18,9 @@ PhysicalBuilder::Built PhysicalBuilder::build_recursive(const LogicalRecursive& 
             node->inputs.back().push_back(
                 static_cast<std::uint32_t>(found - child.node->columns.begin()));
         }
-        node->cost += child.node->cost * (i == 0 ? 1 : 10);
         node->children.push_back(std::move(child.node));
     }
-    return {std::move(node), {}};
+    return {finish(std::move(node)), {}};
 }
 
 }  // namespace aerolith

@@ -1,5 +1,3 @@
-#include <cmath>
-
 #include "catalog/index_cover.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/row_search.h"
@@ -81,8 +79,7 @@ Choice cost_of(const LogicalScan& scan, AccessPath& path, double table_rows,
                            ? fraction * rows * kRowCost
                            : table_scan_cost(scan, table_rows, fraction * rows));
     }
-    if (!wanted.keys.empty() && !choice.ordered)
-        choice.cost += rows * kSortRowCost * std::log2(rows + 2);
+    if (!wanted.keys.empty() && !choice.ordered) choice.cost += PhysicalSort::cost_of(rows);
     return choice;
 }
 
@@ -176,13 +173,12 @@ PhysicalBuilder::Built PhysicalBuilder::build_scan(const LogicalScan& op,
         scan->search = path.search;
     }
     scan->rows = std::max(1.0, table_rows * selectivity);
-    if (path.unique_lookup) scan->rows = 1;
     scan->scanned_rows = table_rows * path.selectivity;
     const double measured =
         op.statistics ? op.statistics->bytes / std::max(1.0, op.statistics->rows) : 0;
     scan->scanned_bytes = scan->scanned_rows * std::max(measured, default_row_bytes(*op.table));
     scan->cost = chosen.cost;
-    Built built{std::move(scan), {}};
+    Built built{finish(std::move(scan)), {}};
     if (chosen.ordered)
         built.order = wanted.keys;
     else

@@ -1,5 +1,4 @@
 #include "planner/physical/builder.h"
-#include "planner/physical/node_shape.h"
 
 namespace aerolith {
 
@@ -13,11 +12,8 @@ PhysicalPtr PhysicalBuilder::set_functions(const LogicalSetFunction& op, Physica
                                            double rows) {
     auto node = std::make_unique<PhysicalSetFunction>(input ? PlanKind::kProjectSet
                                                             : PlanKind::kSetFunction);
-    if (input) {
-        take_shape(*node, *input);
-        node->children.push_back(std::move(input));
-    }
-    const Slots slots = node->columns;
+    const Slots slots = input ? input->columns : Slots();
+    if (input) node->children.push_back(std::move(input));
     node->alias = op.alias;
     for (const SetFunctionItem& item : op.items) {
         node->items.push_back({item.function, resolve_all(item.arguments, slots),
@@ -28,8 +24,7 @@ PhysicalPtr PhysicalBuilder::set_functions(const LogicalSetFunction& op, Physica
     node->ordinality = op.ordinality.has_value();
     if (op.ordinality) add_columns(std::array{*op.ordinality}, *node);
     node->rows = rows;
-    node->cost += rows * 0.05;
-    return node;
+    return finish(std::move(node));
 }
 
 bool PhysicalBuilder::takes_batches(const LogicalOp& op) {
@@ -54,28 +49,24 @@ PhysicalPtr PhysicalBuilder::stack_on(PhysicalPtr left, const LogicalOp& op) {
     if (op.kind == LogicalKind::kFilter)
         return filtered(std::move(input), static_cast<const LogicalFilter&>(op).conditions);
     auto node = std::make_unique<PhysicalProject>();
-    take_shape(*node, *input);
-    node->columns.resize(kept);
-    node->types.resize(kept);
-    for (std::size_t i = 0; i < kept; ++i)
+    for (std::size_t i = 0; i < kept; ++i) {
         node->exprs.push_back(
-            resolve(*make_column(node->columns[i], node->types[i]), input->columns));
+            resolve(*make_column(input->columns[i], input->types[i]), input->columns));
+        node->columns.push_back(input->columns[i]);
+    }
     for (const ProjectItem& item : static_cast<const LogicalProject&>(op).items) {
         node->exprs.push_back(resolve(*item.expr, input->columns));
-        add_columns(std::array{item.column}, *node);
+        node->columns.push_back(item.column.id);
     }
-    node->children.push_back(std::move(input));
-    return node;
+    return finish(std::move(node), std::move(input));
 }
 
 PhysicalPtr PhysicalBuilder::filtered(PhysicalPtr input, const std::vector<ExprPtr>& conditions) {
     if (conditions.empty()) return input;
     auto node = std::make_unique<PhysicalFilter>();
-    take_shape(*node, *input);
     node->conditions = resolve_all(conditions, input->columns);
-    node->rows = std::max(1.0, node->rows * estimator_.selectivity(conditions));
-    node->children.push_back(std::move(input));
-    return node;
+    node->rows = std::max(1.0, input->rows * estimator_.selectivity(conditions));
+    return finish(std::move(node), std::move(input));
 }
 
 }  // namespace aerolith

@@ -1,8 +1,5 @@
 #include "planner/physical/builder.h"
 
-#include <cmath>
-
-#include "planner/physical/node_shape.h"
 #include "planner/physical/parallel.h"
 #include "planner/physical/row_search.h"
 #include "types/type_info.h"
@@ -196,12 +193,9 @@ PhysicalBuilder::Built PhysicalBuilder::build_filter(const LogicalFilter& op,
     }
     Built child = build(op.child(), wanted);
     auto filter = std::make_unique<PhysicalFilter>();
-    take_shape(*filter, *child.node);
-    filter->conditions = resolve_all(op.conditions, filter->columns);
+    filter->conditions = resolve_all(op.conditions, child.node->columns);
     filter->rows = std::max(1.0, child.node->rows * estimator_.selectivity(op));
-    filter->cost = child.node->cost + child.node->rows * 0.02;
-    filter->children.push_back(std::move(child.node));
-    return {std::move(filter), std::move(child.order)};
+    return {finish(std::move(filter), std::move(child.node)), std::move(child.order)};
 }
 
 PhysicalBuilder::Built PhysicalBuilder::build_virtual_scan(const LogicalVirtualScan& op,
@@ -213,18 +207,16 @@ PhysicalBuilder::Built PhysicalBuilder::build_virtual_scan(const LogicalVirtualS
     add_columns(op.columns, *scan);
     scan->filter = resolve_all(conditions, scan->columns);
     scan->rows = std::max(1.0, 100 * estimator_.selectivity(conditions));
-    scan->cost = 100;
-    return {std::move(scan), {}};
+    return {finish(std::move(scan)), {}};
 }
 
 PhysicalBuilder::Built PhysicalBuilder::build_values(const LogicalValues& op) {
     auto values = std::make_unique<PhysicalValues>();
     add_columns(op.columns, *values);
     values->past = op.past;
-    values->from_copy = op.rows.empty() && !op.past;  // written VALUES has rows
     for (const auto& row : op.rows) values->tuples.push_back(resolve_all(row, {}));
     values->rows = op.estimated_rows();
-    return {std::move(values), {}};
+    return {finish(std::move(values)), {}};
 }
 
 PhysicalBuilder::Built PhysicalBuilder::build_project(const LogicalProject& op,
@@ -251,7 +243,6 @@ PhysicalBuilder::Built PhysicalBuilder::build_project(const LogicalProject& op,
     for (const ProjectItem& item : op.items) {
         project->exprs.push_back(resolve(*item.expr, child.node->columns));
         project->columns.push_back(item.column.id);
-        project->types.push_back(item.expr->type);
     }
     std::vector<WantedOrder::Key> order;
     for (const WantedOrder::Key& key : child.order) {
@@ -263,11 +254,7 @@ PhysicalBuilder::Built PhysicalBuilder::build_project(const LogicalProject& op,
         if (!match) break;
         order.push_back({match->column.id, key.descending, key.nulls_first});
     }
-    project->rows = child.node->rows;
-    project->cost =
-        child.node->cost + child.node->rows * 0.01 * static_cast<double>(op.items.size());
-    project->children.push_back(std::move(child.node));
-    return {std::move(project), std::move(order)};
+    return {finish(std::move(project), std::move(child.node)), std::move(order)};
 }
 
 PhysicalBuilder::Built PhysicalBuilder::build_aggregate(const LogicalAggregate& op) {
@@ -276,17 +263,13 @@ PhysicalBuilder::Built PhysicalBuilder::build_aggregate(const LogicalAggregate& 
     for (const ProjectItem& group : op.groups) {
         aggregate->groups.push_back(resolve(*group.expr, child.node->columns));
         aggregate->columns.push_back(group.column.id);
-        aggregate->types.push_back(group.expr->type);
     }
     for (const AggregateItem& item : op.aggregates) {
         aggregate->aggregates.push_back(resolve(*item.call, child.node->columns));
         aggregate->columns.push_back(item.column.id);
-        aggregate->types.push_back(item.call->type);
     }
-    aggregate->rows = op.groups.empty() ? 1 : estimator_.rows(op);
-    aggregate->cost = child.node->cost + child.node->rows * 0.05;
-    aggregate->children.push_back(std::move(child.node));
-    return {std::move(aggregate), {}};
+    aggregate->rows = estimator_.rows(op);
+    return {finish(std::move(aggregate), std::move(child.node)), {}};
 }
 
 PhysicalBuilder::Built PhysicalBuilder::build_sort(const LogicalSort& op, const WantedOrder&,
@@ -321,16 +304,14 @@ PhysicalBuilder::Built PhysicalBuilder::build_sorted(const LogicalOp& input,
                   std::equal(wanted.keys.begin(), wanted.keys.end(), child.order.begin(), same);
     if (sorted) return child;
     auto sort = std::make_unique<PhysicalSort>();
-    take_shape(*sort, *child.node);
     for (const SortKey& key : keys)
-        sort->keys.push_back({resolve(*key.expr, sort->columns), key.descending, key.nulls_first});
+        sort->keys.push_back(
+            {resolve(*key.expr, child.node->columns), key.descending, key.nulls_first});
     if (limit && limit->limit && !limit->with_ties) {
         sort->limit = resolve(*limit->limit, {});
         if (limit->offset) sort->offset = resolve(*limit->offset, {});
     }
-    sort->cost += sort->rows * 0.15 * std::log2(sort->rows + 2);
-    sort->startup_cost = sort->cost;
-    sort->children.push_back(std::move(child.node));
+    sort = finish(std::move(sort), std::move(child.node));
     push_down_ranking(*sort);
     return {std::move(sort), std::move(wanted.keys)};
 }
@@ -346,28 +327,24 @@ PhysicalBuilder::Built PhysicalBuilder::build_limit(const LogicalLimit& op,
     else
         child = build(op.child(), wanted);
     auto limit = std::make_unique<PhysicalLimit>();
-    take_shape(*limit, *child.node);
     if (op.limit) limit->limit = resolve(*op.limit, {});
     if (op.offset) limit->offset = resolve(*op.offset, {});
     limit->with_ties = op.with_ties;
-    for (const SortKey& key : op.ties) limit->ties.push_back(resolve(*key.expr, limit->columns));
-    limit->rows = std::min(child.node->rows, estimator_.rows(op));
-    limit->children.push_back(std::move(child.node));
-    return {std::move(limit), std::move(child.order)};
+    for (const SortKey& key : op.ties)
+        limit->ties.push_back(resolve(*key.expr, child.node->columns));
+    limit->rows = estimator_.rows(op);
+    return {finish(std::move(limit), std::move(child.node)), std::move(child.order)};
 }
 
 PhysicalBuilder::Built PhysicalBuilder::build_distinct(const LogicalDistinct& op,
                                                        const WantedOrder& wanted) {
     Built child = build(op.child(), wanted);
     auto distinct = std::make_unique<PhysicalDistinct>();
-    take_shape(*distinct, *child.node);
-    distinct->keys = resolve_all(op.keys, distinct->columns);
+    distinct->keys = resolve_all(op.keys, child.node->columns);
     distinct->sorted = comes_in_groups(op, child.order);
     distinct->rows = estimator_.rows(op);
-    distinct->cost += child.node->rows * 0.08;
-    distinct->children.push_back(std::move(child.node));
     if (!distinct->sorted) child.order.clear();  // a hash that does not fit changes the order
-    return {std::move(distinct), std::move(child.order)};
+    return {finish(std::move(distinct), std::move(child.node)), std::move(child.order)};
 }
 
 /// Whether rows that are alike in the keys come one after another.
@@ -396,10 +373,9 @@ PhysicalBuilder::Built PhysicalBuilder::build_set_operation(const LogicalSetOper
         node->inputs.emplace_back();
         for (ColumnId id : op.inputs[i])
             node->inputs.back().push_back(slot_of(child.node->columns, id));
-        node->cost += child.node->cost;
         node->children.push_back(std::move(child.node));
     }
-    return {std::move(node), {}};
+    return {finish(std::move(node)), {}};
 }
 
 bool PhysicalBuilder::only_reads() {
@@ -440,11 +416,8 @@ PhysicalBuilder::Built PhysicalBuilder::build_cte(const LogicalCte& op, const Wa
     Built body = build(op.child(1), wanted);
     if (!node->changes_data && count_cte_references(op.child(1), op.cte) == 1)
         if (PhysicalCteScan* scan = scan_run_once(*body.node, op.cte)) scan->is_only_reader = true;
-    take_shape(*node, *body.node);
-    node->cost += definition.node->cost;
-    node->children.push_back(std::move(definition.node));
-    node->children.push_back(std::move(body.node));
-    return {std::move(node), std::move(body.order)};
+    return {finish(std::move(node), std::move(definition.node), std::move(body.node)),
+            std::move(body.order)};
 }
 
 PhysicalBuilder::Built PhysicalBuilder::build_cte_scan(const LogicalCteScan& op) {
@@ -455,8 +428,7 @@ PhysicalBuilder::Built PhysicalBuilder::build_cte_scan(const LogicalCteScan& op)
     for (std::uint32_t i = 0; i < op.columns.size(); ++i) node->output.push_back(i);
     for (const OutputColumn& column : op.columns) node->names.push_back(column.name);
     node->rows = estimator_.rows(op);
-    node->cost = node->rows * 0.02;
-    return {std::move(node), {}};
+    return {finish(std::move(node)), {}};
 }
 
 }  // namespace aerolith

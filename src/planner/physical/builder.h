@@ -125,6 +125,14 @@ class PhysicalBuilder {
     bool read_only_ = true;
 };
 
+template <class Columns>
+void add_columns(const Columns& columns, PhysicalNode& node) {
+    for (const auto& column : columns) {
+        node.columns.push_back(column.id);
+        node.types.push_back(column.type);
+    }
+}
+
 /// An index (or the table's own key) matched to the conditions of a scan.
 struct AccessPath {
     const IndexDescriptor* index = nullptr;

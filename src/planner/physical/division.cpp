@@ -17,7 +17,7 @@ Input input_of(const PhysicalNode& source) {
         return {static_cast<const PhysicalScan&>(source).scanned_bytes, 0};
     Input all;
     for (const PhysicalPtr& side : source.children) {
-        const Input input = input_of(*pipeline_source(side->child()));
+        const Input input = input_of(*side->child().pipeline_source());
         all.bytes += input.bytes;
         all.exchanged += input.exchanged + side->rows;
     }
@@ -85,7 +85,7 @@ double divided_cost(const Exchange& exchange, const WorkDivision& division,
     if (division.nodes > 0) {
         const double back = exchange.rows_sent * division.nodes / (division.nodes + 1);
         const double there = shipped_size(exchange.pipeline).rows * division.nodes;
-        const double between = input_of(*pipeline_source(exchange.pipeline)).exchanged *
+        const double between = input_of(*exchange.pipeline.pipeline_source()).exchanged *
                                division.nodes / (division.nodes + 1);
         cost += (back + there + between) *
                 number_setting(settings.eval, "aerolith.distributed_tuple_cost");
@@ -96,7 +96,7 @@ double divided_cost(const Exchange& exchange, const WorkDivision& division,
 WorkDivision best_division(const Exchange& exchange, const PhysicalNode& fragment,
                            const ParallelSettings& settings) {
     WorkDivision best;
-    const PhysicalNode* source = pipeline_source(exchange.pipeline);
+    const PhysicalNode* source = exchange.pipeline.pipeline_source();
     if (!source) return best;
     const double bytes = input_of(*source).bytes;
     // The threads share an aggregation's own work, too.

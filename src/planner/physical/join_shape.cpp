@@ -40,15 +40,6 @@ EquiCondition equi_condition(const Expr& condition, const std::set<ColumnId>& le
     return {};
 }
 
-void set_join_shape(PhysicalNode& node, const PhysicalNode& left, const PhysicalNode& right,
-                    JoinKind kind) {
-    node.types = left.types;
-    node.columns = left.columns;
-    if (kind == JoinKind::kSemi || kind == JoinKind::kAnti) return;
-    node.types.insert(node.types.end(), right.types.begin(), right.types.end());
-    node.columns.insert(node.columns.end(), right.columns.begin(), right.columns.end());
-}
-
 std::vector<ColumnId> both_sides(const PhysicalNode& left, const PhysicalNode& right) {
     std::vector<ColumnId> slots = left.columns;
     slots.insert(slots.end(), right.columns.begin(), right.columns.end());

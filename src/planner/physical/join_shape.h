@@ -18,10 +18,7 @@ struct EquiCondition {
 EquiCondition equi_condition(const Expr& condition, const std::set<ColumnId>& left,
                              const std::set<ColumnId>& right);
 
-/// Gives it the columns that such a join yields.
-void set_join_shape(PhysicalNode& node, const PhysicalNode& left, const PhysicalNode& right,
-                    JoinKind kind);
-/// What its conditions are over.
+/// What a join's conditions are over.
 std::vector<ColumnId> both_sides(const PhysicalNode& left, const PhysicalNode& right);
 
 }  // namespace aerolith

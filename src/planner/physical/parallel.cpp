@@ -11,26 +11,6 @@
 namespace aerolith {
 namespace {
 
-bool is_uncorrelated(const ExprPtr& expr) {
-    bool uncorrelated = true;
-    if (expr)
-        walk(*expr, [&](const Expr& node) {
-            if (node.kind == ExprKind::kSubquery) uncorrelated = false;
-            if (node.kind == ExprKind::kParameter &&
-                node.get<ParameterRef>().index >= kFirstCorrelation)
-                uncorrelated = false;
-        });
-    return uncorrelated;
-}
-
-bool can_divide(const PhysicalScan& scan) {
-    if (scan.search && scan.search->ranked) return false;
-    return !scan.unique_lookup && !scan.reverse && !scan.range.skips_first &&
-           all_run_anywhere(scan.filter) &&
-           std::ranges::all_of(scan.range.equal, is_uncorrelated) &&
-           is_uncorrelated(scan.range.low) && is_uncorrelated(scan.range.high);
-}
-
 bool can_combine(const PhysicalAggregate& node) {
     return all_run_anywhere(node.groups) &&
            std::ranges::all_of(node.aggregates, [](const ExprPtr& expr) {
@@ -45,7 +25,7 @@ bool can_combine(const PhysicalAggregate& node) {
 /// part of its own.
 void enter_builds(PhysicalNode& pipeline, const ParallelSettings& settings) {
     if (pipeline.kind == PlanKind::kHashJoin) {
-        if (is_partitioned(static_cast<PhysicalHashJoin&>(pipeline)))
+        if (static_cast<PhysicalHashJoin&>(pipeline).is_partitioned())
             enter_builds(*pipeline.children[1], settings);
         else
             add_parallelism(pipeline.children[1], settings);
@@ -68,13 +48,9 @@ void add_gather(PhysicalPtr& node, const ParallelSettings& settings) {
     if (!division.any()) return;
     auto gather = std::make_unique<PhysicalGather>();
     gather->division = division;
-    gather->types = node->types;
-    gather->columns = node->columns;
-    gather->rows = node->rows;
     gather->startup_cost = division_setup_cost(division, settings);
     gather->cost = divided_cost(exchange, division, settings);
-    gather->children.push_back(std::move(node));
-    node = std::move(gather);
+    node = finish(std::move(gather), std::move(node));
 }
 
 bool begins_pipeline(const PhysicalNode& node) {
@@ -84,46 +60,6 @@ bool begins_pipeline(const PhysicalNode& node) {
 }
 
 }  // namespace
-
-const PhysicalNode* pipeline_source(const PhysicalNode& pipeline) {
-    switch (pipeline.kind) {
-        case PlanKind::kScan:
-            return can_divide(static_cast<const PhysicalScan&>(pipeline)) ? &pipeline : nullptr;
-        case PlanKind::kProject:
-            return all_run_anywhere(static_cast<const PhysicalProject&>(pipeline).exprs)
-                       ? pipeline_source(pipeline.child())
-                       : nullptr;
-        case PlanKind::kFilter:
-            return all_run_anywhere(static_cast<const PhysicalFilter&>(pipeline).conditions)
-                       ? pipeline_source(pipeline.child())
-                       : nullptr;
-        case PlanKind::kProjectSet: {
-            const auto& rows = static_cast<const PhysicalSetFunction&>(pipeline);
-            const bool is_free = rows.is_batched() && all_run_anywhere(rows.items[0].arguments) &&
-                                 prints_no_names(rows.items[0].arguments);
-            return is_free ? pipeline_source(pipeline.child()) : nullptr;
-        }
-        case PlanKind::kHashJoin: {
-            const auto& join = static_cast<const PhysicalHashJoin&>(pipeline);
-            if (join.left_first || !all_run_anywhere(join.left_keys) ||
-                !all_run_anywhere(join.conditions))
-                return nullptr;
-            if (is_partitioned(join)) return &join;
-            const bool keeps_right = join.join == JoinKind::kRight || join.join == JoinKind::kFull;
-            return keeps_right ? nullptr : pipeline_source(join.child());
-        }
-        case PlanKind::kMergeJoin: {
-            const auto& join = static_cast<const PhysicalMergeJoin&>(pipeline);
-            const auto& right = static_cast<const PhysicalScan&>(join.child(1));
-            const bool is_free = all_run_anywhere(join.conditions) &&
-                                 all_run_anywhere(right.filter) &&
-                                 all_run_anywhere(right.range.equal) && !right.gate;
-            return is_free ? pipeline_source(join.child()) : nullptr;
-        }
-        default:
-            return nullptr;
-    }
-}
 
 void add_parallelism(PhysicalPtr& node, const ParallelSettings& settings) {
     if (node->kind == PlanKind::kAggregate) {
@@ -148,11 +84,11 @@ void add_parallelism(PhysicalPtr& node, const ParallelSettings& settings) {
     if (begins_pipeline(*node)) {
         PhysicalNode& pipeline = *node;
         add_gather(node, settings);
-        if (pipeline_source(pipeline)) return enter_builds(pipeline, settings);
+        if (pipeline.pipeline_source()) return enter_builds(pipeline, settings);
     }
     // A limit takes what it needs and no more; recursion and the right side of a correlated loop
     // run many times.
-    if (node->kind == PlanKind::kLimit && pipeline_source(node->child())) return;
+    if (node->kind == PlanKind::kLimit && node->child().pipeline_source()) return;
     if (node->kind == PlanKind::kRecursive) return;
     bool correlated = node->kind == PlanKind::kNestedLoopJoin &&
                       !static_cast<PhysicalNestedLoopJoin&>(*node).correlations.empty();

@@ -20,9 +20,4 @@ ParallelSettings parallel_settings(EvalContext& eval);
 /// REQUIRES: the plan only reads.
 void add_parallelism(PhysicalPtr& root, const ParallelSettings& settings);
 
-/// What is divided among the workers of a pipeline: the table of a scan, or the partitions of a
-/// partitioned join. Above it are filters, projections, and hash and merge joins of its rows. Null:
-/// no such pipeline.
-const PhysicalNode* pipeline_source(const PhysicalNode& pipeline);
-
 }  // namespace aerolith

@@ -20,13 +20,7 @@ PhysicalPtr exchange(PhysicalPtr child, const std::vector<ExprPtr>& keys,
     auto exchange = std::make_unique<PhysicalExchange>();
     for (const ExprPtr& key : keys) exchange->keys.push_back(key->clone());
     exchange->key_types = key_types;
-    exchange->types = child->types;
-    exchange->columns = child->columns;
-    exchange->rows = child->rows;
-    exchange->startup_cost = child->startup_cost;
-    exchange->cost = child->cost;
-    exchange->children.push_back(std::move(child));
-    return exchange;
+    return finish(std::move(exchange), std::move(child));
 }
 
 }  // namespace
@@ -50,7 +44,7 @@ void partition_joins(PhysicalNode& pipeline, EvalContext& eval) {
     PhysicalPtr& right = join.children[1];
     partition_joins(*right, eval);
     if (!all_run_anywhere(join.left_keys) || !all_run_anywhere(join.right_keys) ||
-        !all_run_anywhere(join.conditions) || !pipeline_source(*left) || !pipeline_source(*right))
+        !all_run_anywhere(join.conditions) || !left->pipeline_source() || !right->pipeline_source())
         return;
     left = exchange(std::move(left), join.left_keys, join.key_types);
     right = exchange(std::move(right), join.right_keys, join.key_types);

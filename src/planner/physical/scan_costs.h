@@ -12,7 +12,8 @@ inline constexpr double kRowCost = 0.12;
 /// Of a row that is read from an entry of an index.
 inline constexpr double kEntryCost = 0.2;
 inline constexpr double kLookupCost = 2.2;
-inline constexpr double kSortRowCost = 0.15;
+/// Of a key that is read from an index, kept and sorted.
+inline constexpr double kSortedKeyCost = 0.39;
 
 /// An estimate of how much more a look-up costs in a large table, as little of it is in the processor's caches.
 inline double cache_miss_factor(double table_rows) {

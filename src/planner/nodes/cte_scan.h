@@ -1,0 +1,19 @@
+#pragma once
+
+#include "planner/nodes/node.h"
+
+namespace aerolith {
+
+struct PhysicalCteScan : PhysicalNode {
+    PhysicalCteScan() : PhysicalNode(PlanKind::kCteScan) {}
+    std::uint32_t cte = 0;
+    std::string alias;
+    std::vector<std::uint32_t> output;  // positions in the definition's output
+    std::vector<std::string> names;     // of these, for EXPLAIN
+    bool is_only_reader = false;        // and reads once: nothing needs to be kept
+
+    void derive() override;
+    SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,49 @@
+#pragma once
+
+#include <set>
+
+#include "planner/nodes/node.h"
+#include "planner/physical/explain.h"
+
+namespace aerolith {
+
+/// What the nodes of one plan describe themselves with.
+class Explainer {
+  public:
+    Explainer(bool verbose, const Measure& measure) : verbose_(verbose), measure_(measure) {}
+
+    bool is_verbose() const { return verbose_; }
+    /// Adds the node to the parent's children.
+    SlotNames add(const PhysicalNode& plan, ExplainedNode& parent);
+    /// Their subqueries go below the node at hand.
+    std::vector<std::string> printed(const std::vector<ExprPtr>& exprs, const SlotNames& names);
+    std::optional<Measured> measured(const PhysicalNode& plan) const;
+    void add_notes(const PhysicalNode& plan, ExplainedNode& out) const;
+    /// Before its nodes are added.
+    void divide(const PhysicalNode& pipeline);
+    bool is_divided(const PhysicalNode& source) const { return divided_.contains(&source); }
+
+  private:
+    const bool verbose_;
+    const Measure& measure_;
+    std::set<const PhysicalNode*> divided_;
+    std::vector<const PhysicalSubquery*> subqueries_;
+};
+
+/// With the node's estimates, and nothing else.
+ExplainedNode estimated(const PhysicalNode& plan, double startup_cost);
+/// `title`: where it is more than the type.
+void name_node(ExplainedNode& out, std::string_view type, std::string_view title = {},
+               bool is_parallel = false);
+void name_target(ExplainedNode& out, std::string kind, std::string_view name,
+                 std::string_view alias);
+void name_aggregate(ExplainedNode& out, bool has_groups, std::string_view mode = {});
+void identify(ExplainedNode& out, std::string name, std::string_view value);
+void add_list(ExplainedNode& out, std::string label, const std::vector<std::string>& texts);
+void add_conditions(ExplainedNode& out, std::string label,
+                    const std::vector<std::string>& conditions);
+void add_division(ExplainedNode& out, const WorkDivision& division);
+/// One for each of the node's slots; those that are missing are nameless.
+SlotNames names_for(const PhysicalNode& plan, SlotNames names = {});
+
+}  // namespace aerolith

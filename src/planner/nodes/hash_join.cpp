@@ -1,0 +1,79 @@
+#include "planner/nodes/hash_join.h"
+
+#include "planner/logical/comparisons.h"
+#include "planner/nodes/explainer.h"
+#include "planner/physical/mobility.h"
+
+namespace aerolith {
+namespace {
+
+constexpr double kBuildRowCost = 0.15, kProbeRowCost = 0.08, kStoppedRowCost = 0.01;
+
+bool keeps_right(JoinKind join) {
+    return join == JoinKind::kRight || join == JoinKind::kFull;
+}
+
+bool runs_anywhere(const PhysicalHashJoin& join) {
+    return all_run_anywhere(join.left_keys) && all_run_anywhere(join.conditions);
+}
+
+}  // namespace
+
+void PhysicalHashJoin::derive() {
+    derive_columns();
+    bool is_filtered = false;
+    for (std::size_t i = 0; i < left_keys.size(); ++i)
+        is_filtered |= are_filter_keys(*left_keys[i], *right_keys[i]);
+    is_filtered &= join == JoinKind::kInner || join == JoinKind::kSemi;
+    startup_cost = build_cost(child(1), right_share);
+    cost = startup_cost + probe_cost(child(0), is_filtered ? child(0).rows - rows : 0) +
+           rows * kPairCost;
+}
+
+SlotNames PhysicalHashJoin::describe(Explainer& explainer, ExplainedNode& out) const {
+    SlotNames left = explainer.add(child(0), out);
+    ExplainedNode& hash = out.children.emplace_back(estimated(child(1), child(1).cost));
+    hash.measured = explainer.measured(child(1));
+    name_node(hash, "Hash", {}, explainer.is_divided(*this));
+    explainer.add_notes(*this, hash);
+    const SlotNames right = explainer.add(child(1), hash);
+    std::vector<std::string> keys;
+    for (std::size_t i = 0; i < left_keys.size(); ++i)
+        keys.push_back(fmt::format("({} = {})", print_expr(*left_keys[i], left),
+                                   print_expr(*right_keys[i], right)));
+    name_node(out, "Hash Join", {}, explainer.is_divided(*this));
+    add_conditions(out, "Hash Cond", keys);
+    return describe_join(std::move(left), right, explainer, out);
+}
+
+const PhysicalNode* PhysicalHashJoin::pipeline_source() const {
+    if (left_first || !runs_anywhere(*this)) return nullptr;
+    if (is_partitioned()) return this;
+    return keeps_right(join) ? nullptr : child().pipeline_source();
+}
+
+std::optional<ScanSlot> PhysicalHashJoin::filterable_source(std::uint32_t slot) const {
+    if (keeps_right(join) || !runs_anywhere(*this)) return std::nullopt;
+    const auto left_slots = static_cast<std::uint32_t>(child(0).types.size());
+    if (slot < left_slots) return child(0).filterable_source(slot);
+    return join == JoinKind::kInner ? child(1).filterable_source(slot - left_slots) : std::nullopt;
+}
+
+double PhysicalHashJoin::build_cost(const PhysicalNode& right, double share) {
+    return right.cost + right.rows * share * kBuildRowCost;
+}
+
+double PhysicalHashJoin::probe_cost(const PhysicalNode& left, double stopped_rows) {
+    const double stopped = std::max(0.0, stopped_rows);
+    return left.cost + (left.rows - stopped) * kProbeRowCost + stopped * kStoppedRowCost;
+}
+
+bool PhysicalHashJoin::are_filter_keys(const Expr& left, const Expr& right) {
+    const auto is_column = [](const Expr& expr) {
+        return expr.kind == ExprKind::kColumn || expr.kind == ExprKind::kSlot;
+    };
+    return is_column(left) && is_column(right) &&
+           compare_as_integers(left.type.oid, right.type.oid);
+}
+
+}  // namespace aerolith

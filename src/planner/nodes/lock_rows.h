@@ -1,0 +1,26 @@
+#pragma once
+
+#include "planner/nodes/node.h"
+
+namespace aerolith {
+
+struct PhysicalRowMark {
+    RelationPtr table;
+    std::uint32_t row_key_slot = 0;
+    /// Slots holding the table's columns, with their attnum: refreshed when a newer version is
+    /// found.
+    std::vector<std::pair<std::uint32_t, std::int16_t>> slots;
+    RowLockStrength strength = RowLockStrength::kUpdate;
+    LockWait wait = LockWait::kBlock;
+};
+
+struct PhysicalLockRows : PhysicalNode {
+    PhysicalLockRows() : PhysicalNode(PlanKind::kLockRows) {}
+    std::vector<PhysicalRowMark> marks;
+    std::vector<ExprPtr> recheck;
+
+    void derive() override;
+    SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;
+};
+
+}  // namespace aerolith

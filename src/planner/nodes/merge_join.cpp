@@ -1,0 +1,42 @@
+#include "planner/nodes/merge_join.h"
+
+#include "planner/nodes/explainer.h"
+#include "planner/nodes/scan.h"
+#include "planner/physical/mobility.h"
+
+namespace aerolith {
+namespace {
+
+constexpr double kMergedRowCost = 0.03;
+
+}  // namespace
+
+void PhysicalMergeJoin::derive() {
+    derive_columns();
+    cost = cost_over(child(0), child(1));
+}
+
+SlotNames PhysicalMergeJoin::describe(Explainer& explainer, ExplainedNode& out) const {
+    SlotNames left = explainer.add(child(0), out), right = explainer.add(child(1), out);
+    name_node(out, "Merge Join");
+    add_conditions(out, "Merge Cond", {fmt::format("({} = {})", left[left_key], right[right_key])});
+    return describe_join(std::move(left), right, explainer, out);
+}
+
+const PhysicalNode* PhysicalMergeJoin::pipeline_source() const {
+    const auto& right = static_cast<const PhysicalScan&>(child(1));
+    const bool is_free = all_run_anywhere(conditions) && all_run_anywhere(right.filter) &&
+                         all_run_anywhere(right.range.equal) && !right.gate;
+    return is_free ? child().pipeline_source() : nullptr;
+}
+
+std::optional<ScanSlot> PhysicalMergeJoin::filterable_source(std::uint32_t slot) const {
+    if (slot >= child().types.size() || !all_run_anywhere(conditions)) return std::nullopt;
+    return child().filterable_source(slot);
+}
+
+double PhysicalMergeJoin::cost_over(const PhysicalNode& left, const PhysicalNode& right) {
+    return left.cost + right.cost + (left.rows + right.rows) * kMergedRowCost;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,26 @@
+#include "planner/nodes/node.h"
+
+#include "planner/physical/mobility.h"
+
+namespace aerolith {
+
+void PhysicalNode::pass_on_columns(const PhysicalNode& from) {
+    types.insert(types.begin(), from.types.begin(), from.types.end());
+    columns.insert(columns.begin(), from.columns.begin(), from.columns.end());
+}
+
+void PhysicalNode::pass_on_rows(const PhysicalNode& from) {
+    pass_on_columns(from);
+    rows = from.rows;
+    cost = from.cost;
+}
+
+/// Other items may count their calls, so all have to be pure.
+std::optional<ScanSlot> PhysicalNode::source_of_item(const std::vector<ExprPtr>& items,
+                                                     std::uint32_t slot) const {
+    if (slot >= items.size() || items[slot]->kind != ExprKind::kSlot || !all_run_anywhere(items))
+        return std::nullopt;
+    return child().filterable_source(items[slot]->column());
+}
+
+}  // namespace aerolith

@@ -1,0 +1,21 @@
+#pragma once
+
+#include "planner/nodes/node.h"
+
+namespace aerolith {
+
+struct PhysicalProject : PhysicalNode {
+    PhysicalProject() : PhysicalNode(PlanKind::kProject) {}
+    std::vector<ExprPtr> exprs;
+
+    void derive() override;
+    SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;
+    const PhysicalNode* pipeline_source() const override;
+    std::optional<ScanSlot> filterable_source(std::uint32_t slot) const override;
+    Shown shown() const override { return Shown::kAsChild; }
+};
+
+/// A node with just these of its columns, in this order.
+PhysicalPtr project_columns(PhysicalPtr input, const std::vector<ColumnId>& columns);
+
+}  // namespace aerolith

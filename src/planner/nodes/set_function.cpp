@@ -1,0 +1,48 @@
+#include "planner/nodes/set_function.h"
+
+#include "planner/nodes/explainer.h"
+#include "planner/physical/mobility.h"
+
+namespace aerolith {
+namespace {
+
+constexpr double kMadeRowCost = 0.05;
+
+}  // namespace
+
+void PhysicalSetFunction::derive() {
+    if (!children.empty()) {
+        pass_on_columns(child());
+        cost = child().cost;
+    }
+    cost += rows * kMadeRowCost;
+}
+
+SlotNames PhysicalSetFunction::describe(Explainer& explainer, ExplainedNode& out) const {
+    SlotNames names = children.empty() ? SlotNames() : explainer.add(child(), out);
+    const bool is_scan = kind == PlanKind::kSetFunction;
+    const SetFunction* only = items.size() == 1 ? items[0].function : nullptr;
+    name_node(out, is_scan ? "Function Scan" : "ProjectSet");
+    if (is_scan) name_target(out, "Function Name", only ? only->signature.name : alias, alias);
+    std::vector<std::string> calls;
+    for (const SetFunctionItem& item : items) {
+        calls.push_back(item.function
+                            ? fmt::format("{}({})", item.function->signature.name,
+                                          fmt::join(explainer.printed(item.arguments, names), ", "))
+                            : print_expr(*item.scalar, names));
+    }
+    if (is_scan && explainer.is_verbose())
+        out.details.emplace_back("Function Call",
+                                 JsonTree::string(fmt::format("{}", fmt::join(calls, ", "))));
+    for (const SetFunctionItem& item : items)
+        for (const OutputColumn& column : item.columns) names.push_back(column.name);
+    return names_for(*this, std::move(names));
+}
+
+const PhysicalNode* PhysicalSetFunction::pipeline_source() const {
+    const bool is_free =
+        is_batched() && all_run_anywhere(items[0].arguments) && prints_no_names(items[0].arguments);
+    return is_free ? child().pipeline_source() : nullptr;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,26 @@
+#pragma once
+
+#include "planner/nodes/node.h"
+
+namespace aerolith {
+
+struct PhysicalSetFunction : PhysicalNode {
+    explicit PhysicalSetFunction(PlanKind kind = PlanKind::kProjectSet) : PhysicalNode(kind) {}
+    /// One function that is called for many rows of the child at once.
+    bool is_batched() const {
+        return !children.empty() && items.size() == 1 && items[0].function &&
+               items[0].function->spec->open_batch && !ordinality &&
+               std::ranges::none_of(items[0].arguments, [](const ExprPtr& argument) {
+                   return volatility_of(*argument) == Volatility::kVolatile;
+               });
+    }
+    std::vector<SetFunctionItem> items;
+    bool ordinality = false;
+    std::string alias;
+
+    void derive() override;
+    SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;
+    const PhysicalNode* pipeline_source() const override;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,42 @@
+#include "planner/nodes/sort.h"
+
+#include <cmath>
+#include "planner/nodes/explainer.h"
+
+namespace aerolith {
+namespace {
+
+constexpr double kComparisonCost = 0.15;
+
+}  // namespace
+
+void PhysicalSort::derive() {
+    pass_on_rows(child());
+    startup_cost = cost += cost_of(rows);
+}
+
+SlotNames PhysicalSort::describe(Explainer& explainer, ExplainedNode& out) const {
+    ExplainedNode* sorting = &out;
+    if (division.any()) {
+        name_node(out, "Gather Merge");
+        add_division(out, division);
+        explainer.divide(child());
+        sorting = &out.children.emplace_back(estimated(*this, child().cost));
+    }
+    SlotNames names = explainer.add(child(), *sorting);
+    std::vector<std::string> texts;
+    for (const SortKey& key : keys) {
+        texts.push_back(print_expr(*key.expr, names) + (key.descending ? " DESC" : ""));
+        if (key.nulls_first != key.descending)
+            texts.back() += key.nulls_first ? " NULLS FIRST" : " NULLS LAST";
+    }
+    name_node(*sorting, "Sort");
+    add_list(*sorting, "Sort Key", texts);
+    return names;
+}
+
+double PhysicalSort::cost_of(double rows) {
+    return rows * kComparisonCost * std::log2(rows + 2);
+}
+
+}  // namespace aerolith

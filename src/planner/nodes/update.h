@@ -1,0 +1,17 @@
+#pragma once
+
+#include "planner/nodes/lock_rows.h"
+#include "planner/nodes/modify.h"
+
+namespace aerolith {
+
+struct PhysicalUpdate : PhysicalModify {
+    static constexpr double kRowCost = 5;
+    PhysicalUpdate() : PhysicalModify(PlanKind::kUpdate, "Update", kRowCost) {}
+    PhysicalRowMark mark;
+    std::vector<std::pair<std::size_t, ExprPtr>>
+        assignments;  // position in `row`, value over the child's slots
+    std::vector<ExprPtr> recheck;
+};
+
+}  // namespace aerolith
