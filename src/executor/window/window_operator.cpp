@@ -4,6 +4,7 @@
 #include "executor/operators/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/window/partition.h"
+#include "executor/window/ranking_operator.h"
 
 namespace aerolith {
 namespace {
@@ -174,6 +175,7 @@ class WindowOperator final : public Operator {
 }  // namespace
 
 OperatorPtr make_window(const PhysicalWindow& node, ExecContext& context) {
+    if (OperatorPtr ranking = make_ranking(node, context)) return ranking;
     return std::make_unique<WindowOperator>(node, context);
 }
 
