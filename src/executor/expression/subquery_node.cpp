@@ -25,7 +25,7 @@ class FirstRows final : public PushTarget {
 };
 
 /// A subquery in an expression. Uncorrelated ones run once per run of the statement's operator;
-/// correlated ones once per row, remembered while the outer values stay the same.
+/// correlated ones once per row.
 class SubqueryNode final : public Evaluator {
   public:
     SubqueryNode(const Expr& expr, ExecContext& context)

@@ -92,6 +92,22 @@ void Estimator::learn_kept_rows(const LogicalFilter& filter) {
         columns_[column.id].kept_rows = kept;
 }
 
+/// Of the rows of a partition, or of their distinct values.
+void Estimator::learn_numbers(const LogicalWindow& window) {
+    for (const AggregateItem& item : window.calls) {
+        const WindowFunction* function = item.call->get<WindowCall>().function;
+        if (!function) continue;
+        const WindowKind kind = function->spec->kind;
+        if (kind != WindowKind::kRowNumber && kind != WindowKind::kDenseRank) continue;
+        std::vector<const Expr*> keys;
+        for (const ExprPtr& key : window.window.partition) keys.push_back(key.get());
+        const double all = rows(window.child()), partitions = groups(keys, all);
+        for (const SortKey& key : window.window.order) keys.push_back(key.expr.get());
+        const double numbers = kind == WindowKind::kRowNumber ? all : groups(keys, all);
+        columns_[item.column.id] = {.table_rows = numbers / partitions, .unique = true};
+    }
+}
+
 void Estimator::learn(const LogicalOp& op, bool is_grouped) {
     if (op.kind == LogicalKind::kScan) return learn_scan(static_cast<const LogicalScan&>(op));
     if (op.kind == LogicalKind::kCteScan)
@@ -121,6 +137,7 @@ void Estimator::learn(const LogicalOp& op, bool is_grouped) {
                 columns_[set.columns[i].id] = first->second;
         }
     }
+    if (op.kind == LogicalKind::kWindow) learn_numbers(static_cast<const LogicalWindow&>(op));
     const auto pass_on = [this](const std::vector<ProjectItem>& items) {
         for (const ProjectItem& item : items)
             if (item.expr->kind == ExprKind::kColumn && facts(*item.expr))
@@ -201,8 +218,13 @@ double Estimator::groups(const std::vector<const Expr*>& keys, double input_rows
     };
     std::map<std::pair<ColumnId, const TableStatistics*>, OfTable> tables;
     double all = 1;
+    // The number of a domain (rules/domain.h) stands for its other columns.
+    const ColumnFacts* first = keys.empty() ? nullptr : facts(*keys[0]);
+    const ColumnId numbered =
+        first && first->unique && !first->keep && !first->table ? first->scan : 0;
     for (const Expr* key : keys) {
         const ColumnFacts* column = facts(*key);
+        if (numbered != 0 && column && column != first && column->scan == numbered) continue;
         if (!column || !column->statistics) {
             all *= distinct(*key, input_rows);
             continue;

@@ -74,6 +74,7 @@ class Estimator {
     void learn(const LogicalOp& op, bool is_grouped);
     void learn_scan(const LogicalScan& scan);
     void learn_cte_scan(const LogicalCteScan& scan);
+    void learn_numbers(const LogicalWindow& window);
     void learn_kept_rows(const LogicalFilter& filter);
     const ColumnFacts* facts(const Expr& expr) const;
     std::optional<Comparison> comparison_of(const Expr& condition) const;

@@ -106,95 +106,88 @@ LogicalMerge::LogicalMerge(const LogicalMerge& other)
 
 namespace {
 
-template <class Column>
-void append_ids(const std::vector<Column>& columns, std::vector<ColumnId>& out) {
-    for (const Column& column : columns) out.push_back(column.id);
-}
-
-void append_set_function_ids(const LogicalSetFunction& op, std::vector<ColumnId>& out) {
-    for (const SetFunctionItem& item : op.items) append_ids(item.columns, out);
-    if (op.ordinality) out.push_back(op.ordinality->id);
-}
-
-void append_join_ids(const LogicalJoin& op, std::vector<ColumnId>& out) {
-    out = output_columns(op.child(0));
-    if (op.join == JoinKind::kSemi || op.join == JoinKind::kAnti) return;
-    std::vector<ColumnId> right = output_columns(op.child(1));
-    out.insert(out.end(), right.begin(), right.end());
-}
-
-void append_items(const std::vector<ProjectItem>& items, std::vector<ColumnId>& out) {
-    for (const ProjectItem& item : items) out.push_back(item.column.id);
+/// Calls `visit(column, type)` for each.
+void each_output(const LogicalOp& op, const auto& visit) {
+    const auto columns = [&](const auto& all) {
+        for (const auto& column : all) visit(column, column.type);
+    };
+    const auto items = [&](const std::vector<ProjectItem>& all) {
+        for (const ProjectItem& item : all) visit(item.column, item.expr->type);
+    };
+    const auto calls = [&](const std::vector<AggregateItem>& all) {
+        for (const AggregateItem& item : all) visit(item.column, item.call->type);
+    };
+    switch (op.kind) {
+        case LogicalKind::kEmpty:
+            return;
+        case LogicalKind::kScan:
+            return columns(static_cast<const LogicalScan&>(op).columns);
+        case LogicalKind::kVirtualScan:
+            return columns(static_cast<const LogicalVirtualScan&>(op).columns);
+        case LogicalKind::kValues:
+            return columns(static_cast<const LogicalValues&>(op).columns);
+        case LogicalKind::kProjectSet:
+            each_output(op.child(), visit);
+            [[fallthrough]];
+        case LogicalKind::kSetFunction: {
+            const auto& rows = static_cast<const LogicalSetFunction&>(op);
+            for (const SetFunctionItem& item : rows.items) columns(item.columns);
+            if (rows.ordinality) visit(*rows.ordinality, rows.ordinality->type);
+            return;
+        }
+        case LogicalKind::kProject:
+            return items(static_cast<const LogicalProject&>(op).items);
+        case LogicalKind::kJoin: {
+            const JoinKind join = static_cast<const LogicalJoin&>(op).join;
+            each_output(op.child(0), visit);
+            if (join != JoinKind::kSemi && join != JoinKind::kAnti) each_output(op.child(1), visit);
+            return;
+        }
+        case LogicalKind::kAggregate:
+            items(static_cast<const LogicalAggregate&>(op).groups);
+            return calls(static_cast<const LogicalAggregate&>(op).aggregates);
+        case LogicalKind::kWindow:
+            each_output(op.child(), visit);
+            return calls(static_cast<const LogicalWindow&>(op).calls);
+        case LogicalKind::kSetOperation:
+            return columns(static_cast<const LogicalSetOperation&>(op).columns);
+        case LogicalKind::kCte:
+            return each_output(op.child(1), visit);
+        case LogicalKind::kCommands:
+            if (const auto returning = static_cast<const LogicalCommands&>(op).returning)
+                each_output(op.child(*returning), visit);
+            return;
+        case LogicalKind::kCteScan:
+            return columns(static_cast<const LogicalCteScan&>(op).columns);
+        case LogicalKind::kRecursive:
+            return columns(static_cast<const LogicalRecursive&>(op).columns);
+        case LogicalKind::kInsert:
+        case LogicalKind::kUpdate:
+        case LogicalKind::kDelete:
+        case LogicalKind::kMerge:
+            return items(static_cast<const LogicalModify&>(op).returning.items);
+        case LogicalKind::kFilter:
+        case LogicalKind::kSort:
+        case LogicalKind::kLimit:
+        case LogicalKind::kDistinct:
+        case LogicalKind::kLockRows:
+            return each_output(op.child(), visit);
+    }
 }
 
 }  // namespace
 
 std::vector<ColumnId> output_columns(const LogicalOp& op) {
     std::vector<ColumnId> out;
-    switch (op.kind) {
-        case LogicalKind::kEmpty:
-            break;
-        case LogicalKind::kScan:
-            append_ids(static_cast<const LogicalScan&>(op).columns, out);
-            break;
-        case LogicalKind::kVirtualScan:
-            append_ids(static_cast<const LogicalVirtualScan&>(op).columns, out);
-            break;
-        case LogicalKind::kValues:
-            append_ids(static_cast<const LogicalValues&>(op).columns, out);
-            break;
-        case LogicalKind::kSetFunction:
-            append_set_function_ids(static_cast<const LogicalSetFunction&>(op), out);
-            break;
-        case LogicalKind::kProjectSet:
-            out = output_columns(op.child());
-            append_set_function_ids(static_cast<const LogicalSetFunction&>(op), out);
-            break;
-        case LogicalKind::kProject:
-            append_items(static_cast<const LogicalProject&>(op).items, out);
-            break;
-        case LogicalKind::kJoin:
-            append_join_ids(static_cast<const LogicalJoin&>(op), out);
-            break;
-        case LogicalKind::kAggregate: {
-            const auto& aggregate = static_cast<const LogicalAggregate&>(op);
-            append_items(aggregate.groups, out);
-            for (const AggregateItem& item : aggregate.aggregates) out.push_back(item.column.id);
-            break;
-        }
-        case LogicalKind::kWindow:
-            out = output_columns(op.child());
-            for (const AggregateItem& item : static_cast<const LogicalWindow&>(op).calls)
-                out.push_back(item.column.id);
-            break;
-        case LogicalKind::kSetOperation:
-            append_ids(static_cast<const LogicalSetOperation&>(op).columns, out);
-            break;
-        case LogicalKind::kCte:
-            return output_columns(op.child(1));
-        case LogicalKind::kCommands:
-            if (const auto returning = static_cast<const LogicalCommands&>(op).returning)
-                return output_columns(op.child(*returning));
-            break;
-        case LogicalKind::kCteScan:
-            append_ids(static_cast<const LogicalCteScan&>(op).columns, out);
-            break;
-        case LogicalKind::kRecursive:
-            append_ids(static_cast<const LogicalRecursive&>(op).columns, out);
-            break;
-        case LogicalKind::kInsert:
-        case LogicalKind::kUpdate:
-        case LogicalKind::kDelete:
-        case LogicalKind::kMerge:
-            append_items(static_cast<const LogicalModify&>(op).returning.items, out);
-            break;
-        case LogicalKind::kFilter:
-        case LogicalKind::kSort:
-        case LogicalKind::kLimit:
-        case LogicalKind::kDistinct:
-        case LogicalKind::kLockRows:
-            return output_columns(op.child());
-    }
+    each_output(op, [&](const auto& column, Type) { out.push_back(column.id); });
+    return out;
+}
+
+std::vector<OutputColumn> typed_output_columns(const LogicalOp& op) {
+    std::vector<OutputColumn> out;
+    each_output(op, [&](const auto& column, Type type) {
+        out.push_back({column.id, column.name, type});
+    });
     return out;
 }
 

@@ -493,6 +493,8 @@ inline bool is_modify(LogicalKind kind) {
 
 /// Ids of the columns an operator yields, in order.
 std::vector<ColumnId> output_columns(const LogicalOp& op);
+/// The same with their names and types.
+std::vector<OutputColumn> typed_output_columns(const LogicalOp& op);
 /// Calls `visit(ExprPtr&)` for each expression directly in this operator.
 void for_each_expr(LogicalOp& op, const std::function<void(ExprPtr&)>& visit);
 void for_each_expr(const LogicalOp& op, const std::function<void(const Expr&)>& visit);

@@ -1,42 +1,13 @@
 #include "planner/rules/grouped_subquery.h"
 
-#include "functions/registry.h"
 #include "planner/logical/comparisons.h"
 #include "planner/rules/condition_order.h"
 #include "planner/rules/correlation.h"
+#include "planner/rules/total_plan.h"
 #include "types/type_info.h"
 
 namespace aerolith {
 namespace {
-
-/// Built in, and of no rows NULL, or 0 if it counts. Sums of floats, money and intervals overflow.
-bool is_total_aggregate(const Expr& expr) {
-    const auto& call = expr.get<AggregateCall>();
-    if (Registry::instance().aggregate(call.function->spec->oid) != call.function) return false;
-    const std::string_view name = call.function->signature.name;
-    if (name == "sum" || name == "avg") {
-        const Oid of = expr.children[0]->type.oid;
-        return is_integer_type(of) || of == type_oid::kNumeric;
-    }
-    return name == "count" || name == "min" || name == "max" || name == "bool_and" ||
-           name == "bool_or";
-}
-
-/// A WITH query is computed whole for the first who reads it.
-bool is_total_plan(const LogicalOp& op, const LogicalOp& left) {
-    if (op.kind == LogicalKind::kCteScan)
-        return reads_cte(left, {static_cast<const LogicalCteScan&>(op).cte});
-    bool is_total = op.kind == LogicalKind::kScan || op.kind == LogicalKind::kFilter ||
-                    op.kind == LogicalKind::kProject || op.kind == LogicalKind::kJoin ||
-                    op.kind == LogicalKind::kSetOperation || op.kind == LogicalKind::kAggregate;
-    for_each_expr(op, [&](const Expr& expr) {
-        is_total = is_total && !may_fail(expr) && !contains_kind(expr, ExprKind::kSubquery) &&
-                   (expr.kind != ExprKind::kAggregate || is_total_aggregate(expr));
-    });
-    return is_total && std::ranges::all_of(op.children, [&](const auto& child) {
-               return is_total_plan(*child, left);
-           });
-}
 
 /// Makes the inner side of an equality a group, which has the id of its column.
 bool group_by(Expr& condition, const std::set<ColumnId>& outer, LogicalAggregate& aggregate) {
@@ -66,11 +37,10 @@ bool group_by(Expr& condition, const std::set<ColumnId>& outer, LogicalAggregate
 /// Where the join finds no group the count is 0.
 void count_no_rows(ExprPtr& value, const LogicalAggregate& aggregate) {
     rewrite(value, [&](ExprPtr& node) {
-        const auto is_count = [&](const AggregateItem& item) {
-            return item.column.id == node->column() &&
-                   item.call->get<AggregateCall>().function->signature.name == "count";
+        const auto counts = [&](const AggregateItem& item) {
+            return item.column.id == node->column() && is_count(item);
         };
-        if (node->kind != ExprKind::kColumn || std::ranges::none_of(aggregate.aggregates, is_count))
+        if (node->kind != ExprKind::kColumn || std::ranges::none_of(aggregate.aggregates, counts))
             return;
         std::vector<ExprPtr> choices;
         choices.push_back(std::move(node));

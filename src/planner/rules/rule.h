@@ -14,6 +14,12 @@ struct RuleContext {
     std::uint32_t disabled = 0;  // by position in all_rules
     /// It knows the WITH queries around the plan at hand.
     Estimator outer = {};
+    /// Of the columns and WITH queries that rules make: beyond all that a binder does.
+    std::uint32_t next_id = 1u << 30;
+
+    OutputColumn new_column(Type type, std::string name = {}) {
+        return {next_id++, std::move(name), type};
+    }
 
     Estimator estimator_for(const LogicalOp& plan) const {
         Estimator estimator = outer;

@@ -1,10 +1,12 @@
+#include "planner/logical/make.h"
 #include "planner/physical/builder.h"
 #include "planner/rules/condition_order.h"
 #include "planner/rules/grouped_subquery.h"
+#include "planner/rules/keyed_subquery.h"
 #include "planner/rules/rule.h"
 
-/// Correlated subqueries that aggregate, and EXISTS that is not all of a condition, become joins (grouped_subquery.h), where that costs less than
-/// running them for each row. Not where only the first rows may be asked for:
+/// Correlated subqueries and lateral joins become plain joins, where that costs less than a run for each row: with groups
+/// (grouped_subquery.h), or else over their domain (domain.h). Not where only the first rows may be asked for:
 ///   SELECT (SELECT count(*) FROM u WHERE u.k = t.k) FROM t LIMIT 20
 /// nor above a sort, whose order a join does not keep. A condition with one leaves the joins that it
 /// is among, unless it may be what guards another:
@@ -15,9 +17,12 @@ namespace {
 /// An estimate: costs are those of full chunks, and a subquery runs on single rows.
 constexpr double kSubqueryRunFactor = 3, kJoinedRowCost = 0.3;
 constexpr double kLeastOuterRows = 4;
+/// Of all runs together; below it planning another way would take longer than it could spare.
+constexpr double kLeastKeyedCost = 2000;
 
 bool is_join_tree(const LogicalOp& op) {
     if (op.kind == LogicalKind::kFilter) return is_join_tree(op.child());
+    if (op.kind == LogicalKind::kCte) return is_join_tree(op.child(1));
     return op.kind == LogicalKind::kScan || op.kind == LogicalKind::kJoin ||
            op.kind == LogicalKind::kAggregate || op.kind == LogicalKind::kCteScan;
 }
@@ -26,10 +31,34 @@ bool has_joinable_subquery(const Expr& expr) {
     bool has = false;
     walk(expr, [&](const Expr& node) {
         has = has || (node.kind == ExprKind::kSubquery &&
-                      (node.get<SubqueryCall>().kind == SubqueryKind::kScalar ||
-                       node.get<SubqueryCall>().kind == SubqueryKind::kExists));
+                      node.get<SubqueryCall>().kind != SubqueryKind::kArray);
     });
     return has;
+}
+
+bool reads_tables(const LogicalOp& op) {
+    return op.kind == LogicalKind::kScan || op.kind == LogicalKind::kCteScan ||
+           std::ranges::any_of(op.children,
+                               [](const LogicalPtr& child) { return reads_tables(*child); });
+}
+
+/// Whether each evaluation of the expression evaluates that part.
+bool always_asks(const Expr& expr, const Expr& part) {
+    return &expr == &part || (expr.kind == ExprKind::kFunction &&
+                              std::ranges::any_of(expr.children, [&](const ExprPtr& argument) {
+                                  return always_asks(*argument, part);
+                              }));
+}
+
+void collect_read(const LogicalOp& op, std::set<ColumnId>& read) {
+    const auto add = [&](const std::vector<ColumnId>& ids) { read.insert(ids.begin(), ids.end()); };
+    for_each_expr(op, [&](const Expr& expr) { collect_columns(expr, read); });
+    if (op.kind == LogicalKind::kCte) add(static_cast<const LogicalCte&>(op).columns);
+    if (op.kind == LogicalKind::kSetOperation)
+        std::ranges::for_each(static_cast<const LogicalSetOperation&>(op).inputs, add);
+    if (op.kind == LogicalKind::kRecursive)
+        std::ranges::for_each(static_cast<const LogicalRecursive&>(op).inputs, add);
+    for (const LogicalPtr& child : op.children) collect_read(*child, read);
 }
 
 /// The conditions of filters and joins that lie on each other, in the order they are asked.
@@ -70,7 +99,8 @@ void remove_taken(LogicalPtr& op) {
 
 class AggregateUnnester {
   public:
-    explicit AggregateUnnester(RuleContext& context) : context_(context) {}
+    AggregateUnnester(const LogicalPtr& root, RuleContext& context)
+        : root_(root), context_(context) {}
 
     /// `wants_all`: whether all of its rows will be read.
     void unnest(LogicalPtr& op, bool wants_all) {
@@ -88,13 +118,18 @@ class AggregateUnnester {
             op->kind == LogicalKind::kSort || op->kind == LogicalKind::kAggregate;
         for (LogicalPtr& child : op->children)
             unnest(child, reads_all || (wants_all && op->kind != LogicalKind::kLimit));
+        if (op->kind == LogicalKind::kJoin && wants_all) unnest_lateral(op);
         if (op->kind == LogicalKind::kProject && wants_all && is_join_tree(op->child()))
             for (ProjectItem& item : static_cast<LogicalProject&>(*op).items)
-                join_subqueries(item.expr, op->children[0]);
+                join_subqueries(item, op->children[0]);
     }
 
   private:
-    using Join = GroupedSubquery;
+    struct KeyedJoin {
+        Domain domain;
+        Domain::Keyed rows;
+    };
+    using Join = std::variant<GroupedSubquery, KeyedJoin>;
 
     void unnest_conditions(LogicalPtr& op, const JoinConditions& tree, bool wants_all) {
         for (LogicalPtr* input : tree.inputs) unnest(*input, wants_all);
@@ -104,7 +139,7 @@ class AggregateUnnester {
         const double rows = rows_of(*op) * 2;  // a condition with a subquery is taken to halve them
         std::vector<Join> joins;
         for (ExprPtr* condition : tree.with_subqueries)
-            take_subqueries(*condition, *op, rows, joins);
+            take_subqueries(*condition, false, *op, rows, joins);
         if (joins.empty()) return;
         auto filter = std::make_unique<LogicalFilter>();
         for (ExprPtr* condition : tree.with_subqueries)
@@ -115,32 +150,114 @@ class AggregateUnnester {
         op = std::move(filter);
     }
 
-    void join_subqueries(ExprPtr& expr, LogicalPtr& input) {
-        if (!has_joinable_subquery(*expr)) return;
+    void join_subqueries(ProjectItem& item, LogicalPtr& input) {
+        if (!has_joinable_subquery(*item.expr) || !read_columns().contains(item.column.id)) return;
         std::vector<Join> joins;
-        take_subqueries(expr, *input, rows_of(*input), joins);
+        take_subqueries(item.expr, true, *input, rows_of(*input), joins);
         add_joins(input, std::move(joins));
     }
 
     /// Puts values over the columns of further joins in their place.
-    void take_subqueries(ExprPtr& expr, const LogicalOp& input, double rows,
+    void take_subqueries(ExprPtr& expr, bool is_always_asked, const LogicalOp& input, double rows,
                          std::vector<Join>& joins) {
+        if (rows < kLeastOuterRows) return;
         rewrite(expr, [&](ExprPtr& node) {
             if (node->kind != ExprKind::kSubquery) return;
-            const auto& call = node->get<SubqueryCall>();
-            std::optional<Join> grouped = Join::of(call, input);
-            if (!grouped || !is_cheaper(*grouped, call, rows)) return;
-            // Copies of a subquery have the same ids, which only one join can have.
-            if (!joined_.insert(output_columns(*grouped->groups).back()).second) return;
-            node = std::move(grouped->value);
+            ExprPtr value = as_groups(node->get<SubqueryCall>(), input, rows, joins);
+            if (!value)
+                value = as_keyed(*node, is_always_asked && always_asks(*expr, *node), input, rows,
+                                 joins);
+            if (!value) return;
+            node = std::move(value);
             fold_expression(node, context_.eval);
-            joins.push_back(*std::move(grouped));
         });
     }
 
+    ExprPtr as_groups(const SubqueryCall& call, const LogicalOp& input, double rows,
+                      std::vector<Join>& joins) {
+        std::optional<GroupedSubquery> grouped = GroupedSubquery::of(call, input);
+        if (!grouped || !is_cheaper(*grouped, call, rows)) return nullptr;
+        // Copies of a subquery have the same ids, which only one join can have.
+        if (!joined_.insert(output_columns(*grouped->groups).back()).second) return nullptr;
+        return std::move(std::get<GroupedSubquery>(joins.emplace_back(*std::move(grouped))).value);
+    }
+
+    ExprPtr as_keyed(const Expr& subquery, bool is_always_asked, const LogicalOp& input,
+                     double rows, std::vector<Join>& joins) {
+        const auto& call = subquery.get<SubqueryCall>();
+        std::set<ColumnId> read;
+        collect_columns(subquery, read);
+        if (free_columns(*call.plan).empty()) return nullptr;
+        // What stands for an earlier subquery of the expression is not a column of the input yet.
+        if (!joins.empty() && call.comparison && !reads_only_known(read, input)) return nullptr;
+        std::optional<Domain> domain = domain_of(*call.plan, read, input);
+        if (!domain) return nullptr;
+        std::optional<KeyedSubquery> keyed =
+            KeyedSubquery::of(subquery, is_always_asked, *domain, input, context_);
+        if (!keyed ||
+            !is_cheaper(*domain, keyed->rows, *call.plan, rows, call.kind == SubqueryKind::kExists))
+            return nullptr;
+        joins.emplace_back(KeyedJoin{*std::move(domain), std::move(keyed->rows)});
+        return std::move(keyed->value);
+    }
+
+    bool reads_only_known(const std::set<ColumnId>& read, const LogicalOp& input) const {
+        const std::vector<ColumnId> own = output_columns(input);
+        return std::ranges::all_of(read,
+                                   [&](ColumnId id) { return std::ranges::count(own, id) > 0; });
+    }
+
+    void unnest_lateral(LogicalPtr& op) {
+        auto& join = static_cast<LogicalJoin&>(*op);
+        if (!join.lateral || !is_join_tree(join.child(0))) return;
+        const double rows = rows_of(join.child(0));
+        const LogicalOp &outer = join.child(0), &inner = join.child(1);
+        if (rows < kLeastOuterRows) return;
+        std::optional<Domain> domain = domain_of(inner, free_columns(inner), outer);
+        if (!domain || !domain->can_enter(inner, outer)) return;
+        Domain::Keyed keyed = domain->push_into(inner.clone());
+        if (!is_cheaper(*domain, keyed, inner, rows, false)) return;
+        op = domain->join(std::move(join.children[0]), join.join, std::move(keyed),
+                          std::move(join.conditions));
+    }
+
+    /// Of those among `read` that are columns of the input.
+    std::optional<Domain> domain_of(const LogicalOp& plan, const std::set<ColumnId>& read,
+                                    const LogicalOp& input) {
+        if (!reads_tables(plan) || !is_repeatable(plan) || !is_repeatable(input))
+            return std::nullopt;
+        const std::set<ColumnId> kept = read_columns();
+        std::vector<OutputColumn> values;
+        std::set<ColumnId> unread;
+        for (const OutputColumn& column : typed_output_columns(input)) {
+            if (read.contains(column.id)) values.push_back(column);
+            if (!kept.contains(column.id)) unread.insert(column.id);
+        }
+        if (values.empty()) return std::nullopt;
+        return Domain(input, std::move(values), std::move(unread), context_);
+    }
+
+    std::set<ColumnId> read_columns() const {
+        const std::vector<ColumnId> result = output_columns(*root_);
+        std::set<ColumnId> read(result.begin(), result.end());
+        collect_read(*root_, read);
+        return read;
+    }
+
+    /// Applies the rules to the keyed rows. `ends_early`: a run ends with its first row.
+    bool is_cheaper(const Domain& domain, Domain::Keyed& keyed, const LogicalOp& plan, double rows,
+                    bool ends_early) {
+        const bool may_loop = plan_methods(context_.eval).nested_loop;
+        LogicalPtr correlated = plan.clone();
+        apply_rules(correlated, context_);
+        const double runs = rows * cost_of(*correlated) / (ends_early ? rows_of(*correlated) : 1);
+        if (may_loop && runs < kLeastKeyedCost) return false;
+        apply_rules(keyed.plan, context_);
+        return !may_loop || domain.cost(rows) + cost_of(*keyed.plan) < runs;
+    }
+
     /// Applies the rules to its groups. Those of few outer rows are few, by a runtime filter.
-    bool is_cheaper(Join& grouped, const SubqueryCall& call, double rows) {
-        if (rows < kLeastOuterRows) return false;
+    bool is_cheaper(GroupedSubquery& grouped, const SubqueryCall& call, double rows) {
         LogicalPtr correlated = call.plan->clone();
         apply_rules(correlated, context_);
         apply_rules(grouped.groups, context_);
@@ -149,13 +266,15 @@ class AggregateUnnester {
     }
 
     static void add_joins(LogicalPtr& input, std::vector<Join> joins) {
-        for (Join& grouped : joins) {
-            auto join = std::make_unique<LogicalJoin>();
-            join->join = JoinKind::kLeft;
-            join->conditions = std::move(grouped.conditions);
-            join->children.push_back(std::move(input));
-            join->children.push_back(std::move(grouped.groups));
-            input = std::move(join);
+        for (Join& join : joins) {
+            if (auto* keyed = std::get_if<KeyedJoin>(&join)) {
+                input = keyed->domain.join(std::move(input), JoinKind::kLeft,
+                                           std::move(keyed->rows), {});
+            } else {
+                auto& grouped = std::get<GroupedSubquery>(join);
+                input = make_join(JoinKind::kLeft, std::move(input), std::move(grouped.groups),
+                                  std::move(grouped.conditions));
+            }
         }
     }
 
@@ -166,6 +285,7 @@ class AggregateUnnester {
         return PhysicalBuilder(estimator, plan_methods(context_.eval)).build_plan(op).root->cost;
     }
 
+    const LogicalPtr& root_;
     RuleContext& context_;
     std::set<ColumnId> joined_;
 };
@@ -173,7 +293,7 @@ class AggregateUnnester {
 }  // namespace
 
 void unnest_aggregates(LogicalPtr& root, RuleContext& context) {
-    AggregateUnnester(context).unnest(root, true);
+    AggregateUnnester(root, context).unnest(root, true);
 }
 
 }  // namespace aerolith

@@ -1,0 +1,38 @@
+#pragma once
+
+#include "planner/logical/operators.h"
+
+namespace aerolith {
+
+// For rules that add to a plan.
+
+template <class... Exprs>
+std::vector<ExprPtr> expr_list(Exprs... exprs) {
+    std::vector<ExprPtr> list;
+    (list.push_back(std::move(exprs)), ...);
+    return list;
+}
+
+inline ExprPtr make_column(const OutputColumn& column) {
+    return make_column(column.id, column.type);
+}
+/// Yields the column as it is.
+inline ProjectItem passed_on(const OutputColumn& column) {
+    return {column, make_column(column)};
+}
+
+/// REQUIRES: a built-in operator of that name takes just these types.
+ExprPtr make_comparison(std::string_view name, ExprPtr left, ExprPtr right);
+
+/// The operator above these children.
+template <class Op, class... Children>
+std::unique_ptr<Op> make_above(Children... children) {
+    auto op = std::make_unique<Op>();
+    (op->children.push_back(std::move(children)), ...);
+    return op;
+}
+
+LogicalPtr make_join(JoinKind kind, LogicalPtr left, LogicalPtr right,
+                     std::vector<ExprPtr> conditions);
+
+}  // namespace aerolith
