@@ -87,6 +87,7 @@ class SetFunctionOperator final : public Operator {
             for (const OutputColumn& column : runner.item->columns)
                 runner.batch.columns.emplace_back(column.type);
             TRY(runner.source->next(context_.eval, runner.batch));
+            ASSERT(runner.batch.size <= kVectorSize);
             runner.at = 0;
             if (runner.batch.size > 0) return true;
         }

@@ -26,12 +26,13 @@ std::size_t rows_within(const Chunk& rows, std::size_t from, std::size_t bytes) 
 
 Status RowWriter::add(const Chunk& rows) {
     for (std::size_t at = 0; at < rows.size;) {
-        std::size_t count = rows_within(rows, at, block_bytes_);
+        const std::size_t count =
+            std::min(rows_within(rows, at, block_bytes_), kVectorSize - buffered_rows_);
         encode_rows(rows, at, count, buffer_);
         at += count;
         run_.rows += count;
         buffered_rows_ += count;
-        if (buffer_.size() >= block_bytes_) TRY(flush());
+        if (buffer_.size() >= block_bytes_ || buffered_rows_ == kVectorSize) TRY(flush());
     }
     return {};
 }
@@ -52,19 +53,7 @@ Result<RowRun> RowWriter::finish() {
 
 Status RowReader::next(Chunk& out) {
     out = Chunk();
-    if (rest_.empty()) {
-        if (block_ == run_.blocks.size()) return {};
-        const RowRun::Block& block = run_.blocks[block_++];
-        TRY(run_.file->read(block.offset, block.bytes, bytes_));
-        rest_ = bytes_;
-        rest_rows_ = block.rows;
-    }
-    // A piece of a block is never longer than a vector.
-    std::size_t room = std::min<std::uint64_t>(rest_rows_, kVectorSize);
-    for (const Type& type : types_) out.columns.emplace_back(type, room);
-    while (!rest_.empty() && out.size + encoded_row_count(rest_) <= kVectorSize)
-        TRY(decode_rows(rest_, out));
-    rest_rows_ -= out.size;
+    if (block_ < run_.blocks.size()) out = TRY(read_block(run_, block_++, types_));
     return {};
 }
 

@@ -13,7 +13,7 @@ struct RowRun {
     struct Block {
         std::uint64_t offset;
         std::uint64_t bytes;
-        std::uint64_t rows;
+        std::uint64_t rows;  ///< at most kVectorSize: it is read as one chunk
     };
     std::shared_ptr<TempFile> file;
     std::vector<Block> blocks;
@@ -54,9 +54,6 @@ class RowReader {
     RowRun run_;
     std::vector<Type> types_;
     std::size_t block_ = 0;
-    std::string bytes_;
-    std::string_view rest_;
-    std::uint64_t rest_rows_ = 0;
 };
 
 /// The rows of one block, as flat vectors.
