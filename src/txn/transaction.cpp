@@ -25,7 +25,7 @@ std::string entry_of(const std::vector<std::uint32_t>& dropped_indexes, WriteSet
                      auto visit) {
     WriteTransactionBuilder builder(dropped_indexes);
     if (!writes) return builder.take();
-    builder.reserve(writes->position(), writes->content_bytes());
+    builder.reserve(writes->count(), writes->content_bytes());
     (writes->*visit)([&](WriteEffect effect, std::string_view key, std::string_view row) {
         builder.add(effect, key, row);
     });
@@ -316,6 +316,13 @@ Status Transaction::put(std::string_view key, std::string_view row, PutKind kind
     return {};
 }
 
+Status Transaction::put_run(KeySpan span, std::unique_ptr<SortedRun> rows) {
+    TRY(check_room(rows->bytes()));
+    TRY(ensure_writable());
+    write_set_->put_run(std::move(span), std::move(rows), command_);
+    return check_memory();
+}
+
 Status Transaction::erase(std::string_view key, std::string_view moved_to) {
     TRY(ensure_writable());
     write_set_->erase(key, moved_to, command_);
@@ -413,7 +420,7 @@ Result<bool> Transaction::foresee_commit() {
     ReadJudge* judge = read_spans_ ? manager_.commits_.read_judge() : nullptr;
     if (!judge || snapshot_.timestamp != serializable_since_ ||
         manager_.commits_.visible() == snapshot_.timestamp ||
-        (write_set_ && write_set_->position() > kMostWrites))
+        (write_set_ && write_set_->count() > kMostWrites))
         return false;
     std::optional<WrittenKeys> writes;
     if (write_set_)

@@ -13,6 +13,7 @@
 #include "storage/key_value.h"
 #include "storage/timestamp.h"
 #include "txn/lock_modes.h"
+#include "txn/sorted_run.h"
 #include "txn/write_memory.h"
 
 namespace aerolith {
@@ -165,6 +166,10 @@ class Transaction {
     // --- Writes: buffered until commit. REQUIRES: the row's lock is held. A row replaced under a
     // weaker one than FOR UPDATE keeps its unique keys.
     Status put(std::string_view key, std::string_view row, PutKind kind);
+    /// As put() with kInsertNew for each. The first who reads or writes in the span pays for those, and
+    /// cannot be cancelled meanwhile. REQUIRES: they lie in the span, which has an end and is new:
+    /// nobody else knows it, and !has_written_in() it.
+    Status put_run(KeySpan span, std::unique_ptr<SortedRun> rows);
     /// `moved_to`: the key under which the row lives on, for those who wait for this one.
     Status erase(std::string_view key, std::string_view moved_to = {});
     /// All rows of the index go away some time after commit, when no snapshot can see them any

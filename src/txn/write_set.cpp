@@ -1,6 +1,7 @@
 #include "txn/write_set.h"
 
 #include <absl/container/btree_set.h>
+#include <mutex>
 
 #include "common/short_bytes.h"
 #include "common/spent_pages.h"
@@ -64,6 +65,11 @@ bool is_within(const KeptKey& kept, const KeySpan& span) {
     return kept.key() >= span.start && (span.end.empty() || kept.key() < span.end);
 }
 
+/// REQUIRES: the first has an end.
+bool overlap(const KeySpan& run, const KeySpan& span) {
+    return span.start < run.end && (span.end.empty() || run.start < span.end);
+}
+
 const WriteSet::Version* visible_version(const KeptKey& kept, CommandId visible_before) {
     const WriteSet::Version* version = kept.chain->newest;
     while (version && version->command >= visible_before) version = version->older;
@@ -115,9 +121,79 @@ struct WriteSet::Keys {
     absl::btree_set<KeptKey, IsBefore, ArenaAllocator<KeptKey>> tree;
 };
 
+/// Becomes a write set of its own when somebody looks into it, which several readers may do at once.
+class WriteSet::Run {
+  public:
+    Run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command, std::size_t position)
+        : span(std::move(span)),
+          position(position),
+          count(rows->count()),
+          rows_(std::move(rows)),
+          command_(command) {}
+
+    WriteSet& open() {
+        std::call_once(is_opened_, [&] {
+            std::exchange(rows_, {})->for_each([&](std::string_view key, std::string_view row) {
+                opened_.put(key, row, WriteKind::kInsertNew, command_);
+                opened_.undo_.pop_back();
+            });
+        });
+        return opened_;
+    }
+    void for_each_final(const Final& each) const {
+        if (!rows_) return opened_.for_each_final(each);
+        rows_->for_each([&](std::string_view key, std::string_view row) {
+            each(WriteEffect::kInsertNew, key, row);
+        });
+    }
+
+    const KeySpan span;
+    const std::size_t position, count;
+
+  private:
+    std::unique_ptr<SortedRun> rows_;  // until it is opened
+    const CommandId command_;
+    std::once_flag is_opened_;
+    WriteSet opened_;
+};
+
 WriteSet::WriteSet() : keys_(*new (nodes_.allocate(sizeof(Keys), alignof(Keys))) Keys(nodes_)) {}
 
+WriteSet::~WriteSet() = default;
+
+void WriteSet::put_run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command) {
+    content_bytes_ += rows->bytes();
+    run_bytes_ += rows->bytes();
+    const auto place =
+        std::ranges::find_if(runs_, [&](const auto& run) { return run->span.start > span.start; });
+    runs_.insert(place,
+                 std::make_unique<Run>(std::move(span), std::move(rows), command, position()));
+    undo_.push_back(nullptr);
+}
+
+WriteSet::Run* WriteSet::run_of(std::string_view key) const {
+    for (const std::unique_ptr<Run>& run : runs_)
+        if (key >= run->span.start && key < run->span.end) return run.get();
+    return nullptr;
+}
+
+std::size_t WriteSet::count() const {
+    std::size_t writes = undo_.size();
+    for (const std::unique_ptr<Run>& run : runs_) writes += run->count;
+    return writes;
+}
+
 void WriteSet::add(std::string_view key, std::string_view row, WriteKind kind, CommandId command) {
+    content_bytes_ += key.size() + row.size();
+    if (Run* run = run_of(key)) {
+        WriteSet& opened = run->open();
+        const std::size_t before = opened.bytes();
+        opened.add(key, row, kind, command);
+        undo_.push_back(opened.undo_.back());
+        opened.undo_.pop_back();
+        run_bytes_ += opened.bytes() - before;
+        return;
+    }
     Version*& newest = keys_.chain_of(key, arena_).newest;
     Version version{newest, command, static_cast<std::uint32_t>(row.size()),
                     static_cast<std::uint32_t>(kind)};
@@ -125,56 +201,87 @@ void WriteSet::add(std::string_view key, std::string_view row, WriteKind kind, C
     newest = new (place) Version(version);
     copy_short(reinterpret_cast<char*>(newest + 1), row);
     undo_.push_back(&newest);
-    content_bytes_ += key.size() + row.size();
 }
 
 const WriteSet::Version* WriteSet::find(std::string_view key, CommandId visible_before) const {
+    if (Run* run = run_of(key)) return run->open().find(key, visible_before);
     const auto found = keys_.tree.find(SoughtKey(key));
     return found == keys_.tree.end() ? nullptr : visible_version(*found, visible_before);
 }
 
-void WriteSet::scan(const KeySpan& span, Direction direction, CommandId visible_before,
-                    const Visitor& visit) const {
+bool WriteSet::scan_tree(const KeySpan& span, Direction direction, CommandId visible_before,
+                         const Visitor& visit) const {
     const auto& tree = keys_.tree;
+    bool wants_more = true;
     auto goes_on = [&](const KeptKey& kept) {
-        return is_within(kept, span) && visit(kept.key(), visible_version(kept, visible_before));
+        return is_within(kept, span) &&
+               (wants_more = visit(kept.key(), visible_version(kept, visible_before)));
     };
     if (direction == Direction::kForward) {
         std::find_if_not(tree.lower_bound(SoughtKey(span.start)), tree.end(), goes_on);
-        return;
+    } else {
+        const auto end = span.end.empty() ? tree.end() : tree.lower_bound(SoughtKey(span.end));
+        std::find_if_not(std::make_reverse_iterator(end), tree.rend(), goes_on);
     }
-    const auto end = span.end.empty() ? tree.end() : tree.lower_bound(SoughtKey(span.end));
-    std::find_if_not(std::make_reverse_iterator(end), tree.rend(), goes_on);
+    return wants_more;
+}
+
+void WriteSet::scan(const KeySpan& span, Direction direction, CommandId visible_before,
+                    const Visitor& visit) const {
+    if (runs_.empty()) return (void)scan_tree(span, direction, visible_before, visit);
+    std::vector<std::pair<const WriteSet*, KeySpan>> pieces;
+    std::string start = span.start;
+    for (const std::unique_ptr<Run>& run : runs_) {
+        if (!overlap(run->span, span)) continue;
+        if (start < run->span.start) pieces.push_back({this, {start, run->span.start}});
+        pieces.emplace_back(&run->open(), span);
+        start = run->span.end;
+    }
+    pieces.push_back({this, {start, span.end}});
+    if (direction == Direction::kReverse) std::ranges::reverse(pieces);
+    for (const auto& [writes, piece] : pieces)
+        if (!writes->scan_tree(piece, direction, visible_before, visit)) return;
 }
 
 bool WriteSet::has_key_in(const KeySpan& span) const {
     const auto first = keys_.tree.lower_bound(SoughtKey(span.start));
-    return first != keys_.tree.end() && is_within(*first, span);
+    return (first != keys_.tree.end() && is_within(*first, span)) ||
+           std::ranges::any_of(runs_, [&](const auto& run) { return overlap(run->span, span); });
 }
 
 void WriteSet::undo_after(std::size_t position) {
-    while (undo_.size() > position) {
-        Version** newest = undo_.back();
-        *newest = (*newest)->older;
-        undo_.pop_back();
+    for (; undo_.size() > position; undo_.pop_back())
+        if (Version** newest = undo_.back()) *newest = (*newest)->older;
+    for (std::unique_ptr<Run>& run : runs_)
+        if (run->position >= position) undone_runs_.push_back(std::move(run));
+    std::erase(runs_, nullptr);
+}
+
+void WriteSet::for_each_in_order(const Final& each, const auto& visit) const {
+    auto run = runs_.begin();
+    for (const KeptKey& kept : keys_.tree) {
+        for (; run != runs_.end() && (*run)->span.start < kept.key(); ++run)
+            (*run)->for_each_final(each);
+        visit(kept);
     }
+    for (; run != runs_.end(); ++run) (*run)->for_each_final(each);
 }
 
 void WriteSet::for_each_final(const Final& each) const {
-    for (const KeptKey& kept : keys_.tree) visit_final(kept, each);
+    for_each_in_order(each, [&](const KeptKey& kept) { visit_final(kept, each); });
 }
 
 void WriteSet::drain(const Final& each) {
     if (content_bytes_ < 4 * SpentPages::kPageBytes) return for_each_final(each);
     SpentPages spent;
-    for (const KeptKey& kept : keys_.tree) {
+    for_each_in_order(each, [&](const KeptKey& kept) {
         visit_final(kept, each);
         for (Version* version = kept.chain->newest; version;) {
             Version* passed = std::exchange(version, version->older);
             spent.add(passed, padded_bytes(sizeof(Version) + passed->row_size));
         }
         spent.add(kept.chain, padded_bytes(sizeof(Chain) + kept.chain->key_size));
-    }
+    });
 }
 
 }  // namespace aerolith

@@ -34,6 +34,7 @@ class WriteSet {
     };
 
     WriteSet();
+    ~WriteSet();
 
     /// REQUIRES: kind is not kErase.
     void put(std::string_view key, std::string_view row, WriteKind kind, CommandId command) {
@@ -43,6 +44,9 @@ class WriteSet {
         add(key, moved_to, WriteKind::kErase, command);
     }
 
+    /// See Transaction::put_run().
+    void put_run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command);
+
     /// The newest version by a command below the bound; nullptr when there is none.
     const Version* find(std::string_view key, CommandId visible_before) const;
     /// Calls `visit` with the keys of the span in that direction, while it returns true, and with that
@@ -50,7 +54,7 @@ class WriteSet {
     using Visitor = std::function<bool(std::string_view key, const Version* version)>;
     void scan(const KeySpan& span, Direction direction, CommandId visible_before,
               const Visitor& visit) const;
-    /// Whether any key of the span was written, undone or not.
+    /// Whether any key of the span was written, undone or not, or may be in a run.
     bool has_key_in(const KeySpan& span) const;
 
     std::size_t position() const { return undo_.size(); }
@@ -62,21 +66,32 @@ class WriteSet {
     /// The same, while the memory of what has been passed goes back to the system: a large commit
     /// would else be there twice. Afterwards it may only be destroyed.
     void drain(const Final& each);
-    /// Keys and rows, those included that were written over.
+    /// At least the number of the writes that commit, and the bytes of their keys and rows.
+    std::size_t count() const;
     std::size_t content_bytes() const { return content_bytes_; }
     std::size_t bytes() const {
-        return arena_.bytes_reserved() + nodes_.bytes_reserved() + undo_.size() * sizeof(Version**);
+        return arena_.bytes_reserved() + nodes_.bytes_reserved() +
+               undo_.size() * sizeof(Version**) + run_bytes_;
     }
 
   private:
     struct Keys;
+    class Run;
 
     void add(std::string_view key, std::string_view row, WriteKind kind, CommandId command);
+    /// Null: the key is in none.
+    Run* run_of(std::string_view key) const;
+    /// Leaves the runs out. false: `visit` has said so.
+    bool scan_tree(const KeySpan& span, Direction direction, CommandId visible_before,
+                   const Visitor& visit) const;
+    /// Calls `each` with the runs' writes, and `visit(kept key)` with the others, all in their order.
+    void for_each_in_order(const Final& each, const auto& visit) const;
 
     Arena arena_, nodes_{2048};
     Keys& keys_;  // goes with the nodes: nothing in it needs a visit to its end
-    std::size_t content_bytes_ = 0;
-    std::deque<Version**> undo_;  // grows without copies
+    std::size_t content_bytes_ = 0, run_bytes_ = 0;
+    std::deque<Version**> undo_;                            // grows without copies; null: a run
+    std::vector<std::unique_ptr<Run>> runs_, undone_runs_;  // the former by their spans
 };
 
 }  // namespace aerolith

@@ -38,6 +38,29 @@ class EntryGatherer final : public RowGatherer {
     TableFormat::Entry entry_;
 };
 
+class MergedEntries final : public SortedRun {
+  public:
+    explicit MergedEntries(std::deque<SortedEntries> parts) : parts_(std::move(parts)) {}
+
+    void for_each(const Visitor& visit) const override {
+        (void)SortedEntries::merge(parts_, [&](std::string_view key, std::string_view value) {
+            visit(key, value);
+            return Status();
+        });
+    }
+    std::size_t count() const override { return sum(&SortedEntries::count); }
+    std::size_t bytes() const override { return sum(&SortedEntries::bytes); }
+
+  private:
+    std::size_t sum(std::size_t (SortedEntries::*of)() const) const {
+        std::size_t all = 0;
+        for (const SortedEntries& part : parts_) all += (part.*of)();
+        return all;
+    }
+
+    const std::deque<SortedEntries> parts_;
+};
+
 /// What is said of the row of an entry whose key another one has.
 Status refuse_duplicate(const RelationPtr& table, const IndexDescriptor& index,
                         std::string_view key, std::string_view value, const Snapshot& snapshot,
@@ -56,8 +79,8 @@ Status refuse_duplicate(const RelationPtr& table, const IndexDescriptor& index,
     return Error(SqlState::kInternalError, "a row is gone while its table is locked");
 }
 
-/// Nobody else writes the index meanwhile, so its entries need no locks, and the transaction takes
-/// them much faster in their order.
+/// Nobody else writes the index meanwhile, so its entries need no locks. Where the commit comes next the
+/// transaction takes them as they are.
 Status fill_index(const RelationPtr& table, const IndexDescriptor& index, StatementContext& context,
                   Job& job) {
     const NewestRows newest(context);
@@ -71,20 +94,26 @@ Status fill_index(const RelationPtr& table, const IndexDescriptor& index, Statem
         parts[part].sort();
         return Status();
     }));
+    Transaction& transaction = context.transaction();
+    KeySpan span = KeySpan::of_prefix(index_prefix(index.storage));
+    const bool is_run = !context.in_transaction_block() && !transaction.has_written_in(span);
     std::string_view last;
     std::pair<std::string_view, std::string_view> duplicate;  // the first in the table
     std::size_t seen = 0;
-    TRY(SortedEntries::merge(parts, [&](std::string_view key, std::string_view value) -> Status {
+    const auto take = [&](std::string_view key, std::string_view value) -> Status {
         if (++seen % kVectorSize == 0) TRY(context.eval().check_interrupts());
         if (std::exchange(last, key) == key &&
             (duplicate.first.empty() || value < duplicate.second))
             duplicate = {key, value};
-        if (!duplicate.first.empty()) return {};
-        return context.transaction().put(key, value, PutKind::kInsertNew);
-    }));
-    if (duplicate.first.empty()) return {};
-    return refuse_duplicate(table, index, duplicate.first, duplicate.second, newest.snapshot(),
-                            context);
+        if (is_run || !duplicate.first.empty()) return {};
+        return transaction.put(key, value, PutKind::kInsertNew);
+    };
+    if (!is_run || index.unique) TRY(SortedEntries::merge(parts, take));
+    if (!duplicate.first.empty())
+        return refuse_duplicate(table, index, duplicate.first, duplicate.second, newest.snapshot(),
+                                context);
+    if (!is_run) return {};
+    return transaction.put_run(std::move(span), std::make_unique<MergedEntries>(std::move(parts)));
 }
 
 }  // namespace

@@ -14,6 +14,7 @@ class SortedEntries {
   public:
     void add(std::string_view key, std::string_view value);
     void sort();
+    std::size_t count() const { return entries_.size(); }
     std::size_t bytes() const { return arena_.bytes_reserved() + entries_.size() * sizeof(Entry); }
 
     using Visitor = std::function<Status(std::string_view key, std::string_view value)>;
