@@ -131,6 +131,8 @@ struct ExecContext {
     /// and fails: it will be repeated with fewer.
     bool takes_slices = false;
     bool needs_slices = false;
+    /// As a dump does: what it scans is worth neither the cache nor segments.
+    bool reads_once = false;
     /// Set by EXPLAIN ANALYZE: operators then count rows and time.
     struct NodeStatistics {
         std::uint64_t rows = 0;

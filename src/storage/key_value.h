@@ -78,6 +78,9 @@ class KeyValueBatch {
     /// From the next cursor on values may be left where the store has them: for long rows.
     void take_loans() { takes_loans_ = true; }
     bool takes_loans() const { return takes_loans_; }
+    /// From the next cursor on what is read pushes nothing out of the store's cache.
+    void read_once() { reads_once_ = true; }
+    bool reads_once() const { return reads_once_; }
     /// Who holds it keeps all values, beyond the life of batch and cursor. Null: they are copies.
     const std::shared_ptr<const void>& loan() const { return loan_; }
     /// REQUIRES: empty; all rows then come by add_lent().
@@ -99,7 +102,7 @@ class KeyValueBatch {
     std::vector<Place> places_;
     std::vector<std::string_view> keys_;
     std::vector<std::string_view> values_;
-    bool takes_loans_ = false;
+    bool takes_loans_ = false, reads_once_ = false;
     std::shared_ptr<const void> loan_;
 };
 

@@ -27,7 +27,7 @@ class MvccCursor final : public ScanCursor {
 
     Status next(KeyValueBatch& batch, std::size_t max_rows) override {
         batch.clear();
-        if (!iterator_) start(batch.takes_loans() && direction_ == Direction::kForward);
+        if (!iterator_) start(batch);
         while (batch.pending() == 0 && iterator_->valid()) {
             loan_.reset();
             if (auto blocks = iterator_->lend()) {
@@ -64,9 +64,12 @@ class MvccCursor final : public ScanCursor {
         return {};
     }
 
-    void start(bool lends) {
+    void start(const KeyValueBatch& batch) {
+        const bool lends = batch.takes_loans() && direction_ == Direction::kForward;
         iterator_ = engine_.iterate(Family::kRows, span_.start, span_.end,
-                                    lends ? Caching::kLend : Caching::kKeep);
+                                    batch.reads_once() ? Caching::kSpare
+                                    : lends            ? Caching::kLend
+                                                       : Caching::kKeep);
         if (direction_ == Direction::kForward) {
             iterator_->seek(span_.start);
         } else {

@@ -28,6 +28,7 @@ void MergedCursor::fetch_own(std::size_t most) {
 
 Status MergedCursor::next(KeyValueBatch& batch, std::size_t max_rows) {
     batch.clear();
+    if (batch.reads_once()) base_rows_.read_once();
     while (!batch.full(max_rows)) {
         if (base_at_ == base_rows_.size() && !base_done_) {
             TRY(base_->next(base_rows_, max_rows));

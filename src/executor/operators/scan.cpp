@@ -19,7 +19,9 @@ class ScanOperator final : public Operator {
           runtime_filters_(node, context),
           overflow_(node, node.filter, filter_, context),
           context_(context),
-          counter_(node, context) {}
+          counter_(node, context) {
+        if (context.reads_once) batch_.read_once();
+    }
 
     Status run(PushTarget& target) override {
         counter_.begin_run();
@@ -74,7 +76,8 @@ class ScanOperator final : public Operator {
             } else {
                 rows_read_ = 0;
                 if (!TRY(run_rows(piece.span, target))) return false;
-                transaction.missed_segments(*request_, piece.span, rows_read_);
+                if (!context_.reads_once)
+                    transaction.missed_segments(*request_, piece.span, rows_read_);
             }
             span.start = std::move(piece.span.end);
         }
@@ -107,7 +110,7 @@ class ScanOperator final : public Operator {
     /// Rows that turn out to be long are not worth copying.
     bool starts_to_borrow() {
         constexpr std::size_t kLongRow = 256;
-        if (batch_.takes_loans() || node_.index || node_.reverse ||
+        if (batch_.takes_loans() || batch_.reads_once() || node_.index || node_.reverse ||
             batch_.value(0).size() < kLongRow)
             return false;
         batch_.take_loans();

@@ -17,6 +17,7 @@ class IndexedRowReader {
           format_(table_format(table)),
           computed_(table, exec_) {
         exec_.catalog = statement.catalog;
+        batch_.read_once();
         for (const std::int16_t number : format_->live_columns()) {
             const Type type = table->column(number).type;
             if (has_expressions(index) || std::ranges::count(index.included, number) > 0 ||

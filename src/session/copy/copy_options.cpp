@@ -114,6 +114,8 @@ Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
                          name == "null" ? "NULL" : "DELIMITER", is_json ? "JSON" : "BINARY");
         }
     }
+    if (options.format == CopyFormat::kBinary && options.header)
+        return Error(SqlState::kFeatureNotSupported, "cannot specify HEADER in BINARY mode");
     if (is_json && given.contains("header"))
         return Error(SqlState::kFeatureNotSupported, "cannot specify HEADER in JSON mode");
     if (given.contains("force_array") && (!is_json || statement.is_from)) {

@@ -1,180 +1,83 @@
 #include "session/copy/copy_writer.h"
 
-#include "common/bytes.h"
-#include "functions/json/to_json.h"
-#include "planner/logical/comparisons.h"
-#include "types/text/wire_text.h"
+#include "planner/physical/mobility.h"
 
 namespace aerolith {
+namespace {
+
+constexpr std::size_t kLeastBatchRows = 512, kMostBatchBytes = 2u << 20, kBatchesAtOnce = 3;
+
+}  // namespace
 
 CopyWriter::CopyWriter(Client& client, CopyOptions options, std::vector<CopyColumn> columns,
                        const FormatSettings& format)
-    : client_(client), options_(std::move(options)), columns_(std::move(columns)), format_(format) {
-    for (const CopyColumn& column : columns_) types_.push_back(&type_info(column.type.oid));
-    for (std::string_view pair : {"\\\\", "\bb", "\ff", "\nn", "\rr", "\tt", "\vv"})
-        text_escapes_[static_cast<unsigned char>(pair[0])] = pair[1];
-    char& delimiter = text_escapes_[static_cast<unsigned char>(options_.delimiter)];
-    if (delimiter == '\0') delimiter = options_.delimiter;  // a tab has its letter
-    const bool is_usual = options_.format == CopyFormat::kText && options_.delimiter == '\t';
-    for (const TypeInfo* type : types_)
-        are_plain_.push_back(is_usual &&
-                             (is_integer_type(type->oid) || type->oid == type_oid::kNumeric ||
-                              type->oid == type_oid::kDate || type->oid == type_oid::kTimestamp));
+    : client_(client),
+      options_(std::move(options)),
+      columns_(std::move(columns)),
+      format_(format),
+      encoder_(options_, columns_, format_) {}
+
+void CopyWriter::set_crew(const Crew& crew) {
+    const auto is_free = [](const CopyColumn& column) { return parses_anywhere(column.type.oid); };
+    if (crew.threads > 1 && std::ranges::all_of(columns_, is_free)) crew_ = crew;
 }
 
 Status CopyWriter::begin() {
     TRY(client_.begin_copy_out(options_.format == CopyFormat::kBinary, columns_.size()));
-    if (options_.format == CopyFormat::kBinary) {
-        out_.append("PGCOPY\n\377\r\n\0", 11);
-        append_big<std::uint32_t>(out_, 0);
-        append_big<std::uint32_t>(out_, 0);
-    } else if (options_.force_array) {
-        out_ += "[\n";
-        TRY(flush());
-    } else if (options_.header) {
-        for (std::size_t i = 0; i < columns_.size(); ++i) {
-            if (i) out_ += options_.delimiter;
-            if (options_.format == CopyFormat::kCsv)
-                append_csv(columns_[i].name, SIZE_MAX, columns_.size() == 1);
-            else
-                append_text(columns_[i].name);
-        }
-        out_ += '\n';
-        TRY(flush());
+    if (options_.force_array) return client_.send_copy_data("[\n");
+    if (options_.header) TRY(client_.send_copy_data(TRY(encoder_.header())));
+    return {};
+}
+
+Status CopyWriter::Batch::encode() {
+    for (std::size_t row = 0; row < chunk.size && encoder.rows().size() < kMostBatchBytes; ++row) {
+        // The row fails again where it is sent, behind those before it.
+        if (!encoder.add(chunk, row, false).ok()) break;
+        ends.push_back(encoder.rows().size());
     }
     return {};
 }
 
-void CopyWriter::append_text(std::string_view value) {
-    char any = 0;
-    for (const char byte : value) any |= text_escapes_[static_cast<unsigned char>(byte)];
-    std::size_t copied = 0;
-    for (std::size_t at = 0; any != 0 && at < value.size(); ++at) {
-        char letter = text_escapes_[static_cast<unsigned char>(value[at])];
-        if (letter == '\0') continue;
-        out_.append(value, copied, at - copied);
-        out_ += '\\';
-        out_ += letter;
-        copied = at + 1;
-    }
-    out_.append(value, copied);
-}
-
-void CopyWriter::append_csv(std::string_view value, std::size_t column, bool single) {
-    bool forced = column != SIZE_MAX && (options_.force_quote_all ||
-                                         options_.force_quote.contains(columns_[column].name));
-    bool needed = forced || value == options_.null_text || (single && value == "\\.");
-    for (char c : value)
-        needed = needed || c == options_.delimiter || c == options_.quote || c == '\n' || c == '\r';
-    if (!needed) {
-        out_.append(value);
-        return;
-    }
-    out_ += options_.quote;
-    for (char c : value) {
-        if (c == options_.quote || c == options_.escape) out_ += options_.escape;
-        out_ += c;
-    }
-    out_ += options_.quote;
-}
-
-std::string_view CopyWriter::text_of(std::size_t column, Datum value) {
-    const TypeInfo& type = *types_[column];
-    if (type.oid == type_oid::kText || type.oid == type_oid::kVarchar ||
-        type.oid == type_oid::kBpchar)
-        return value.as<std::string_view>();
-    value_.clear();
-    type.print(value, format_, value_);
-    return value_;
-}
-
-void CopyWriter::append_row(const Chunk& chunk, std::size_t row) {
-    for (std::size_t i = 0; i < columns_.size(); ++i) {
-        if (i) out_ += options_.delimiter;
-        const Vector& column = chunk.columns[i];
-        if (column.is_null(row)) {
-            out_ += options_.null_text;
-            continue;
-        }
-        if (are_plain_[i]) {
-            types_[i]->print(column.at(row), format_, out_);
-            continue;
-        }
-        std::string_view text = text_of(i, column.at(row));
-        if (options_.format == CopyFormat::kCsv)
-            append_csv(text, i, columns_.size() == 1);
-        else
-            append_text(text);
-    }
-    out_ += '\n';
-}
-
-/// `{"a":1,"b":"x"}`; in an array the next ones begin with a comma.
-Status CopyWriter::append_json_row(const Chunk& chunk, std::size_t row) {
-    if (options_.force_array) out_ += std::exchange(has_rows_, true) ? "," : " ";
-    out_ += '{';
-    for (std::size_t i = 0; i < columns_.size(); ++i) {
-        if (i) out_ += ',';
-        append_json_string(columns_[i].name, out_);
-        out_ += ':';
-        TRY(json_text_of(format_, chunk.columns[i], row, out_));
-    }
-    out_ += "}\n";
-    return {};
-}
-
-Status CopyWriter::append_binary_row(const Chunk& chunk, std::size_t row) {
-    append_big(out_, static_cast<std::int16_t>(columns_.size()));
-    for (std::size_t i = 0; i < columns_.size(); ++i) {
-        const Vector& column = chunk.columns[i];
-        if (column.is_null(row)) {
-            append_big<std::int32_t>(out_, -1);
-            continue;
-        }
-        value_.clear();
-        types_[i]->send(column.at(row), value_);
-        if (!options_.encoding->is_utf8()) {
-            const std::string value = std::move(value_);
-            value_.clear();
-            TRY(convert_wire_value(encode_text, *options_.encoding, *types_[i], value, value_));
-        }
-        append_big(out_, static_cast<std::int32_t>(value_.size()));
-        out_.append(value_);
+Status CopyWriter::send_rows(const Chunk& chunk, std::size_t from) {
+    for (std::size_t row = from; row < chunk.size; ++row) {
+        encoder_.clear();
+        TRY(encoder_.add(chunk, row, rows_ == 0 && row == 0));
+        TRY(client_.send_copy_data(encoder_.rows()));
     }
     return {};
 }
 
-Status CopyWriter::flush() {
-    if (out_.empty()) return {};
-    if (options_.format != CopyFormat::kBinary && !options_.encoding->is_utf8()) {
-        const std::string text = std::move(out_);
-        out_.clear();
-        TRY(encode_text(*options_.encoding, text, out_));
+Status CopyWriter::send_batches(std::size_t left) {
+    for (; batches_.size() > left; batches_.pop_front()) {
+        Batch& batch = *batches_.front();
+        TRY(batch.task->finish());
+        for (std::size_t start = 0; const std::size_t end : batch.ends) {
+            TRY(client_.send_copy_data(batch.encoder.rows().substr(start, end - start)));
+            start = end;
+        }
+        TRY(send_rows(batch.chunk, batch.ends.size()));
     }
-    Status sent = client_.send_copy_data(out_);
-    out_.clear();
-    return sent;
+    return {};
 }
 
 Result<bool> CopyWriter::push(Chunk& chunk) {
-    rows_ += chunk.size;
-    for (std::size_t row = 0; row < chunk.size; ++row) {
-        // Clients that read row by row expect one row in one message.
-        if (options_.format == CopyFormat::kBinary)
-            TRY(append_binary_row(chunk, row));
-        else if (options_.format == CopyFormat::kJson)
-            TRY(append_json_row(chunk, row));
-        else
-            append_row(chunk, row);
-        TRY(flush());
+    if (crew_.pool && rows_ >= kVectorSize && chunk.size >= kLeastBatchRows) {
+        Batch& batch = *batches_.emplace_back(new Batch{chunk, {options_, columns_, format_}});
+        batch.task.emplace(*crew_.pool, *crew_.use, [&batch] { return batch.encode(); });
+        TRY(send_batches(kBatchesAtOnce - 1));
+    } else {
+        TRY(send_batches(0));
+        TRY(send_rows(chunk, 0));
     }
+    rows_ += chunk.size;
     return true;
 }
 
 Status CopyWriter::end() {
-    if (options_.format == CopyFormat::kBinary) append_big<std::int16_t>(out_, -1);
-    if (options_.force_array) out_ += "]\n";
-    TRY(flush());
+    TRY(send_batches(0));
+    if (options_.force_array) TRY(client_.send_copy_data("]\n"));
+    if (options_.format == CopyFormat::kBinary)
+        TRY(client_.send_copy_data(encoder_.binary_end(rows_ == 0)));
     return client_.end_copy_out();
 }
 

@@ -1,44 +1,48 @@
 #pragma once
 
-#include <array>
+#include <deque>
 
 #include "executor/operators/operator.h"
+#include "executor/parallel/crew.h"
 #include "session/client.h"
-#include "session/copy/copy_options.h"
-#include "session/copy/copy_reader.h"
+#include "session/copy/copy_encoder.h"
 
 namespace aerolith {
 
-/// Writes pushed rows to the client as a COPY TO stream.
+/// Writes pushed rows to the client as a COPY TO stream, one message each: clients that read row by row
+/// expect that. Of many rows other threads make the texts, while this one reads and sends.
 class CopyWriter final : public RowSink {
   public:
     CopyWriter(Client& client, CopyOptions options, std::vector<CopyColumn> columns,
                const FormatSettings& format);
+    void set_crew(const Crew& crew);
     Status begin();
     Result<bool> push(Chunk& chunk) override;
     Status end();
     std::uint64_t rows() const { return rows_; }
 
   private:
-    void append_text(std::string_view value);
-    void append_csv(std::string_view value, std::size_t column, bool single);
-    std::string_view text_of(std::size_t column, Datum value);
-    void append_row(const Chunk& chunk, std::size_t row);
-    Status append_json_row(const Chunk& chunk, std::size_t row);
-    Status append_binary_row(const Chunk& chunk, std::size_t row);
-    Status flush();
+    /// A chunk that another thread encodes, as far as that takes little memory.
+    struct Batch {
+        Chunk chunk;
+        CopyEncoder encoder;
+        std::vector<std::size_t> ends = {};  // of its rows in the encoder
+        std::optional<CrewTask> task = {};
+
+        Status encode();
+    };
+
+    Status send_rows(const Chunk& chunk, std::size_t from);
+    Status send_batches(std::size_t left);
 
     Client& client_;
-    CopyOptions options_;
-    std::vector<CopyColumn> columns_;
-    const FormatSettings& format_;
-    std::vector<const TypeInfo*> types_;
-    std::vector<std::uint8_t> are_plain_;  // by column: its texts have nothing to escape
-    std::array<char, 256>
-        text_escapes_{};  // by byte: what follows its backslash, 0 when it stands for itself
-    std::string out_, value_;
+    const CopyOptions options_;
+    const std::vector<CopyColumn> columns_;
+    const FormatSettings format_;  // a copy, as other threads read it
+    CopyEncoder encoder_;
+    Crew crew_;
     std::uint64_t rows_ = 0;
-    bool has_rows_ = false;  // in the array of JSON
+    std::deque<std::unique_ptr<Batch>> batches_;
 };
 
 }  // namespace aerolith

@@ -202,7 +202,12 @@ Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptio
     CopyWriter writer(client, options, std::move(columns), session.format());
     TRY(writer.begin());
     CountedRows counted(writer, job);
-    TRY(session.run_plan(plan, counted));
+    StatementRun run(plan, session);
+    ExecContext& context = run.open_at(session.transaction().advance_command());
+    context.variables = session.frame().embedding.values;
+    context.reads_once = !statement.query;
+    writer.set_crew(Crew::for_maintenance(session.workers(), context));
+    TRY(run.run(counted));
     TRY(writer.end());
     return fmt::format("COPY {}", writer.rows());
 }
