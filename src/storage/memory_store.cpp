@@ -27,6 +27,7 @@ class MemoryBatch final : public StoreBatch {
         changes.push_back({Change::Kind::kErase, family, std::string(key), {}});
     }
     void erase_range(Family family, std::string_view start, std::string_view end) override {
+        if (end <= start) return;
         changes.push_back(
             {Change::Kind::kEraseRange, family, std::string(start), std::string(end)});
     }

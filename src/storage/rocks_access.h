@@ -28,7 +28,7 @@ class RocksBatch final : public StoreBatch {
         note(batch.Delete(families_[number(family)], slice(key)));
     }
     void erase_range(Family family, std::string_view start, std::string_view end) override {
-        note(batch.DeleteRange(families_[number(family)], slice(start), slice(end)));
+        if (start < end) note(batch.DeleteRange(families_[number(family)], slice(start), slice(end)));
     }
     void clear() override {
         batch.Clear();

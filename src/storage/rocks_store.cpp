@@ -108,6 +108,7 @@ class RocksStore final : public OrderedStore {
     }
     Status compact(Family family, std::string_view lower, std::string_view upper,
                    std::atomic<bool>* cancelled) override {
+        if (!upper.empty() && upper <= lower) return {};
         rocksdb::Slice begin(lower.data(), lower.size()), end(upper.data(), upper.size());
         rocksdb::CompactRangeOptions options;
         options.canceled = cancelled;
@@ -173,6 +174,7 @@ class RocksStore final : public OrderedStore {
         return sampled > MemtableSample::kBytesPerKey ? std::max(counted, sampled) : counted;
     }
     std::uint64_t bytes_in_files(Family family, std::string_view lower, std::string_view upper) {
+        if (upper <= lower) return 0;  // RocksDB asserts
         rocksdb::Range range(slice(lower), slice(upper));
         const rocksdb::SizeApproximationOptions options;
         std::uint64_t bytes = 0;

@@ -39,4 +39,26 @@ TEST_CASE("The size of what lies in memory does not depend on what lies beside i
     std::filesystem::remove_all(directory);
 }
 
+TEST_CASE("A span that ends before it starts is empty") {
+    char name[] = "/tmp/aerolith-spans-XXXXXX";
+    const std::string directory = mkdtemp(name);
+    {
+        const auto store = open_rocks_store(directory, {}).value();
+        const auto batch = store->new_batch();
+        for (const char* key : {"a", "b", "c"}) batch->put(Family::kRows, key, "x");
+        batch->erase_range(Family::kRows, "c", "a");
+        REQUIRE(store->write(*batch).ok());
+        REQUIRE(store->flush().ok());
+        CHECK(store->approximate_bytes(Family::kRows, "c", "a") == 0);
+        CHECK(store->split_keys(Family::kRows, "c", "a", 4).value().empty());
+        CHECK(store->compact(Family::kRows, "c", "a", nullptr).ok());
+        const auto keys = store->iterate(Family::kRows, "c", "a");
+        keys->seek("c");
+        CHECK(!keys->valid());
+        std::string value;
+        CHECK(store->get(Family::kRows, "b", value).value());
+    }
+    std::filesystem::remove_all(directory);
+}
+
 }  // namespace aerolith

@@ -184,8 +184,7 @@ void SegmentStore::show_progress(const Wish& wish, const Segment* built) {
     if (built && found == progress_.end())
         found = progress_
                     .emplace(wish.request.table.start,
-                             Progress{jobs().begin("segment build", wish.request.name),
-                                      built->span.start})
+                             Progress{jobs().begin("segment build", wish.request.name)})
                     .first;
     if (found == progress_.end()) return;
     Progress& progress = found->second;
@@ -196,9 +195,9 @@ void SegmentStore::show_progress(const Wish& wish, const Segment* built) {
         progress_.erase(found);
         return;
     }
-    const auto done = rows_.approximate_bytes(Family::kRows, progress.start, built->span.end),
-               left = rows_.approximate_bytes(Family::kRows, built->span.end, wish.span.end);
-    const double more = static_cast<double>(left) / static_cast<double>(done + 1);
+    progress.bytes += rows_.approximate_bytes(Family::kRows, built->span.start, built->span.end);
+    const auto left = rows_.approximate_bytes(Family::kRows, built->span.end, wish.span.end);
+    const double more = static_cast<double>(left) / static_cast<double>(progress.bytes + 1);
     progress.job.progress(
         progress.rows, static_cast<std::uint64_t>(static_cast<double>(progress.rows) * (1 + more)));
 }

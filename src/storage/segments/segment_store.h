@@ -112,8 +112,7 @@ class SegmentStore {
     /// Of the builds for a wish.
     struct Progress {
         Job job;
-        std::string start;  // of the first
-        std::uint64_t rows = 0;
+        std::uint64_t rows = 0, bytes = 0;  // of the row store
     };
     enum class Home : std::uint8_t { kNone, kMemory, kFile };
 
