@@ -6,6 +6,7 @@
 #include "executor/catalog/system_sequences.h"
 #include "executor/rows/table_format.h"
 #include "storage/mvcc_store.h"
+#include "txn/retention.h"
 
 namespace aerolith {
 
@@ -41,7 +42,7 @@ std::map<SequenceId, std::int64_t> sequences_of(const std::vector<CatalogPtr>& c
 
 std::set<IndexId> storages_of(const std::vector<CatalogPtr>& catalogs) {
     std::set<IndexId> storages{kDescriptorIndex, kNameIndex, kLargeObjectIndex,
-                               kLargeObjectPageIndex};
+                               kLargeObjectPageIndex, kRetentionIndex};
     for (const auto& [relation, catalog] : lasting_relations(catalogs)) {
         if (!relation->has_rows()) continue;
         for (const IndexId storage : relation->storages()) storages.insert(storage);

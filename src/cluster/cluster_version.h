@@ -27,9 +27,10 @@ namespace aerolith {
 //  14  text search dictionaries and configurations, triggers whose functions are built in
 //  15  large documents in pieces, pending lists of inverted indexes
 //  16  values of included columns in indexes
+//  17  retention of tables
 
 inline constexpr std::uint32_t kOldestClusterVersion = 1;
-inline constexpr std::uint32_t kNewestClusterVersion = 16;
+inline constexpr std::uint32_t kNewestClusterVersion = 17;
 /// From here on commits say where the keys of their parts lie.
 inline constexpr std::uint32_t kPartKeysVersion = 3;
 /// Leaders whose programs speak it lock several tables in one go.
@@ -59,6 +60,8 @@ inline constexpr std::uint32_t kTextSearchVersion = 14;
 inline constexpr std::uint32_t kOverflowVersion = 15, kPendingListsVersion = 15;
 /// From here on all write them.
 inline constexpr std::uint32_t kIncludedColumnsVersion = 16;
+/// From here on no leader removes a dropped table before its time.
+inline constexpr std::uint32_t kRetentionVersion = 17;
 
 class MvccStore;
 /// As the store's node has applied it. 55000: this program does not speak it.

@@ -23,6 +23,8 @@ struct ShardId {
 inline constexpr std::uint32_t kFirstUserIndexId = 16384;
 /// Among them that of prepared transactions (txn/prepared); those before it have the catalog.
 inline constexpr std::uint32_t kPreparedIndexId = 3;
+/// Descriptors and names.
+inline constexpr std::uint32_t kCatalogIndexIds[] = {1, 2};
 inline constexpr ShardId kSystemShard{1};
 /// The consensus group that replicates a shard unless it has another. A group may have several
 /// shards.

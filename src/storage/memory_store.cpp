@@ -152,7 +152,7 @@ Status MemoryStore::compact(Family family, std::string_view lower, std::string_v
     FamilyMap& map = families_[static_cast<std::size_t>(family)];
     std::erase_if(map, [&](const auto& entry) {
         bool inside = entry.first >= lower && (upper.empty() || entry.first < upper);
-        return inside && hooks_.is_garbage && hooks_.is_garbage(family, entry.second);
+        return inside && hooks_.is_garbage && hooks_.is_garbage(family, entry.first, entry.second);
     });
     return {};
 }

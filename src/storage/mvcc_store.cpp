@@ -18,10 +18,11 @@ MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()>
       segments_(std::make_unique<SegmentStore>(*engine_)),
       watched_(watch_store(*engine_, [this](const KeySpan& span) { forget(span); })),
       watch_(std::make_unique<ChangeWatch>()) {
-    auto is_garbage = [this](Family family, std::string_view value) {
-        Result<VersionHead> head = read_version_head(value);
-        if (!head.ok() || head->timestamp > horizon()) return false;
-        return family == Family::kHistory || (family == Family::kRows && head->deleted);
+    auto is_garbage = [this](Family family, std::string_view key, std::string_view value) {
+        const Result<VersionHead> head = read_version_head(value);
+        return head.ok() &&
+               (family == Family::kHistory || (family == Family::kRows && head->deleted)) &&
+               head->timestamp <= horizon_of(key);
     };
     engine_->set_hooks({std::move(is_garbage), before_flush_});
 }
@@ -91,6 +92,25 @@ void MvccStore::set_horizon(Timestamp horizon) {
     std::uint64_t old = horizon_.load();
     while (old < horizon.value && !horizon_.compare_exchange_weak(old, horizon.value)) {
     }
+}
+
+void MvccStore::set_index_horizons(std::map<std::uint32_t, Timestamp> horizons) {
+    const std::lock_guard lock(horizons_mutex_);
+    index_horizons_ = std::move(horizons);
+    has_index_horizons_.store(!index_horizons_.empty());
+}
+
+Timestamp MvccStore::horizon_of(std::uint32_t index) const {
+    const Timestamp general = horizon();
+    if (!has_index_horizons_.load()) return general;
+    const std::lock_guard lock(horizons_mutex_);
+    const auto found = index_horizons_.find(index);
+    return found == index_horizons_.end() ? general : found->second;
+}
+
+Timestamp MvccStore::horizon_of(std::string_view key) const {
+    return key.size() < sizeof(std::uint32_t) ? horizon()
+                                              : horizon_of(load_big<std::uint32_t>(key.data()));
 }
 
 Status MvccStore::collect_history() {

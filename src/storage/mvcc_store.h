@@ -3,7 +3,9 @@
 #include <atomic>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <deque>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -152,6 +154,10 @@ class MvccStore {
     /// Versions that no read at or above the horizon needs may go. Never lowered.
     void set_horizon(Timestamp horizon);
     Timestamp horizon() const { return {horizon_.load(std::memory_order_acquire)}; }
+    /// Of the indexes that keep more than the others. REQUIRES: before set_horizon() passes one.
+    void set_index_horizons(std::map<std::uint32_t, Timestamp> horizons);
+    Timestamp horizon_of(std::uint32_t index) const;
+    Timestamp horizon_of(std::string_view key) const;
     /// Drops what the horizon allows of the keys with a prefix ("": all), now. The flag ends it
     /// early.
     Status collect_garbage(std::string_view prefix, std::atomic<bool>* cancelled = nullptr);
@@ -172,6 +178,9 @@ class MvccStore {
     void forget(const KeySpan& span);
 
     std::atomic<std::uint64_t> horizon_{0};
+    mutable std::mutex horizons_mutex_;
+    std::map<std::uint32_t, Timestamp> index_horizons_;
+    std::atomic<bool> has_index_horizons_{false};
     std::atomic<std::uint64_t> garbage_{0};
     std::atomic<std::uint64_t> replacements_{0};
     const std::function<void()> before_flush_;

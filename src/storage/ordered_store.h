@@ -81,7 +81,7 @@ struct StoreStatistics {
 
 struct StoreHooks {
     /// Whether compaction may drop an entry for good. Called from compaction threads.
-    std::function<bool(Family, std::string_view value)> is_garbage;
+    std::function<bool(Family, std::string_view key, std::string_view value)> is_garbage;
     /// Called before written data becomes durable, on the thread that will write it: the log goes
     /// first.
     std::function<void()> before_flush;

@@ -38,10 +38,10 @@ class GarbageFilter final : public rocksdb::CompactionFilter {
   public:
     GarbageFilter(Family family, const std::atomic<const StoreHooks*>& hooks)
         : family_(family), hooks_(hooks) {}
-    bool Filter(int, const rocksdb::Slice&, const rocksdb::Slice& value, std::string*,
+    bool Filter(int, const rocksdb::Slice& key, const rocksdb::Slice& value, std::string*,
                 bool*) const override {
         const StoreHooks* hooks = hooks_.load(std::memory_order_acquire);
-        return hooks && hooks->is_garbage && hooks->is_garbage(family_, view(value));
+        return hooks && hooks->is_garbage && hooks->is_garbage(family_, view(key), view(value));
     }
     const char* Name() const override { return "aerolith.garbage"; }
 

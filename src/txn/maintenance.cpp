@@ -1,6 +1,7 @@
 #include "txn/maintenance.h"
 
 #include "cluster/commands/drop_index.h"
+#include "txn/retention.h"
 
 namespace aerolith {
 
@@ -48,10 +49,25 @@ Status Maintenance::remove_dropped_indexes() {
         DropIndex command;
         command.dropped_at = {load_big<std::uint64_t>(name.data())};
         command.index_id = load_big<std::uint32_t>(name.data() + 8);
-        if (command.dropped_at <= transactions_.horizon()) due.push_back(command);
+        if (command.dropped_at <= store_.horizon_of(command.index_id)) due.push_back(command);
     }
     TRY(names->status());
-    for (const DropIndex& command : due) TRY(replica_.propose_and_wait(encode_entry(command)));
+    for (const DropIndex& command : due) {
+        TRY(replica_.propose_and_wait(encode_entry(command)));
+        TRY(forget_retention(command.index_id));
+    }
+    return {};
+}
+
+Status Maintenance::forget_retention(std::uint32_t index) {
+    for (const Retention& retention : TRY(read_retentions(store_))) {
+        if (retention.index != index) continue;
+        const std::unique_ptr<SessionSlot> slot = transactions_.attach_session(0);
+        const std::unique_ptr<Transaction> transaction = transactions_.begin(*slot);
+        TRY(transaction->begin_statement());
+        TRY(set_retention(*transaction, retention.database, index, {}));
+        TRY(transaction->commit());
+    }
     return {};
 }
 

@@ -46,6 +46,7 @@ class Maintenance {
     Status flush_if_due();
     Status recycle_log();
     Status remove_dropped_indexes();
+    Status forget_retention(std::uint32_t index);
     Status collect_if_due();
 
     MvccStore& store_;

@@ -107,7 +107,7 @@ Status Transaction::take_snapshot(bool recent, std::optional<Timestamp> newest) 
 bool Transaction::publish_oldest_snapshot() {
     Timestamp oldest = snapshot_.timestamp;
     for (Timestamp pinned : pinned_) oldest = std::min(oldest, pinned);
-    return manager_.protect(session_, oldest);
+    return manager_.protect(session_, oldest, snapshot_.timestamp);
 }
 
 Snapshot Transaction::advance_command() {
@@ -115,19 +115,33 @@ Snapshot Transaction::advance_command() {
     return snapshot_;
 }
 
-Status Transaction::protect_past(Timestamp moment) {
+static Error too_old() {
+    return Error(SqlState::kSnapshotTooOld,
+                 "timestamp is older than the row versions that are kept")
+        .hint(
+            "Those of the last ten minutes are kept, and more of a table WITH (retention = ...).");
+}
+
+Status Transaction::protect_past(Timestamp moment, Reach reach) {
     TRY(manager_.commits_.close(moment, session_.cancel_));
     Timestamp oldest = has_snapshot_ ? std::min(moment, snapshot_.timestamp) : moment;
     for (Timestamp pinned : pinned_) oldest = std::min(oldest, pinned);
-    if (manager_.protect_past(session_, oldest)) return {};
-    (void)publish_oldest_snapshot();
-    return Error(SqlState::kSnapshotTooOld,
-                 "timestamp is older than the row versions that are kept")
-        .hint("Those of the last ten minutes are kept.");
+    if (!manager_.protect_past(session_, oldest, moment, reach)) {
+        (void)publish_oldest_snapshot();
+        return too_old();
+    }
+    reads_retained_ = reads_retained_ || moment < manager_.store_.horizon();
+    return {};
+}
+
+Status Transaction::check_kept(const Snapshot& snapshot, std::string_view key) const {
+    if (reads_retained_ && snapshot.timestamp < manager_.store_.horizon_of(key)) [[unlikely]]
+        return too_old();
+    return {};
 }
 
 Result<PastSnapshot> Transaction::look_back(Timestamp timestamp) {
-    TRY(protect_past(timestamp));
+    TRY(protect_past(timestamp, Reach::kRetainedTables));
     PastSnapshot past(new Snapshot{timestamp, 0}, {this});
     pin(*past);
     return past;
@@ -138,12 +152,12 @@ void UnpinSnapshot::operator()(const Snapshot* snapshot) const {
     delete snapshot;
 }
 
-Result<Snapshot> Transaction::snapshot_as_of(Timestamp timestamp) {
+Result<Snapshot> Transaction::snapshot_as_of(Timestamp timestamp, Reach reach) {
     if (write_set_) {
         return Error(SqlState::kActiveSqlTransaction,
                      "cannot read in the past in a transaction that has written");
     }
-    TRY(protect_past(timestamp));
+    TRY(protect_past(timestamp, reach));
     snapshot_.timestamp = timestamp;
     has_snapshot_ = true;
     snapshot_fixed_ = options_.isolation != IsolationLevel::kReadCommitted;
@@ -163,11 +177,13 @@ void Transaction::unpin(const Snapshot& snapshot) {
 
 Status Transaction::get_ahead(const Snapshot& snapshot, std::vector<std::string> keys,
                               RowsAhead& ahead) {
+    if (!keys.empty()) TRY(check_kept(snapshot, keys.front()));
     return manager_.rows_.get_ahead(std::move(keys), snapshot.timestamp, ahead, session_.cancel_);
 }
 
 Result<bool> Transaction::get(const Snapshot& snapshot, std::string_view key, RowBuffer& out,
                               const RowsAhead* ahead) {
+    TRY(check_kept(snapshot, key));
     if (read_spans_) read_spans_->add_key(key);
     if (write_set_) {
         if (const WriteSet::Version* own = write_set_->find(key, snapshot.visible_before)) {
@@ -185,6 +201,7 @@ Result<bool> Transaction::get(const Snapshot& snapshot, std::string_view key, Ro
 
 Result<std::unique_ptr<ScanCursor>> Transaction::scan(const Snapshot& snapshot, KeySpan span,
                                                       Direction direction) {
+    TRY(check_kept(snapshot, span.start));
     std::unique_ptr<ScanCursor> cursor =
         manager_.rows_.scan(span, snapshot.timestamp, direction, session_.cancel_);
     if (write_set_) {
@@ -200,6 +217,7 @@ Result<std::unique_ptr<ScanCursor>> Transaction::scan(const Snapshot& snapshot, 
 
 SegmentPiece Transaction::first_piece(const Snapshot& snapshot, const SegmentRequest& request,
                                       const KeySpan& span) {
+    if (!check_kept(snapshot, span.start).ok()) return {span};
     SegmentPiece piece = manager_.rows_.first_piece(request, span, snapshot.timestamp);
     if (has_written_in(piece.span)) piece.cursor.reset();
     if (piece.cursor && read_spans_) read_spans_->add(piece.span.start, piece.span.end);

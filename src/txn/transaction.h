@@ -31,6 +31,9 @@ struct Snapshot {
     CommandId visible_before = 0;
 };
 
+/// What has to be readable at a moment of the past. kRetainedTables: reading another one fails, 72000.
+enum class Reach : std::uint8_t { kAllTables, kRetainedTables };
+
 struct TransactionOptions {
     IsolationLevel isolation = IsolationLevel::kReadCommitted;
     bool read_only = false;
@@ -116,8 +119,9 @@ class Transaction {
     CommandId command() const { return command_; }
     /// AS OF SYSTEM TIME for the next statement (READ COMMITTED) or all (otherwise). Below the
     /// garbage collector's horizon and in the future it is refused. The statement may only read.
-    Result<Snapshot> snapshot_as_of(Timestamp timestamp);
-    /// One of that moment beside the transaction's own, without any of its writes. Refused as above.
+    Result<Snapshot> snapshot_as_of(Timestamp timestamp, Reach reach = Reach::kAllTables);
+    /// One of that moment beside the transaction's own, without any of its writes. Refused as above,
+    /// with kRetainedTables.
     Result<PastSnapshot> look_back(Timestamp timestamp);
     /// An open cursor keeps its snapshot readable until it is unpinned.
     void pin(const Snapshot& snapshot);
@@ -272,7 +276,8 @@ class Transaction {
     bool locked_for_update(std::string_view key) const;
     bool publish_oldest_snapshot();
     /// Keeps the versions of the moment, and of the snapshots that are in use.
-    Status protect_past(Timestamp moment);
+    Status protect_past(Timestamp moment, Reach reach);
+    Status check_kept(const Snapshot& snapshot, std::string_view key) const;
     void finish();
     bool is_deferrable() const { return options_.read_only && options_.deferrable; }
     Status commit_reads();
@@ -291,6 +296,7 @@ class Transaction {
     bool active_ = true;
     bool has_snapshot_ = false;
     bool snapshot_fixed_ = false;
+    bool reads_retained_ = false;  // at a moment that not all tables have any more
     std::optional<Timestamp> serializable_since_;
     std::int64_t start_wall_micros_ = 0;
     WriteMemory::Share memory_;

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "cluster/shard_map.h"
 #include "storage/mvcc_store.h"
 #include "txn/commit_manager.h"
 #include "txn/lock_manager.h"
 #include "txn/read_spans.h"
+#include "txn/retention.h"
 #include "txn/write_set.h"
 
 namespace aerolith {
@@ -79,35 +81,57 @@ Status TransactionManager::catch_up(CancelToken& cancel) {
 
 // The slot is written before the horizon is read, the horizon before the slots: one of the two sees
 // the other.
-bool TransactionManager::protect(SessionSlot& slot, Timestamp oldest) {
+bool TransactionManager::protect(SessionSlot& slot, Timestamp oldest, Timestamp snapshot) {
     slot.oldest_snapshot_.store(oldest.value);
-    return horizon_.load() <= oldest.value;
+    return horizon_.load() <= snapshot.value;
 }
 
-bool TransactionManager::protect_past(SessionSlot& slot, Timestamp oldest) {
+bool TransactionManager::protect_past(SessionSlot& slot, Timestamp oldest, Timestamp moment,
+                                      Reach reach) {
     std::lock_guard lock(sessions_mutex_);
-    return protect(slot, oldest);
+    slot.oldest_snapshot_.store(oldest.value);
+    return (reach == Reach::kAllTables ? horizon() : store_.horizon_of(kCatalogIndexIds[0])) <=
+           moment;
 }
 
 Timestamp TransactionManager::advance_horizon(bool keep_history) {
     std::lock_guard lock(sessions_mutex_);
-    std::uint64_t candidate = visible().value;
+    // In this order: while another node's state is taken over, nothing is visible.
+    const std::uint64_t replacements = store_.replacements();
+    const Timestamp newest = visible(), old = horizon();
+    const Result<std::vector<Retention>> retentions = read_retentions(store_);
+    if (!retentions.ok() || newest == Timestamp() || replacements != store_.replacements())
+        return old;
+    Timestamp candidate = newest;
     if (keep_history) {
         std::int64_t kept_micros = std::chrono::microseconds(options_.history_retention).count();
         std::int64_t oldest = std::max<std::int64_t>(clock_.wall_micros() - kept_micros, 0);
-        candidate = std::min(candidate, Timestamp::start_of_millisecond(oldest).value);
+        candidate = std::min(candidate, Timestamp::start_of_millisecond(oldest));
     }
-    if (options_.needed_elsewhere)
-        candidate = std::min(candidate, options_.needed_elsewhere().value);
-    std::uint64_t old = horizon_.load();
-    if (candidate <= old) return {old};
-    horizon_.store(candidate);
+    if (options_.needed_elsewhere) candidate = std::min(candidate, options_.needed_elsewhere());
+    horizon_.store(std::max(candidate, old).value);
     for (SessionSlot* slot : sessions_)
-        candidate = std::min(candidate, slot->oldest_snapshot_.load());
+        candidate = std::min(candidate, Timestamp{slot->oldest_snapshot_.load()});
+    std::map<std::uint32_t, Timestamp> earlier;
+    const auto hold_back = [&](std::uint32_t index, Timestamp to) {
+        to = std::max(to, store_.horizon_of(index));
+        Timestamp& held = earlier.try_emplace(index, to).first->second;
+        held = std::min(held, to);
+    };
+    for (const Retention& retention : *retentions) {
+        const Timestamp own = std::min(candidate, retention.horizon(newest));
+        hold_back(retention.index, own);
+        for (const std::uint32_t index : kCatalogIndexIds) hold_back(index, own);
+    }
+    // Who reads further back than the others can goes on when the retention is taken away.
+    for (const std::uint32_t index : std::exchange(held_back_, {}))
+        if (candidate < old) hold_back(index, candidate);
+    for (const auto& [index, held] : earlier) held_back_.push_back(index);
+    store_.set_index_horizons(std::move(earlier));
     candidate = std::max(candidate, old);
-    horizon_.store(candidate);
-    store_.set_horizon({candidate});
-    return {candidate};
+    horizon_.store(candidate.value);
+    store_.set_horizon(candidate);
+    return candidate;
 }
 
 Timestamp TransactionManager::oldest_snapshot() {

@@ -94,10 +94,11 @@ class TransactionManager {
     friend class Transaction;
 
     /// Registers a snapshot so that the collector spares it; false when the horizon has passed it.
-    bool protect(SessionSlot& slot, Timestamp oldest);
+    /// `oldest`: of it and those that the slot has.
+    bool protect(SessionSlot& slot, Timestamp oldest, Timestamp snapshot);
     /// The same for a snapshot below what is visible, never refused while the horizon only tries to
-    /// advance.
-    bool protect_past(SessionSlot& slot, Timestamp oldest);
+    /// advance. `oldest`: of that moment and the snapshots that the slot has.
+    bool protect_past(SessionSlot& slot, Timestamp oldest, Timestamp moment, Reach reach);
     void detach(SessionSlot& slot);
     TransactionId next_transaction_id() { return next_transaction_id_.fetch_add(1); }
 
@@ -112,6 +113,7 @@ class TransactionManager {
     std::atomic<std::uint64_t> horizon_{0};
     std::mutex sessions_mutex_;
     std::vector<SessionSlot*> sessions_;
+    std::vector<std::uint32_t> held_back_;  // indexes with a horizon of their own
 };
 
 }  // namespace aerolith

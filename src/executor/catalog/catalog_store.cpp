@@ -6,9 +6,11 @@
 #include "catalog/system_domains.h"
 #include "catalog/trigger_types.h"
 #include "common/bytes.h"
+#include "executor/catalog/retention_option.h"
 #include "executor/catalog/statistics_codec.h"
 #include "functions/text/text_functions.h"
 #include "txn/cluster_node.h"
+#include "txn/retention.h"
 #include "types/own/type_nesting.h"
 
 namespace aerolith {
@@ -345,7 +347,19 @@ Status CatalogStore::put(const RoleDescriptor& role) {
 }
 Status CatalogStore::put(const RelationDescriptor& relation) {
     TRY(check_nesting(relation.row_type, relation.name, relation.columns));
-    return write(ObjectClass::kRelation, relation.oid, encode_descriptor(relation));
+    TRY(write(ObjectClass::kRelation, relation.oid, encode_descriptor(relation)));
+    return relation.has_rows() ? retain_rows(relation) : Status();
+}
+/// Storages that the table has had keep what they have until they are removed.
+Status CatalogStore::retain_rows(const RelationDescriptor& table) {
+    const std::string_view option = table.option("retention");
+    if (option.empty() && !TRY(has_retention(transaction_, database_, table.storage))) return {};
+    if (cluster_)
+        TRY(cluster_->membership().check_version(kRetentionVersion, "retention of tables"));
+    const std::chrono::milliseconds length = TRY(parse_retention(option));
+    for (const IndexId storage : table.storages())
+        TRY(set_retention(transaction_, database_, storage, length));
+    return {};
 }
 Status CatalogStore::put(const TypeDescriptor& type) {
     TRY(check_nesting(type.oid, type.name, type.attributes));

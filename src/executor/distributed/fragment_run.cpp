@@ -116,7 +116,7 @@ void FragmentRun::cancel() {
 
 Status FragmentRun::prepare(CancelToken& cancel) {
     transaction_ = host_.transactions.begin(*slot_, {.read_only = true});
-    snapshot_ = TRY(transaction_->snapshot_as_of(request_.snapshot));
+    snapshot_ = TRY(transaction_->snapshot_as_of(request_.snapshot, Reach::kRetainedTables));
     TRY(decode(cancel));
     if (plan_->kind == PlanKind::kAggregate)
         types_ = partial_types(static_cast<const PhysicalAggregate&>(*plan_));

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <optional>
 
+#include "executor/catalog/retention_option.h"
 #include "executor/statements/extension.h"
 #include "types/boolean/boolean.h"
 
@@ -12,7 +13,15 @@ namespace {
 /// Bounds and default of one storage parameter; PostgreSQL 15 manual, CREATE TABLE and CREATE
 /// INDEX, "Storage Parameters".
 struct Parameter {
-    enum class Kind : std::uint8_t { kInteger, kReal, kBoolean, kSharding, kSegments, kOther };
+    enum class Kind : std::uint8_t {
+        kInteger,
+        kReal,
+        kBoolean,
+        kSharding,
+        kSegments,
+        kRetention,
+        kOther
+    };
     std::string_view name;
     Kind kind;
     std::int64_t lowest = 0, highest = 0;
@@ -46,6 +55,7 @@ constexpr Parameter kTableParameters[] = {
     {"replicas", Parameter::Kind::kSharding},
     {"placement", Parameter::Kind::kSharding},
     {"segments", Parameter::Kind::kSegments},
+    {"retention", Parameter::Kind::kRetention},
     {"autovacuum_multixact_freeze_min_age", Parameter::Kind::kOther},
     {"autovacuum_multixact_freeze_max_age", Parameter::Kind::kOther},
     {"autovacuum_multixact_freeze_table_age", Parameter::Kind::kOther},
@@ -107,6 +117,9 @@ Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
             return error(SqlState::kInvalidParameterValue,
                          "invalid value for enum option \"{}\": {}", parameter.name, text)
                 .detail("Valid values are \"on\", \"off\", and \"auto\".");
+        case Parameter::Kind::kRetention:
+            TRY(parse_retention(text));
+            return true;
         case Parameter::Kind::kSharding:
             return true;
         case Parameter::Kind::kOther:

@@ -124,7 +124,7 @@ Result<ExecContext*> StatementRun::open(std::vector<Value> parameters) {
     Snapshot snapshot = follower_snapshot_ ? *follower_snapshot_ : TRY(take_snapshot());
     if (prepared_->as_of)
         snapshot = TRY(backend_->transaction().snapshot_as_of(
-            TRY(system_time(*prepared_, parameters, *backend_))));
+            TRY(system_time(*prepared_, parameters, *backend_)), Reach::kRetainedTables));
     // System tables show what the snapshot has waited for.
     if (!follower_snapshot_ && !catalog.has_own_changes()) TRY(catalog.load());
     if (prepared_->as_of ||

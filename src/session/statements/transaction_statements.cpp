@@ -109,7 +109,7 @@ Status import_snapshot(std::string_view name, Backend& backend) {
         std::from_chars(first + 9, last - 2, low, 16).ptr != last - 2)
         return invalid();
     const Timestamp moment{std::uint64_t{high} << 32 | low};
-    Result<Snapshot> taken = backend.transaction().snapshot_as_of(moment);
+    Result<Snapshot> taken = backend.transaction().snapshot_as_of(moment, Reach::kRetainedTables);
     if (!taken.ok()) return invalid();
     return {};
 }

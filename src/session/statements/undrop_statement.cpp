@@ -17,8 +17,8 @@ Result<std::vector<DroppedTable>> find_dropped(std::string_view name, Backend& s
     std::map<Oid, std::pair<Timestamp, bool>>
         ends;  // of its last version, and whether that has the name
     TRY(scan_changes(
-        store, {session.store().descriptors_of(ObjectClass::kRelation)}, store.horizon(),
-        session.transaction().visible(),
+        store, {session.store().descriptors_of(ObjectClass::kRelation)},
+        store.horizon_of(kDescriptorIndex), session.transaction().visible(),
         [&](const VersionLife& version) -> Status {
             const RelationDescriptor relation = TRY(decode_relation(version.row));
             auto& known = ends[relation.oid];
@@ -83,7 +83,7 @@ Result<std::string> execute_undrop(const ast::Statement& syntax, std::string_vie
     }
     return error(SqlState::kUndefinedTable, "no table \"{}\" has been dropped lately",
                  asked.name.name)
-        .hint("After ten minutes RESTORE TABLE brings it back from a backup.")
+        .hint("After ten minutes, or its retention, RESTORE TABLE brings it back from a backup.")
         .at(asked.name.location);
 }
 

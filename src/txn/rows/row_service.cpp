@@ -48,7 +48,7 @@ Result<std::string> RowService::called(RaftNode, std::string_view request, Cance
     if (!served || !placement_.serves(question.span, question.at) ||
         store_.replacements() != replacements)
         return Error(SqlState::kCannotConnectNow, "the node does not have the rows");
-    if (reads_at_snapshot(question.kind) && store_.horizon() > question.at)
+    if (reads_at_snapshot(question.kind) && store_.horizon_of(question.span.start) > question.at)
         return Error(SqlState::kSnapshotTooOld, "snapshot too old");
     return encode_rows_message(answer);
 }
