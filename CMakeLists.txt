@@ -17,7 +17,7 @@ include(cmake/Protobuf.cmake)
 
 enable_testing()
 # Lowest layer first: a folder links only folders above it in this list (tests/tidy checks the includes).
-foreach(folder common runtime security types parser functions catalog storage cluster txn
+foreach(folder common runtime security types parser functions catalog storage cluster txn jobs
                planner executor backup session sysviews wire server)
   if(EXISTS ${CMAKE_SOURCE_DIR}/src/${folder}/CMakeLists.txt)
     add_subdirectory(src/${folder})

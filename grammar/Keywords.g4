@@ -47,6 +47,8 @@ kwUnreserved
     | K_ABSENT | K_CONDITIONAL | K_EMPTY | K_ERROR | K_FORMAT | K_JSON | K_KEEP
     | K_KEYS | K_NESTED | K_OMIT | K_PATH | K_QUOTES | K_SCALAR | K_STRING
     | K_UNCONDITIONAL
+    // Ours, for jobs.
+    | K_CANCEL | K_JOB | K_PAUSE | K_RESUME
     ;
 
 // Any name, a label only after AS: most of them may follow an expression or a type.

@@ -6,7 +6,7 @@ options { tokenVocab = SqlLexer; superClass = ParserBase; }
 
 import Keywords, Names, Types, Expressions, SqlJson, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
        Sequence, Routine, Definition, Trigger, Policy, Rule, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
-       Prepare, Cursor, Notify, Call, Foreign, TextSearch, Backup, Unsupported;
+       Prepare, Cursor, Notify, Call, Foreign, TextSearch, Backup, Job, Unsupported;
 
 @parser::postinclude {
 #include "parser/antlr/parser_base.h"
@@ -56,6 +56,7 @@ statement
     | callStatement
     | backupStatement
     | undropStatement
+    | jobStatement
     | unsupportedStatement
     ;
 

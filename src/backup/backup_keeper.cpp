@@ -189,11 +189,16 @@ Status BackupKeeper::back_up_if_due() {
     } else if (!needs_backup_ && backup_age() < plan_.backup_interval.count()) {
         return {};
     }
-    // Others may have taken one.
+    // Others may be taking one, or have.
+    for (const StoredJob& job : TRY(JobTable(host_.storage.transactions()).list()))
+        if (job.record.kind == BackupTask::kJob && job.record.target == plan_.place &&
+            !job.record.has_ended())
+            return {};
     if (const std::optional<Manifest> newest = TRY(newest_whole_backup(place_->repository)))
         backed_up_at_.store(newest->taken_at);
     if (!needs_backup_ && backup_age() < plan_.backup_interval.count()) return {};
     needs_backup_ = false;
+    stop_backup_.clear_statement();
     backup_ = std::async(std::launch::async,
                          [this, place = place_, plan = plan_] { return back_up(*place, plan); });
     return {};
@@ -204,10 +209,13 @@ Status BackupKeeper::back_up(const Place& place, const BackupPlan& plan) {
     const std::unique_ptr<SessionSlot> slot = transactions.attach_session(0, &stop_backup_);
     const std::unique_ptr<Transaction> transaction = transactions.begin(*slot);
     TRY(lock_repository(*transaction, plan.place, true));
-    return run_as_job("BACKUP", plan.place, [&](Job& job) -> Status {
-        BackupRun run{place.repository, host_.storage, {}, stop_backup_, job, plan.busy_share};
-        const Manifest taken = TRY(take_backup(run, {}, false));
-        expire_backups(run, plan.kept);
+    const BackupTask task{plan.place, plan.keys, {}, false, plan.kept};
+    LastingJob job(host_.storage, std::string(BackupTask::kJob), plan.place,
+                   {kTemplate1Database, kBootstrapRole, kBootstrapRole}, task);
+    return job.run(stop_backup_, [&]() -> Status {
+        BackupRun run{place.repository, host_.storage, {},
+                      stop_backup_,     job.shown(),   plan.busy_share};
+        const Manifest taken = TRY(take_backup(run, task, job));
         for (const std::string& warning : run.warnings) host_.report(Severity::kWarning, warning);
         host_.report(Severity::kLog, fmt::format("backup {} is in {}", taken.name, plan.place));
         return {};

@@ -13,13 +13,15 @@ class PartWriter {
     /// A part is in memory as a whole, when it is written and when it is read.
     static constexpr std::size_t kPartBytes = 8 << 20;
 
-    PartWriter(const Repository& repository, std::string backup, Transaction& transaction,
-               Snapshot snapshot, CancelToken& cancel)
+    /// `run`: tells its files from those that earlier writers of the backup have left.
+    PartWriter(const Repository& repository, std::string backup, std::uint32_t run,
+               Transaction& transaction, Snapshot snapshot, CancelToken& cancel)
         : repository_(repository),
           backup_(std::move(backup)),
           transaction_(transaction),
           snapshot_(snapshot),
-          cancel_(cancel) {}
+          cancel_(cancel),
+          layers_(std::uint64_t{run} << 32) {}
 
     /// Parts that cover the span, each with one layer, or none if it has no rows.
     Result<std::vector<BackupPart>> write_whole(const KeySpan& span);
@@ -35,7 +37,7 @@ class PartWriter {
     Transaction& transaction_;
     const Snapshot snapshot_;
     CancelToken& cancel_;
-    std::atomic<std::uint64_t> layers_{0};
+    std::atomic<std::uint64_t> layers_;
 };
 
 }  // namespace aerolith

@@ -25,6 +25,7 @@ struct RepositoryKeys {
     std::string key_file;         ///< PEM: a private key signs; to read, the public one will do
 
     bool operator==(const RepositoryKeys&) const = default;
+    void fields(auto& archive) { archive(passphrase_file, key_file); }
 };
 
 /// A place with backups. What is damaged in it is XX001, with the name of the file. Calls block their

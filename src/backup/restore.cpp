@@ -21,22 +21,39 @@ Error not_pristine() {
             "works anywhere.");
 }
 
+struct RestoreProgress {
+    std::string backup;  // these two name the point, whatever comes later
+    std::optional<Timestamp> until;
+    std::set<std::string> first_catalog;  // its keys; empty: the cluster has not been claimed yet
+    std::uint64_t batches = 0;            // that are written
+
+    void fields(auto& archive) { archive(backup, until, first_catalog, batches); }
+};
+
 /// Objects keep their OIDs and rows their keys: that is why nothing else may have had them.
 class Restorer {
   public:
     Restorer(BackupRun& run, const RestorePoint& point, const PointCatalog& catalog,
-             const RestoreHost& host)
-        : run_(run), point_(point), manifest_(point.backup), catalog_(catalog), host_(host) {}
+             const RestoreHost& host, LastingJob& job, RestoreProgress progress)
+        : run_(run),
+          point_(point),
+          manifest_(point.backup),
+          catalog_(catalog),
+          host_(host),
+          job_(job),
+          progress_(std::move(progress)) {}
 
     Status restore(const std::vector<std::string>& databases) {
         if (const ClusterNode* cluster = run_.storage.cluster())
             TRY(cluster->membership().check_version(catalog_.cluster_version(), "this backup"));
         TRY(choose_databases(databases));
         TRY(check_clock());
-        TRY(check_pristine());
+        const bool is_claimed = !progress_.first_catalog.empty();
+        if (!is_claimed) TRY(check_pristine());
         TRY(read_catalog());
         for (const auto& [table, catalog] : tables_) TRY(host_.check_table(*table));
-        TRY(restore_sequences());
+        if (!is_claimed) TRY(restore_sequences());
+        TRY(job_.save(progress_));
         Status done = fill();
         if (done.ok()) return {};
         return done.take_error().hint(
@@ -126,14 +143,14 @@ class Restorer {
             // Large objects may be given their OIDs.
             const KeySpan large_objects = KeySpan::of_prefix(index_prefix(kLargeObjectIndex));
             if (!TRY(keys_in(large_objects, transaction, snapshot)).empty()) return not_pristine();
-            first_catalog_ = TRY(keys_in(catalog_span_, transaction, snapshot));
+            progress_.first_catalog = TRY(keys_in(catalog_span_, transaction, snapshot));
             return check_databases(*TRY(load_catalogs(transaction, snapshot.timestamp)).front());
         });
     }
 
     Status write_catalog(Transaction& transaction, const Snapshot& snapshot) const {
         std::set<std::string> others = TRY(keys_in(catalog_span_, transaction, snapshot));
-        if (others != first_catalog_) return not_pristine();
+        if (others != progress_.first_catalog) return not_pristine();
         for (const auto& [key, row] : catalog_.rows()) {
             if (!is_chosen(key)) continue;
             TRY(transaction.lock_row(key, RowLockMode::kUpdate));
@@ -214,6 +231,7 @@ class Restorer {
                 for (const auto& [key, row] : rows.entries())
                     if (is_chosen(key)) TRY(transaction.put(key, row, PutKind::kInsertNew));
             }
+            TRY(job_.guard(transaction));
             // It does not, when another commit comes with it.
             std::unique_lock one_at_a_time(commit_mutex_, std::defer_lock);
             if (!run_.storage.cluster()) one_at_a_time.lock();
@@ -229,6 +247,7 @@ class Restorer {
         const Work write = [&](Transaction& transaction, const Snapshot&) -> Status {
             for (const auto& [key, row] : gathered)
                 TRY(row ? transaction.put(key, *row, PutKind::kReplace) : transaction.erase(key));
+            TRY(job_.guard(transaction));
             return transaction.commit();
         };
         ArchiveReader reader;
@@ -251,16 +270,26 @@ class Restorer {
         return in_transaction(write);
     }
 
-    Status fill() const {
-        for (const auto& [table, catalog] : tables_) TRY(host_.place_table(*table, *catalog));
+    /// What is written again has the same rows; so has the archive in the end, from its beginning on.
+    Status fill() {
+        if (progress_.batches == 0)
+            for (const auto& [table, catalog] : tables_) TRY(host_.place_table(*table, *catalog));
         const auto batches = batches_of_parts();
-        TRY(run_.for_each_part(batches.size(),
-                               [&](std::size_t i) { return write_parts(batches[i]); }));
+        TRY(run_.for_each_part(
+            batches.size(), [&](std::size_t i) { return write_parts(batches[i]); },
+            progress_.batches,
+            [&](std::size_t done) {
+                progress_.batches = done;
+                return job_.checkpoint(progress_);
+            }));
+        progress_.batches = batches.size();
+        TRY(job_.save(progress_));
         TRY(replay_rows());
         // A backup of before the commit lacks the unseen rows: no archive may lead on from it.
         TRY(begin_timeline(run_.storage));
         TRY(in_transaction([&](Transaction& transaction, const Snapshot& snapshot) -> Status {
             TRY(write_catalog(transaction, snapshot));
+            TRY(job_.finish_with(transaction));
             return host_.commit_catalog(transaction);
         }));
         (void)begin_timeline(run_.storage);
@@ -272,9 +301,10 @@ class Restorer {
     const Manifest& manifest_;
     const PointCatalog& catalog_;
     const RestoreHost& host_;
+    LastingJob& job_;
+    RestoreProgress progress_;
     const KeySpan catalog_span_ = PointCatalog::span();
     std::map<Oid, std::string> databases_;  // empty: all
-    std::set<std::string> first_catalog_;   // its keys
     std::vector<CatalogPtr> catalogs_;
     std::set<IndexId> storages_;
     std::vector<std::pair<RelationPtr, CatalogPtr>> tables_;
@@ -283,10 +313,16 @@ class Restorer {
 
 }  // namespace
 
-Status restore_backup(BackupRun& run, const RestorePoint& point,
-                      const std::vector<std::string>& databases, const RestoreHost& host) {
+Result<RestorePoint> restore_backup(BackupRun& run, const RestoreTask& task, LastingJob& job,
+                                    const RestoreHost& host) {
+    RestoreProgress progress{task.backup, task.until};
+    TRY(job.read_progress(progress));
+    RestorePoint point = TRY(find_restore_point(run.repository, progress.backup, progress.until));
+    progress.backup = point.backup.name;
+    progress.until = point.windows.empty() ? std::nullopt : std::optional(point.until);
     const PointCatalog catalog = TRY(PointCatalog::read(run, point));
-    return Restorer(run, point, catalog, host).restore(databases);
+    TRY(Restorer(run, point, catalog, host, job, std::move(progress)).restore(task.databases));
+    return point;
 }
 
 }  // namespace aerolith

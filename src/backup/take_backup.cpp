@@ -10,23 +10,37 @@
 namespace aerolith {
 namespace {
 
+/// What one thread does at a time.
+struct Span {
+    KeySpan keys;
+    std::optional<std::uint64_t> previous = {};  // which part of that backup it is
+
+    void fields(auto& archive) { archive(keys.start, keys.end, previous); }
+};
+
+struct BackupProgress {
+    std::string newest;  // backup at the place when this one began
+    Manifest manifest;   // with the parts of the spans that are done
+    std::vector<Span> spans;
+    std::uint64_t done = 0;
+
+    void fields(auto& archive) { archive(newest, manifest, spans, done); }
+};
+
 class BackupTaker {
   public:
-    BackupTaker(BackupRun& run, const BackupScope& scope) : run_(run), scope_(scope) {}
+    BackupTaker(BackupRun& run, const BackupTask& task, LastingJob& job)
+        : run_(run), scope_(task.scope), is_full_(task.is_full), job_(job) {}
 
-    Result<Manifest> take(bool is_full) {
+    Result<Manifest> take() {
         const std::vector<std::string> names = TRY(run_.repository.backups());
-        if (!names.empty()) TRY(read_previous(names.back(), is_full));
-        if (scope_.text.empty()) manifest_.timeline = TRY(timeline_of(run_.storage));
-        manifest_.scope = scope_.text;
-        if (scope_.tables.empty())
-            manifest_.databases.assign(scope_.databases.begin(), scope_.databases.end());
-        TRY(choose_moment());
-        if (!names.empty() && manifest_.name <= names.back())
-            return error(SqlState::kObjectNotInPrerequisiteState,
-                         "backup \"{}\" is not older than this one would be", names.back())
-                .hint("Look at the clock of this node, and of the one that took it.");
-        TRY(write_parts(TRY(plan_spans())));
+        TRY(job_.read_progress(progress_));
+        if (std::ranges::count(names, manifest_.name) > 0)
+            return run_.repository.read_manifest(manifest_.name);
+        const std::string newest = names.empty() ? "" : names.back();
+        if (!newest.empty()) TRY(read_previous(newest, is_full_));
+        if (!TRY(can_go_on(newest))) TRY(begin(newest));
+        TRY(write_parts());
         // A node that takes over another's state ends its sessions: rows may have been missed.
         TRY(run_.cancel.check());
         TRY(run_.repository.write_manifest(manifest_));
@@ -34,11 +48,44 @@ class BackupTaker {
     }
 
   private:
-    /// What one thread does at a time.
-    struct Span {
-        KeySpan keys;
-        const BackupPart* previous = nullptr;
-    };
+    Status begin(const std::string& newest) {
+        progress_ = {newest};
+        if (scope_.text.empty()) manifest_.timeline = TRY(timeline_of(run_.storage));
+        manifest_.scope = scope_.text;
+        if (scope_.tables.empty())
+            manifest_.databases.assign(scope_.databases.begin(), scope_.databases.end());
+        TRY(choose_moment());
+        if (manifest_.name <= newest)
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "backup \"{}\" is not older than this one would be", newest)
+                .hint("Look at the clock of this node, and of the one that took it.");
+        progress_.spans = TRY(plan_spans());
+        return job_.save(progress_);
+    }
+
+    /// A path may be of another machine now, and a later backup may have removed what this one had.
+    Result<bool> can_go_on(const std::string& newest) {
+        if (progress_.spans.empty() || progress_.newest != newest) return false;
+        for (const Span& span : progress_.spans)
+            if (span.previous && *span.previous >= previous_.size()) return false;
+        const std::vector<std::string> listed = TRY(run_.repository.layers());
+        const std::set<std::string_view> layers(listed.begin(), listed.end());
+        for (const BackupPart& part : manifest_.parts)
+            for (const LayerFile& layer : part.layers)
+                if (!layers.contains(layer.name)) return false;
+        begin_transaction();
+        TRY(transactions_.catch_up(run_.cancel));
+        Result<Snapshot> then = transaction_->snapshot_as_of(manifest_.snapshot);
+        if (!then.ok() && then.error().state() == SqlState::kSnapshotTooOld) return false;
+        snapshot_ = TRY(std::move(then));
+        return true;
+    }
+
+    void begin_transaction() {
+        transaction_.reset();
+        transaction_ = transactions_.begin(
+            *slot_, {.isolation = IsolationLevel::kRepeatableRead, .read_only = true});
+    }
 
     Status read_previous(const std::string& name, bool is_full) {
         Result<Manifest> read = run_.repository.read_manifest(name);
@@ -57,9 +104,7 @@ class BackupTaker {
             manifest_.taken_at = system_clock().wall_micros() / 1000 * 1000;
             manifest_.name = backup_name(manifest_.taken_at);
             manifest_.cluster_version = kNewestClusterVersion;
-            transaction_.reset();
-            transaction_ = transactions_.begin(
-                *slot_, {.isolation = IsolationLevel::kRepeatableRead, .read_only = true});
+            begin_transaction();
             snapshot_ = TRY(transaction_->begin_statement());
             manifest_.snapshot = snapshot_.timestamp;
             catalogs_ = TRY(load_catalogs(*transaction_, snapshot_.timestamp, scope_.databases));
@@ -136,7 +181,7 @@ class BackupTaker {
                 previous_, all.start, {},
                 [](const BackupPart& each) -> const std::string& { return each.span.start; });
             for (; part != previous_.end() && all.contains(part->span.start); ++part)
-                spans.push_back({part->span, &*part});
+                spans.push_back({part->span, static_cast<std::uint64_t>(part - previous_.begin())});
             if (spans.size() > before) continue;
             const std::size_t count =
                 1 + run_.storage.approximate_bytes(all) / PartWriter::kPartBytes;
@@ -146,23 +191,33 @@ class BackupTaker {
         return spans;
     }
 
-    Status write_parts(const std::vector<Span>& spans) {
-        PartWriter writer(run_.repository, manifest_.name, *transaction_, snapshot_, run_.cancel);
+    Status write_parts() {
+        PartWriter writer(run_.repository, manifest_.name, job_.stored().claim, *transaction_,
+                          snapshot_, run_.cancel);
+        const std::vector<Span>& spans = progress_.spans;
         std::vector<std::vector<BackupPart>> written(spans.size());
-        TRY(run_.for_each_part(spans.size(), [&](std::size_t i) -> Status {
+        const auto write = [&](std::size_t i) -> Status {
             written[i] = TRY(write_span(spans[i], writer));
             return {};
+        };
+        const auto collect = [&](std::size_t done) {
+            for (; progress_.done < done; ++progress_.done)
+                std::ranges::move(written[progress_.done], std::back_inserter(manifest_.parts));
+        };
+        TRY(run_.for_each_part(spans.size(), write, progress_.done, [&](std::size_t done) {
+            collect(done);
+            return job_.checkpoint(progress_);
         }));
-        for (std::vector<BackupPart>& parts : written)
-            std::ranges::move(parts, std::back_inserter(manifest_.parts));
+        collect(spans.size());
         return {};
     }
 
     /// What cannot be read of the previous backup is written anew: no backup inherits damage.
     Result<std::vector<BackupPart>> write_span(const Span& span, PartWriter& writer) {
         if (!span.previous) return writer.write_whole(span.keys);
-        if (const Result<LayeredRows> rows = run_.repository.read_part(*span.previous); rows.ok()) {
-            if (std::optional<BackupPart> part = TRY(writer.write_changes(*span.previous, *rows)))
+        const BackupPart& previous = previous_[*span.previous];
+        if (const Result<LayeredRows> rows = run_.repository.read_part(previous); rows.ok()) {
+            if (std::optional<BackupPart> part = TRY(writer.write_changes(previous, *rows)))
                 return std::vector{std::move(*part)};
         } else {
             const std::lock_guard lock(warnings_mutex_);
@@ -173,13 +228,16 @@ class BackupTaker {
 
     BackupRun& run_;
     const BackupScope& scope_;
+    const bool is_full_;
+    LastingJob& job_;
     TransactionManager& transactions_ = run_.storage.transactions();
     const std::unique_ptr<SessionSlot> slot_ = transactions_.attach_session(0, &run_.cancel);
     std::unique_ptr<Transaction> transaction_;
     Snapshot snapshot_;
     std::vector<CatalogPtr> catalogs_;
     std::vector<BackupPart> previous_;
-    Manifest manifest_;
+    BackupProgress progress_;
+    Manifest& manifest_ = progress_.manifest;
     std::mutex warnings_mutex_;
 };
 
@@ -192,8 +250,10 @@ Status check_same_scope(const Manifest& there, const BackupScope& scope) {
         .hint("Give these another place.");
 }
 
-Result<Manifest> take_backup(BackupRun& run, const BackupScope& scope, bool is_full) {
-    return BackupTaker(run, scope).take(is_full);
+Result<Manifest> take_backup(BackupRun& run, const BackupTask& task, LastingJob& job) {
+    Manifest taken = TRY(BackupTaker(run, task, job).take());
+    if (task.kept != UINT64_MAX) expire_backups(run, task.kept);
+    return taken;
 }
 
 }  // namespace aerolith

@@ -8,15 +8,18 @@
 namespace aerolith {
 
 Status BackupRun::for_each_part(std::size_t parts,
-                                const std::function<Status(std::size_t part)>& work) {
+                                const std::function<Status(std::size_t part)>& work,
+                                std::size_t first,
+                                const std::function<Status(std::size_t done)>& reached) {
     std::mutex job_mutex;
-    job.progress(0, parts);
+    job.progress(first, parts);
     Pace pace(std::max(1u, std::thread::hardware_concurrency()), busy_share);
-    std::atomic<std::size_t> next{0};
+    std::atomic<std::size_t> next{first};
     // In rounds, so that no thread of the pool is kept while the work rests. When it is about to, a
-    // round is one part.
+    // round is one part, and the first is one for each thread.
     for (bool is_slow = busy_share < 1; next < parts;) {
-        const Deadline end = Deadline::after(std::chrono::seconds(is_slow ? 0 : 1));
+        const Deadline end =
+            Deadline::after(std::chrono::seconds(is_slow || next == first ? 0 : 1));
         std::atomic<std::int64_t> used{0};
         TRY(crew.run(is_slow ? 1 : crew.threads, [&](std::size_t) -> Status {
             const std::int64_t before = thread_processor_time();
@@ -29,7 +32,9 @@ Status BackupRun::for_each_part(std::size_t parts,
             used += thread_processor_time() - before;
             return {};
         }));
-        if (next < parts) is_slow = TRY(pace.rest(used, cancel));
+        if (next >= parts) break;
+        if (reached) TRY(reached(next));
+        is_slow = TRY(pace.rest(used, cancel));
     }
     return {};
 }

@@ -1,1 +1,1 @@
-aerolith_library(executor DEPENDS aerolith_planner aerolith_txn)
+aerolith_library(executor DEPENDS aerolith_planner aerolith_jobs)

@@ -4,23 +4,41 @@
 
 namespace aerolith {
 
+void JobRecord::end(const Status& outcome) {
+    finished = current_clock().wall_micros();
+    state = outcome.ok()                                          ? JobState::kDone
+            : outcome.error().state() == SqlState::kQueryCanceled ? JobState::kCancelled
+                                                                  : JobState::kFailed;
+    error = outcome.ok() ? "" : outcome.error().message();
+}
+
 Jobs& jobs() {
     static Jobs instance;
     return instance;
 }
 
 Job::~Job() {
-    if (jobs_) finish(Error(SqlState::kQueryCanceled, "it was given up"));
+    if (jobs_) finish(Error(SqlState::kInternalError, "it was given up"));
+}
+
+JobRecord Job::record() const {
+    std::lock_guard lock(jobs_->mutex_);
+    return jobs_->running_.at(number_).record;
+}
+
+void Job::stop_by(CancelToken& cancel) {
+    std::lock_guard lock(jobs_->mutex_);
+    jobs_->running_.at(number_).cancel = &cancel;
 }
 
 void Job::advance(std::uint64_t by) {
     std::lock_guard lock(jobs_->mutex_);
-    jobs_->running_.at(number_).done += by;
+    jobs_->running_.at(number_).record.done += by;
 }
 
 void Job::progress(std::uint64_t done, std::uint64_t total) {
     std::lock_guard lock(jobs_->mutex_);
-    JobRecord& record = jobs_->running_.at(number_);
+    JobRecord& record = jobs_->running_.at(number_).record;
     record.done = done;
     record.total = total;
 }
@@ -32,22 +50,50 @@ void Job::finish(const Status& outcome) {
 Job Jobs::begin(std::string kind, std::string target, std::uint64_t total) {
     std::lock_guard lock(mutex_);
     JobRecord record;
-    record.number = ++last_;
     record.kind = std::move(kind);
     record.target = std::move(target);
     record.started = current_clock().wall_micros();
     record.total = total;
-    running_.emplace(last_, std::move(record));
-    return Job(*this, last_);
+    // Nobody is asked for it, and yet no other node has it, nor an earlier process of this one.
+    constexpr std::uint64_t kNodes = 1000;
+    last_ = std::max(last_ + 1, record.started / 1000);
+    const std::uint64_t number = static_cast<std::uint64_t>(last_) * kNodes + node_ % kNodes;
+    record.number = number;
+    running_.emplace(number, Running{std::move(record)});
+    return Job(*this, number);
+}
+
+Job Jobs::resume(JobRecord record) {
+    std::lock_guard lock(mutex_);
+    const std::uint64_t number = record.number;
+    std::erase_if(ended_, [&](const JobRecord& each) { return each.number == number; });
+    running_.emplace(number, Running{std::move(record)});
+    return Job(*this, number);
+}
+
+bool Jobs::is_running(std::uint64_t number) const {
+    std::lock_guard lock(mutex_);
+    return running_.contains(number);
+}
+
+bool Jobs::cancel(std::uint64_t number) {
+    std::lock_guard lock(mutex_);
+    const auto found = running_.find(number);
+    if (found == running_.end() || !found->second.cancel) return false;
+    found->second.cancel->cancel(CancelReason::kUserRequest);
+    return true;
+}
+
+void Jobs::set_node(std::uint64_t node) {
+    std::lock_guard lock(mutex_);
+    node_ = node;
 }
 
 void Jobs::finish(std::uint64_t number, const Status& outcome) {
     std::lock_guard lock(mutex_);
     auto found = running_.extract(number);
-    JobRecord& record = found.mapped();
-    record.finished = current_clock().wall_micros();
-    record.state = outcome.ok() ? JobState::kDone : JobState::kFailed;
-    if (!outcome.ok()) record.error = outcome.error().message();
+    JobRecord& record = found.mapped().record;
+    record.end(outcome);
     ended_.push_back(std::move(record));
     if (ended_.size() > kKept) ended_.pop_front();
 }
@@ -55,7 +101,7 @@ void Jobs::finish(std::uint64_t number, const Status& outcome) {
 std::vector<JobRecord> Jobs::list() const {
     std::lock_guard lock(mutex_);
     std::vector<JobRecord> jobs(ended_.begin(), ended_.end());
-    for (const auto& [number, record] : running_) jobs.push_back(record);
+    for (const auto& [number, each] : running_) jobs.push_back(each.record);
     std::ranges::sort(jobs, {}, &JobRecord::number);
     return jobs;
 }

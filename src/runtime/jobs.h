@@ -12,14 +12,22 @@
 
 #include "common/result.h"
 #include "runtime/clock.h"
+#include "runtime/wait.h"
 
 namespace aerolith {
 
-enum class JobState : std::uint8_t { kRunning = 1, kDone = 2, kFailed = 3 };
+enum class JobState : std::uint8_t {
+    kRunning = 1,
+    kDone = 2,
+    kFailed = 3,
+    kPaused = 4,
+    kCancelling = 5,
+    kCancelled = 6
+};
 
 /// Work that takes a while, as operators see it. Times are microseconds of Unix, 0: none.
 struct JobRecord {
-    std::uint64_t number = 0;  ///< of the process
+    std::uint64_t number = 0;  ///< of the cluster; later jobs have greater ones
     std::string kind, target;
     JobState state = JobState::kRunning;
     std::int64_t started = 0, finished = 0;
@@ -27,6 +35,11 @@ struct JobRecord {
     std::uint64_t total = 0;  ///< 0: nobody knows
     std::string error;
 
+    void end(const Status& outcome);
+    bool has_ended() const {
+        return state == JobState::kDone || state == JobState::kFailed ||
+               state == JobState::kCancelled;
+    }
     template <class Archive>
     void fields(Archive& archive) {
         archive(number, kind, target, state, started, finished, done, total, error);
@@ -42,6 +55,9 @@ class Job {
         : jobs_(std::exchange(other.jobs_, nullptr)), number_(other.number_) {}
     ~Job();
 
+    JobRecord record() const;
+    /// What Jobs::cancel() cancels. REQUIRES: it outlives the job's finish.
+    void stop_by(CancelToken& cancel);
     void advance(std::uint64_t by = 1);
     void progress(std::uint64_t done, std::uint64_t total);
     void finish(const Status& outcome = {});
@@ -58,6 +74,13 @@ class Job {
 class Jobs {
   public:
     Job begin(std::string kind, std::string target, std::uint64_t total = 0);
+    /// One that has run before, here or elsewhere. REQUIRES: !is_running()
+    Job resume(JobRecord record);
+    bool is_running(std::uint64_t number) const;
+    /// False: it does not run here, or cannot be stopped.
+    bool cancel(std::uint64_t number);
+    /// Of this process in its cluster.
+    void set_node(std::uint64_t node);
     /// The oldest first.
     std::vector<JobRecord> list() const;
 
@@ -65,15 +88,21 @@ class Jobs {
     friend class Job;
     static constexpr std::size_t kKept = 100;
 
+    struct Running {
+        JobRecord record;
+        CancelToken* cancel = nullptr;
+    };
+
     void finish(std::uint64_t number, const Status& outcome);
 
     mutable std::mutex mutex_;
-    std::uint64_t last_ = 0;
-    std::map<std::uint64_t, JobRecord> running_;
+    std::uint64_t node_ = 1;
+    std::int64_t last_ = 0;  // the millisecond in the last number
+    std::map<std::uint64_t, Running> running_;
     std::deque<JobRecord> ended_;
 };
 
-/// Of this process; they are forgotten with it.
+/// Of this process; they are forgotten with it. See jobs/lasting_job.h for those that are not.
 Jobs& jobs();
 
 /// `work` as a job: it gets it, and its result says how the job ended.
@@ -84,6 +113,15 @@ auto run_as_job(std::string kind, std::string target, Work work)
     auto result = work(job);
     job.finish(result.ok() ? Status() : Status(result.error().clone()));
     return result;
+}
+
+/// The same for work that ends when the token is cancelled, which CANCEL JOB then does.
+template <class Work>
+auto run_as_job(std::string kind, std::string target, CancelToken& cancel, Work work) {
+    return run_as_job(std::move(kind), std::move(target), [&](Job& job) {
+        job.stop_by(cancel);
+        return work(job);
+    });
 }
 
 }  // namespace aerolith

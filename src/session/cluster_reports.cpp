@@ -1,5 +1,5 @@
 // What all nodes say of themselves.
-#include "runtime/jobs.h"
+#include "jobs/job_table.h"
 #include "session/cluster_sessions.h"
 #include "session/instance_parts.h"
 
@@ -46,7 +46,30 @@ ClusterSessions::FromNodes<Record> ClusterSessions::ask_all(SessionRequest what,
 }
 
 ClusterSessions::FromNodes<JobRecord> ClusterSessions::all_jobs(CancelToken& cancel) {
-    return ask_all(SessionRequest::kJobs, jobs().list(), cancel);
+    FromNodes<JobRecord> all = ask_all(SessionRequest::kJobs, jobs().list(), cancel);
+    Result<std::vector<StoredJob>> stored = JobTable(parts_.storage->transactions()).list();
+    if (!stored.ok()) return all;
+    for (StoredJob& job : *stored) {
+        for (auto& [node, listed] : all) {
+            const auto seen = std::ranges::find(listed, job.record.number, &JobRecord::number);
+            if (seen == listed.end()) continue;
+            if (node == job.node && job.record.state == JobState::kRunning && !seen->has_ended())
+                job.record = *seen;
+            listed.erase(seen);
+        }
+        all[job.node].push_back(std::move(job.record));
+    }
+    return all;
+}
+
+bool ClusterSessions::cancel_job(std::uint64_t number, CancelToken& cancel) {
+    if (jobs().cancel(number)) return true;
+    return std::ranges::any_of(other_nodes(), [&](RaftNode node) {
+        FieldWriter request;
+        request(SessionRequest::kCancelJob, number);
+        const Result<std::string> answer = ask(*node_, node, request.take(), cancel);
+        return answer.ok() && *answer == "\1";
+    });
 }
 
 ClusterSessions::FromNodes<NodeMetric> ClusterSessions::all_metrics(CancelToken& cancel) {
@@ -121,6 +144,12 @@ Result<std::string> ClusterSessions::answer_report(SessionRequest what, std::str
         case SessionRequest::kJobs:
             answer(jobs().list());
             break;
+        case SessionRequest::kCancelJob: {
+            std::uint64_t number = 0;
+            request(number);
+            answer(jobs().cancel(number));
+            break;
+        }
         case SessionRequest::kMetrics: {
             const std::lock_guard lock(parts_.open_mutex);
             if (!parts_.is_open) return Error(SqlState::kCannotConnectNow, "the node is not open");

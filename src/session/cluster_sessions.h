@@ -15,8 +15,8 @@ namespace aerolith {
 
 //   request = kind(u8) [process id(i32) of kCancel and kTerminate
 //                       | count(u32) CountReset* of kResetCounts
-//                       | StatementRecord::Key of kResetStatements]
-//   answer  = kCancel, kTerminate: there was such a session(u8) | of resets: nothing
+//                       | StatementRecord::Key of kResetStatements | number(u64) of kCancelJob]
+//   answer  = kCancel, kTerminate, kCancelJob: there was such a one(u8) | of resets: nothing
 //           | of the others: count(u32) and so many of their records
 enum class SessionRequest : std::uint8_t {
     kList = 1,
@@ -30,7 +30,8 @@ enum class SessionRequest : std::uint8_t {
     kStatements = 9,
     kCounts = 10,
     kResetCounts = 11,
-    kResetStatements = 12
+    kResetStatements = 12,
+    kCancelJob = 13
 };
 
 /// The sessions of all nodes, as those of this node see and stop them; what other nodes ask about
@@ -51,7 +52,10 @@ class ClusterSessions final : public SessionRequests {
     // What all nodes do and count, by node (cluster_reports.cpp).
     template <class Record>
     using FromNodes = std::map<RaftNode, std::vector<Record>>;
+    /// With those that last, also of nodes that are gone.
     FromNodes<JobRecord> all_jobs(CancelToken& cancel);
+    /// See Jobs::cancel().
+    bool cancel_job(std::uint64_t number, CancelToken& cancel);
     FromNodes<NodeMetric> all_metrics(CancelToken& cancel);
     FromNodes<EncryptedSession> all_encrypted(CancelToken& cancel);
     FromNodes<SessionSample> all_samples(CancelToken& cancel);

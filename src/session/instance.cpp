@@ -12,7 +12,9 @@
 #include "executor/catalog/catalog_store.h"
 #include "executor/catalog/system_sequences.h"
 #include "executor/statements/row_copy.h"
+#include "jobs/job_keeper.h"
 #include "session/instance_parts.h"
+#include "session/jobs/job_session.h"
 #include "session/session_impl.h"
 #include "txn/cluster_node.h"
 #include "txn/leader/leader_errors.h"
@@ -165,7 +167,9 @@ Status Instance::Parts::drop_left_copies() {
         std::unique_ptr<Transaction> transaction = storage->transactions().begin(*slot);
         CatalogStore store(*transaction, database);
         store.set_read_at(known->read_at());
-        if (!TRY(aerolith::drop_left_copies(*known, store, *transaction))) continue;
+        if (!TRY(aerolith::drop_left_copies(*known, JobTable(storage->transactions()), store,
+                                            *transaction)))
+            continue;
         catalogs.begin_change();
         const Status dropped = transaction->commit();
         catalogs.end_change();
@@ -219,6 +223,7 @@ Instance::Instance(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {
 }
 
 Instance::~Instance() {
+    terminate_sessions();
     const std::lock_guard lock(parts_->open_mutex);
     parts_->is_open = false;
 }
@@ -242,6 +247,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     options.storage.fragments = &parts->fragments;
     parts->storage = TRY(NodeStorage::open(options.data_directory, options.storage));
     parts->cluster_sessions.set_node(parts->storage->cluster());
+    jobs().set_node(node_of(*parts->storage));
     parts->options = std::move(options);
     parts->temp =
         std::make_unique<TempDirectory>(system_disk(), parts->options.data_directory + "/tmp");
@@ -290,12 +296,17 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
             return false;
         });
     parts->analyzer = std::make_unique<AutoAnalyzer>(*parts);
+    const auto leads = [parts = parts.get()] { return parts->has_joined.load() && parts->leads(); };
+    const auto report = [parts = parts.get()](Severity severity, const std::string& text) {
+        if (parts->options.storage.report) parts->options.storage.report(severity, text);
+    };
     parts->backups = std::make_unique<BackupKeeper>(BackupKeeper::Host{
         *parts->storage, [parts = parts.get()] { return backup_plan(*parts->setting_files); },
-        [parts = parts.get()] { return parts->has_joined.load() && parts->leads(); },
-        [parts = parts.get()](Severity severity, const std::string& text) {
-            if (parts->options.storage.report) parts->options.storage.report(severity, text);
-        }});
+        leads, report});
+    parts->job_keeper = std::make_shared<JobKeeper>(JobKeeper::Host{
+        *parts->storage,
+        [parts = parts.get()] { return parts->has_joined.load() && !parts->terminating.load(); },
+        leads, [parts = parts.get()](LastingJob& job) { run_in_session(job, *parts); }, report});
     std::unique_ptr<Instance> instance(new Instance(std::move(parts)));
     if (!instance->storage().cluster()) TRY(instance->join({}));
     return instance;
@@ -411,7 +422,6 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
                            "database \"{}\" is not currently accepting connections",
                            options.database));
     }
-    SessionEntry entry;
     {
         std::lock_guard lock(parts_->sessions_mutex);
         if (parts_->terminating)
@@ -421,19 +431,11 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
             NodeCounters::count(parts_->counters.sessions_refused);
             return fatal(Error(SqlState::kTooManyConnections, "sorry, too many clients already"));
         }
-        entry.process_id = parts_->storage->transactions().process_id(parts_->next_process_id++);
     }
     auto session = std::make_unique<SessionImpl>(*this, std::move(options), database->oid,
-                                                 role->oid, executor, entry.process_id);
+                                                 role->oid, executor, parts_->new_process_id());
     TRY(session->backend().settings().start(*database, *role));
-    entry.cancel_key = session->cancel_key();
-    entry.cancel = &session->cancel_token();
-    entry.use = &session->backend().process().use;
-    entry.activity = session->backend().process().activity;
-    {
-        std::lock_guard lock(parts_->sessions_mutex);
-        parts_->sessions[entry.process_id] = std::move(entry);
-    }
+    parts_->enter(session->backend().process(), session->cancel_key());
     // It counts itself, so that of two that come at once not both get in.
     if (Status counted = parts_->within_limits(*role, *database); !counted.ok()) {
         NodeCounters::count(parts_->counters.sessions_refused);
@@ -443,6 +445,17 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
     parts_->counts.add({database->oid}, {{Count::kSessions, 1}});
     session->backend().log().connected();
     return std::unique_ptr<Session>(std::move(session));
+}
+
+std::int32_t Instance::Parts::new_process_id() {
+    return storage->transactions().process_id(next_process_id++);
+}
+
+void Instance::Parts::enter(BackendProcess& process, std::int32_t cancel_key) {
+    const std::lock_guard lock(sessions_mutex);
+    sessions[process.id] = {process.id, cancel_key, &process.cancel_token(), &process.use,
+                            process.activity};
+    if (terminating) process.cancel_token().cancel(CancelReason::kShutdown);
 }
 
 Status Instance::Parts::within_limits(const RoleDescriptor& role,
@@ -507,7 +520,7 @@ Status Instance::reload_settings() {
 }
 
 Status Instance::check_ready() {
-    if (const std::lock_guard lock(parts_->sessions_mutex); parts_->terminating)
+    if (parts_->terminating)
         return Error(SqlState::kCannotConnectNow, "the database system is shutting down");
     const ClusterNode* cluster = parts_->storage->cluster();
     if (cluster && (!parts_->has_joined.load() || cluster->replica().leadership().leader == 0))

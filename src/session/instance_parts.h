@@ -38,6 +38,9 @@ class RowIdAllocator final : public RowIdSource {
     std::int64_t end_ = 0;
 };
 
+struct BackendProcess;
+class JobKeeper;
+
 struct SessionEntry {
     std::int32_t process_id = 0;
     std::int32_t cancel_key = 0;
@@ -79,14 +82,15 @@ struct Instance::Parts {
     std::unique_ptr<TempSpace> folder_temp;
     std::unique_ptr<PendingFolder> folder;
     std::int64_t start_time = 0;
-    std::uint32_t next_process_id = 1000;
-    bool terminating = false;
+    std::atomic<std::uint32_t> next_process_id{1000};
+    std::atomic<bool> terminating{false};
     std::atomic<bool> has_joined{false};  // see Instance::join()
     DiskWatch disk;
     TraceExporter traces;
     std::unique_ptr<Service> sampler;  // for the history, of the disk, and for traces
     std::unique_ptr<AutoAnalyzer> analyzer;
     std::unique_ptr<BackupKeeper> backups;
+    std::shared_ptr<JobKeeper> job_keeper;
 
     /// The catalog as committed now, read through a transaction of its own when it is not cached.
     Result<CatalogPtr> catalog(Oid database);
@@ -106,10 +110,13 @@ struct Instance::Parts {
     /// 53300: there are more sessions than the role or the database may have.
     Status within_limits(const RoleDescriptor& role, const DatabaseDescriptor& database);
     Status bootstrap();
-    /// Copies of tables that ALTER TABLE was making when a node ended.
+    /// Copies of tables that no ALTER TABLE goes on with.
     Status drop_left_copies();
     /// That, and pending lists that were open. What cannot be done now VACUUM does.
     void clear_up_after_crash();
+    std::int32_t new_process_id();
+    /// Among the sessions, until its Backend ends.
+    void enter(BackendProcess& process, std::int32_t cancel_key);
     void end_sessions(CancelReason reason);
     /// Ends the statement that has most, when the process comes to the limit of its memory.
     void watch_memory();

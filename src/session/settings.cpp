@@ -194,6 +194,13 @@ Status Settings::restore(const SettingSpec& spec) {
     return {};
 }
 
+std::vector<const SettingSpec*> Settings::chosen() const {
+    std::vector<const SettingSpec*> specs;
+    for (const auto& [name, value] : values_)
+        if (const SettingSpec* spec = find(name)) specs.push_back(spec);
+    return specs;
+}
+
 void Settings::reset_all() {
     std::vector<const SettingSpec*> changed;
     for (const auto& [name, value] : values_) {

@@ -93,6 +93,8 @@ class Settings {
     /// Those of the server's files, in the place of what they had before.
     void take_from_files(const std::map<std::string, std::string>& values);
     SettingSource source(const SettingSpec& spec) const;
+    /// Those that somebody has given a value.
+    std::vector<const SettingSpec*> chosen() const;
     void set_internal(std::string_view name, std::string value) {
         values_[std::string(name)] = std::move(value);
     }

@@ -142,6 +142,9 @@ bool alter(Cluster& cluster, int node, const std::string& sql, int killed) {
     }
     expect(answer.has_value(), sql + " does not end");
     expect(answer->ok() || is_of_failover(*answer), sql + ": " + answer->summary());
+    await(cluster, node,
+          "SELECT count(*) FROM aerolith.jobs WHERE kind = 'table rewrite' AND finished IS NULL",
+          "0");
     return answer->ok();
 }
 

@@ -118,10 +118,16 @@ void build_while_leader_ends(Cluster& cluster) {
         for (int reader = 1; reader <= kNodes; ++reader) compare(cluster, reader, "u", "t_u");
     else
         expect(is_of_failover(*answer), answer->summary());
+    await(cluster, node,
+          "SELECT count(*) FROM aerolith.jobs WHERE target = 't_u' AND finished IS NULL", "0");
+    const bool is_built =
+        scalar(cluster, node,
+               "SELECT state FROM aerolith.jobs WHERE target = 't_u' ORDER BY job DESC") == "done";
     const std::string valid = scalar(
         cluster, node,
         "SELECT count(*) FROM pg_index WHERE indexrelid = to_regclass('t_u') AND indisvalid");
-    expect(valid == (answer->ok() ? "1" : "0"), "a failed build leaves a valid index");
+    expect(answer->ok() ? valid == "1" : is_built || valid == "0",
+           "a failed build leaves a valid index");
     (void)scalar(cluster, node, "DROP INDEX CONCURRENTLY IF EXISTS t_u");
     std::printf("%s when the leader ended\n", answer->ok() ? "built" : "not built");
 }

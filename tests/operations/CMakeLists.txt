@@ -1,5 +1,5 @@
 # What those need who run it: see README.md.
-set(names archive_faults backup_faults backup_files bad_day monitoring point_in_time server_log traces)
+set(names archive_faults backup_faults backup_files bad_day jobs monitoring point_in_time retention server_log traces)
 list(TRANSFORM names APPEND .cpp OUTPUT_VARIABLE sources)
 add_executable(operations operations.cpp ledger.cpp ${sources})
 target_link_libraries(operations PRIVATE test_harness pkg_curl)

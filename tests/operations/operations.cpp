@@ -97,6 +97,8 @@ int main(int argc, char** argv) {
                                                              {"archive_faults", archive_faults},
                                                              {"point_in_time", point_in_time},
                                                              {"bad_day", bad_day},
+                                                             {"jobs", jobs},
+                                                             {"retention", retention},
                                                              {"monitoring", monitoring},
                                                              {"server_log", server_log},
                                                              {"traces", traces}};

@@ -16,6 +16,8 @@ void backup_faults(const std::string& binary, const std::string& argument);
 void archive_faults(const std::string& binary, const std::string& argument);
 void point_in_time(const std::string& binary, const std::string& argument);
 void bad_day(const std::string& binary, const std::string& argument);
+void jobs(const std::string& binary, const std::string& argument);
+void retention(const std::string& binary, const std::string& argument);
 void monitoring(const std::string& binary, const std::string& argument);
 void traces(const std::string& binary, const std::string& argument);
 void server_log(const std::string& binary, const std::string& argument);

@@ -304,7 +304,7 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
 }  // namespace
 
 Status analyze_table(const RelationPtr& table, StatementContext& context) {
-    return run_as_job("ANALYZE", table->name, [&](Job& job) -> Status {
+    return run_as_job("ANALYZE", table->name, context.cancel_token(), [&](Job& job) -> Status {
         return context.store().put(table->oid, TRY(learn(table, context, &job)));
     });
 }

@@ -7,39 +7,70 @@
 #include "catalog/index_methods.h"
 #include "executor/rows/ordered_writer.h"
 #include "executor/statements/acting_as.h"
+#include "executor/statements/drop_index.h"
 #include "executor/statements/index_build.h"
 #include "executor/statements/inverted_build.h"
 #include "executor/statements/table_rewrite.h"
-#include "runtime/jobs.h"
+#include "jobs/lasting_job.h"
 
 namespace aerolith {
 namespace {
 
+using Keys = std::vector<std::string>;
+
+struct BuildTask {
+    Oid table = kInvalidOid, index = kInvalidOid, replaced = kInvalidOid;
+
+    void fields(auto& archive) { archive(table, index, replaced); }
+};
+
+struct BuildProgress {
+    IndexId storage = 0;   // of the entries
+    std::string position;  // rows below it have theirs,
+    Keys busy;             // but for these, which others were writing
+
+    void fields(auto& archive) { archive(storage, position, busy); }
+};
+
 class ConcurrentBuild {
   public:
-    ConcurrentBuild(const RelationPtr& table, const IndexDescriptor& index,
-                    StatementContext& context, Job& job)
-        : table_(table), index_(index), context_(context), job_(job) {}
+    ConcurrentBuild(const BuildTask& task, StatementContext& context, LastingJob& job)
+        : task_(task), context_(context), job_(job) {}
 
     Status run() {
+        TRY(job_.read_progress(progress_));
         TRY(in_transaction([&] { return wait_for_writers(); }));
-        if (kind_of(index_) == IndexKind::kInverted) {
-            return in_transaction([&]() -> Status {
-                TRY(hold_table());
-                TRY(renew_inverted(table_, index_, context_, job_));
-                return make_valid();
-            });
+        const ActingAs owner(table_->owner, context_);
+        if (!index_.valid) TRY(kind_of(index_) == IndexKind::kInverted ? fill_inverted() : fill());
+        return task_.replaced ? in_transaction([&] { return exchange_entries(); }) : Status();
+    }
+
+  private:
+    /// Rows that are locked at a time: the fewer the longer each takes.
+    static constexpr std::size_t kBatch = 2000, kRemoteBatch = 500;
+
+    Status fill_inverted() {
+        return in_transaction([&]() -> Status {
+            TRY(hold_table());
+            TRY(renew_inverted(table_, index_, context_, job_.shown()));
+            return make_valid();
+        });
+    }
+
+    Status fill() {
+        if (progress_.storage != index_.storage) progress_ = {index_.storage};
+        const TableStatisticsPtr statistics = context_.catalog().statistics(table_->oid);
+        const auto expected = static_cast<std::uint64_t>(statistics ? statistics->rows : 0);
+        for (std::uint64_t done = job_.shown().record().done;;) {
+            Keys added;
+            TRY(in_transaction([&] { return add_next(added); }));
+            if (added.empty()) break;
+            progress_.position = added.back() + '\0';
+            done += added.size();
+            job_.shown().progress(done, std::max(done, expected));
+            TRY(job_.checkpoint(progress_));
         }
-        std::string position;
-        for (bool more = true; more;) {
-            std::string next;
-            TRY(in_transaction([&] {
-                next = position;
-                return add_next(next, more);
-            }));
-            position = std::move(next);
-        }
-        for (const std::string& key : std::exchange(busy_, {})) {
+        for (const std::string& key : std::exchange(progress_.busy, {})) {
             TRY(in_transaction([&]() -> Status {
                 TRY(hold_table());
                 // Who writes all rows anew writes their entries, too.
@@ -49,11 +80,6 @@ class ConcurrentBuild {
         }
         return in_transaction([&] { return make_valid(); });
     }
-
-  private:
-    /// Rows that are locked at a time: the fewer the longer each takes.
-    static constexpr std::size_t kBatch = 2000, kRemoteBatch = 500;
-    using Keys = std::vector<std::string>;
 
     /// Again when it has lost its locks with a node.
     template <class Work>
@@ -72,39 +98,39 @@ class ConcurrentBuild {
 
     /// Those who may not know of the index.
     Status wait_for_writers() {
-        TRY(context_.transaction().lock_relation(table_->oid, RelationLockMode::kShare,
+        TRY(context_.transaction().lock_relation(task_.table, RelationLockMode::kShare,
                                                  WaitPolicy::kOutwait));
-        return {};
+        return find_index();
     }
 
     /// Until the end of the transaction, which sees it as it is then; between two of them others
     /// may have altered it.
     Status hold_table() {
-        TRY(context_.transaction().lock_relation(table_->oid,
+        TRY(context_.transaction().lock_relation(task_.table,
                                                  RelationLockMode::kShareUpdateExclusive));
-        TRY(context_.refresh_catalog());
-        const Catalog::IndexPlace place = context_.catalog().index(index_.oid);
-        if (!place.index)
-            return error(SqlState::kUndefinedObject, "index \"{}\" was dropped while it was built",
-                         index_.name);
-        table_ = place.table;
-        index_ = *place.index;
+        TRY(find_index());
         TRY(context_.transaction().begin_statement());
         return {};
     }
 
-    /// Of the rows from `position` on, which moves behind them.
-    Status add_next(std::string& position, bool& more) {
-        TRY(hold_table());
-        const std::string prefix = index_prefix(table_->storage);
-        if (!position.starts_with(prefix)) position = prefix;
-        const Keys keys = TRY(next_keys({position, KeySpan::of_prefix(prefix).end}));
-        more = !keys.empty();
-        if (!more) return {};
-        TRY(add_entries(keys, WaitPolicy::kNoWait));
-        position = keys.back() + '\0';
-        job_.advance(keys.size());
+    Status find_index() {
+        TRY(context_.refresh_catalog());
+        const Catalog::IndexPlace place = context_.catalog().index(task_.index);
+        if (!place.index)
+            return error(SqlState::kUndefinedObject, "index \"{}\" was dropped while it was built",
+                         job_.stored().record.target);
+        table_ = place.table;
+        index_ = *place.index;
         return {};
+    }
+
+    /// Of the next rows; `keys`: theirs.
+    Status add_next(Keys& keys) {
+        TRY(hold_table());
+        const KeySpan all = KeySpan::of_prefix(index_prefix(table_->storage));
+        keys = TRY(next_keys(
+            {all.contains(progress_.position) ? progress_.position : all.start, all.end}));
+        return keys.empty() ? Status() : add_entries(keys, WaitPolicy::kNoWait);
     }
 
     Result<Keys> next_keys(KeySpan span) {
@@ -128,7 +154,7 @@ class ConcurrentBuild {
         for (const std::string& key : keys) {
             if (TRY(transaction.lock_row(key, RowLockMode::kShare, policy)) ==
                 LockOutcome::kNotAvailable)
-                busy_.push_back(key);
+                progress_.busy.push_back(key);
             else
                 locked.insert(key);
         }
@@ -149,7 +175,7 @@ class ConcurrentBuild {
                 if (!locked.contains(row_keys[row])) continue;
                 Result<bool> added = writer.add_missing({rows, row, row_keys[row]}, policy);
                 if (!added.ok()) return while_building(added.take_error(), *table_, context_);
-                if (!*added) busy_.emplace_back(row_keys[row]);
+                if (!*added) progress_.busy.emplace_back(row_keys[row]);
             }
             return {};
         };
@@ -161,20 +187,51 @@ class ConcurrentBuild {
         return set_valid({table_, &index_}, true, context_);
     }
 
+    Status exchange_entries() {
+        TRY(hold_table());
+        if (!table_->find_index(task_.replaced)) return {};
+        RelationDescriptor changed = *table_;
+        IndexDescriptor &built =
+                            *std::ranges::find(changed.indexes, task_.index, &IndexDescriptor::oid),
+                        &replaced = *std::ranges::find(changed.indexes, task_.replaced,
+                                                       &IndexDescriptor::oid);
+        // Whoever has had the job before may have done it.
+        if (!built.valid) return {};
+        std::swap(built.storage, replaced.storage);
+        replaced.valid = true;
+        built.valid = false;
+        TRY(context_.store().put(changed));
+        return context_.catalog_changed();
+    }
+
+    const BuildTask task_;
+    StatementContext& context_;
+    LastingJob& job_;
+    BuildProgress progress_;
     RelationPtr table_;
     IndexDescriptor index_;
-    StatementContext& context_;
-    Job& job_;
-    Keys busy_;  // rows that others were writing
 };
 
 }  // namespace
 
 Status build_index_concurrently(const RelationPtr& table, const IndexDescriptor& index,
-                                StatementContext& context) {
-    const ActingAs owner(table->owner, context);
-    return run_as_job("index build", index.name,
-                      [&](Job& job) { return ConcurrentBuild(table, index, context, job).run(); });
+                                StatementContext& context, Oid replaced) {
+    const BuildTask task{table->oid, index.oid, replaced};
+    LastingJob job(context.storage(), std::string(kIndexBuildJob), index.name, context.job_origin(),
+                   task);
+    return job.run(context.cancel_token(),
+                   [&] { return ConcurrentBuild(task, context, job).run(); });
+}
+
+Status resume_index_build(LastingJob& job, StatementContext& context) {
+    return job.run(context.cancel_token(), [&]() -> Status {
+        BuildTask task;
+        TRY(job.read_task(task));
+        TRY(ConcurrentBuild(task, context, job).run());
+        if (!task.replaced) return {};
+        TRY(drop_unread_indexes(task.table, {task.index}, context));
+        return context.next_transaction();
+    });
 }
 
 }  // namespace aerolith

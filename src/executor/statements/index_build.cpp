@@ -152,7 +152,7 @@ Status build_index(const RelationPtr& table, const IndexDescriptor& index,
                    StatementContext& context) {
     TRY(place_rows_of(*table, context));
     const ActingAs owner(table->owner, context);
-    return run_as_job("index build", index.name, [&](Job& job) {
+    return run_as_job("index build", index.name, context.cancel_token(), [&](Job& job) {
         return kind_of(index) == IndexKind::kInverted ? build_inverted(table, index, context, job)
                                                       : fill_index(table, index, context, job);
     });

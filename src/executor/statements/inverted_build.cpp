@@ -68,7 +68,7 @@ Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContex
     TRY(PendingState::lock(place.index->storage, WaitPolicy::kBlock, transaction));
     TRY(transaction.begin_statement());
     const ActingAs owner(place.table->owner, context);
-    return run_as_job("index build", place.index->name, [&](Job& job) {
+    return run_as_job("index build", place.index->name, context.cancel_token(), [&](Job& job) {
         return renew_inverted(place.table, *place.index, context, job);
     });
 }

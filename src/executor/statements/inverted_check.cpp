@@ -91,7 +91,7 @@ class PostingCheck {
 Status check_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context) {
     const ActingAs owner(table->owner, context);
-    return run_as_job("index check", index.name, [&](Job& job) -> Status {
+    return run_as_job("index check", index.name, context.cancel_token(), [&](Job& job) -> Status {
         const NewestRows newest(context);
         const auto expected = TRY(gather_terms(table, index, newest.snapshot(), context, job));
         const std::unique_ptr<ExecContext> exec = context.make_exec_context();

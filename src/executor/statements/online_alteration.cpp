@@ -7,7 +7,6 @@
 #include "executor/statements/names.h"
 #include "executor/statements/row_copy.h"
 #include "executor/statements/table_alteration.h"
-#include "executor/statements/table_copy.h"
 #include "executor/statements/table_rewrite.h"
 #include "planner/physical/division.h"
 #include "txn/cluster_node.h"
@@ -48,6 +47,11 @@ std::string shape_of(RelationDescriptor table) {
     return encode_descriptor(table);
 }
 
+Error altered_meanwhile(std::string_view table) {
+    return error(SqlState::kObjectInUse, "table \"{}\" was altered while its rows were copied",
+                 table);
+}
+
 }  // namespace
 
 bool may_alter_online(const ast::AlterTableStatement& statement, const RelationDescriptor& table,
@@ -70,21 +74,57 @@ bool may_alter_online(const ast::AlterTableStatement& statement, const RelationD
 Result<bool> OnlineAlteration::run() {
     Transaction& transaction = context_.transaction();
     const SavepointId before = transaction.savepoint();
+    table_ =
+        TRY(lock_table(statement_.relation, RelationLockMode::kShareUpdateExclusive, context_));
     if (!TRY(plan())) {
         // Without its lock: who waits for a stronger one with it gets into others' way.
         transaction.rollback_to(before);
         transaction.release(before);
         return false;
     }
-    Status done = run_as_job("table rewrite", table_->name, [&](Job& job) { return copy(job); });
-    if (!done.ok()) give_up();
-    TRY(std::move(done));
+    LastingJob job(context_.storage(), std::string(kJob), table_->name, context_.job_origin(),
+                   shape_of(*table_), table_->oid);
+    job_ = &job;
+    TRY(job.run(
+        context_.cancel_token(), [&] { return begin_copy(); }, [&] { give_up(); }));
     return true;
 }
 
+Status OnlineAlteration::resume(LastingJob& job) {
+    job_ = &job;
+    std::string shape;
+    TRY(job.read_task(shape));
+    TRY(job.read_progress(progress_));
+    return job.run(
+        context_.cancel_token(), [&] { return go_on(shape); }, [&] { give_up(); });
+}
+
+Status OnlineAlteration::begin_copy() {
+    progress_ = {renewed_->storage, TRY(context_.new_oid()), encode_descriptor(*renewed_)};
+    TRY(job_->save(progress_));
+    name_storages();
+    return copy();
+}
+
+Status OnlineAlteration::go_on(const std::string& shape) {
+    const StoredJob& job = job_->stored();
+    TRY(context_.transaction().lock_relation(job.table, RelationLockMode::kShareUpdateExclusive));
+    TRY(context_.refresh_catalog());
+    table_ = context_.catalog().relation(job.table);
+    if (table_ && table_->storage == progress_.storage) return {};
+    if (!table_ || shape_of(*table_) != shape || !TRY(plan()))
+        return altered_meanwhile(job.record.target);
+    if (!is_ours(table_)) return begin_copy();
+    renewed_ = std::make_shared<const RelationDescriptor>(TRY(decode_relation(progress_.renewed)));
+    name_storages();
+    const RowCopy& left = *table_->copy;
+    journals_.assign(left.storages.begin() + std::ssize(storages_.storages), left.storages.end());
+    journals_.push_back(left.journal);
+    storages_ = left;
+    return copy();
+}
+
 Result<bool> OnlineAlteration::plan() {
-    table_ =
-        TRY(lock_table(statement_.relation, RelationLockMode::kShareUpdateExclusive, context_));
     TRY(require_owner(*table_, context_));
     TRY(context_.try_out([&]() -> Status {
         TableAlteration alteration(table_, context_);
@@ -108,7 +148,7 @@ bool OnlineAlteration::makes_sequence() const {
 
 void OnlineAlteration::name_storages() {
     storages_.storages = renewed_->storages();
-    storages_.storages.insert(storages_.storages.begin() + 1, places_);
+    storages_.storages.insert(storages_.storages.begin() + 1, progress_.places);
 }
 
 /// Whether the last one was ended is not known after an error: the copy follows it, too.
@@ -118,7 +158,8 @@ Status OnlineAlteration::begin_journal(TableCopy& copy) {
     journals_.push_back(storages_.journal);
     copy.follow(storages_.journal);
     TRY(context_.commit_beside(
-        [&](const Catalog& now, CatalogStore& store, Transaction& transaction) {
+        [&](const Catalog& now, CatalogStore& store, Transaction& transaction) -> Status {
+            TRY(job_->guard(transaction));
             return set_copy(*now.relation(table_->oid), storages_, store, transaction);
         },
         &context_.cancel_token()));
@@ -128,11 +169,11 @@ Status OnlineAlteration::begin_journal(TableCopy& copy) {
     return {};
 }
 
-Status OnlineAlteration::copy(Job& job) {
+Status OnlineAlteration::copy() {
     constexpr int kMostRuns = 50;
-    places_ = TRY(context_.new_oid());
-    name_storages();
-    TableCopy copy(table_, renewed_, values_, places_, context_, job);
+    TableCopy copy(table_, renewed_, values_, progress_.places, progress_.position, context_,
+                   *job_);
+    for (const IndexId journal : journals_) copy.follow(journal);
     for (int runs = 1;; ++runs) {
         Status done = copy_and_swap(copy);
         if (done.ok() || done.error().state() != SqlState::kSerializationFailure ||
@@ -143,7 +184,7 @@ Status OnlineAlteration::copy(Job& job) {
 }
 
 bool OnlineAlteration::is_ours(const RelationPtr& table) const {
-    return table && table->copy && table->copy->storages.front() == renewed_->storage;
+    return table && table->copy && table->copy->storages.front() == progress_.storage;
 }
 
 Status OnlineAlteration::take_again() {
@@ -153,8 +194,7 @@ Status OnlineAlteration::take_again() {
     TRY(context_.refresh_catalog());
     const RelationPtr now = context_.catalog().relation(table_->oid);
     if (is_ours(now) && shape_of(*now) == shape_of(*table_)) return {};
-    return error(SqlState::kObjectInUse, "table \"{}\" was altered while its rows were copied",
-                 table_->name);
+    return altered_meanwhile(table_->name);
 }
 
 Status OnlineAlteration::copy_and_swap(TableCopy& copy) {
@@ -162,7 +202,10 @@ Status OnlineAlteration::copy_and_swap(TableCopy& copy) {
     TRY(copy.resume());
     while (!copy.has_all_rows()) {
         TRY(catch_up(copy));
-        TRY(copy.copy_for_a_while());
+        TRY(copy.copy_for_a_while([&](const TableCopy::Position& reached) {
+            progress_.position = reached;
+            return job_->checkpoint(progress_);
+        }));
     }
     for (int round = 0; round < kMostRounds; ++round) {
         if (TRY(catch_up(copy)) <= kFewChanges) break;
@@ -188,7 +231,7 @@ Status OnlineAlteration::swap() {
     TRY(alteration.adopt(*renewed_));
     drop_storage(*table, context_);
     Transaction& transaction = context_.transaction();
-    transaction.drop_index_on_commit(places_);
+    transaction.drop_index_on_commit(progress_.places);
     for (const IndexId journal : journals_) transaction.drop_index_on_commit(journal);
     return context_.next_transaction();
 }
@@ -197,7 +240,7 @@ void OnlineAlteration::give_up() {
     (void)context_.restart_transaction();
     (void)context_.commit_beside(
         [&](const Catalog& catalog, CatalogStore& store, Transaction& transaction) -> Status {
-            const RelationPtr now = catalog.relation(table_->oid);
+            const RelationPtr now = catalog.relation(job_->stored().table);
             return is_ours(now) ? set_copy(*now, std::nullopt, store, transaction) : Status();
         },
         nullptr);

@@ -202,8 +202,7 @@ class Reindexing {
             const IndexDescriptor twin = TRY(add_twin(*now, *now->find_index(index)));
             const RelationPtr with_twin = context_.catalog().relation(table.oid);
             TRY(context_.next_transaction());
-            TRY(build_index_concurrently(with_twin, twin, context_));
-            TRY(exchange_entries(table.oid, index, twin.oid));
+            TRY(build_index_concurrently(with_twin, twin, context_, index));
             twins.push_back(twin.oid);
         }
         TRY(context_.next_transaction());
@@ -221,17 +220,6 @@ class Reindexing {
         TRY(save(table));
         TRY(place_rows_of(table, context_));
         return twin;
-    }
-
-    Status exchange_entries(Oid table, Oid index, Oid twin) {
-        const RelationPtr now = TRY(lock(table, RelationLockMode::kShareUpdateExclusive));
-        if (!now || !now->find_index(index) || !now->find_index(twin)) return {};
-        RelationDescriptor changed = *now;
-        std::swap(index_of(changed, index).storage, index_of(changed, twin).storage);
-        index_of(changed, index).valid = true;
-        index_of(changed, twin).valid = false;
-        TRY(save(changed));
-        return context_.next_transaction();
     }
 
     const ast::ReindexStatement& statement_;

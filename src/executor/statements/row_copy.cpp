@@ -16,11 +16,13 @@ Status set_copy(const RelationDescriptor& table, std::optional<RowCopy> copy, Ca
     return store.put(changed);
 }
 
-Result<bool> drop_left_copies(const Catalog& catalog, CatalogStore& store,
+Result<bool> drop_left_copies(const Catalog& catalog, const JobTable& jobs, CatalogStore& store,
                               Transaction& transaction) {
+    std::vector<StoredJob> copying = TRY(jobs.list());
+    std::erase_if(copying, [](const StoredJob& job) { return job.record.has_ended(); });
     bool found = false;
     for (const auto& [oid, table] : catalog.relations()) {
-        if (!table->copy) continue;
+        if (!table->copy || std::ranges::count(copying, oid, &StoredJob::table) > 0) continue;
         const LockOutcome locked = TRY(transaction.lock_relation(
             oid, RelationLockMode::kShareUpdateExclusive, WaitPolicy::kNoWait));
         if (locked == LockOutcome::kNotAvailable) continue;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "executor/catalog/catalog_store.h"
+#include "jobs/job_table.h"
 
 namespace aerolith {
 
@@ -9,9 +10,8 @@ namespace aerolith {
 Status set_copy(const RelationDescriptor& table, std::optional<RowCopy> copy, CatalogStore& store,
                 Transaction& transaction);
 
-/// Gives up copies whose ALTER TABLE ended with its node: those of tables that nobody has locked.
-/// Whether there were any.
-Result<bool> drop_left_copies(const Catalog& catalog, CatalogStore& store,
+/// Gives up copies that no job goes on with, of tables that nobody has locked. Whether there were any.
+Result<bool> drop_left_copies(const Catalog& catalog, const JobTable& jobs, CatalogStore& store,
                               Transaction& transaction);
 
 }  // namespace aerolith

@@ -16,6 +16,8 @@
 
 namespace aerolith {
 
+struct JobOrigin;
+
 /// What SET or RESET is to do for other sessions.
 struct SettingChange {
     std::string name;
@@ -75,6 +77,8 @@ class StatementContext : public CatalogView {
     /// How often the transaction has changed a setting; those behind so many changes can be undone.
     virtual std::size_t setting_changes() = 0;
     virtual void undo_settings(std::size_t kept) = 0;
+    /// Of a job that the statement begins.
+    virtual JobOrigin job_origin() = 0;
     /// Sessions connected to a database.
     virtual int sessions_in(Oid database) = 0;
 

@@ -18,7 +18,8 @@ constexpr std::int64_t kSliceNanos = 5'000'000'000;
 }  // namespace
 
 TableCopy::TableCopy(const RelationPtr& from, const RelationPtr& to, const NewValues& values,
-                     IndexId places, StatementContext& context, Job& job)
+                     IndexId places, Position from_position, StatementContext& context,
+                     LastingJob& job)
     : from_(from),
       to_(to),
       values_(values),
@@ -26,7 +27,8 @@ TableCopy::TableCopy(const RelationPtr& from, const RelationPtr& to, const NewVa
       context_(context),
       job_(job),
       side_(context),
-      position_(index_prefix(from->storage)) {
+      position_(std::move(from_position)) {
+    if (position_.key.empty()) position_.key = index_prefix(from->storage);
     const TableStatisticsPtr statistics = context.catalog().statistics(from->oid);
     if (statistics) expected_ = static_cast<std::uint64_t>(statistics->rows);
 }
@@ -51,7 +53,7 @@ Status TableCopy::resume() {
     const std::string prefix = index_prefix(from_->storage);
     Transaction& transaction = context_.transaction();
     const Snapshot now = TRY(transaction.begin_statement());
-    const std::string first = place_key(position_);
+    const std::string first = place_key(position_.key);
     const std::string end = KeySpan::of_prefix(index_prefix(places_)).end;
     auto cursor = TRY(transaction.scan(now, {first, end}));
     for (KeyValueBatch batch;;) {
@@ -64,20 +66,29 @@ Status TableCopy::resume() {
     }
 }
 
-Status TableCopy::copy_for_a_while() {
+Status TableCopy::write(const std::function<Status(ExecContext&)>& work) {
+    return side_.run([&](ExecContext& exec) -> Status {
+        TRY(work(exec));
+        return job_.guard(exec.transaction);
+    });
+}
+
+Status TableCopy::copy_for_a_while(const std::function<Status(const Position&)>& reached) {
     const std::int64_t begin = system_clock().monotonic_nanos();
     const std::string end = KeySpan::of_prefix(index_prefix(from_->storage)).end;
-    auto rows = TRY(context_.transaction().scan(*seen_, {position_, end}));
-    while (!has_all_rows_ && system_clock().monotonic_nanos() - begin < kSliceNanos)
+    auto rows = TRY(context_.transaction().scan(*seen_, {position_.key, end}));
+    while (!has_all_rows_ && system_clock().monotonic_nanos() - begin < kSliceNanos) {
         TRY(copy_next(*rows));
+        TRY(reached(position_));
+    }
     return {};
 }
 
 Status TableCopy::copy_next(ScanCursor& rows) {
-    std::string next = position_;
+    std::string next = position_.key;
     bool is_last = false;
     std::size_t copied = 0;
-    TRY(side_.run([&](ExecContext& exec) -> Status {
+    TRY(write([&](ExecContext& exec) -> Status {
         const ActingAs owner(to_->owner, context_);
         TableWriter writer(to_, exec);
         KeyValueBatch batch;
@@ -93,10 +104,9 @@ Status TableCopy::copy_next(ScanCursor& rows) {
         }
         return {};
     }));
-    position_ = std::move(next);
+    position_ = {std::move(next), position_.rows + copied};
     has_all_rows_ = is_last;
-    copied_ += copied;
-    job_.progress(copied_, std::max(copied_, expected_));
+    job_.shown().progress(position_.rows, std::max(position_.rows, expected_));
     return {};
 }
 
@@ -132,9 +142,9 @@ Status TableCopy::add_again(const Keys& changed) {
     KeyValueBatch batch;
     RowBuffer row;
     Keys keys;
-    TRY(side_.run([&](ExecContext& exec) -> Status {
+    TRY(write([&](ExecContext& exec) -> Status {
         for (const std::string& key : changed) {
-            if (!has_all_rows_ && key >= position_) break;
+            if (!has_all_rows_ && key >= position_.key) break;
             if (!TRY(exec.transaction.get(exec.snapshot, place_key(key), row))) keys.push_back(key);
         }
         return {};
@@ -148,7 +158,7 @@ Status TableCopy::add_again(const Keys& changed) {
     }
     batch.finish();
     if (batch.empty()) return {};
-    return side_.run([&](ExecContext& exec) {
+    return write([&](ExecContext& exec) {
         const ActingAs owner(to_->owner, context_);
         TableWriter writer(to_, exec);
         return add(batch, exec, writer);
@@ -174,7 +184,7 @@ Status TableCopy::add(const KeyValueBatch& rows, ExecContext& exec, TableWriter&
 }
 
 Status TableCopy::remove(const Keys& keys) {
-    return side_.run([&](ExecContext& exec) -> Status {
+    return write([&](ExecContext& exec) -> Status {
         Transaction& transaction = exec.transaction;
         RowBuffer row;
         Keys copied, places;

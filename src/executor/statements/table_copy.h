@@ -4,7 +4,7 @@
 #include "executor/statements/altered_rows.h"
 #include "executor/statements/change_journal.h"
 #include "executor/statements/side_transactions.h"
-#include "runtime/jobs.h"
+#include "jobs/lasting_job.h"
 
 namespace aerolith {
 
@@ -14,9 +14,17 @@ namespace aerolith {
 /// snapshot, so that nothing collides in it that did not collide in the table.
 class TableCopy {
   public:
-    /// `values`: see AlteredRows. `places`: an index id for where each row's copy lies.
+    struct Position {
+        std::string key;  ///< rows below it are copied; empty: none is
+        std::uint64_t rows = 0;
+
+        void fields(auto& archive) { archive(key, rows); }
+    };
+
+    /// `values`: see AlteredRows. `places`: an index id for where each row's copy lies. `from_position`:
+    /// one that an earlier copy into these storages has had; then all of its journals have to be followed.
     TableCopy(const RelationPtr& from, const RelationPtr& to, const NewValues& values,
-              IndexId places, StatementContext& context, Job& job);
+              IndexId places, Position from_position, StatementContext& context, LastingJob& job);
 
     /// Changes are about to be noted there, and nowhere else by the next catch_up().
     void follow(IndexId journal);
@@ -27,7 +35,7 @@ class TableCopy {
     /// It takes long to look for what is new in the journal: another one had better begin.
     bool has_long_journal() const { return noted_ > kMostNoted; }
     /// The next rows of those that were never copied. REQUIRES: catch_up() was called.
-    Status copy_for_a_while();
+    Status copy_for_a_while(const std::function<Status(const Position&)>& reached);
     bool has_all_rows() const { return has_all_rows_; }
 
   private:
@@ -41,6 +49,7 @@ class TableCopy {
 
     Result<std::size_t> read_changes(const std::optional<Snapshot>& since,
                                      const std::function<Status(const Keys&)>& each);
+    Status write(const std::function<Status(ExecContext&)>& work);
     Status copy_next(ScanCursor& rows);
     /// Rows with their keys, into the copy.
     Status add(const KeyValueBatch& rows, ExecContext& exec, TableWriter& writer);
@@ -53,15 +62,15 @@ class TableCopy {
     IndexId places_;
     StatementContext& context_;
     const Oid caller_ = context_.current_role();  // who has written USING and the new defaults
-    Job& job_;
+    LastingJob& job_;
     SideTransactions side_;
     std::unique_ptr<AlteredRows> rows_;
-    std::string position_;  // rows below it are copied
+    Position position_;
     bool has_all_rows_ = false;
-    std::uint64_t copied_ = 0, expected_ = 0;  // rows
-    std::vector<Source> journals_;             // all but the last are ended
-    std::size_t noted_ = 0;                    // in the last one
-    std::optional<Snapshot> seen_;             // pinned; what the copy is like
+    std::uint64_t expected_ = 0;    // rows
+    std::vector<Source> journals_;  // all but the last are ended
+    std::size_t noted_ = 0;         // in the last one
+    std::optional<Snapshot> seen_;  // pinned; what the copy is like
 };
 
 }  // namespace aerolith

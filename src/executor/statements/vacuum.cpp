@@ -83,7 +83,7 @@ Status collect_garbage(const std::vector<RelationPtr>& tables, StatementContext&
     std::vector<std::string> prefixes;
     for (const RelationPtr& table : tables)
         for (const IndexId storage : table->storages()) prefixes.push_back(index_prefix(storage));
-    return run_as_job("VACUUM", names_of(tables), [&](Job&) -> Status {
+    return run_as_job("VACUUM", names_of(tables), context.cancel_token(), [&](Job&) -> Status {
         Status status;
         run_blocking(&context.cancel_token(), [&](std::atomic<bool>& cancelled) {
             status = context.storage().vacuum(true, prefixes, &cancelled);
@@ -252,7 +252,8 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
                                      context));
     tables = TRY(renew_statistics(tables, statement, options, context));
     if (statement.is_vacuum && (statement.relations.empty() || !tables.empty())) {
-        if (TRY(drop_left_copies(context.catalog(), context.store(), context.transaction())))
+        if (TRY(drop_left_copies(context.catalog(), JobTable(context.storage().transactions()),
+                                 context.store(), context.transaction())))
             TRY(context.catalog_changed());
         TRY(collect_garbage(statement.relations.empty() ? std::vector<RelationPtr>() : tables,
                             context));

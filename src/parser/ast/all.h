@@ -21,6 +21,7 @@
 #include "parser/ast/explain.h"
 #include "parser/ast/foreign.h"
 #include "parser/ast/grant.h"
+#include "parser/ast/job.h"
 #include "parser/ast/json.h"
 #include "parser/ast/maintenance.h"
 #include "parser/ast/merge.h"

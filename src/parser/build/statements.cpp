@@ -27,6 +27,8 @@ const ast::Statement* TreeBuilder::statement(std::uint32_t node) {
             return backup(body);
         case sql::RuleUndropStatement:
             return undrop(body);
+        case sql::RuleJobStatement:
+            return job(body);
         case sql::RuleShowStatement:
             return show(body);
         case sql::RuleCopyStatement:

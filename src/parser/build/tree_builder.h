@@ -341,6 +341,7 @@ class TreeBuilder {
     void backup_scope(Cursor c, ast::BackupStatement& statement);
     ast::TableAs table_as(Cursor c);
     const ast::Statement* undrop(Cursor c);
+    const ast::Statement* job(Cursor c);
     const ast::Statement* alter_relation(ast::ObjectType type, const ast::RelationRef& relation,
                                          bool if_exists, Cursor& c);
     const ast::Statement* rename_relation(ast::ObjectType type, const ast::RelationRef& relation,

@@ -3,6 +3,7 @@
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
 #include "executor/catalog/system_sequences.h"
+#include "jobs/job_table.h"
 #include "runtime/fiber.h"
 #include "session/backend/temporary_tables.h"
 #include "session/cancel_timer.h"
@@ -139,6 +140,15 @@ double Backend::stored_bytes(const RelationDescriptor& table) {
 
 double Backend::segment_bytes() {
     return static_cast<double>(storage().store().segments().most_bytes());
+}
+
+JobOrigin Backend::job_origin() {
+    JobOrigin origin{
+        database(), session_role(), current_role(), {}, std::string(frame_.utility_text)};
+    for (const SettingSpec* spec : settings_.chosen())
+        if (spec->context == SettingContext::kUser && is_of_session(*spec))
+            origin.settings.push_back({std::string(spec->name), settings_.value(spec->name)});
+    return origin;
 }
 
 int Backend::sessions_in(Oid database) {

@@ -102,6 +102,7 @@ class Backend final : public StatementContext {
         transaction_.forget_on_commit({sequence, generation});
     }
     Result<SettingChange> read_setting(const ast::SetStatement& statement) override;
+    JobOrigin job_origin() override;
     int sessions_in(Oid database) override;
     Status check_routine(const FunctionDescriptor& function) override;
     bool take_table(Oid table) override { return tables_in_use_.take(table); }

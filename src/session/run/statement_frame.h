@@ -27,6 +27,7 @@ struct StatementFrame {
     std::span<const Value> parameters;
     Embedding embedding;                    ///< of such a statement, too
     const RawStatement* utility = nullptr;  ///< that statement
+    std::string_view utility_text;
     /// By which the STABLE functions read that it calls. Nothing: no plan runs, they take their own.
     std::optional<Snapshot> snapshot;
 };

@@ -71,6 +71,7 @@ Result<std::string> run_utility(const RawStatement& raw, std::string_view text, 
                                 Backend& backend) {
     const ast::Statement& statement = *raw.statement;
     const ScopedValue utility(backend.frame().utility, &raw);
+    const ScopedValue utility_text(backend.frame().utility_text, text);
     if (statement.kind == ast::StatementKind::kTransaction)
         return execute_transaction(statement, backend);
     if (statement.kind == ast::StatementKind::kUnsupported)

@@ -1,15 +1,11 @@
 #include <fmt/ranges.h>
 
-#include "backup/backup.h"
-#include "common/statement_boundary.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/names.h"
-#include "executor/statements/row_places.h"
-#include "executor/statements/sharding.h"
 #include "executor/statements/storage_clauses.h"
 #include "parser/ast/backup.h"
 #include "planner/deparse/catalog_names.h"
-#include "runtime/blocking.h"
+#include "session/jobs/repository_jobs.h"
 #include "session/revival/staged_tables.h"
 #include "session/routines/routine_calls.h"
 #include "session/statements/session_statements.h"
@@ -117,26 +113,6 @@ Result<BackupScope> scope_of_backup(const ast::BackupStatement& statement, Backe
     return scope;
 }
 
-RestoreHost restore_host(Backend& session) {
-    return {// A node on its own has all rows, wherever they are meant to be.
-            .check_table =
-                [&session](const RelationDescriptor& table) {
-                    return session.storage().cluster() ? check_nodes(table, session) : Status();
-                },
-            .place_table =
-                [&session](const RelationDescriptor& table, const Catalog& catalog) {
-                    return place_new_table(table, catalog, session);
-                },
-            .commit_catalog = [&node = session.parts()](Transaction& transaction) -> Status {
-                node.catalogs.begin_change();
-                Status committed = transaction.commit();
-                node.catalogs.end_change();
-                TRY(std::move(committed));
-                node.clear_up_after_crash();
-                return {};
-            }};
-}
-
 /// What the client is told of a backup: the columns of backup_fields().
 std::vector<Value> summary_of(const RestorePoint& point) {
     const Manifest& manifest = point.backup;
@@ -180,55 +156,62 @@ Result<Summaries> list_backups(const Repository& repository, const BackupOptions
     return summaries;
 }
 
-/// What the statement does off the session's fiber, which waits for it.
-struct RepositoryWork {
-    const ast::BackupStatement& statement;
-    const BackupOptions& options;
-    Backend& session;
-    Crew crew;
-    BackupScope scope = {};
-    std::optional<StagedTables> tables = {};
-    std::vector<std::string> warnings = {};
+Result<RestorePoint> back_up(const ast::BackupStatement& statement, const BackupOptions& options,
+                             RepositoryWork& work, Backend& session) {
+    const BackupTask task{std::string(statement.repository), options.keys,
+                          TRY(scope_of_backup(statement, session)), options.is_full, options.kept};
+    LastingJob job(session.storage(), std::string(task.kJob), task.place, session.job_origin(),
+                   task);
+    return work.back_up(task, job);
+}
 
-    Result<Summaries> run() {
-        CancelToken& cancel = session.cancel_token();
-        const Repository repository = TRY(Repository::open(
-            statement.repository, options.keys, statement.verb == BackupVerb::kBackup, cancel));
-        if (statement.verb == BackupVerb::kShow) return list_backups(repository, options, warnings);
-        const std::int64_t percent =
-            statement.verb == BackupVerb::kRestore
-                ? 100
-                : session.parts().setting_files->integer("aerolith.backup_busy_share");
-        return run_as_job(command_of(statement.verb), std::string(statement.repository),
-                          [&](Job& job) -> Result<Summaries> {
-                              BackupRun run{repository, session.storage(),
-                                            crew,       cancel,
-                                            job,        static_cast<double>(percent) / 100};
-                              const RestorePoint point = TRY(run_job(run));
-                              warnings = std::move(run.warnings);
-                              return Summaries{summary_of(point)};
-                          });
-    }
+Result<RestorePoint> restore(const ast::BackupStatement& statement, const BackupOptions& options,
+                             RepositoryWork& work, Backend& session) {
+    RestoreTask task{std::string(statement.repository), options.keys, options.backup,
+                     options.until};
+    for (const ast::Identifier& database : statement.databases)
+        task.databases.emplace_back(database.name);
+    LastingJob job(session.storage(), std::string(task.kJob), task.place, session.job_origin(),
+                   task);
+    return work.restore(task, job);
+}
 
-    Result<RestorePoint> run_job(BackupRun& run) {
-        if (statement.verb == BackupVerb::kBackup) {
-            RestorePoint taken{TRY(take_backup(run, scope, options.is_full))};
-            if (options.kept != SIZE_MAX) expire_backups(run, options.kept);
-            return taken;
-        }
-        RestorePoint point = TRY(find_restore_point(run.repository, options.backup, options.until));
-        std::vector<std::string> databases;
-        for (const ast::Identifier& database : statement.databases)
-            databases.emplace_back(database.name);
-        if (statement.verb == BackupVerb::kVerify)
-            TRY(verify_backup(run, point));
-        else if (tables)
-            TRY(tables->read(statement.tables, run, point));
-        else
-            TRY(restore_backup(run, point, databases, restore_host(session)));
-        return point;
-    }
-};
+/// VERIFY BACKUP and RESTORE TABLE.
+Result<RestorePoint> read_backup(const ast::BackupStatement& statement,
+                                 const BackupOptions& options, RepositoryWork& work,
+                                 Backend& session, Client& client) {
+    std::optional<StagedTables> tables;
+    if (!statement.tables.empty()) tables.emplace(session);
+    RestorePoint point;
+    TRY(work.read(command_of(statement.verb), !tables, [&](BackupRun& run) -> Status {
+        point = TRY(find_restore_point(run.repository, options.backup, options.until));
+        return tables ? tables->read(statement.tables, run, point) : verify_backup(run, point);
+    }));
+    if (tables) TRY(tables->revive(client));
+    return point;
+}
+
+Result<Summaries> carry_out(const ast::BackupStatement& statement, Backend& session,
+                            Client& client) {
+    const BackupOptions options = TRY(read_backup_options(statement, session.format()));
+    RepositoryWork work(session, std::string(statement.repository), options.keys);
+    Summaries summaries;
+    std::vector<std::string> warnings;
+    if (statement.verb == BackupVerb::kShow)
+        TRY(work.look([&](const Repository& repository) -> Status {
+            summaries = TRY(list_backups(repository, options, warnings));
+            return {};
+        }));
+    else if (statement.verb == BackupVerb::kBackup)
+        summaries = {summary_of(TRY(back_up(statement, options, work, session)))};
+    else if (statement.verb == BackupVerb::kRestore && statement.tables.empty())
+        summaries = {summary_of(TRY(restore(statement, options, work, session)))};
+    else
+        summaries = {summary_of(TRY(read_backup(statement, options, work, session, client)))};
+    work.tell_warnings();
+    for (std::string& warning : warnings) session.notice(Severity::kWarning, std::move(warning));
+    return summaries;
+}
 
 }  // namespace
 
@@ -243,25 +226,7 @@ Result<std::string> execute_backup(const ast::Statement& syntax, std::string_vie
                                    Client& client) {
     const auto& statement = syntax.as<ast::BackupStatement>();
     TRY(check_may_run(statement, session));
-    const BackupOptions options = TRY(read_backup_options(statement, session.format()));
-    if (statement.verb != BackupVerb::kShow)
-        TRY(lock_repository(session.transaction(), statement.repository,
-                            statement.verb == BackupVerb::kBackup));
-    RepositoryWork work{statement, options, session,
-                        Crew::for_maintenance(session.workers(), *session.make_exec_context())};
-    if (statement.verb == BackupVerb::kBackup)
-        work.scope = TRY(scope_of_backup(statement, session));
-    else if (!statement.tables.empty())
-        work.tables.emplace(session);
-    Result<Summaries> done = Summaries();
-    run_blocking(nullptr, [&](std::atomic<bool>&) {
-        bool threw = false;
-        done = guarded(threw, [&] { return work.run(); });
-    });
-    const Summaries summaries = TRY(std::move(done));
-    if (work.tables) TRY(work.tables->revive(client));
-    for (std::string& warning : work.warnings)
-        session.notice(Severity::kWarning, std::move(warning));
+    const Summaries summaries = TRY(carry_out(statement, session, client));
     const std::vector<ResultField> fields = backup_fields();
     session.eval().return_home();
     TRY(client.describe_rows(fields, {}));

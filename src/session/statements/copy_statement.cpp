@@ -224,10 +224,11 @@ Result<std::string> execute_copy(const ast::Statement& syntax, std::string_view,
     if (!statement.is_stdio) file = TRY(CopyFile::open(statement.file, statement.is_from, session));
     Client& peer = file ? *file : client;
     const std::string target(statement.query ? "a query" : statement.relation.name);
-    return run_as_job(statement.is_from ? "COPY FROM" : "COPY TO", target, [&](Job& job) {
-        return statement.is_from ? copy_from(statement, options, session, peer, job)
-                                 : copy_to(statement, options, session, peer, job);
-    });
+    return run_as_job(
+        statement.is_from ? "COPY FROM" : "COPY TO", target, session.cancel_token(), [&](Job& job) {
+            return statement.is_from ? copy_from(statement, options, session, peer, job)
+                                     : copy_to(statement, options, session, peer, job);
+        });
 }
 
 }  // namespace aerolith

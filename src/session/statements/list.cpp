@@ -32,6 +32,7 @@ constexpr SessionStatementEntry kSessionStatements[] = {
     {ast::StatementKind::kExplain, execute_explain},
     {ast::StatementKind::kBackup, execute_backup},
     {ast::StatementKind::kUndrop, execute_undrop},
+    {ast::StatementKind::kJob, execute_job},
     {ast::StatementKind::kLock, execute_lock},
     {ast::StatementKind::kNotify, execute_notify},
     {ast::StatementKind::kListen, execute_listen, Looks::kAtSession},

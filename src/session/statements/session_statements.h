@@ -54,6 +54,8 @@ Result<std::string> execute_backup(const ast::Statement& statement, std::string_
                                    Backend& session, Client& client);
 Result<std::string> execute_undrop(const ast::Statement& statement, std::string_view text,
                                    Backend& session, Client& client);
+Result<std::string> execute_job(const ast::Statement& statement, std::string_view text,
+                                Backend& session, Client& client);
 Result<std::string> execute_lock(const ast::Statement& statement, std::string_view text,
                                  Backend& session, Client& client);
 Result<std::string> execute_notify(const ast::Statement& statement, std::string_view text,

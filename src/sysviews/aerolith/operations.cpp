@@ -21,7 +21,7 @@ Status produce_jobs(SystemViewContext& context, const VirtualTable::Emit& emit) 
             if (job.finished != 0) row.set("finished", job.finished - kUnixMicrosAt2000);
             row.set("done", job.done);
             if (job.total != 0) row.set("total", job.total);
-            if (job.state == JobState::kFailed && all) row.set("error", job.error);
+            if (!job.error.empty() && all) row.set("error", job.error);
             TRY(row.emit());
         }
     }

@@ -2,6 +2,7 @@
 
 #include <concepts>
 #include <optional>
+#include <set>
 #include <string>
 #include <type_traits>
 #include <vector>
@@ -45,6 +46,10 @@ class FieldWriter {
     void write(const std::vector<T>& values) {
         writer_.put(static_cast<std::uint32_t>(values.size()));
         for (const T& value : values) write(value);
+    }
+    template <class T>
+    void write(const std::set<T>& values) {
+        write(std::vector<T>(values.begin(), values.end()));
     }
     template <class T>
     void write(const std::optional<T>& value) {
@@ -111,6 +116,12 @@ class FieldReader {
         if (count > reader_.rest().size()) failed_ = true;  // each takes a byte at least
         values.clear();
         for (std::uint32_t i = 0; i < count && !failed_; ++i) read(values.emplace_back());
+    }
+    template <class T>
+    void read(std::set<T>& values) {
+        std::vector<T> listed;
+        read(listed);
+        values = {listed.begin(), listed.end()};
     }
     template <class T>
     void read(std::optional<T>& value) {

@@ -1,0 +1,1 @@
+aerolith_library(jobs DEPENDS aerolith_txn)

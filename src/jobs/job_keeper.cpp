@@ -1,0 +1,96 @@
+#include "jobs/job_keeper.h"
+
+#include "txn/cluster_node.h"
+
+namespace aerolith {
+namespace {
+
+constexpr std::size_t kKeptJobs = 100;
+constexpr std::chrono::seconds kPatience{3};
+/// It may be the job that ends its nodes.
+constexpr std::uint32_t kMostIdleClaims = 3;
+
+}  // namespace
+
+JobKeeper::JobKeeper(Host host)
+    : host_(std::move(host)),
+      table_(host_.storage.transactions()),
+      self_(node_of(host_.storage)),
+      service_(
+          thread_scheduler().start_service({"jobs", {}, std::chrono::milliseconds(250)}, [this] {
+              if (host_.is_ready()) (void)step();
+              return false;
+          })) {}
+
+JobKeeper::~JobKeeper() {
+    stop_.cancel(CancelReason::kShutdown);
+}
+
+Status JobKeeper::step() {
+    running_.remove_if([](const std::future<void>& job) {
+        return job.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+    });
+    const std::vector<StoredJob> stored = TRY(table_.list());
+    std::erase_if(missed_, [&](const auto& node) {
+        return std::ranges::none_of(stored, [&](const StoredJob& job) {
+            return job.node == node.first && !job.record.has_ended();
+        });
+    });
+    for (std::size_t i = 0; i < stored.size(); ++i) {
+        const StoredJob& job = stored[i];
+        if (!job.record.has_ended()) {
+            if (job.record.state != JobState::kPaused && is_left(job)) TRY(take_over(job));
+        } else if (i + kKeptJobs < stored.size() && host_.leads()) {
+            const auto erase = [](std::optional<StoredJob>& found) {
+                found.reset();
+                return Status();
+            };
+            TRY(table_.change(job.record.number, erase, &stop_));
+        }
+    }
+    return {};
+}
+
+bool JobKeeper::is_left(const StoredJob& job) {
+    if (jobs().is_running(job.record.number)) return false;
+    const ClusterNode* cluster = host_.storage.cluster();
+    if (job.node == self_ || !cluster) return true;
+    if (!host_.leads() || std::ranges::count(cluster->connected_members(), job.node) > 0) {
+        missed_.erase(job.node);
+        return false;
+    }
+    return missed_.try_emplace(job.node, Deadline::after(kPatience)).first->second.passed();
+}
+
+Status JobKeeper::take_over(const StoredJob& seen) {
+    StoredJob claimed;
+    const auto claim = [&](std::optional<StoredJob>& found) -> Status {
+        if (!found || found->claim != seen.claim || found->record.state != seen.record.state)
+            return Error(SqlState::kObjectInUse, "the job has changed");
+        found->node = self_;
+        ++found->claim;
+        if (++found->idle_claims > kMostIdleClaims) {
+            found->record.state = JobState::kPaused;
+            found->record.error = "it was taken over again and again without getting any further";
+        }
+        claimed = *found;
+        return {};
+    };
+    TRY(table_.change(seen.record.number, claim, &stop_));
+    const JobRecord& record = claimed.record;
+    const std::string name =
+        fmt::format("job {} ({} {})", record.number, record.kind, record.target);
+    if (record.state == JobState::kPaused) {
+        host_.report(Severity::kWarning, fmt::format("{} is paused: {}", name, record.error));
+        return {};
+    }
+    host_.report(Severity::kLog, name + " is taken over");
+    running_.push_back(
+        std::async(std::launch::async,
+                   [this, job = std::make_unique<LastingJob>(host_.storage, claimed)]() mutable {
+                       host_.run(*std::exchange(job, nullptr));
+                   }));
+    return {};
+}
+
+}  // namespace aerolith

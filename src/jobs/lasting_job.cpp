@@ -1,0 +1,135 @@
+#include "jobs/lasting_job.h"
+
+#include "common/statement_boundary.h"
+#include "common/statement_meter.h"
+#include "txn/cluster_node.h"
+
+namespace aerolith {
+namespace {
+
+/// While it lives a statement that is cancelled is not ended where it allocates.
+struct Unmetered {
+    ~Unmetered() { StatementMeter::exchange(meter); }
+    StatementMeter* const meter = StatementMeter::exchange(nullptr);
+};
+
+}  // namespace
+
+std::uint64_t node_of(NodeStorage& storage) {
+    return storage.cluster() ? storage.cluster()->configuration().node : 1;
+}
+
+LastingJob::LastingJob(NodeStorage& storage, Job job, StoredJob stored)
+    : table_(storage.transactions()),
+      job_(std::move(job)),
+      stored_(std::move(stored)),
+      is_stored_(is_resumed()) {
+    stored_.record = job_.record();
+    stored_.node = node_of(storage);
+}
+
+Status LastingJob::check_claim(const std::optional<StoredJob>& found) const {
+    const std::uint64_t number = stored_.record.number;
+    if (!found && !is_stored_) return {};
+    if (!found || found->claim != stored_.claim)
+        return error(SqlState::kQueryCanceled, "job {} goes on in the background", number)
+            .hint("aerolith.jobs shows how it ends.");
+    if (found->record.state == JobState::kPaused)
+        return error(SqlState::kQueryCanceled, "job {} was paused", number)
+            .hint(fmt::format("RESUME JOB {} lets it go on in the background.", number));
+    return {};
+}
+
+Status LastingJob::check_runs(const std::optional<StoredJob>& found) const {
+    TRY(check_claim(found));
+    if (!found || found->record.state != JobState::kCancelling) return {};
+    return error(SqlState::kQueryCanceled, "job {} was cancelled", stored_.record.number);
+}
+
+Status LastingJob::guard(Transaction& transaction) const {
+    return check_runs(TRY(JobTable::hold(transaction, stored_.record.number)));
+}
+
+Status LastingJob::store(std::string progress, bool has_advanced) {
+    constexpr std::size_t kBytesPerMillisecond = 20, kLeastMilliseconds = 500;
+    stored_.progress = std::move(progress);
+    stored_.record = job_.record();
+    if (has_advanced) stored_.idle_claims = 0;
+    Status stored = table_.change(
+        stored_.record.number,
+        [&](std::optional<StoredJob>& found) -> Status {
+            TRY(check_runs(found));
+            found = stored_;
+            return {};
+        },
+        cancel_);
+    is_stored_ = is_stored_ || stored.ok();
+    if (has_advanced)
+        next_checkpoint_ = Deadline::after(std::chrono::milliseconds(
+            std::max(kLeastMilliseconds, stored_.progress.size() / kBytesPerMillisecond)));
+    if (!stored.ok() && stored.error().state() == SqlState::kQueryCanceled) return stored;
+    return cancel_->check();
+}
+
+Status LastingJob::end(std::optional<StoredJob>& found, const Status& outcome) const {
+    if (!found) return {};
+    found->record = job_.record();
+    found->record.end(outcome);
+    found->origin.settings.clear();
+    found->origin.statement = found->task = found->progress = "";
+    return {};
+}
+
+Status LastingJob::finish_with(Transaction& transaction) {
+    return JobTable::change(transaction, stored_.record.number,
+                            [&](std::optional<StoredJob>& found) -> Status {
+                                TRY(check_runs(found));
+                                return end(found, {});
+                            });
+}
+
+Status LastingJob::run(CancelToken& cancel, const std::function<Status()>& work,
+                       const std::function<void()>& undo) {
+    cancel_ = &cancel;
+    job_.stop_by(cancel);
+    bool threw = false;
+    Status outcome = guarded(threw, [&]() -> Status {
+        TRY(store(stored_.progress, false));
+        return work();
+    });
+    const Unmetered unmetered;
+    outcome = wind_up(std::move(outcome), undo);
+    job_.finish(outcome);
+    return outcome;
+}
+
+/// If its end cannot be written, it is taken over like one whose node has ended.
+Status LastingJob::wind_up(Status outcome, const std::function<void()>& undo) {
+    const std::uint64_t number = stored_.record.number;
+    if (outcome.ok()) {
+        (void)table_.change(number, [&](auto& found) { return end(found, outcome); });
+        return {};
+    }
+    if (is_stored_ && cancel_->reason() == CancelReason::kShutdown)
+        return outcome.take_error().hint(
+            fmt::format("Job {} goes on at another node, or when this one is back.", number));
+    bool is_ours = true;
+    const Status looked = table_.change(number, [&](std::optional<StoredJob>& found) -> Status {
+        is_ours = check_claim(found).ok();
+        if (Status runs = check_runs(found); !runs.ok()) outcome = std::move(runs);
+        if (is_ours && found && !found->record.has_ended())
+            found->record.state = JobState::kCancelling;
+        return {};
+    });
+    if (!is_ours) return outcome;
+    if (is_stored_ && !looked.ok())
+        return outcome.take_error().hint(
+            fmt::format("Job {} may go on by itself: see aerolith.jobs.", number));
+    undo();
+    (void)table_.change(number, [&](std::optional<StoredJob>& found) {
+        return found && found->record.has_ended() ? Status() : end(found, outcome);
+    });
+    return outcome;
+}
+
+}  // namespace aerolith

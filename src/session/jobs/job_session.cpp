@@ -1,0 +1,76 @@
+#include "session/jobs/job_session.h"
+
+#include "common/metered.h"
+#include "common/scoped_value.h"
+#include "runtime/fiber.h"
+#include "session/backend/backend.h"
+#include "types/datetime/epoch.h"
+
+namespace aerolith {
+namespace {
+
+/// Nobody logs in: rights and limits of connections were looked at when the job began.
+Result<std::unique_ptr<Backend>> open_session(const StoredJob& job, Instance::Parts& node) {
+    const JobOrigin& origin = job.origin;
+    const CatalogPtr shared = TRY(node.catalog(kPostgresDatabase));
+    const auto database = shared->databases().find(origin.database);
+    const RoleDescriptor* role = shared->role(origin.session_role);
+    if (database == shared->databases().end() || !role || !shared->role(origin.role))
+        return Error(SqlState::kUndefinedObject, "the job's database or role has been dropped");
+    SessionOptions options{role->name, database->second->name,
+                           fmt::format("job {}", job.record.number)};
+    auto session = std::make_unique<Backend>(node, std::move(options), origin.database, role->oid,
+                                             *node.workers, node.new_process_id());
+    TRY(session->settings().start(*database->second, *role));
+    for (const auto& [name, value] : origin.settings)
+        TRY(session->settings().set_initial(name, value));
+    node.enter(session->process(), 0);
+    return session;
+}
+
+Status resume_in(Backend& session, LastingJob& job) {
+    const JobOrigin& origin = job.stored().origin;
+    const ScopedValue frame(session.frame(), StatementFrame{.is_whole_transaction = true});
+    session.process().set_activity("active", origin.statement, system_clock().wall_micros());
+    TRY(session.transaction_state().ensure());
+    TRY(session.transaction().begin_statement());
+    TRY(session.refresh_catalog());
+    session.become(origin.role);
+    session.eval().set_statement_time(job.stored().record.started - kUnixMicrosAt2000);
+    const SessionEval::Away away = session.away();
+    return resume_job(job, session);
+}
+
+Status run(LastingJob& job, Instance::Parts& node) {
+    const std::unique_ptr<Backend> session = TRY(open_session(job.stored(), node));
+    return metered(session->process().meter, [&] { return resume_in(*session, job); });
+}
+
+/// What says that the node or its leader is not there is no failure of the job.
+bool may_pass(const Error& failure) {
+    return failure.state() == SqlState::kSerializationFailure ||
+           failure.state() == SqlState::kCannotConnectNow ||
+           failure.state() == SqlState::kAdminShutdown;
+}
+
+}  // namespace
+
+void run_in_session(LastingJob& job, Instance::Parts& node) {
+    Status done;
+    Event has_ended;
+    Fiber::start(*node.workers, [&] {
+        done = run(job, node);
+        has_ended.set();
+    });
+    wait_uninterrupted(has_ended);
+    if (!done.ok() && !job.has_run() && !may_pass(done.error())) {
+        CancelToken never;
+        done = job.run(never, [&] { return std::move(done); });
+    }
+    if (!node.options.storage.report) return;
+    node.options.storage.report(done.ok() ? Severity::kLog : Severity::kWarning,
+                                fmt::format("job {}: {}", job.stored().record.number,
+                                            done.ok() ? "done" : done.error().message()));
+}
+
+}  // namespace aerolith

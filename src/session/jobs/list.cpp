@@ -1,0 +1,42 @@
+#include "executor/statements/index_build.h"
+#include "executor/statements/online_alteration.h"
+#include "session/backend/backend.h"
+#include "session/jobs/job_session.h"
+#include "session/jobs/repository_jobs.h"
+
+namespace aerolith {
+namespace {
+
+Status resume_alteration(LastingJob& job, Backend& session) {
+    Parser parser;
+    const std::vector<RawStatement> parsed = TRY(
+        parser.parse(job.stored().origin.statement, session.settings().hot().strings_have_escapes));
+    ASSERT(parsed.size() == 1);
+    return OnlineAlteration(parsed[0].statement->as<ast::AlterTableStatement>(), session)
+        .resume(job);
+}
+
+struct JobKind {
+    std::string_view name;
+    Status (*resume)(LastingJob& job, Backend& session);
+};
+
+constexpr JobKind kJobKinds[] = {
+    {kIndexBuildJob,
+     [](LastingJob& job, Backend& session) { return resume_index_build(job, session); }},
+    {OnlineAlteration::kJob, resume_alteration},
+    {BackupTask::kJob, resume_backup},
+    {RestoreTask::kJob, resume_restore},
+};
+
+}  // namespace
+
+Status resume_job(LastingJob& job, Backend& session) {
+    const std::string& name = job.stored().record.kind;
+    const auto* kind = std::ranges::find(kJobKinds, name, &JobKind::name);
+    if (kind == std::end(kJobKinds))
+        return error(SqlState::kFeatureNotSupported, "this version has no job \"{}\"", name);
+    return kind->resume(job, session);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,129 @@
+#include "session/jobs/repository_jobs.h"
+
+#include "common/statement_boundary.h"
+#include "executor/statements/row_places.h"
+#include "executor/statements/sharding.h"
+#include "runtime/blocking.h"
+#include "session/backend/backend.h"
+
+namespace aerolith {
+namespace {
+
+RestoreHost restore_host(Backend& session) {
+    return {// A node on its own has all rows, wherever they are meant to be.
+            .check_table =
+                [&session](const RelationDescriptor& table) {
+                    return session.storage().cluster() ? check_nodes(table, session) : Status();
+                },
+            .place_table =
+                [&session](const RelationDescriptor& table, const Catalog& catalog) {
+                    return place_new_table(table, catalog, session);
+                },
+            .commit_catalog = [&node = session.parts()](Transaction& transaction) -> Status {
+                node.catalogs.begin_change();
+                Status committed = transaction.commit();
+                node.catalogs.end_change();
+                TRY(std::move(committed));
+                node.clear_up_after_crash();
+                return {};
+            }};
+}
+
+}  // namespace
+
+RepositoryWork::RepositoryWork(Backend& session, std::string place, RepositoryKeys keys)
+    : session_(session),
+      place_(std::move(place)),
+      keys_(std::move(keys)),
+      crew_(Crew::for_maintenance(session.workers(), *session.make_exec_context())) {}
+
+Status RepositoryWork::off_fiber(const std::function<Status()>& work) {
+    Status done;
+    run_blocking(nullptr, [&](std::atomic<bool>&) {
+        bool threw = false;
+        done = guarded(threw, work);
+    });
+    return done;
+}
+
+Status RepositoryWork::look(const std::function<Status(const Repository&)>& work) {
+    return off_fiber([&]() -> Status {
+        return work(TRY(Repository::open(place_, keys_, false, session_.cancel_token())));
+    });
+}
+
+Status RepositoryWork::run_with(const Repository& repository, Job& job, bool rests,
+                                const std::function<Status(BackupRun&)>& work) {
+    const std::int64_t percent =
+        rests ? session_.parts().setting_files->integer("aerolith.backup_busy_share") : 100;
+    BackupRun run{repository, session_.storage(),
+                  crew_,      session_.cancel_token(),
+                  job,        static_cast<double>(percent) / 100};
+    TRY(work(run));
+    warnings_ = std::move(run.warnings);
+    return {};
+}
+
+Status RepositoryWork::read(std::string kind, bool rests,
+                            const std::function<Status(BackupRun&)>& work) {
+    TRY(lock_repository(session_.transaction(), place_, false));
+    return look([&](const Repository& repository) {
+        return run_as_job(std::move(kind), place_, session_.cancel_token(),
+                          [&](Job& job) { return run_with(repository, job, rests, work); });
+    });
+}
+
+Result<RestorePoint> RepositoryWork::run_job(
+    LastingJob& job, bool writes, const std::function<Result<RestorePoint>(BackupRun&)>& work) {
+    CancelToken& cancel = session_.cancel_token();
+    RestorePoint point;
+    const auto with_repository = [&]() -> Status {
+        // No folder is made at a machine that nobody has asked.
+        if (writes && job.is_resumed()) TRY(Repository::open(place_, keys_, false, cancel));
+        return run_with(TRY(Repository::open(place_, keys_, writes, cancel)), job.shown(), writes,
+                        [&](BackupRun& run) -> Status {
+                            point = TRY(work(run));
+                            return {};
+                        });
+    };
+    TRY(job.run(cancel, [&]() -> Status {
+        TRY(lock_repository(session_.transaction(), place_, writes));
+        return off_fiber(with_repository);
+    }));
+    return point;
+}
+
+Result<RestorePoint> RepositoryWork::back_up(const BackupTask& task, LastingJob& job) {
+    return run_job(job, true, [&](BackupRun& run) -> Result<RestorePoint> {
+        return RestorePoint{TRY(take_backup(run, task, job))};
+    });
+}
+
+Result<RestorePoint> RepositoryWork::restore(const RestoreTask& task, LastingJob& job) {
+    return run_job(job, false, [&](BackupRun& run) {
+        return restore_backup(run, task, job, restore_host(session_));
+    });
+}
+
+void RepositoryWork::tell_warnings() {
+    for (std::string& warning : std::exchange(warnings_, {}))
+        session_.notice(Severity::kWarning, std::move(warning));
+}
+
+Status resume_backup(LastingJob& job, Backend& session) {
+    BackupTask task;
+    TRY(job.read_task(task));
+    RepositoryWork work(session, task.place, task.keys);
+    TRY(work.back_up(task, job));
+    work.tell_warnings();
+    return {};
+}
+
+Status resume_restore(LastingJob& job, Backend& session) {
+    RestoreTask task;
+    TRY(job.read_task(task));
+    TRY(RepositoryWork(session, task.place, task.keys).restore(task, job));
+    return {};
+}
+
+}  // namespace aerolith

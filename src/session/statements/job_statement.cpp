@@ -1,0 +1,82 @@
+#include "executor/statements/authorize.h"
+#include "jobs/lasting_job.h"
+#include "parser/ast/job.h"
+#include "runtime/job_names.h"
+#include "session/statements/session_statements.h"
+
+namespace aerolith {
+namespace {
+
+using ast::JobVerb;
+
+Error wrong_state(const JobRecord& job) {
+    return error(SqlState::kObjectNotInPrerequisiteState, "job {} is in state \"{}\"", job.number,
+                 name_of(job.state));
+}
+
+Status check_owner(Oid owner, Backend& session) {
+    if (authority_of(session).owns(session.current_role(), owner)) return {};
+    return Error(SqlState::kInsufficientPrivilege,
+                 "must be superuser or the role that has begun the job");
+}
+
+/// One that was paused is left to this node, whose keeper goes on with it or clears it away.
+Status steer(StoredJob& job, JobVerb verb, Backend& session) {
+    TRY(check_owner(job.origin.role, session));
+    JobRecord& record = job.record;
+    const JobState wanted = verb == JobVerb::kPause    ? JobState::kPaused
+                            : verb == JobVerb::kResume ? JobState::kRunning
+                                                       : JobState::kCancelling;
+    if (record.state == wanted) return {};
+    if (record.has_ended() || record.state == JobState::kCancelling) return wrong_state(record);
+    if (std::exchange(record.state, wanted) != JobState::kPaused) return {};
+    job.node = node_of(session.storage());
+    ++job.claim;
+    job.idle_claims = 0;
+    record.error.clear();
+    return {};
+}
+
+/// One that ends with its statement or its node.
+Status steer_passing(std::uint64_t number, JobVerb verb, Backend& session) {
+    ClusterSessions& nodes = session.parts().cluster_sessions;
+    for (const auto& [node, listed] : nodes.all_jobs(session.cancel_token())) {
+        const auto job = std::ranges::find(listed, number, &JobRecord::number);
+        if (job == listed.end()) continue;
+        TRY(check_owner(kInvalidOid, session));
+        if (job->has_ended()) return wrong_state(*job);
+        if (verb != JobVerb::kCancel)
+            return error(SqlState::kWrongObjectType, "job {} cannot be paused", number)
+                .detail(
+                    "Only backups, restores, index builds that are CONCURRENTLY and table rewrites "
+                    "can.");
+        if (nodes.cancel_job(number, session.cancel_token())) return {};
+        return error(SqlState::kWrongObjectType, "job {} cannot be cancelled", number)
+            .detail("It is the node's own upkeep, or has just ended.");
+    }
+    return error(SqlState::kUndefinedObject, "job {} does not exist", number)
+        .hint("aerolith.jobs lists them.");
+}
+
+}  // namespace
+
+/// At once, whatever becomes of the session's transaction.
+Result<std::string> execute_job(const ast::Statement& syntax, std::string_view, Backend& session,
+                                Client&) {
+    constexpr const char* kCommands[] = {"PAUSE JOB", "RESUME JOB", "CANCEL JOB"};
+    const auto& statement = syntax.as<ast::JobStatement>();
+    const auto number = static_cast<std::uint64_t>(statement.number);
+    std::optional<bool> was_running;
+    const auto change = [&](std::optional<StoredJob>& job) {
+        if (job && !was_running) was_running = job->record.state == JobState::kRunning;
+        return job ? steer(*job, statement.verb, session) : Status();
+    };
+    TRY(JobTable(session.storage().transactions()).change(number, change, &session.cancel_token()));
+    if (!was_running)
+        TRY(steer_passing(number, statement.verb, session));
+    else if (*was_running && statement.verb != JobVerb::kResume)
+        session.parts().cluster_sessions.cancel_job(number, session.cancel_token());
+    return std::string(kCommands[static_cast<std::size_t>(statement.verb)]);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,244 @@
+// Jobs are held at a known place, and there paused, cancelled or killed.
+#include <signal.h>
+#include <sys/stat.h>
+
+#include <filesystem>
+
+#include "operations.h"
+
+namespace aerolith::testing {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kIndex = "CREATE INDEX CONCURRENTLY t_gated ON t (gated(id, n))";
+constexpr const char* kAlter = "ALTER TABLE t ALTER n TYPE text USING gated(id, n) || tail()";
+constexpr const char* kIsValid =
+    "SELECT indisvalid FROM pg_index WHERE indexrelid = 't_gated'::regclass";
+constexpr const char* kHasCopy = "SELECT relrewrite <> 0 FROM pg_class WHERE relname = 't'";
+
+/// Whoever evaluates gated() counts his visit of the first row, and waits at a later one while the gate is shut.
+class Gate {
+  public:
+    explicit Gate(const std::string& conninfo) : client_(conninfo) {
+        client_.ask(R"(
+            DROP TABLE IF EXISTS t; DROP SEQUENCE IF EXISTS visits; CREATE SEQUENCE visits;
+            CREATE TABLE t (id int PRIMARY KEY, n int, u int UNIQUE);
+            INSERT INTO t SELECT g, g, g FROM generate_series(1, 9000) g;
+            CREATE OR REPLACE FUNCTION pass(id int) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+                IF id = 1 THEN PERFORM nextval('public.visits'); END IF;
+                IF id = 7000 THEN PERFORM pg_advisory_xact_lock_shared(1); END IF;
+            END $$;
+            CREATE OR REPLACE FUNCTION gated(id int, n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS $$ BEGIN
+                PERFORM public.pass(id); RETURN n;
+            END $$;
+            CREATE OR REPLACE FUNCTION tail() RETURNS text STABLE LANGUAGE sql
+                AS $$ SELECT current_setting('my.tail') $$)");
+    }
+    void shut() { client_.ask("SELECT pg_advisory_lock(1)"); }
+    void open() { client_.ask("SELECT pg_advisory_unlock(1)"); }
+
+    /// The number of the statement's job, which waits at the gate.
+    std::string hold(Client& worker, const std::string& sql) {
+        shut();
+        worker.ask("SET aerolith.min_online_alter_size = 0; SET my.tail = '!'");
+        worker.connection().send(sql);
+        client_.await_rows(
+            "SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND NOT granted", "1");
+        return client_.ask(
+            "SELECT job FROM aerolith.jobs WHERE target LIKE 't%' AND state = 'running'");
+    }
+
+  private:
+    Client client_;
+};
+
+std::string state_of(const std::string& job) {
+    return "SELECT state || coalesce(': ' || error, '') FROM aerolith.jobs WHERE job = " + job;
+}
+
+void expect_told(Client& worker, const std::string& text) {
+    const std::optional<Answer> answer = worker.connection().receive(std::chrono::minutes(1));
+    expect_part(answer ? answer->summary() : "no answer", text);
+}
+
+void change_rows(Client& client) {
+    client.ask(
+        "UPDATE t SET n = -n WHERE id IN (5, 8500); DELETE FROM t WHERE id IN (6, 8501);"
+        "INSERT INTO t VALUES (0, 0, 6), (9001, 9001, 8501)");
+}
+
+void expect_index(Client& client, const std::string& visits) {
+    client.expect_rows(kIsValid, "t");
+    client.expect_rows("SELECT last_value FROM visits", visits);
+    client.ask("SET enable_seqscan = off");
+    client.expect_rows("SELECT count(*), sum(n) FROM t WHERE gated(id, n) > -10000",
+                       "9000|40487984");
+}
+
+void expect_altered(Client& client) {
+    client.expect_rows(
+        "SELECT count(*), sum(rtrim(n, '!')::int), count(*) FILTER (WHERE n LIKE '%!') FROM t",
+        "9000|40487984|9000");
+    client.expect_rows("SELECT id FROM t WHERE u IN (6, 8501) ORDER BY id", "0 9001");
+    client.expect_rows("SELECT last_value FROM visits", "1");
+    client.expect_rows(kHasCopy, "f");
+}
+
+void pause_and_resume(const std::string& conninfo, const std::string& sql) {
+    Gate gate(conninfo);
+    Client client(conninfo), worker(conninfo);
+    const bool reindexes = sql.starts_with("REINDEX");
+    if (reindexes) client.ask(kIndex);
+    const std::string job = gate.hold(worker, sql);
+    client.ask("PAUSE JOB " + job);
+    expect_told(worker, "57014 job " + job + " was paused");
+    client.expect_rows(state_of(job), "paused");
+    gate.open();
+    change_rows(client);
+    client.ask("VACUUM t");
+    client.ask("RESUME JOB " + job);
+    client.await_rows(state_of(job), "done");
+    if (sql == kAlter)
+        expect_altered(client);
+    else
+        expect_index(client, reindexes ? "2" : "1");
+    client.expect_rows("SELECT count(*) FROM pg_class WHERE relname LIKE '%ccnew%'", "0");
+    client.expect_error("PAUSE JOB " + job, "55000");
+}
+
+void cancel_and_fail(const std::string& conninfo) {
+    Gate gate(conninfo);
+    Client client(conninfo), worker(conninfo);
+    for (const bool is_paused : {false, true}) {
+        const std::string job = gate.hold(worker, kAlter);
+        client.expect_rows(kHasCopy, "t");
+        client.ask((is_paused ? "PAUSE JOB " : "CANCEL JOB ") + job);
+        expect_told(worker, is_paused ? "was paused" : "was cancelled");
+        if (is_paused) client.ask("CANCEL JOB " + job);
+        client.await_rows(state_of(job), "cancelled: job " + job + " was cancelled");
+        client.expect_rows(kHasCopy, "f");
+        gate.open();
+    }
+    std::string job = gate.hold(worker, kAlter);
+    client.ask("CREATE ROLE stranger; SET ROLE stranger");
+    client.expect_error("PAUSE JOB " + job, "42501");
+    client.ask("RESET ROLE; PAUSE JOB " + job);
+    expect_told(worker, "was paused");
+    gate.open();
+    client.ask("ALTER TABLE t ADD more int; RESUME JOB " + job);
+    client.await_rows(state_of(job), "failed: table \"t\" was altered while its rows were copied");
+    client.expect_rows(kHasCopy, "f");
+    job = gate.hold(worker, "CREATE INDEX t_gated ON t (gated(id, n))");
+    client.expect_error("PAUSE JOB " + job, "42809");
+    client.ask("CANCEL JOB " + job);
+    expect_told(worker, "57014");
+    gate.open();
+}
+
+void restart_alone(Server& server, const std::string& sql, bool kills) {
+    Gate gate(server.conninfo());
+    Client worker(server.conninfo()), before(server.conninfo());
+    const std::string job = gate.hold(worker, sql);
+    change_rows(before);
+    // A sequence skips values after a crash.
+    before.ask("SELECT setval('visits', 1)");
+    server.restart(kills);
+    Client client(server.conninfo());
+    client.await_rows(state_of(job), "done");
+    if (sql == kAlter)
+        expect_altered(client);
+    else
+        expect_index(client, "1");
+}
+
+void lose_node(const std::string& binary) {
+    Cluster cluster(binary, 3);
+    const int leader = cluster.await_leader(1), lost = leader % 3 + 1, other = lost % 3 + 1;
+    Gate gate(cluster.conninfo(other));
+    Client worker(cluster.conninfo(lost)), client(cluster.conninfo(other));
+    const std::string job = gate.hold(worker, kAlter);
+    change_rows(client);
+    cluster.signal(lost, SIGKILL);
+    gate.open();
+    client.await_rows(state_of(job), "done");
+    expect_altered(client);
+    pause_and_resume(cluster.conninfo(other), kIndex);
+}
+
+/// While it lives, who opens the file for reading waits for good.
+class Trap {
+  public:
+    explicit Trap(fs::path file) : file_(std::move(file)) {
+        fs::rename(file_, aside_);
+        expect(mkfifo(file_.c_str(), 0600) == 0, "no fifo");
+    }
+    ~Trap() { fs::rename(aside_, file_); }
+
+  private:
+    const fs::path file_, aside_ = file_.parent_path().parent_path() / "aside";
+};
+
+std::string await_job(Client& client, const std::string& kind, int done) {
+    const std::string where =
+        fmt::format("FROM aerolith.jobs WHERE kind = '{}' AND state = 'running'", kind);
+    client.await_rows(fmt::format("SELECT done >= {} {}", done, where), "t");
+    return client.ask("SELECT job " + where);
+}
+
+void back_up_and_restore(const std::string& binary) {
+    const TemporaryDirectory scratch;
+    const std::string place = fmt::format("'file://{}'", scratch.path());
+    const std::string in_order = "SET max_parallel_maintenance_workers = 0";
+    const auto source = start_server({.binary = binary});
+    Client worker(source->conninfo()), before(source->conninfo());
+    worker.ask(
+        "CREATE TABLE big (id int PRIMARY KEY, filler text);"
+        "INSERT INTO big SELECT g, repeat(md5(g::text), 30) FROM generate_series(1, 50000) g;" +
+        in_order);
+    const std::string first =
+        worker.connection().execute("BACKUP CLUSTER TO " + place).rows.at(0).at(0).value();
+    const auto layer = [&](auto number) {
+        return fmt::format("{}/layers/{}-{}", scratch.path(), first, number);
+    };
+    const auto layers = std::distance(fs::directory_iterator(scratch.path() + "/layers"), {});
+
+    std::optional<Trap> trap(std::in_place, layer(layers));
+    worker.ask("DELETE FROM big WHERE id > 49990");
+    worker.connection().send("BACKUP CLUSTER TO " + place);
+    std::string job = await_job(before, "BACKUP", 2);
+    before.ask("DELETE FROM big WHERE id IN (1, 49990)");
+    trap.reset();
+    source->restart(true);
+    Client(source->conninfo()).await_rows(state_of(job), "done");
+
+    const auto target = start_server({.binary = binary});
+    Client restorer(target->conninfo()), watcher(target->conninfo());
+    trap.emplace(layer(layers));
+    restorer.ask(in_order);
+    restorer.connection().send("RESTORE CLUSTER FROM " + place);
+    job = await_job(watcher, "RESTORE", 2);
+    trap.reset();
+    constexpr int kFirstOfRows = 3;  // behind the catalog's
+    expect(fs::remove(layer(kFirstOfRows)), "no such layer");
+    target->restart(true);
+    Client client(target->conninfo());
+    client.await_rows(state_of(job), "done");
+    client.expect_rows("SELECT count(*), min(id), max(id) FROM big", "49990|1|49990");
+}
+
+}  // namespace
+
+void jobs(const std::string& binary, const std::string&) {
+    const auto server = start_server({.binary = binary});
+    for (const char* sql : {kIndex, kAlter, "REINDEX INDEX CONCURRENTLY t_gated"})
+        pause_and_resume(server->conninfo(), sql);
+    cancel_and_fail(server->conninfo());
+    restart_alone(*server, kIndex, true);
+    restart_alone(*server, kAlter, true);
+    restart_alone(*server, kAlter, false);
+    back_up_and_restore(binary);
+    lose_node(binary);
+}
+
+}  // namespace aerolith::testing
