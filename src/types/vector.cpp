@@ -3,7 +3,7 @@
 #include <span>
 
 #include "common/short_bytes.h"
-#include "types/numeric/small_numeric.h"
+#include "types/numeric/wide_numeric.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -58,9 +58,21 @@ std::int64_t* Vector::make_decimals(std::size_t count, DecimalForm form) {
     if (!buffer_->decimals)
         buffer_->decimals = std::make_unique_for_overwrite<std::int64_t[]>(buffer_->capacity);
     buffer_->decimal_form = form;
+    buffer_->wide_form.reset();
     buffer_->decimal_count = count;
     buffer_->lacks_bytes.store(true, std::memory_order_relaxed);
     return buffer_->decimals.get();
+}
+
+__int128* Vector::make_wide_decimals(std::size_t count, DecimalForm form) {
+    ASSERT(is_flat() && physical_ == Physical::kBytes && count <= buffer_->capacity);
+    if (!buffer_->wide_decimals)
+        buffer_->wide_decimals = std::make_unique_for_overwrite<__int128[]>(buffer_->capacity);
+    buffer_->wide_form = form;
+    buffer_->decimal_form.reset();
+    buffer_->decimal_count = count;
+    buffer_->lacks_bytes.store(true, std::memory_order_relaxed);
+    return buffer_->wide_decimals.get();
 }
 
 void Vector::encode_decimals() const {
@@ -69,16 +81,23 @@ void Vector::encode_decimals() const {
     if (!buffer.lacks_bytes.load(std::memory_order_relaxed)) return;
     if (!buffer.heap) buffer.heap = std::make_unique<Arena>(4096);
     auto* numerics = reinterpret_cast<std::string_view*>(buffer.bytes.get());
-    char* room = static_cast<char*>(
-        buffer.heap->allocate(buffer.decimal_count * SmallNumeric::kMostBytes, 1));
-    for (std::size_t row = 0; row < buffer.decimal_count; ++row, room += SmallNumeric::kMostBytes)
-        numerics[row] = SmallNumeric{buffer.decimals[row], buffer.decimal_form->scale}.encode(room);
+    const auto encode = [&]<class Number>(const auto& integers, int scale) {
+        char* room =
+            static_cast<char*>(buffer.heap->allocate(buffer.decimal_count * Number::kMostBytes, 1));
+        for (std::size_t row = 0; row < buffer.decimal_count; ++row, room += Number::kMostBytes)
+            numerics[row] = Number{integers[row], scale}.encode(room);
+    };
+    if (buffer.wide_form)
+        encode.operator()<WideNumeric>(buffer.wide_decimals, buffer.wide_form->scale);
+    else
+        encode.operator()<SmallNumeric>(buffer.decimals, buffer.decimal_form->scale);
     buffer.lacks_bytes.store(false, std::memory_order_release);
 }
 
 void Vector::drop_decimals() {
     encode_decimals();
     buffer_->decimal_form.reset();
+    buffer_->wide_form.reset();
 }
 
 [[gnu::flatten]] Datum Vector::at(std::size_t row) const {
@@ -105,7 +124,7 @@ std::uint64_t* Vector::writable_nulls() {
 
 void Vector::set_null(std::size_t row) {
     writable_nulls()[row / 64] |= std::uint64_t{1} << (row % 64);
-    if (buffer_->decimal_form) return;
+    if (buffer_->has_decimals()) return;
     // A NULL's value is never read, but it is copied: keep it defined.
     dispatch_physical(physical_, [&]<class T>() { data<T>()[row] = T{}; });
 }
@@ -153,6 +172,7 @@ void Vector::reserve(std::size_t capacity) {
     if (capacity <= buffer_->capacity) return;
     drop_decimals();
     buffer_->decimals.reset();
+    buffer_->wide_decimals.reset();
     std::size_t width = physical_width(physical_);
     auto bytes = std::make_unique_for_overwrite<char[]>(width * capacity);
     std::memcpy(bytes.get(), buffer_->bytes.get(), width * buffer_->capacity);
@@ -170,6 +190,7 @@ std::size_t Vector::bytes_reserved() const {
     return physical_width(physical_) * buffer_->capacity +
            (buffer_->nulls ? null_words(buffer_->capacity) * 8 : 0) +
            (buffer_->decimals ? buffer_->capacity * sizeof(std::int64_t) : 0) +
+           (buffer_->wide_decimals ? buffer_->capacity * sizeof(__int128) : 0) +
            (buffer_->heap ? buffer_->heap->bytes_reserved() : 0);
 }
 
@@ -180,6 +201,7 @@ void Vector::reset() {
         buffer_->nulls_in_use = false;
         buffer_->dictionary_size = 0;
         buffer_->decimal_form.reset();
+        buffer_->wide_form.reset();
         buffer_->lacks_bytes.store(false, std::memory_order_relaxed);
         if (buffer_->heap) buffer_->heap->clear();
         buffer_->kept_alive.clear();

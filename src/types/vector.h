@@ -47,7 +47,8 @@ struct VectorView {
 /// What numerics have in common that a vector holds as integers: each is its integer / 10^scale.
 struct DecimalForm {
     int scale = 0;
-    int bits = 0;  ///< no magnitude takes more, behind NULLs neither; at most 63
+    int bits =
+        0;  ///< no magnitude takes more, behind NULLs neither; at most 63, or 127 of wide ones
 };
 
 /// A column of a batch: flat values, one constant, or a selection of another vector (dictionary).
@@ -83,7 +84,7 @@ class Vector final {
     template <class T>
     T* data() {
         ASSERT(is_flat());
-        if (buffer_->decimal_form) [[unlikely]]
+        if (buffer_->has_decimals()) [[unlikely]]
             drop_decimals();
         return reinterpret_cast<T*>(buffer_->bytes.get());
     }
@@ -108,6 +109,10 @@ class Vector final {
     const std::optional<DecimalForm>& decimal_form() const { return buffer_->decimal_form; }
     /// Of std::int64_t. REQUIRES: decimal_form().
     VectorView decimals() const { return view_of(buffer_->decimals.get()); }
+    /// The same three with __int128.
+    __int128* make_wide_decimals(std::size_t count, DecimalForm form);
+    const std::optional<DecimalForm>& wide_form() const { return buffer_->wide_form; }
+    VectorView wide_decimals() const { return view_of(buffer_->wide_decimals.get()); }
 
     /// Room for at least `capacity` rows; what is there stays. REQUIRES: flat, sole holder.
     void reserve(std::size_t capacity);
@@ -142,13 +147,16 @@ class Vector final {
         std::size_t capacity;
         std::unique_ptr<std::uint64_t[]> nulls;
         bool nulls_in_use = false;
-        std::atomic<bool> lacks_bytes{false};  // of its decimals
-        std::optional<DecimalForm> decimal_form;
+        std::atomic<bool> lacks_bytes{false};                // of its decimals
+        std::optional<DecimalForm> decimal_form, wide_form;  // at most one
         std::size_t dictionary_size = 0, decimal_count = 0;
         std::unique_ptr<Arena> heap;
         std::vector<std::shared_ptr<const void>> kept_alive;
         std::unique_ptr<std::int64_t[]> decimals;
+        std::unique_ptr<__int128[]> wide_decimals;
         std::mutex encoding;
+
+        bool has_decimals() const { return decimal_form || wide_form; }
     };
     friend struct Chunk;
     static const std::uint32_t kAllZero[kVectorSize];

@@ -51,7 +51,7 @@ void NumericSum::add_integer(__int128 value, Arena& arena) {
     carry(of_int128(value, 0), arena);
 }
 
-void NumericSum::add_rescaled(SmallNumeric value, Arena& arena) {
+void NumericSum::add_rescaled(WideNumeric value, Arena& arena) {
     add_any(of_int128(value.value, value.scale), arena);
 }
 

@@ -22,13 +22,13 @@ struct NumericSum {
     }
 
     void add(std::string_view bytes, Arena& arena) {
-        if (const std::optional<SmallNumeric> small = SmallNumeric::decode(bytes))
-            return add_decimals(*small, 1, arena);
+        if (const std::optional<WideNumeric> wide = WideNumeric::decode(bytes))
+            return add_decimals(*wide, 1, arena);
         ++count;
         add_any(decode_numeric(bytes), arena);
     }
     /// The sum of so many values.
-    void add_decimals(SmallNumeric value, std::int64_t values, Arena& arena) {
+    void add_decimals(WideNumeric value, std::int64_t values, Arena& arena) {
         count += values;
         __int128 total;
         if (value.scale == scale && !__builtin_add_overflow(sum, value.value, &total)) [[likely]]
@@ -43,7 +43,7 @@ struct NumericSum {
     bool special() const { return nan || positive_infinity || negative_infinity; }
 
   private:
-    void add_rescaled(SmallNumeric value, Arena& arena);
+    void add_rescaled(WideNumeric value, Arena& arena);
     void add_any(const Numeric& value, Arena& arena);
     bool add_scaled(__int128 value, int value_scale);
     void carry(const Numeric& value, Arena& arena);

@@ -118,13 +118,16 @@ struct NumericTotal {
         return true;
     }
     static bool add_each(const Vector& values, std::size_t count, Arena& arena, auto state_of) {
-        if (!values.decimal_form()) return false;
-        const int scale = values.decimal_form()->scale;
-        const VectorView view = values.decimals();
-        for (std::size_t row = 0; row < count; ++row)
-            if (!view.is_null(row))
-                state_of(row).sum.add_decimals({view.get<std::int64_t>(row), scale}, 1, arena);
-        return true;
+        const auto add = [&]<class Integer>(const VectorView& view, int scale) {
+            for (std::size_t row = 0; row < count; ++row)
+                if (!view.is_null(row))
+                    state_of(row).sum.add_decimals({view.get<Integer>(row), scale}, 1, arena);
+            return true;
+        };
+        if (const auto& form = values.wide_form())
+            return add.template operator()<__int128>(values.wide_decimals(), form->scale);
+        const auto& form = values.decimal_form();
+        return form && add.template operator()<std::int64_t>(values.decimals(), form->scale);
     }
     void merge(const NumericTotal& other, Arena& arena) { sum.merge(other.sum, arena); }
     Status finish(Vector& out, std::size_t row) const {

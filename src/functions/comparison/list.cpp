@@ -76,13 +76,21 @@ bool order_numerics(std::string_view left, std::string_view right) {
 template <class Is>
 Status order_all_numerics(EvalContext& context, std::span<const Vector> arguments,
                           std::size_t count, Vector& out) {
-    if (arguments[0].decimal_form() || arguments[1].decimal_form()) {
+    const auto has_integers = [](const Vector& each) {
+        return each.decimal_form() || each.wide_form();
+    };
+    if (std::ranges::any_of(arguments, has_integers)) {
         Vector differences({type_oid::kNumeric}, Physical::kBytes, count);
         if (subtract_decimals(arguments, count, differences)) {
             detail::propagate_nulls(arguments, count, out);
-            const std::int64_t* difference = &differences.decimals().get_at<std::int64_t>(0);
-            std::transform(difference, difference + count, out.data<bool>(),
-                           [](std::int64_t each) { return Is::of(each, std::int64_t{0}); });
+            const auto order = [&]<class Integer>(const Integer* difference) {
+                std::transform(difference, difference + count, out.data<bool>(),
+                               [](Integer each) { return Is::of((each > 0) - (each < 0), 0); });
+            };
+            if (differences.wide_form())
+                order(&differences.wide_decimals().get_at<__int128>(0));
+            else
+                order(&differences.decimals().get_at<std::int64_t>(0));
             return {};
         }
     }

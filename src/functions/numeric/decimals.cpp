@@ -1,5 +1,6 @@
 #include "functions/numeric/decimals.h"
 
+#include "functions/numeric/wide_decimals.h"
 #include "types/number_loops.h"
 #include "types/numeric/small_numeric.h"
 
@@ -15,6 +16,7 @@ class DecimalOperand {
   public:
     /// false: they are not all small and of one scale.
     bool load(const Vector& numerics, std::size_t count) {
+        if (numerics.wide_form()) return false;
         is_constant = numerics.is_constant();
         if (is_constant) count = 1;
         if (!numerics.decimal_form()) return decode(numerics.view(), count);
@@ -67,17 +69,15 @@ class DecimalOperand {
     std::unique_ptr<std::int64_t[]> room_;
 };
 
-bool load_both(std::span<const Vector> operands, std::size_t count, DecimalOperand& left,
-               DecimalOperand& right) {
-    return count >= kLeastDecimals && !(operands[0].is_constant() && operands[1].is_constant()) &&
-           left.load(operands[0], count) && right.load(operands[1], count);
+bool are_worth_it(std::span<const Vector> operands, std::size_t count) {
+    return count >= kLeastDecimals && !(operands[0].is_constant() && operands[1].is_constant());
 }
 
 /// `sign`: of the second.
-bool add_signed(std::span<const Vector> operands, std::int64_t sign, std::size_t count,
+bool add_narrow(std::span<const Vector> operands, std::int64_t sign, std::size_t count,
                 Vector& out) {
     DecimalOperand left, right;
-    if (!load_both(operands, count, left, right)) return false;
+    if (!left.load(operands[0], count) || !right.load(operands[1], count)) return false;
     const int scale = std::max(left.form.scale, right.form.scale);
     const auto left_factor = left.rescale(scale), right_factor = right.rescale(scale);
     if (!left_factor || !right_factor) return false;
@@ -92,6 +92,24 @@ bool add_signed(std::span<const Vector> operands, std::int64_t sign, std::size_t
     return true;
 }
 
+bool multiply_narrow(std::span<const Vector> operands, std::size_t count, Vector& out) {
+    DecimalOperand left, right;
+    if (!left.load(operands[0], count) || !right.load(operands[1], count)) return false;
+    const DecimalForm form{left.form.scale + right.form.scale, left.form.bits + right.form.bits};
+    if (form.scale > kNumericMaxScale || form.bits > kMostDecimalBits) return false;
+    if (left.is_constant) std::swap(left, right);
+    if (right.is_constant)
+        scale_and_shift(left.values, right.values[0], 0, out.make_decimals(count, form));
+    else
+        multiply_pairs(left.values, right.values.data(), out.make_decimals(count, form));
+    return true;
+}
+
+bool add_signed(std::span<const Vector> operands, int sign, std::size_t count, Vector& out) {
+    return are_worth_it(operands, count) && (add_narrow(operands, sign, count, out) ||
+                                             add_wide_decimals(operands, sign, count, out));
+}
+
 }  // namespace
 
 bool add_decimals(std::span<const Vector> operands, std::size_t count, Vector& out) {
@@ -103,16 +121,8 @@ bool subtract_decimals(std::span<const Vector> operands, std::size_t count, Vect
 }
 
 bool multiply_decimals(std::span<const Vector> operands, std::size_t count, Vector& out) {
-    DecimalOperand left, right;
-    if (!load_both(operands, count, left, right)) return false;
-    const DecimalForm form{left.form.scale + right.form.scale, left.form.bits + right.form.bits};
-    if (form.scale > kNumericMaxScale || form.bits > kMostDecimalBits) return false;
-    if (left.is_constant) std::swap(left, right);
-    if (right.is_constant)
-        scale_and_shift(left.values, right.values[0], 0, out.make_decimals(count, form));
-    else
-        multiply_pairs(left.values, right.values.data(), out.make_decimals(count, form));
-    return true;
+    return are_worth_it(operands, count) &&
+           (multiply_narrow(operands, count, out) || multiply_wide_decimals(operands, count, out));
 }
 
 bool widen_to_decimals(const Vector& integers, std::size_t count, Vector& out) {

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-// Numerics of one scale are computed as vectors of integers (Vector::make_decimals()). That nothing
+// Numerics of one scale are computed as vectors of integers (Vector::make_decimals()), wide ones if need be. That nothing
 // overflows is known beforehand, from the bits that the operands take.
 //
 // Each of these gets two numerics and their results' vector, whose NULLs are set. false: they have to

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "common/result.h"
-#include "types/numeric/small_numeric.h"
+#include "types/numeric/wide_numeric.h"
 
 namespace aerolith {
 
@@ -53,6 +53,9 @@ int compare_numerics(const Numeric& left, const Numeric& right);
 inline int compare_numeric_bytes(std::string_view left, std::string_view right) {
     std::optional<SmallNumeric> l = SmallNumeric::decode(left), r = SmallNumeric::decode(right);
     if (l && r && align_scales(*l, *r)) return (l->value > r->value) - (l->value < r->value);
+    if (const auto a = WideNumeric::decode(left), b = WideNumeric::decode(right);
+        a && b && a->scale == b->scale)
+        return (a->value > b->value) - (a->value < b->value);
     return compare_numerics(decode_numeric(left), decode_numeric(right));
 }
 

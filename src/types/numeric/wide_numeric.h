@@ -1,0 +1,52 @@
+#pragma once
+
+#include "types/numeric/small_numeric.h"
+
+namespace aerolith {
+
+/// As SmallNumeric, of up to 127 bits: all that has 38 digits.
+struct WideNumeric {
+    using Magnitude = unsigned __int128;
+    static constexpr std::size_t kHeadBytes = SmallNumeric::kHeadBytes,
+                                 kMostBytes = kHeadBytes + sizeof(Magnitude);
+
+    __int128 value = 0;
+    int scale = 0;
+
+    static std::optional<WideNumeric> decode(std::string_view bytes) {
+        const std::size_t size = bytes.size();
+        if (size < SmallNumeric::kMostBytes) {
+            const std::optional<SmallNumeric> small = SmallNumeric::decode(bytes);
+            return small ? std::optional(WideNumeric{small->value, small->scale}) : std::nullopt;
+        }
+        const auto flags = static_cast<std::uint8_t>(bytes[0]);
+        if (size > kMostBytes || flags > numeric_flags::kNegative) return std::nullopt;
+        // The last word overlaps the first.
+        const Magnitude last = load_little<std::uint64_t>(bytes.end() - 8);
+        const auto whole =
+            static_cast<__int128>(last << (size - SmallNumeric::kMostBytes) * 8 |
+                                  load_little<std::uint64_t>(bytes.data() + kHeadBytes));
+        if (whole < 0) return std::nullopt;
+        return WideNumeric{flags ? -whole : whole, load_little<std::uint16_t>(bytes.data() + 1)};
+    }
+    /// `out` has room for kMostBytes.
+    std::string_view encode(char* out) const {
+        const Magnitude bits = magnitude();
+        out[0] = value < 0 ? numeric_flags::kNegative : 0;
+        store_little(out + 1, static_cast<std::uint16_t>(scale));
+        store_little(out + kHeadBytes, static_cast<std::uint64_t>(bits));
+        store_little(out + kHeadBytes + 8, static_cast<std::uint64_t>(bits >> 64));
+        return {out, kHeadBytes + (static_cast<std::size_t>(width_of(bits)) + 7) / 8};
+    }
+
+    Magnitude magnitude() const {
+        return value < 0 ? 0 - static_cast<Magnitude>(value) : static_cast<Magnitude>(value);
+    }
+    static int width_of(Magnitude bits) {
+        const auto high = static_cast<std::uint64_t>(bits >> 64);
+        return static_cast<int>(high ? 64 + std::bit_width(high)
+                                     : std::bit_width(static_cast<std::uint64_t>(bits)));
+    }
+};
+
+}  // namespace aerolith
