@@ -48,10 +48,10 @@ std::vector<std::uint32_t> block_ends(std::span<const std::string_view> rows, Se
 }
 
 SegmentColumnPtr make_column(const Segment& segment, std::size_t column,
-                             std::span<const RowValue> values) {
+                             std::span<const RowValue> values, Texts texts) {
     const RowShape::Column& of = segment.shape->column(column);
     return std::make_shared<const SegmentColumn>(
-        of, SegmentColumn::write(of, values, segment.keys->ends()));
+        of, SegmentColumn::write(of, values, segment.keys->ends(), texts));
 }
 
 SegmentColumnPtr updated_column(const Segment& segment, std::size_t column,
@@ -65,13 +65,14 @@ SegmentColumnPtr updated_column(const Segment& segment, std::size_t column,
     }
     for (const PlacedChange& change : changes)
         values[change.place.row] = segment.shape->value(change.row, column);
-    return make_column(segment, column, values);
+    const bool is_compressed = segment.columns[column]->form() == SegmentColumn::Form::kSymbols;
+    return make_column(segment, column, values, is_compressed ? Texts::kCompressed : Texts::kPlain);
 }
 
 }  // namespace
 
 Result<SegmentPtr> Segment::build(OrderedStore& store, KeySpan span, RowShapePtr shape,
-                                  SegmentSizes sizes) {
+                                  SegmentSizes sizes, Texts texts) {
     auto segment = std::make_shared<Segment>(Segment{std::move(span), std::move(shape)});
     SegmentRows rows;
     TRY(read_rows(store, sizes, *segment, rows));
@@ -80,7 +81,7 @@ Result<SegmentPtr> Segment::build(OrderedStore& store, KeySpan span, RowShapePtr
     for (std::size_t column = 0; column < segment->shape->size(); ++column) {
         for (std::size_t row = 0; row < values.size(); ++row)
             values[row] = segment->shape->value(rows.values[row], column);
-        segment->columns.push_back(make_column(*segment, column, values));
+        segment->columns.push_back(make_column(*segment, column, values, texts));
     }
     return SegmentPtr(std::move(segment));
 }

@@ -31,7 +31,7 @@ struct Segment {
     /// Of the first rows of the span. XX001: one of them does not have the shape; 54000: it is
     /// longer than a segment.
     static Result<SegmentPtr> build(OrderedStore& store, KeySpan span, RowShapePtr shape,
-                                    SegmentSizes sizes);
+                                    SegmentSizes sizes, Texts texts = Texts::kPlain);
 
     PlacedChange place(const RowChange& change) const;
     /// One that has these versions, and shares the columns that they leave as they are. Null: rows

@@ -3,7 +3,7 @@
 #include "common/huge_pages.h"
 #include "types/numeric/small_numeric.h"
 
-// bytes = form (u8) scale (u16) [dictionary] block*
+// bytes = form (u8) scale (u16) [dictionary | symbol table] block*
 // block = size of its NULL bits (u32; 0: there are none), the bits, packed integers or bytes
 
 namespace aerolith {
@@ -63,10 +63,27 @@ void fill_in_nulls(std::span<const RowValue> values, std::span<std::int64_t> int
         before = integers[i] = values[i].is_null ? before : integers[i];
 }
 
-void write_texts(std::span<const RowValue> values, std::string& out) {
+std::vector<std::string_view> bytes_of(std::span<const RowValue> values) {
     std::vector<std::string_view> texts(values.size());
     std::ranges::transform(values, texts.begin(), &RowValue::bytes);
-    PackedBytes::write(texts, out);
+    return texts;
+}
+
+/// Puts the `codes` of the texts in their place, and appends the table; not if that saves little.
+bool compress(std::vector<std::string_view>& texts, std::string& codes, std::string& out) {
+    const SymbolTable table = SymbolTable::train(texts);
+    std::vector<std::size_t> ends{0};
+    std::size_t bytes = 0;
+    for (const std::string_view text : texts) {
+        table.encode(text, codes);
+        ends.push_back(codes.size());
+        bytes += text.size();
+    }
+    if (codes.size() >= bytes * 3 / 4) return false;
+    for (std::size_t i = 0; i < texts.size(); ++i)
+        texts[i] = std::string_view(codes).substr(ends[i], ends[i + 1] - ends[i]);
+    table.write(out);
+    return true;
 }
 
 }  // namespace
@@ -85,22 +102,28 @@ std::int64_t signed_integer(std::string_view bytes) {
 }
 
 std::string SegmentColumn::write(const RowShape::Column& column, std::span<const RowValue> values,
-                                 std::span<const std::uint32_t> ends) {
-    std::string out;
+                                 std::span<const std::uint32_t> ends, Texts wanted) {
+    std::string out, codes;
     std::vector<std::int64_t> integers;
-    const Form form = write_column_head(column, values, integers, out);
+    Form form = write_column_head(column, values, integers, out);
+    std::vector<std::string_view> texts =
+        form == Form::kBytes ? bytes_of(values) : std::vector<std::string_view>();
+    const bool has_texts = form == Form::kBytes;
+    if (has_texts && wanted == Texts::kCompressed && column.kind == PhysicalKind::kVariable &&
+        compress(texts, codes, out))
+        form = Form::kSymbols;
     out[0] = static_cast<char>(form);
-    if (form == Form::kBytes) {
+    if (has_texts) {
         std::size_t most = out.size() + ends.size() * 24 + values.size() / 8;
-        for (const RowValue& value : values) most += value.bytes.size() + sizeof(std::uint32_t);
+        for (const std::string_view text : texts) most += text.size() + sizeof(std::uint32_t);
         out.reserve(most);
         prefer_huge_pages(out.data(), out.capacity());
     }
     for (std::uint32_t begin = 0; const std::uint32_t end : ends) {
         const std::span<const RowValue> some = values.subspan(begin, end - begin);
         write_null_bits(form == Form::kCodes ? some.first(0) : some, out);
-        if (form == Form::kBytes) {
-            write_texts(some, out);
+        if (has_texts) {
+            PackedBytes::write(std::span(texts).subspan(begin, some.size()), out);
         } else {
             const std::span<std::int64_t> theirs = std::span(integers).subspan(begin, some.size());
             if (form != Form::kCodes) fill_in_nulls(some, theirs);
@@ -119,12 +142,13 @@ SegmentColumn::SegmentColumn(const RowShape::Column& column, std::string bytes)
       scale_(load_little<std::uint16_t>(bytes_.data() + 1)) {
     std::string_view rest = std::string_view(bytes_).substr(3);
     if (form_ == Form::kCodes) dictionary_.emplace(rest);
+    if (form_ == Form::kSymbols) symbols_ = std::make_unique<SymbolTable>(rest);
     while (!rest.empty()) {
         Block& block = blocks_.emplace_back();
         const auto null_bytes = load_little<std::uint32_t>(rest.data());
         if (null_bytes > 0) block.nulls = rest.data() + sizeof null_bytes;
         rest.remove_prefix(sizeof null_bytes + null_bytes);
-        if (form_ == Form::kBytes)
+        if (form_ == Form::kBytes || symbols_)
             block.texts = PackedBytes(rest);
         else
             block.integers = PackedIntegers(rest);
@@ -133,7 +157,8 @@ SegmentColumn::SegmentColumn(const RowShape::Column& column, std::string bytes)
 
 std::size_t SegmentColumn::memory() const {
     return sizeof *this + bytes_.capacity() + blocks_.capacity() * sizeof(Block) +
-           (dictionary_ ? dictionary_->entries().bytes_reserved() : 0);
+           (dictionary_ ? dictionary_->entries().bytes_reserved() : 0) +
+           (symbols_ ? sizeof *symbols_ : 0);
 }
 
 DecimalForm SegmentColumn::decimal_form(std::size_t block) const {
@@ -164,6 +189,7 @@ void SegmentColumn::unpack(std::size_t block, BlockRows rows, Vector& out) const
         of.integers.unpack(rows, width, out.data<char>());
     } else if (out.physical() == Physical::kBytes) {
         of.texts.unpack(rows, out.data<std::string_view>());
+        if (symbols_) decode({out.data<std::string_view>(), rows.count}, out.heap());
     } else {
         std::memset(out.data<char>(), 0, rows.count * width);
         for (std::size_t i = 0; i < rows.count; ++i)
@@ -172,14 +198,33 @@ void SegmentColumn::unpack(std::size_t block, BlockRows rows, Vector& out) const
     unpack_nulls(block, rows, out);
 }
 
+void SegmentColumn::decode(std::span<std::string_view> texts, Arena& heap) const {
+    std::size_t codes = 0;
+    for (const std::string_view text : texts) codes += text.size();
+    // Most of this is never touched; the vector keeps only what is.
+    const auto room = std::make_unique_for_overwrite<char[]>(codes * SymbolTable::kSymbolBytes);
+    char* end = room.get();
+    for (std::string_view& text : texts) {
+        char* const begin = std::exchange(end, symbols_->decode(text, end));
+        text = {begin, end};
+    }
+    const char* kept = heap.copy(std::string_view(room.get(), end)).data();
+    for (std::string_view& text : texts) text = {kept + (text.data() - room.get()), text.size()};
+}
+
 RowValue SegmentColumn::value(std::size_t block, std::uint32_t row, Room& room) const {
     const Block& of = blocks_[block];
     if (of.is_null(row)) return {true};
     if (form_ == Form::kBytes) return {false, of.texts.at(row)};
-    of.integers.unpack({row, 1}, sizeof(std::int64_t), room.data());
-    if (form_ == Form::kIntegers) return {false, {room.data(), fixed_size(kind_)}};
-    const auto integer = load_little<std::int64_t>(room.data());
-    if (form_ == Form::kDecimals) return {false, SmallNumeric{integer, scale_}.encode(room.data())};
+    if (symbols_) {
+        room.text.resize(of.texts.at(row).size() * SymbolTable::kSymbolBytes);
+        return {false, {room.text.data(), symbols_->decode(of.texts.at(row), room.text.data())}};
+    }
+    of.integers.unpack({row, 1}, sizeof(std::int64_t), room.number.data());
+    if (form_ == Form::kIntegers) return {false, {room.number.data(), fixed_size(kind_)}};
+    const auto integer = load_little<std::int64_t>(room.number.data());
+    if (form_ == Form::kDecimals)
+        return {false, SmallNumeric{integer, scale_}.encode(room.number.data())};
     const VectorView entries = dictionary_->entries().view();
     const auto code = static_cast<std::size_t>(integer);
     return {entries.is_null(code), entries.get<std::string_view>(code)};

@@ -3,11 +3,15 @@
 #include "storage/segments/dictionary.h"
 #include "storage/segments/packed_bytes.h"
 #include "storage/segments/row_shape.h"
+#include "storage/segments/symbol_table.h"
 
 namespace aerolith {
 
 /// Of 1, 2, 4 or 8 bytes, little endian.
 std::int64_t signed_integer(std::string_view bytes);
+
+/// Compressed ones take about half the memory, and have to be decoded by each scan.
+enum class Texts : std::uint8_t { kPlain, kCompressed };
 
 /// The values of one column in the rows of a segment, block by block, as one string of bytes that only
 /// this process reads. Immutable.
@@ -18,11 +22,12 @@ class SegmentColumn {
         kDecimals,  ///< small numerics of one scale, as integers
         kCodes,     ///< into a dictionary
         kBytes,
+        kSymbols,  ///< bytes, compressed
     };
 
     /// `ends`: of the blocks, as numbers of rows.
     static std::string write(const RowShape::Column& column, std::span<const RowValue> values,
-                             std::span<const std::uint32_t> ends);
+                             std::span<const std::uint32_t> ends, Texts texts);
     /// Of what write() has made.
     SegmentColumn(const RowShape::Column& column, std::string bytes);
     SegmentColumn(const SegmentColumn&) = delete;
@@ -45,11 +50,15 @@ class SegmentColumn {
     }
     /// Marks those that are NULL; a dictionary has a code for them instead.
     void unpack_nulls(std::size_t block, BlockRows rows, Vector& out) const;
-    /// Into a flat vector, NULLs too; its bytes are this column's. REQUIRES: of integers or bytes.
+    /// Into a flat vector, NULLs too; its bytes may be this column's. REQUIRES: of integers, bytes or
+    /// symbols.
     void unpack(std::size_t block, BlockRows rows, Vector& out) const;
 
     /// For the bytes of a value that it does not have as such.
-    using Room = std::array<char, 16>;
+    struct Room {
+        std::array<char, 16> number;
+        std::string text;
+    };
     /// As it lies in its row.
     RowValue value(std::size_t block, std::uint32_t row, Room& room) const;
 
@@ -62,11 +71,14 @@ class SegmentColumn {
         bool is_null(std::size_t row) const { return nulls && (nulls[row / 8] >> row % 8 & 1); }
     };
 
+    void decode(std::span<std::string_view> texts, Arena& heap) const;
+
     const std::string bytes_;
     const PhysicalKind kind_;
     Form form_;
     int scale_;
     std::optional<Dictionary> dictionary_;
+    std::unique_ptr<const SymbolTable> symbols_;
     std::vector<Block> blocks_;
 };
 

@@ -224,7 +224,9 @@ SegmentStore::Home SegmentStore::make_room(const Entry* replaced) {
     const bool is_forced = options_.files_every > 0 && ++begun_ % options_.files_every == 0;
     while (!is_forced && !fits(for_columns) && drop_idle(false)) {
     }
-    if (!is_forced && fits(for_columns)) return Home::kMemory;
+    const bool compresses = options_.files_every > 0 && begun_ % options_.files_every == 1;
+    if (!is_forced && fits(for_columns))
+        return compresses || !fits(for_columns / 2) ? Home::kShortMemory : Home::kMemory;
     while (disk_bytes_ + needed > options_.disk_bytes)
         if (!drop_idle(true)) return Home::kNone;
     return fits(options_.memory_bytes) ? Home::kFile : Home::kNone;
@@ -236,8 +238,10 @@ Result<SegmentStore::Entry> SegmentStore::make_entry(const Entry& old, const Key
     if (old.segment && *old.segment->shape == *shape)
         entry.segment = old.segment->updated(old.delta->changes(*old.segment)->all);
     if (!entry.segment)
-        entry.segment = TRY(Segment::build(rows_, span, std::move(shape), options_.sizes));
-    if (home == Home::kMemory) return entry;
+        entry.segment =
+            TRY(Segment::build(rows_, span, std::move(shape), options_.sizes,
+                               home == Home::kShortMemory ? Texts::kCompressed : Texts::kPlain));
+    if (home != Home::kFile) return entry;
     entry.file = TRY(SegmentFile::write(*entry.segment, *options_.disk,
                                         fmt::format("{}/{}", options_.directory, ++files_)));
     auto keys_only = std::make_shared<Segment>(*entry.segment);

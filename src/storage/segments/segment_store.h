@@ -29,7 +29,8 @@ struct SegmentOptions {
     std::size_t disk_bytes = 0;
     Disk* disk = nullptr;
     std::string directory;  ///< it is there, and empty
-    /// One of so many goes to a file though there is memory; 0: none. For tests.
+    /// One of so many goes to a file though there is memory, and the next has its texts compressed;
+    /// 0: none. For tests.
     std::size_t files_every = 0;
     /// Told of a file that cannot be read.
     std::function<void(const Error&)> report = [](const Error&) {};
@@ -114,7 +115,7 @@ class SegmentStore {
         Job job;
         std::uint64_t rows = 0, bytes = 0;  // of the row store
     };
-    enum class Home : std::uint8_t { kNone, kMemory, kFile };
+    enum class Home : std::uint8_t { kNone, kMemory, kShortMemory, kFile };
 
     /// The first that ends behind the key.
     Entries::iterator first_behind(std::string_view key);
