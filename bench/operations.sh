@@ -26,6 +26,9 @@ row "its size, MB" "$(megabytes "$work/pg/backup")" "$(megabytes "$work/backups"
 sql ours -c 'UPDATE t SET n = -1 WHERE id % 100 = 0'
 row "after 1 % changed, s" - "$(seconds sql ours -c "$backup")"
 row "its size, MB" - "$(awk -F '|' '{ printf "%.1f", $5 / 2 ^ 20 }' "$work/answer")"
+sql ours -c 'UPDATE t SET n = -2 WHERE id % 100 = 1' -c 'VACUUM t'
+row "the same after VACUUM, s" - "$(seconds sql ours -c "$backup")"
+row "by comparing, s" - "$(seconds sql ours -c "$backup WITH (compare)")"
 
 restore_pg() {
     cp -a "$work/pg/backup" "$work/pg/restored"

@@ -53,12 +53,15 @@ struct BackupTask {
     BackupScope scope = {};
     bool is_full = false;
     std::uint64_t kept = UINT64_MAX;  ///< see expire_backups()
+    bool compares = false;            ///< with the newest backup, though it need not
 
-    void fields(auto& archive) { archive(place, keys, scope, is_full, kept); }
+    void fields(auto& archive) { archive(place, keys, scope, is_full, kept, compares); }
 };
 
-/// At one snapshot, while others go on. Unless it `is_full`, it reads the newest backup too, and
-/// writes only what differs. It goes on from the job's checkpoint, if the row versions of then and the
+/// At one snapshot, while others go on. Unless it `is_full`, it writes only what differs from the
+/// newest backup: what has been written since, if this process took that, and once a week or else what it
+/// finds by reading both.
+/// It goes on from the job's checkpoint, if the row versions of then and the
 /// files are still there and no other backup has come since; else it begins anew.
 Result<Manifest> take_backup(BackupRun& run, const BackupTask& task, LastingJob& job);
 

@@ -14,6 +14,7 @@ void append_to_layer(std::string& layer, std::string_view key,
 Status LayeredRows::add(std::string layer) {
     std::string_view rest = layers_.emplace_back(std::move(layer)), last_key;
     std::vector<Entry> merged;
+    merged.reserve(entries_.size());
     auto older = entries_.begin();
     while (!rest.empty()) {
         Entry entry;
@@ -29,6 +30,12 @@ Status LayeredRows::add(std::string layer) {
     merged.insert(merged.end(), older, entries_.end());
     entries_ = std::move(merged);
     return {};
+}
+
+std::size_t LayeredRows::bytes() const {
+    std::size_t bytes = entries_.size() * sizeof(Entry);
+    for (const std::string& layer : layers_) bytes += layer.size();
+    return bytes;
 }
 
 }  // namespace aerolith

@@ -31,6 +31,8 @@ class LayeredRows {
     Status add(std::string layer);
     /// Ascending; valid until the next add().
     const std::vector<Entry>& entries() const { return entries_; }
+    /// Of memory.
+    std::size_t bytes() const;
 
   private:
     std::deque<std::string> layers_;

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/cluster_version.h"
 #include "common/oid.h"
 #include "storage/change_watch.h"
 #include "txn/leader/fields.h"
@@ -12,18 +13,19 @@ namespace aerolith {
 
 /// A file of rows (layer.h).
 struct LayerFile {
-    std::string name;
-    std::string checksum;     ///< SHA-256 of the file
-    std::uint64_t bytes = 0;  ///< of the file
+    std::string name;      ///< "FILE", or "FILE@n": from that byte on in a bundle of several
+    std::string checksum;  ///< SHA-256 of its bytes
+    std::uint64_t bytes = 0;
     std::uint64_t plain_bytes = 0;
 
+    std::string file() const { return name.substr(0, name.find('@')); }
     void fields(auto& archive) { archive(name, checksum, bytes, plain_bytes); }
 };
 
 /// The rows of a span of keys within one storage: what its layers say, the later over the earlier.
 struct BackupPart {
     KeySpan span;
-    std::uint64_t entries = 0;
+    std::uint64_t entries = 0;  ///< at most
     std::vector<LayerFile> layers;
 
     void fields(auto& archive) { archive(span.start, span.end, entries, layers); }
@@ -51,10 +53,14 @@ struct Manifest {
     /// As a crash would leave them: later commits may use values up to these without a word.
     std::vector<StateChange> logged_sequences;
     std::vector<BackupPart> parts;  ///< ascending; those of a storage cover all of it
+    std::uint64_t source =
+        0;  ///< tells the process that has taken it, and its state, from all others; 0: it lacked rows
+    std::int64_t compared_at = 0;  ///< when all its parts were last written, or read and compared
 
     void fields(auto& archive) {
         archive(name, taken_at, snapshot, cluster_version, timeline, scope, databases, sequences,
                 logged_sequences, parts);
+        if (cluster_version >= kBackupSourceVersion) archive(source, compared_at);
     }
 };
 

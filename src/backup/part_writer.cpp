@@ -3,11 +3,24 @@
 #include "backup/cluster_contents.h"
 
 namespace aerolith {
+namespace {
+
+/// In bytes of a layer: the changes of all backups together may be half of what the part began with.
+std::int64_t room_for_changes(const BackupPart& part) {
+    constexpr std::size_t kMostLayers = 32;
+    std::int64_t room = 0;
+    for (const LayerFile& layer : part.layers) {
+        const auto bytes = static_cast<std::int64_t>(layer.plain_bytes);
+        room += &layer == &part.layers.front() ? bytes / 2 : -bytes;
+    }
+    return room < 0 || part.layers.size() >= kMostLayers ? 0 : room;
+}
+
+}  // namespace
 
 Status PartWriter::add_layer(BackupPart& part, std::string_view layer) {
     if (layer.empty()) return {};
-    part.layers.push_back(
-        TRY(repository_.write_layer(fmt::format("{}-{}", backup_, ++layers_), layer)));
+    part.layers.push_back(TRY(repository_.write_layer(next_name(), layer)));
     return {};
 }
 
@@ -32,14 +45,7 @@ Result<std::vector<BackupPart>> PartWriter::write_whole(const KeySpan& span) {
 
 Result<std::optional<BackupPart>> PartWriter::write_changes(BackupPart part,
                                                             const LayeredRows& rows) {
-    constexpr std::size_t kMostLayers = 32;
-    // The changes of all backups together may be half of what the part began with.
-    std::int64_t room = 0;
-    for (const LayerFile& layer : part.layers) {
-        const auto bytes = static_cast<std::int64_t>(layer.plain_bytes);
-        room += &layer == &part.layers.front() ? bytes / 2 : -bytes;
-    }
-    if (room < 0 || part.layers.size() >= kMostLayers) room = 0;
+    const std::int64_t room = room_for_changes(part);
     std::string layer;
     auto old = rows.entries().begin();
     const auto end = rows.entries().end();
@@ -62,6 +68,32 @@ Result<std::optional<BackupPart>> PartWriter::write_changes(BackupPart part,
     if (std::ssize(layer) > room || has_shrunk) return std::optional<BackupPart>();
     TRY(add_layer(part, layer));
     return std::optional(std::move(part));
+}
+
+Result<std::optional<BackupPart>> PartWriter::write_written(BackupPart part, CommittedRows& rows,
+                                                            Timestamp since, LayerBundle& bundle) {
+    constexpr std::size_t kBundleBytes = 1 << 20;
+    const std::int64_t room = room_for_changes(part);
+    // A deletion takes little room, and leaves its row in the layers below.
+    auto deletions_left = static_cast<std::int64_t>(part.entries / 4);
+    std::string layer;
+    const auto add = [&](std::string_view key, std::optional<std::string_view> row) {
+        append_to_layer(layer, key, row);
+        part.entries += row.has_value();
+        deletions_left -= !row.has_value();
+        return std::ssize(layer) <= room && deletions_left >= 0;
+    };
+    if (!TRY(rows.scan_written(part.span, since, snapshot_.timestamp, add)))
+        return std::optional<BackupPart>();
+    if (layer.empty()) return std::optional(std::move(part));
+    if (bundle.bytes.empty()) bundle.name = next_name();
+    part.layers.push_back(TRY(repository_.add_layer(bundle, layer)));
+    if (bundle.bytes.size() >= kBundleBytes) TRY(flush(bundle));
+    return std::optional(std::move(part));
+}
+
+Status PartWriter::flush(LayerBundle& bundle) {
+    return bundle.bytes.empty() ? Status() : repository_.write_bundle(std::exchange(bundle, {}));
 }
 
 }  // namespace aerolith

@@ -3,6 +3,7 @@
 #include <atomic>
 
 #include "backup/repository.h"
+#include "txn/rows/committed_rows.h"
 #include "txn/transaction.h"
 
 namespace aerolith {
@@ -28,8 +29,15 @@ class PartWriter {
     /// The part with one more layer for what differs from its rows, if anything does. Nothing: so much
     /// differs by now that it is better written whole.
     Result<std::optional<BackupPart>> write_changes(BackupPart part, const LayeredRows& rows);
+    /// The same without its rows, by what the store says has been written since (CommittedRows::scan_written).
+    /// The layer goes into the bundle. Nothing also when the store cannot tell.
+    Result<std::optional<BackupPart>> write_written(BackupPart part, CommittedRows& rows,
+                                                    Timestamp since, LayerBundle& bundle);
+    /// Writes it, and leaves it empty.
+    Status flush(LayerBundle& bundle);
 
   private:
+    std::string next_name() { return fmt::format("{}-{}", backup_, ++layers_); }
     Status add_layer(BackupPart& part, std::string_view layer);
 
     const Repository& repository_;

@@ -200,7 +200,11 @@ Result<LayerFile> Repository::write_listed(std::string_view folder, std::string 
 
 Result<std::string> Repository::read_listed(std::string_view folder,
                                             const LayerFile& listed) const {
-    const std::string file = std::string(folder) + listed.name, packed = TRY(store_->get(file));
+    const std::string file = std::string(folder) + listed.file(), bytes = TRY(store_->get(file));
+    std::string_view packed = bytes;
+    if (const std::size_t at = listed.name.find('@'); at != std::string::npos)
+        packed = packed.substr(
+            std::min<std::size_t>(std::atoll(&listed.name[at + 1]), bytes.size()), listed.bytes);
     if (sha256(packed) != listed.checksum) return damaged_file(file);
     return unpack(packed, file);
 }
@@ -237,15 +241,22 @@ Result<LayerFile> Repository::write_layer(std::string name, std::string_view lay
     return write_listed("layers/", std::move(name), layer);
 }
 
+Result<LayerFile> Repository::add_layer(LayerBundle& bundle, std::string_view layer) const {
+    const std::string packed = TRY(pack(layer, "layers/" + bundle.name));
+    const std::string name = fmt::format("{}@{}", bundle.name, bundle.bytes.size());
+    bundle.bytes += packed;
+    return LayerFile{name, sha256(packed), packed.size(), layer.size()};
+}
+
 Result<LayeredRows> Repository::read_part(const BackupPart& part) const {
     LayeredRows rows;
     std::string file;
     for (const LayerFile& layer : part.layers) {
-        file = "layers/" + layer.name;
+        file = "layers/" + layer.file();
         if (!rows.add(TRY(read_listed("layers/", layer))).ok()) return damaged_file(file);
     }
     const auto& entries = rows.entries();
-    if (entries.size() != part.entries ||
+    if (entries.size() > part.entries ||
         (!entries.empty() &&
          !(part.span.contains(entries.front().key) && part.span.contains(entries.back().key))))
         return damaged_file(file);

@@ -11,7 +11,7 @@
 // On disk: never change, but with a new number in the first line.
 //   repository        "AerolithDB backups 1\n" signer [salt, nothing sealed]  the latter if it is encrypted
 //   backups/NAME      record(Manifest)                                    written last: it is the backup
-//   layers/NAME-n     packed(layer)                                       NAME: of the backup that wrote it
+//   layers/NAME-n     packed(layer)+                                      NAME: of the backup that wrote it
 //   archive/WINDOW    record(ArchiveFile)                                 WINDOW: timeline-from-to, 16 hex digits each
 //   archive/WINDOW.x  packed(versions)                                    its pieces, written before it
 //   packed(x)         a frame of zstd; if it is encrypted, sealed under the file's name
@@ -26,6 +26,11 @@ struct RepositoryKeys {
 
     bool operator==(const RepositoryKeys&) const = default;
     void fields(auto& archive) { archive(passphrase_file, key_file); }
+};
+
+/// Small layers that are to be one file.
+struct LayerBundle {
+    std::string name, bytes;
 };
 
 /// A place with backups. What is damaged in it is XX001, with the name of the file. Calls block their
@@ -46,6 +51,10 @@ class Repository {
 
     Result<std::vector<std::string>> layers() const { return store_->list("layers"); }
     Result<LayerFile> write_layer(std::string name, std::string_view layer) const;
+    Result<LayerFile> add_layer(LayerBundle& bundle, std::string_view layer) const;
+    Status write_bundle(const LayerBundle& bundle) const {
+        return store_->put("layers/" + bundle.name, bundle.bytes);
+    }
     Status remove_layer(const std::string& name) const { return store_->remove("layers/" + name); }
     /// Checks all that the manifest says of it.
     Result<LayeredRows> read_part(const BackupPart& part) const;

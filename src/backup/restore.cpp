@@ -21,6 +21,19 @@ Error not_pristine() {
             "works anywhere.");
 }
 
+class PartRows final : public SortedRun {
+  public:
+    explicit PartRows(LayeredRows rows) : rows_(std::move(rows)) {}
+    void for_each(const Visitor& visit) const override {
+        for (const auto& [key, row] : rows_.entries()) visit(key, row);
+    }
+    std::size_t count() const override { return rows_.entries().size(); }
+    std::size_t bytes() const override { return rows_.bytes(); }
+
+  private:
+    const LayeredRows rows_;
+};
+
 struct RestoreProgress {
     std::string backup;  // these two name the point, whatever comes later
     std::optional<Timestamp> until;
@@ -227,7 +240,13 @@ class Restorer {
     Status write_parts(const std::vector<const BackupPart*>& parts) const {
         return in_transaction([&](Transaction& transaction, const Snapshot&) -> Status {
             for (const BackupPart* part : parts) {
-                const LayeredRows rows = TRY(run_.repository.read_part(*part));
+                LayeredRows rows = TRY(run_.repository.read_part(*part));
+                if (rows.entries().empty()) continue;
+                if (!database_of_key(rows.entries().front().key)) {
+                    TRY(transaction.put_run(part->span,
+                                            std::make_unique<PartRows>(std::move(rows))));
+                    continue;
+                }
                 for (const auto& [key, row] : rows.entries())
                     if (is_chosen(key)) TRY(transaction.put(key, row, PutKind::kInsertNew));
             }

@@ -1,3 +1,4 @@
+#include "backup/archiver.h"
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
 #include "backup/part_writer.h"
@@ -5,18 +6,25 @@
 #include "cluster/cluster_version.h"
 #include "executor/catalog/catalog_store.h"
 #include "executor/rows/table_format.h"
+#include "security/secure_random.h"
 #include "txn/prepared/prepared_transaction.h"
 
 namespace aerolith {
 namespace {
 
-/// What one thread does at a time.
+/// What one thread does at a time: keys that no backup has yet, or parts of the previous one.
 struct Span {
     KeySpan keys;
-    std::optional<std::uint64_t> previous = {};  // which part of that backup it is
+    std::uint64_t first_part = 0, parts = 0;
 
-    void fields(auto& archive) { archive(keys.start, keys.end, previous); }
+    void fields(auto& archive) { archive(keys.start, keys.end, first_part, parts); }
 };
+
+/// See Manifest::source.
+std::uint64_t source_of(const MvccStore& store) {
+    static const auto process = load_little<std::uint64_t>(secure_random_bytes(8).data());
+    return process + store.rewrites();
+}
 
 struct BackupProgress {
     std::string newest;  // backup at the place when this one began
@@ -30,7 +38,7 @@ struct BackupProgress {
 class BackupTaker {
   public:
     BackupTaker(BackupRun& run, const BackupTask& task, LastingJob& job)
-        : run_(run), scope_(task.scope), is_full_(task.is_full), job_(job) {}
+        : run_(run), scope_(task.scope), task_(task), job_(job) {}
 
     Result<Manifest> take() {
         const std::vector<std::string> names = TRY(run_.repository.backups());
@@ -38,8 +46,10 @@ class BackupTaker {
         if (std::ranges::count(names, manifest_.name) > 0)
             return run_.repository.read_manifest(manifest_.name);
         const std::string newest = names.empty() ? "" : names.back();
-        if (!newest.empty()) TRY(read_previous(newest, is_full_));
+        for (std::string& file : TRY(run_.repository.layers())) files_.insert(std::move(file));
+        if (!newest.empty()) TRY(read_previous(newest, task_.is_full));
         if (!TRY(can_go_on(newest))) TRY(begin(newest));
+        manifest_.source = check_has_all_rows(run_.storage, manifest_.snapshot).ok() ? source_ : 0;
         TRY(write_parts());
         // A node that takes over another's state ends its sessions: rows may have been missed.
         TRY(run_.cancel.check());
@@ -59,6 +69,7 @@ class BackupTaker {
             return error(SqlState::kObjectNotInPrerequisiteState,
                          "backup \"{}\" is not older than this one would be", newest)
                 .hint("Look at the clock of this node, and of the one that took it.");
+        manifest_.compared_at = since_ ? compared_at_ : manifest_.taken_at;
         progress_.spans = TRY(plan_spans());
         return job_.save(progress_);
     }
@@ -67,18 +78,21 @@ class BackupTaker {
     Result<bool> can_go_on(const std::string& newest) {
         if (progress_.spans.empty() || progress_.newest != newest) return false;
         for (const Span& span : progress_.spans)
-            if (span.previous && *span.previous >= previous_.size()) return false;
-        const std::vector<std::string> listed = TRY(run_.repository.layers());
-        const std::set<std::string_view> layers(listed.begin(), listed.end());
-        for (const BackupPart& part : manifest_.parts)
-            for (const LayerFile& layer : part.layers)
-                if (!layers.contains(layer.name)) return false;
+            if (span.first_part + span.parts > previous_.size()) return false;
+        if (!std::ranges::all_of(manifest_.parts,
+                                 [&](const BackupPart& part) { return has_files(part); }))
+            return false;
         begin_transaction();
         TRY(transactions_.catch_up(run_.cancel));
         Result<Snapshot> then = transaction_->snapshot_as_of(manifest_.snapshot);
         if (!then.ok() && then.error().state() == SqlState::kSnapshotTooOld) return false;
         snapshot_ = TRY(std::move(then));
         return true;
+    }
+
+    bool has_files(const BackupPart& part) const {
+        return std::ranges::all_of(
+            part.layers, [&](const LayerFile& layer) { return files_.contains(layer.file()); });
     }
 
     void begin_transaction() {
@@ -91,10 +105,16 @@ class BackupTaker {
         Result<Manifest> read = run_.repository.read_manifest(name);
         if (read.ok()) TRY(check_same_scope(*read, scope_));
         if (is_full) return {};
-        if (read.ok())
-            previous_ = std::move(read->parts);
-        else
+        if (!read.ok()) {
             run_.warnings.push_back("this backup is a full one: " + read.error().message());
+            return {};
+        }
+        constexpr std::chrono::microseconds kTrusted = std::chrono::days(7);
+        previous_ = std::move(read->parts);
+        compared_at_ = read->compared_at;
+        if (!task_.compares && read->source == source_ &&
+            system_clock().wall_micros() - compared_at_ < kTrusted.count())
+            since_ = read->snapshot;
         return {};
     }
 
@@ -173,16 +193,25 @@ class BackupTaker {
         return keys;
     }
 
+    /// Few changes of each make one file together.
+    void add_previous(std::uint64_t part, std::vector<Span>& spans) const {
+        constexpr std::uint64_t kTogether = 16;
+        if (!since_ || spans.empty() || spans.back().parts % kTogether == 0 ||
+            spans.back().first_part + spans.back().parts != part)
+            spans.push_back({{}, part});
+        ++spans.back().parts;
+    }
+
     Result<std::vector<Span>> plan_spans() {
         std::vector<Span> spans;
         for (const KeySpan& all : TRY(keys_in_scope())) {
-            const std::size_t before = spans.size();
-            auto part = std::ranges::lower_bound(
+            const auto first = std::ranges::lower_bound(
                 previous_, all.start, {},
                 [](const BackupPart& each) -> const std::string& { return each.span.start; });
+            auto part = first;
             for (; part != previous_.end() && all.contains(part->span.start); ++part)
-                spans.push_back({part->span, static_cast<std::uint64_t>(part - previous_.begin())});
-            if (spans.size() > before) continue;
+                add_previous(static_cast<std::uint64_t>(part - previous_.begin()), spans);
+            if (part != first) continue;
             const std::size_t count =
                 1 + run_.storage.approximate_bytes(all) / PartWriter::kPartBytes;
             for (KeySpan& keys : TRY(transaction_->divide(all, count)))
@@ -212,10 +241,27 @@ class BackupTaker {
         return {};
     }
 
-    /// What cannot be read of the previous backup is written anew: no backup inherits damage.
     Result<std::vector<BackupPart>> write_span(const Span& span, PartWriter& writer) {
-        if (!span.previous) return writer.write_whole(span.keys);
-        const BackupPart& previous = previous_[*span.previous];
+        if (span.parts == 0) return writer.write_whole(span.keys);
+        std::vector<BackupPart> parts;
+        LayerBundle bundle;
+        for (const BackupPart& previous :
+             std::span(previous_).subspan(span.first_part, span.parts)) {
+            TRY(run_.cancel.check());
+            std::optional<BackupPart> part;
+            if (since_ && has_files(previous))
+                part = TRY(writer.write_written(previous, transactions_.rows(), *since_, bundle));
+            if (part)
+                parts.push_back(std::move(*part));
+            else
+                std::ranges::move(TRY(compare(previous, writer)), std::back_inserter(parts));
+        }
+        TRY(writer.flush(bundle));
+        return parts;
+    }
+
+    /// What cannot be read of the previous backup is written anew.
+    Result<std::vector<BackupPart>> compare(const BackupPart& previous, PartWriter& writer) {
         if (const Result<LayeredRows> rows = run_.repository.read_part(previous); rows.ok()) {
             if (std::optional<BackupPart> part = TRY(writer.write_changes(previous, *rows)))
                 return std::vector{std::move(*part)};
@@ -223,19 +269,23 @@ class BackupTaker {
             const std::lock_guard lock(warnings_mutex_);
             run_.warnings.push_back("of the previous backup: " + rows.error().message());
         }
-        return writer.write_whole(span.keys);
+        return writer.write_whole(previous.span);
     }
 
     BackupRun& run_;
     const BackupScope& scope_;
-    const bool is_full_;
+    const BackupTask& task_;
+    const std::uint64_t source_ = source_of(run_.storage.store());
     LastingJob& job_;
     TransactionManager& transactions_ = run_.storage.transactions();
     const std::unique_ptr<SessionSlot> slot_ = transactions_.attach_session(0, &run_.cancel);
     std::unique_ptr<Transaction> transaction_;
     Snapshot snapshot_;
     std::vector<CatalogPtr> catalogs_;
+    std::set<std::string> files_;  // of layers
     std::vector<BackupPart> previous_;
+    std::optional<Timestamp> since_;  // its snapshot, if it need not be read
+    std::int64_t compared_at_ = 0;
     BackupProgress progress_;
     Manifest& manifest_ = progress_.manifest;
     std::mutex warnings_mutex_;

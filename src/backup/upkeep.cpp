@@ -68,7 +68,7 @@ static Status remove_expired(BackupRun& run, std::size_t kept) {
         const Manifest manifest = TRY(repository.read_manifest(*name));
         oldest = std::min(oldest, manifest.snapshot);
         for (const BackupPart& part : manifest.parts)
-            for (const LayerFile& layer : part.layers) needed.insert(layer.name);
+            for (const LayerFile& layer : part.layers) needed.insert(layer.file());
     }
     for (auto name = names.begin(); name != first_kept; ++name)
         TRY(repository.remove_manifest(*name));

@@ -62,6 +62,8 @@ inline constexpr std::uint32_t kOverflowVersion = 15, kPendingListsVersion = 15;
 inline constexpr std::uint32_t kIncludedColumnsVersion = 16;
 /// From here on no leader removes a dropped table before its time.
 inline constexpr std::uint32_t kRetentionVersion = 17;
+/// Programs that speak it say in a backup who has taken it.
+inline constexpr std::uint32_t kBackupSourceVersion = 17;
 
 class MvccStore;
 /// As the store's node has applied it. 55000: this program does not speak it.

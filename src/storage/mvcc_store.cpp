@@ -9,6 +9,15 @@
 #include "storage/segments/watched_store.h"
 
 namespace aerolith {
+namespace {
+
+void raise_to(std::atomic<std::uint64_t>& greatest, Timestamp to) {
+    std::uint64_t old = greatest.load();
+    while (old < to.value && !greatest.compare_exchange_weak(old, to.value)) {
+    }
+}
+
+}  // namespace
 
 MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()> before_flush,
                      std::size_t row_cache_bytes)
@@ -16,18 +25,51 @@ MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()>
       engine_(std::move(engine)),
       rows_(std::make_unique<RowCache>(*engine_, row_cache_bytes)),
       segments_(std::make_unique<SegmentStore>(*engine_)),
-      watched_(watch_store(*engine_, [this](const KeySpan& span) { forget(span); })),
+      watched_(watch_store(*engine_,
+                           [this](const KeySpan& span) {
+                               ++rewrites_;
+                               forget(span);
+                           })),
       watch_(std::make_unique<ChangeWatch>()) {
-    auto is_garbage = [this](Family family, std::string_view key, std::string_view value) {
-        const Result<VersionHead> head = read_version_head(value);
-        return head.ok() &&
-               (family == Family::kHistory || (family == Family::kRows && head->deleted)) &&
-               head->timestamp <= horizon_of(key);
-    };
-    engine_->set_hooks({std::move(is_garbage), before_flush_});
+    engine_->set_hooks({std::bind_front(&MvccStore::is_garbage, this), before_flush_});
 }
 
 MvccStore::~MvccStore() = default;
+
+bool MvccStore::is_garbage(Family family, std::string_view key, std::string_view value) {
+    const Result<VersionHead> head = read_version_head(value);
+    if (!head.ok() || !(family == Family::kHistory || (family == Family::kRows && head->deleted)) ||
+        head->timestamp > horizon_of(key))
+        return false;
+    if (family == Family::kRows) raise_to(collected_of(key), head->timestamp);
+    return true;
+}
+
+std::atomic<std::uint64_t>& MvccStore::collected_of(std::string_view key) {
+    const std::uint32_t index = key.size() < sizeof index ? 0 : load_big<std::uint32_t>(key.data());
+    return collected_[index % collected_.size()];
+}
+
+Result<bool> MvccStore::scan_written(const KeySpan& span, Timestamp since, Timestamp at,
+                                     const ChangeVisitor& each) {
+    // In this order: what is collected from here on the iterator still has.
+    const auto rows = engine_->iterate_newer(span.start, span.end, since.value);
+    if (collected_of(span.start).load() > since.value) return false;
+    RowBuffer older;
+    for (rows->seek(span.start); rows->valid(); rows->next()) {
+        const VersionHead head = TRY(read_version_head(rows->value()));
+        if (head.timestamp <= since) continue;
+        std::optional<std::string_view> row;
+        if (head.timestamp > at) {
+            if (TRY(get(rows->key(), at, older))) row = older.view();
+        } else if (!head.deleted) {
+            row = rows->value().substr(VersionHead::kBytes);
+        }
+        if (!each(rows->key(), row)) return false;
+    }
+    TRY(rows->status());
+    return true;
+}
 
 void MvccStore::forget(const KeySpan& span) {
     rows_->forget();
@@ -89,9 +131,7 @@ Result<std::vector<KeySpan>> MvccStore::divide(const KeySpan& span, std::size_t 
 }
 
 void MvccStore::set_horizon(Timestamp horizon) {
-    std::uint64_t old = horizon_.load();
-    while (old < horizon.value && !horizon_.compare_exchange_weak(old, horizon.value)) {
-    }
+    raise_to(horizon_, horizon);
 }
 
 void MvccStore::set_index_horizons(std::map<std::uint32_t, Timestamp> horizons) {
@@ -236,10 +276,15 @@ Result<bool> ApplyBatch::get_state(std::string_view name, std::string& value) co
 }
 
 void ApplyBatch::drop_prefix(std::string_view prefix) {
-    drop_span(KeySpan::of_prefix(prefix));
+    erase_span(KeySpan::of_prefix(prefix));
 }
 
 void ApplyBatch::drop_span(const KeySpan& span) {
+    ++store_.rewrites_;
+    erase_span(span);
+}
+
+void ApplyBatch::erase_span(const KeySpan& span) {
     put_gathered();
     batch_->erase_range(Family::kRows, span.start, span.end);
     batch_->erase_range(Family::kHistory, span.start, span.end);

@@ -1,11 +1,13 @@
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <deque>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -74,6 +76,7 @@ class ApplyBatch {
     Result<bool> get_state(std::string_view name, std::string& value) const;
     /// Every version of every row whose key begins with the prefix.
     void drop_prefix(std::string_view prefix);
+    /// The same of rows that live on at other nodes.
     void drop_span(const KeySpan& span);
     /// Begins anew behind it.
     Status commit();
@@ -87,6 +90,7 @@ class ApplyBatch {
     Status supersede(std::string_view key, Timestamp commit);
     void move_to_history(std::string_view key, const Version& old, Timestamp superseded);
     void put(Family family, std::string_view key, const Version& version);
+    void erase_span(const KeySpan& span);
     void put_gathered();
     Status load_new_rows();
 
@@ -129,6 +133,14 @@ class MvccStore {
     /// deletion.
     Result<Version> latest(std::string_view key, RowBuffer& out);
     std::unique_ptr<ScanCursor> scan(KeySpan span, Timestamp at, Direction direction);
+    /// No row: it is deleted. Gives whether it wants more.
+    using ChangeVisitor =
+        std::function<bool(std::string_view key, std::optional<std::string_view> row)>;
+    /// What the keys of a span within one index are at `at` that were written after `since`, ascending; it
+    /// reads only the files that have such. False: not all were told, as deletions of that time are gone or
+    /// `each` wanted no more. REQUIRES: this store has once been read at `since`, and has had no rewrites() since.
+    Result<bool> scan_written(const KeySpan& span, Timestamp since, Timestamp at,
+                              const ChangeVisitor& each);
     /// Whether the row of the key has lived on since then, without a change of any unique key.
     /// REQUIRES: it has a version visible at `at`.
     Result<bool> keys_kept_since(std::string_view key, Timestamp at);
@@ -148,6 +160,8 @@ class MvccStore {
 
     /// How often all of it has begun to be replaced: what is read while this grows may lack rows.
     std::uint64_t replacements() const { return replacements_.load(std::memory_order_acquire); }
+    /// Grows whenever rows come or go otherwise than by commits: with a state, or from and to other nodes.
+    std::uint64_t rewrites() const { return rewrites_.load() + replacements(); }
     /// REQUIRES: before the first row goes.
     void begin_replacement() { replacements_.fetch_add(1, std::memory_order_acq_rel); }
 
@@ -176,13 +190,17 @@ class MvccStore {
 
     /// Of rows that have changed otherwise than one by one.
     void forget(const KeySpan& span);
+    bool is_garbage(Family family, std::string_view key, std::string_view value);
+    /// The newest deletion that has been collected of the key's index, or of another with its slot.
+    std::atomic<std::uint64_t>& collected_of(std::string_view key);
 
     std::atomic<std::uint64_t> horizon_{0};
     mutable std::mutex horizons_mutex_;
     std::map<std::uint32_t, Timestamp> index_horizons_;
     std::atomic<bool> has_index_horizons_{false};
+    std::array<std::atomic<std::uint64_t>, 1024> collected_{};
     std::atomic<std::uint64_t> garbage_{0};
-    std::atomic<std::uint64_t> replacements_{0};
+    std::atomic<std::uint64_t> replacements_{0}, rewrites_{0};
     const std::function<void()> before_flush_;
     std::unique_ptr<OrderedStore> engine_;  // behind the horizon, at which its threads look
     std::unique_ptr<RowCache> rows_;

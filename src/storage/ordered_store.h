@@ -106,6 +106,13 @@ class OrderedStore {
     virtual std::unique_ptr<StoreIterator> iterate(Family family, std::string_view lower,
                                                    std::string_view upper,
                                                    Caching caching = Caching::kKeep) = 0;
+    /// The same of the rows, whose values begin with a stamp (u64 LE). It may leave out those whose stamp
+    /// is not above this one, and show an older value in their place.
+    virtual std::unique_ptr<StoreIterator> iterate_newer(std::string_view lower,
+                                                         std::string_view upper,
+                                                         std::uint64_t /*stamp*/) {
+        return iterate(Family::kRows, lower, upper, Caching::kSpare);
+    }
     /// The files of everything that a flush has made durable, with their bytes.
     virtual std::vector<StoreFile> files() = 0;
     /// Reads a file from the disk, whatever is in memory of it, and compares its checksums; nothing

@@ -28,7 +28,8 @@ class RocksBatch final : public StoreBatch {
         note(batch.Delete(families_[number(family)], slice(key)));
     }
     void erase_range(Family family, std::string_view start, std::string_view end) override {
-        if (start < end) note(batch.DeleteRange(families_[number(family)], slice(start), slice(end)));
+        if (start < end)
+            note(batch.DeleteRange(families_[number(family)], slice(start), slice(end)));
     }
     void clear() override {
         batch.Clear();
@@ -51,13 +52,15 @@ class RocksBatch final : public StoreBatch {
 class RocksIterator final : public StoreIterator {
   public:
     RocksIterator(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family, std::string_view lower,
-                  std::string_view upper, Caching caching = Caching::kKeep)
+                  std::string_view upper, Caching caching = Caching::kKeep,
+                  std::function<bool(const rocksdb::TableProperties&)> reads_file = {})
         : db_(db),
           family_(family),
           lower_(lower),
           upper_(upper),
           lower_slice_(lower_),
           upper_slice_(upper_) {
+        options_.table_filter = std::move(reads_file);
         options_.fill_cache = caching != Caching::kSpare;
         options_.pin_data = caching == Caching::kLend;
         if (options_.pin_data) options_.snapshot = snapshot_.emplace(&db).snapshot();

@@ -8,6 +8,7 @@
 
 #include "common/machine.h"
 #include "storage/block_cuts.h"
+#include "storage/newest_stamp.h"
 
 namespace aerolith {
 
@@ -64,6 +65,7 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
         // the deletions of ranges.
         result.memtable_prefix_bloom_size_ratio = 0.01;
         result.memtable_whole_key_filtering = true;
+        result.table_properties_collector_factories.push_back(note_newest_stamp());
     }
     result.level_compaction_dynamic_level_bytes = true;
     // Flushes come every few megabytes of log and span all tables. The level that they are merged

@@ -4,6 +4,7 @@
 
 #include <array>
 
+#include "storage/newest_stamp.h"
 #include "storage/rocks_access.h"
 #include "storage/rocks_files.h"
 #include "storage/rocks_io_listener.h"
@@ -94,6 +95,12 @@ class RocksStore final : public OrderedStore {
                                            std::string_view upper, Caching caching) override {
         return std::make_unique<RocksIterator>(*db_, families_[number(family)], lower, upper,
                                                caching);
+    }
+    std::unique_ptr<StoreIterator> iterate_newer(std::string_view lower, std::string_view upper,
+                                                 std::uint64_t stamp) override {
+        return std::make_unique<RocksIterator>(
+            *db_, families_[number(Family::kRows)], lower, upper, Caching::kSpare,
+            [stamp](const rocksdb::TableProperties& file) { return may_have_newer(file, stamp); });
     }
     std::vector<StoreFile> files() override { return rocks_files(*db_); }
     Status verify(const StoreFile& file) override { return verify_rocks_file(file); }

@@ -2,7 +2,9 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <random>
 
+#include "harness/seed.h"
 #include "operations.h"
 
 namespace aerolith::testing {
@@ -130,6 +132,44 @@ void damage(const std::string& binary, Server& source, const fs::path& folder) {
     long long stored = 0;
     for (const fs::path& file : files_in(folder / "layers")) stored += fs::file_size(file);
     expect(stored == healed.bytes, "layers are left that no backup needs");
+
+    flip_a_bit(files_in(folder / "layers").at(0));
+    client.ask("BACKUP CLUSTER TO " + place + " WITH (compare)");
+    client.ask("VERIFY BACKUP IN " + place);
+}
+
+/// Backups that build on what the store says was written, while it moves rows between its files and
+/// collects deletions.
+void follow_store(const std::string& binary, const std::string& folder) {
+    const unsigned seed = choose_seed();
+    fmt::print("seed {}\n", seed);
+    std::mt19937 random(seed);
+    const auto source = start_server({.binary = binary, .options = {"--no-history"}});
+    Client client(source->conninfo());
+    client.ask(
+        "CREATE TABLE t (id int PRIMARY KEY, n int, note text); CREATE INDEX ON t (n);"
+        "INSERT INTO t SELECT g, g, repeat(md5(g::text), 20) FROM generate_series(1, 20000) g");
+    constexpr const char* kSteps[] = {
+        "UPDATE t SET note = note || 'x' WHERE id % 500 = {}",
+        "UPDATE t SET n = -n, id = id + 20000 WHERE id % 500 = {} AND id <= 20000",
+        "DELETE FROM t WHERE id % 500 = {}",
+        "INSERT INTO t VALUES (-{}, 0) ON CONFLICT DO NOTHING",
+        "CHECKPOINT",
+        "VACUUM t"};
+    const std::string content =
+        "SELECT count(*), sum(hashtext(t::text)), (SELECT sum(id) FROM t WHERE n < 99) FROM t";
+    for (int round = 0; round < 4; ++round) {
+        for (int backup = 0; backup < 4; ++backup) {
+            for (int step = 0; step < 4; ++step)
+                client.ask(fmt::format(fmt::runtime(kSteps[random() % std::size(kSteps)]),
+                                       random() % 500));
+            client.ask(fmt::format("BACKUP CLUSTER TO 'file://{}' WITH (keep = 2)", folder));
+        }
+        const auto target = start_server({.binary = binary});
+        Client restorer(target->conninfo());
+        restorer.ask(fmt::format("RESTORE CLUSTER FROM 'file://{}'", folder));
+        restorer.expect_rows(content, client.ask(content));
+    }
 }
 
 void encryption(const std::string& binary, Server& source, const std::string& folder) {
@@ -253,6 +293,7 @@ void backup_files(const std::string& binary, const std::string& place) {
     round_trips(binary, *source,
                 place.empty() ? "file://" + scratch.path() + "/new/folder" : place);
     damage(binary, *source, scratch.path() + "/damaged");
+    follow_store(binary, scratch.path() + "/followed");
     encryption(binary, *source, scratch.path());
     signatures(*source, scratch.path());
     single_databases(binary, *source, scratch.path());

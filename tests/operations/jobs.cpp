@@ -205,7 +205,7 @@ void back_up_and_restore(const std::string& binary) {
 
     std::optional<Trap> trap(std::in_place, layer(layers));
     worker.ask("DELETE FROM big WHERE id > 49990");
-    worker.connection().send("BACKUP CLUSTER TO " + place);
+    worker.connection().send("BACKUP CLUSTER TO " + place + " WITH (compare)");
     std::string job = await_job(before, "BACKUP", 2);
     before.ask("DELETE FROM big WHERE id IN (1, 49990)");
     trap.reset();

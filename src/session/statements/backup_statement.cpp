@@ -28,7 +28,7 @@ struct BackupOptions {
     RepositoryKeys keys;
     std::string backup;  // empty: the newest
     std::optional<Timestamp> until;
-    bool is_full = false;
+    bool is_full = false, compares = false;
     std::size_t kept = SIZE_MAX;
 };
 
@@ -48,8 +48,9 @@ Result<BackupOptions> read_backup_options(const ast::BackupStatement& statement,
         } else if (option.name == "backup" && !takes) {
             options.backup = text;
             is_valid = !text.empty();
-        } else if (option.name == "full" && takes) {
-            options.is_full = parse_boolean_word(text).value_or(false);
+        } else if ((option.name == "full" || option.name == "compare") && takes) {
+            (option.name == "full" ? options.is_full : options.compares) =
+                parse_boolean_word(text).value_or(false);
             is_valid = parse_boolean_word(text).has_value();
         } else if (option.name == "keep" && takes) {
             options.kept = static_cast<std::size_t>(option.integer);
@@ -158,8 +159,12 @@ Result<Summaries> list_backups(const Repository& repository, const BackupOptions
 
 Result<RestorePoint> back_up(const ast::BackupStatement& statement, const BackupOptions& options,
                              RepositoryWork& work, Backend& session) {
-    const BackupTask task{std::string(statement.repository), options.keys,
-                          TRY(scope_of_backup(statement, session)), options.is_full, options.kept};
+    const BackupTask task{std::string(statement.repository),
+                          options.keys,
+                          TRY(scope_of_backup(statement, session)),
+                          options.is_full,
+                          options.kept,
+                          options.compares};
     LastingJob job(session.storage(), std::string(task.kJob), task.place, session.job_origin(),
                    task);
     return work.back_up(task, job);

@@ -136,6 +136,12 @@ Result<std::vector<KeySpan>> CommittedRows::divide(const KeySpan& span, std::siz
     return spans;
 }
 
+Result<bool> CommittedRows::scan_written(const KeySpan& span, Timestamp since, Timestamp at,
+                                         const MvccStore::ChangeVisitor& each) {
+    const auto is_served = [&] { return !sources_ || sources_->placement.serves(span, since); };
+    return is_served() && TRY(store_.scan_written(span, since, at, each)) && is_served();
+}
+
 std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span) {
     auto here = [this](const KeySpan& span) {
         return store_.engine().approximate_bytes(Family::kRows, span.start, span.end);

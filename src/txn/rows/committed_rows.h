@@ -48,6 +48,9 @@ class CommittedRows {
     Result<bool> untouched(const KeySpan& span, CancelToken& cancel);
     std::unique_ptr<ScanCursor> scan(KeySpan span, Timestamp at, Direction direction,
                                      CancelToken& cancel);
+    /// See MvccStore::scan_written; false also where this node has not had the rows all that time.
+    Result<bool> scan_written(const KeySpan& span, Timestamp since, Timestamp at,
+                              const MvccStore::ChangeVisitor& each);
     /// See SegmentStore; only of what this node has.
     SegmentPiece first_piece(const SegmentRequest& request, const KeySpan& span, Timestamp at);
     void missed_segments(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
