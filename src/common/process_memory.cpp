@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <atomic>
+#include <chrono>
 #include <cstdio>
 
 // jemalloc's; not there under a sanitizer and in some tests.
@@ -13,6 +14,8 @@ namespace aerolith::process_memory {
 namespace {
 
 std::atomic<std::int64_t> limit{INT64_MAX};
+std::atomic<bool> was_short{false};
+std::atomic<std::chrono::steady_clock::time_point> last_with_room;
 
 void purge_allocator() {
     constexpr const char* kAllArenas = "arena.4096.purge";  // MALLCTL_ARENAS_ALL
@@ -48,6 +51,21 @@ bool has_room_for(std::int64_t bytes) {
     if (limit.load(std::memory_order_relaxed) == INT64_MAX || room() >= bytes) return true;
     purge_allocator();
     return room() >= bytes;
+}
+
+bool is_short() {
+    return was_short.load(std::memory_order_relaxed);
+}
+
+void look_for_shortage() {
+    if (room() >= 0) last_with_room.store(std::chrono::steady_clock::now());
+    was_short.store(!has_room_for(limit_bytes() / 5), std::memory_order_relaxed);
+}
+
+bool is_exhausted() {
+    constexpr std::chrono::seconds kPatience{1};
+    const bool has_waited = std::chrono::steady_clock::now() - last_with_room.load() > kPatience;
+    return !has_room_for(has_waited ? 0 : -limit_bytes() / 8);
 }
 
 }  // namespace aerolith::process_memory

@@ -17,4 +17,10 @@ std::int64_t room();
 /// memory if that is what is missing.
 bool has_room_for(std::int64_t bytes);
 
+/// Whether less than a fifth of the limit was left when somebody last looked: who can do with less should.
+bool is_short();
+void look_for_shortage();
+/// Whether it is far above the limit, or has been above it for long enough for those to have given way.
+bool is_exhausted();
+
 }  // namespace aerolith::process_memory

@@ -16,6 +16,7 @@
 #include "session/instance_parts.h"
 #include "session/jobs/job_session.h"
 #include "session/session_impl.h"
+#include "storage/segments/segment_store.h"
 #include "txn/cluster_node.h"
 #include "txn/leader/leader_errors.h"
 
@@ -341,7 +342,12 @@ std::vector<SessionSample> Instance::Parts::sample_sessions() {
 }
 
 void Instance::Parts::watch_memory() {
-    if (process_memory::has_room_for(0)) return;
+    process_memory::look_for_shortage();
+    if (!process_memory::is_short()) return;
+    if (const std::int64_t lack = process_memory::limit_bytes() / 10 - process_memory::room();
+        lack > 0)
+        storage->store().segments().give_back(static_cast<std::size_t>(lack));
+    if (!process_memory::is_exhausted()) return;
     constexpr std::int64_t kTooLittleToMatter = 8 << 20;
     std::lock_guard lock(sessions_mutex);
     const SessionEntry* chosen = nullptr;

@@ -118,7 +118,8 @@ struct Instance::Parts {
     /// Among the sessions, until its Backend ends.
     void enter(BackendProcess& process, std::int32_t cancel_key);
     void end_sessions(CancelReason reason);
-    /// Ends the statement that has most, when the process comes to the limit of its memory.
+    /// As the process comes to the limit of its memory, operators spill, then segments go, and at last the
+    /// statement that has most is ended.
     void watch_memory();
 };
 

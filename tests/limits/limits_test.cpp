@@ -248,6 +248,29 @@ void memory_has_a_limit(const std::string& binary) {
     must(*greedy, "SELECT 1");
 }
 
+/// Each may have more than there is, and together they hash three times that.
+void joins_share_memory(const std::string& binary) {
+    const auto server = start_server({.binary = binary, .options = {"--memory-limit", "700MB"}});
+    const auto first = Connection::open(server->conninfo());
+    must(*first, "CREATE TABLE t (id int PRIMARY KEY, other int, filler text)");
+    for (int part = 0; part < 10; ++part)
+        must(*first, fmt::format("INSERT INTO t SELECT g, 199999 - g, repeat(md5(g::text), 30) "
+                                 "FROM generate_series({0} * 20000, {0} * 20000 + 19999) g",
+                                 part));
+    std::vector<std::unique_ptr<Connection>> sessions;
+    for (int i = 0; i < 10; ++i) {
+        sessions.push_back(Connection::open(server->conninfo()));
+        must(*sessions.back(), "SET work_mem = '1GB'; SET enable_nestloop = off");
+        sessions.back()->send(
+            "SELECT count(*) FROM t a JOIN t b ON a.id + 0 = b.other AND a.filler <> b.filler");
+    }
+    for (const auto& session : sessions) {
+        const std::optional<Answer> answer = session->receive(300s);
+        check(answer && answer->ok() && answer->rows.at(0).at(0) == "200000",
+              "one of ten joins: " + (answer ? answer->summary() : "no answer"));
+    }
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -263,6 +286,7 @@ int main(int argc, char** argv) {
         others_get_their_turn(*server);
         one_call_holds_nobody_up(*server);
         memory_has_a_limit(argv[1]);
+        joins_share_memory(argv[1]);
     } catch (const std::exception& problem) {
         fmt::print("{}\n", problem.what());
         ++failures;

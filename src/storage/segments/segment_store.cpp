@@ -1,5 +1,7 @@
 #include "storage/segments/segment_store.h"
 
+#include "common/process_memory.h"
+
 namespace aerolith {
 namespace {
 
@@ -203,6 +205,7 @@ void SegmentStore::show_progress(const Wish& wish, const Segment* built) {
 }
 
 SegmentStore::Home SegmentStore::make_room(const Entry* replaced) {
+    if (process_memory::is_short()) return Home::kNone;
     const std::size_t needed = (builds_.size() + 1) * options_.sizes.bytes;
     auto drop_idle = [&](bool with_file) {
         auto oldest = entries_.end();
@@ -282,6 +285,13 @@ std::vector<SegmentStore::Line> SegmentStore::list() const {
                          entry.file ? entry.file->bytes() : 0, delta.changes, entry.scans});
     }
     return lines;
+}
+
+void SegmentStore::give_back(std::size_t bytes) {
+    const std::lock_guard lock(mutex_);
+    for (const std::size_t kept = bytes_ - std::min(bytes, bytes_); bytes_ > kept;)
+        drop(std::ranges::min_element(entries_, {},
+                                      [](const auto& each) { return each.second.used_at; }));
 }
 
 std::size_t SegmentStore::bytes() const {

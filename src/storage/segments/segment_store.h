@@ -90,6 +90,8 @@ class SegmentStore {
     std::size_t most_bytes() const {
         return options_.memory_bytes == 0 ? 0 : options_.memory_bytes + options_.disk_bytes;
     }
+    /// Drops those that were not read for longest, until so much memory is free or none is left.
+    void give_back(std::size_t bytes);
 
   private:
     struct Entry {
