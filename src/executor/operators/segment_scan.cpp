@@ -35,6 +35,16 @@ std::vector<std::uint32_t> slots_read(const Expr& condition, std::size_t width) 
 
 }  // namespace
 
+SegmentRequest segment_request(const RelationPtr& table) {
+    SegmentRequest request{KeySpan::of_prefix(index_prefix(table->storage)),
+                           table_format(table)->shape()};
+    request.name = table->name;
+    const std::string_view option = table->option("segments");
+    if (const std::optional<bool> on = option.empty() ? std::nullopt : parse_boolean_word(option))
+        request.use = *on ? SegmentUse::kOn : SegmentUse::kOff;
+    return request;
+}
+
 std::optional<SegmentRequest> segment_request(const PhysicalScan& scan,
                                               const ExecContext& context) {
     const IndexRange& range = scan.range;
@@ -43,16 +53,11 @@ std::optional<SegmentRequest> segment_request(const PhysicalScan& scan,
         (has_range && !context.scope && scan.scanned_rows < kLeastRangeRows) ||
         std::ranges::any_of(scan.output, [](std::int16_t number) { return number <= 0; }))
         return std::nullopt;
-    SegmentRequest request{KeySpan::of_prefix(index_prefix(scan.table->storage)),
-                           table_format(scan.table)->shape()};
+    SegmentRequest request = segment_request(scan.table);
     request.columns = {};
     for (const std::int16_t number : scan.output)
         request.columns.add(ColumnMask::of(static_cast<std::size_t>(number) - 1));
     request.reads_files = !scan.search;
-    request.name = scan.table->name;
-    const std::string_view option = scan.table->option("segments");
-    if (const std::optional<bool> on = option.empty() ? std::nullopt : parse_boolean_word(option))
-        request.use = *on ? SegmentUse::kOn : SegmentUse::kOff;
     return request;
 }
 

@@ -9,6 +9,8 @@
 
 namespace aerolith {
 
+/// For all columns of a table.
+SegmentRequest segment_request(const RelationPtr& table);
 /// What a scan asks of column segments; nothing: it reads rows only.
 std::optional<SegmentRequest> segment_request(const PhysicalScan& scan, const ExecContext& context);
 

@@ -4,6 +4,8 @@
 #include <random>
 
 #include "catalog/operator_classes/common_terms.h"
+#include "executor/operators/segment_scan.h"
+#include "executor/overflow/overflow_reader.h"
 #include "executor/rows/column_order.h"
 #include "executor/rows/table_format.h"
 #include "executor/statements/parents.h"
@@ -197,6 +199,20 @@ class RowSample {
     Result<TableStatistics> finish();
 
   private:
+    struct Drawn {
+        Selection rows;
+        std::vector<std::size_t> places;  // in the sample
+    };
+    using Keeper = std::function<void(const Chunk& rows)>;
+
+    /// Of so many more rows.
+    Drawn draw(std::size_t count);
+    Status read_rows(const TableFormat& format, const KeySpan& span, const Snapshot& snapshot,
+                     Transaction& transaction);
+    Status read_segment(const TableFormat& format, SegmentCursor& cursor, const Snapshot& snapshot,
+                        Transaction& transaction);
+    /// For the drawn rows, some at a time.
+    Keeper keeper(const TableFormat& format, const Drawn& drawn);
     void keep(const Chunk& rows, std::size_t row, std::size_t place);
 
     const RelationPtr table_;
@@ -210,38 +226,85 @@ class RowSample {
     std::uint64_t seen_ = 0;
 };
 
+RowSample::Drawn RowSample::draw(std::size_t count) {
+    Drawn drawn;
+    if (job_) job_->advance(count);
+    for (std::uint32_t row = 0; row < count; ++row, ++seen_) {
+        const std::uint64_t place =
+            seen_ < most_ ? seen_ : std::uniform_int_distribution<std::uint64_t>(0, seen_)(random_);
+        if (place >= most_) continue;
+        drawn.rows.push_back(row);
+        drawn.places.push_back(place);
+    }
+    return drawn;
+}
+
+RowSample::Keeper RowSample::keeper(const TableFormat& format, const Drawn& drawn) {
+    return [this, in_order = ColumnOrder(format.table(), *table_),
+            place = drawn.places.begin()](const Chunk& some) mutable {
+        const Chunk rows = in_order(some);
+        for (std::size_t row = 0; row < rows.size; ++row) keep(rows, row, *place++);
+    };
+}
+
+/// The same rows are drawn with segments as without.
 Status RowSample::read(const RelationPtr& member, const Snapshot& snapshot,
                        Transaction& transaction) {
     const TableFormat format(member);
-    const ColumnOrder in_order(*member, *table_);
-    const auto cursor =
-        TRY(transaction.scan(snapshot, KeySpan::of_prefix(index_prefix(member->storage))));
-    KeyValueBatch batch, drawn;
+    const SegmentRequest request = segment_request(member);
+    for (KeySpan rest = request.table; rest.start < rest.end;) {
+        SegmentPiece piece = transaction.first_piece(snapshot, request, rest);
+        TRY(piece.cursor ? read_segment(format, *piece.cursor, snapshot, transaction)
+                         : read_rows(format, piece.span, snapshot, transaction));
+        rest.start = std::move(piece.span.end);
+    }
+    return {};
+}
+
+Status RowSample::read_rows(const TableFormat& format, const KeySpan& span,
+                            const Snapshot& snapshot, Transaction& transaction) {
+    const auto cursor = TRY(transaction.scan(snapshot, span));
+    KeyValueBatch batch, chosen;
+    batch.read_once();
     for (;;) {
         TRY(eval_.check_interrupts());
         TRY(cursor->next(batch, kVectorSize));
         if (batch.empty()) return {};
-        if (job_) job_->advance(batch.size());
-        std::vector<std::size_t> places;
-        drawn.clear();
-        for (std::size_t row = 0; row < batch.size(); ++row, ++seen_) {
-            const std::uint64_t place =
-                seen_ < most_ ? seen_
-                              : std::uniform_int_distribution<std::uint64_t>(0, seen_)(random_);
-            if (place >= most_) continue;
-            places.push_back(place);
-            drawn.add(batch.key(row), batch.value(row));
-        }
-        if (places.empty()) continue;
-        drawn.finish();
-        auto place = places.begin();
-        TRY(decode_live(format, drawn, snapshot, transaction,
+        const Drawn drawn = draw(batch.size());
+        if (drawn.rows.empty()) continue;
+        chosen.clear();
+        for (const std::uint32_t row : drawn.rows) chosen.add(batch.key(row), batch.value(row));
+        chosen.finish();
+        const Keeper keep_next = keeper(format, drawn);
+        TRY(decode_live(format, chosen, snapshot, transaction,
                         [&](const Chunk& some, const std::string_view*) {
-                            const Chunk rows = in_order(some);
-                            for (std::size_t row = 0; row < rows.size; ++row)
-                                keep(rows, row, *place++);
+                            keep_next(some);
                             return Status();
                         }));
+    }
+}
+
+Status RowSample::read_segment(const TableFormat& format, SegmentCursor& cursor,
+                               const Snapshot& snapshot, Transaction& transaction) {
+    OverflowReader documents(format.table(), format.live_columns(), transaction);
+    for (SegmentBatch batch;;) {
+        TRY(eval_.check_interrupts());
+        TRY(cursor.next(batch));
+        if (batch.size() == 0) return {};
+        const Drawn drawn = draw(batch.size());
+        if (drawn.rows.empty()) continue;
+        batch.select(drawn.rows);
+        Chunk stored{{}, batch.size()};
+        for (const std::int16_t number : format.live_columns()) {
+            const Type type = format.table().column(number).type;
+            stored.columns.push_back(batch.column(static_cast<std::size_t>(number) - 1, type,
+                                                  type_info(type.oid).physical));
+        }
+        const Keeper keep_next = keeper(format, drawn);
+        TRY(documents.read(stored, snapshot, [&](Chunk& some, std::size_t) -> Result<bool> {
+            keep_next(some);
+            return true;
+        }));
     }
 }
 
