@@ -33,8 +33,9 @@ class SortedEntries {
         bool operator<(const Entry& other) const {
             if (high != other.high) return high < other.high;
             if (low != other.low) return low < other.low;
-            return std::pair(key(), value()) < std::pair(other.key(), other.value());
+            return has_less_bytes(other);
         }
+        bool has_less_bytes(const Entry& other) const;
     };
 
     Arena arena_{256 * 1024};
