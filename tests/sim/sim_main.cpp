@@ -53,6 +53,8 @@ class Story {
         options.flush_after_log_bytes = 8 << 10;
         options.maintenance_every = std::chrono::milliseconds(20);
         options.history_retention = std::chrono::milliseconds(random_.below(2) ? 0 : 100);
+        options.segment_bytes = options.segment_disk_bytes.emplace(1u << 30);
+        options.tiny_segments = true;
         std::unique_ptr<NodeStorage> node;
         on_fiber([&] {
             auto opened = NodeStorage::open_over(std::make_unique<MemoryStore>(image_), "/data",

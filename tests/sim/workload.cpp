@@ -3,6 +3,7 @@
 #include "common/bytes.h"
 #include "runtime/fiber.h"
 #include "storage/mvcc_store.h"
+#include "storage/segments/segment_store.h"
 
 namespace aerolith::sim {
 
@@ -19,13 +20,20 @@ KeySpan whole(std::uint32_t table) {
     return {table_key(table, 0), table_key(table + 1, 0)};
 }
 
+const RowShapePtr& number_shape() {
+    static const auto shape =
+        std::make_shared<const RowShape>(std::vector<RowShape::Column>{{PhysicalKind::kFixed8}});
+    return shape;
+}
+
 std::string encode_number(std::int64_t value) {
-    std::string row;
-    append_little(row, value);
+    std::string bytes, row;
+    append_little(bytes, value);
+    number_shape()->layout(1).encode(std::vector<RowValue>{{false, bytes}}, row);
     return row;
 }
 std::int64_t decode_number(std::string_view row) {
-    return load_little<std::int64_t>(row.data());
+    return signed_integer(number_shape()->value(row, 0).bytes);
 }
 
 ListContent decode_list(std::string_view row) {
@@ -243,12 +251,34 @@ Status Workload::observe(Transaction& transaction) {
 }
 
 void Workload::check_invariants(Transaction& transaction, const Snapshot& snapshot) {
-    auto sum_of = [&](KeySpan span) {
+    auto sum_of_rows = [&](KeySpan span) {
         std::int64_t sum = 0;
         auto cursor = transaction.scan(snapshot, std::move(span)).value();
         KeyValueBatch batch;
         while (cursor->next(batch, 4).ok() && !batch.empty()) {
             for (std::size_t i = 0; i < batch.size(); ++i) sum += decode_number(batch.value(i));
+        }
+        return sum;
+    };
+    // By column segments too, where the node has some.
+    auto sum_of = [&](KeySpan span) {
+        const SegmentRequest request{whole(load_big<std::uint32_t>(span.start.data())),
+                                     number_shape()};
+        std::int64_t sum = 0;
+        while (span.start < span.end) {
+            SegmentPiece piece = transaction.first_piece(snapshot, request, span);
+            std::int64_t of_segment = 0;
+            for (SegmentBatch batch;
+                 piece.cursor && piece.cursor->next(batch).ok() && batch.size() > 0;) {
+                const Vector values = batch.column(0, {}, Physical::kInt64);
+                for (std::size_t i = 0; i < batch.size(); ++i)
+                    of_segment += values.view().get<std::int64_t>(i);
+            }
+            const std::int64_t of_rows = sum_of_rows(piece.span);
+            if (piece.cursor && of_segment != of_rows)
+                history_.violation("a segment differs from its rows");
+            sum += of_rows;
+            span.start = piece.span.end;
         }
         return sum;
     };
