@@ -9,7 +9,7 @@ if(TARGET aerolith)
   target_link_libraries(cluster_failover PRIVATE test_harness)
   add_test(NAME cluster.failover COMMAND cluster_failover $<TARGET_FILE:aerolith> 2)
   add_executable(cluster_history live/cluster_history.cpp live/faults.cpp live/list_client.cpp
-                 live/list_table.cpp live/recorder.cpp)
+                 live/job_client.cpp live/list_table.cpp live/recorder.cpp)
   target_link_libraries(cluster_history PRIVATE test_harness history)
   add_test(NAME cluster.history COMMAND cluster_history $<TARGET_FILE:aerolith> 0 20)
   add_executable(cluster_partition partition.cpp)

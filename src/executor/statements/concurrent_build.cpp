@@ -81,15 +81,16 @@ class ConcurrentBuild {
         return in_transaction([&] { return make_valid(); });
     }
 
-    /// Again when it has lost its locks with a node.
+    /// Again when it has lost its locks with a node, or to end a deadlock.
     template <class Work>
     Status in_transaction(Work work) {
         constexpr int kMostRuns = 50;
         for (int runs = 1;; ++runs) {
             Status done = work();
             if (done.ok()) done = context_.next_transaction();
-            if (done.ok() || done.error().state() != SqlState::kSerializationFailure ||
-                runs == kMostRuns)
+            if (done.ok() || runs == kMostRuns) return done;
+            const SqlState state = done.error().state();
+            if (state != SqlState::kSerializationFailure && state != SqlState::kDeadlockDetected)
                 return done;
             TRY(context_.eval().check_interrupts());
             TRY(context_.restart_transaction());

@@ -11,6 +11,7 @@
 
 #include "cluster/history/checker.h"
 #include "cluster/live/faults.h"
+#include "cluster/live/job_client.h"
 #include "cluster/live/list_client.h"
 #include "cluster/live/list_table.h"
 #include "harness/cluster.h"
@@ -26,6 +27,8 @@ namespace {
 constexpr int kClients = 12;
 /// Of them stay at each node.
 constexpr int kSettled = 2;
+/// Runs of so many seconds have jobs too.
+constexpr int kSecondsWithJobs = 60;
 constexpr std::size_t kShown = 20;
 /// Within this time after the last fault every node has to answer, and commit.
 constexpr std::chrono::seconds kRecovery{10};
@@ -139,6 +142,7 @@ bool run(const std::string& binary, unsigned seed, int seconds, const std::strin
     Entrances entrances(cluster);
     Faults faults(seed, cluster, network.get(), entrances, recorder);
     faults.restrict_to(faults_like);
+    JobClient jobs(seed, entrances);
     std::atomic<bool> stop = false;
     {
         struct Stopper {
@@ -153,12 +157,14 @@ bool run(const std::string& binary, unsigned seed, int seconds, const std::strin
                 ListClient(i, home, seed + static_cast<unsigned>(i) + 1, entrances, lists, recorder)
                     .run(stop);
             });
+        if (seconds >= kSecondsWithJobs) clients.emplace_back([&] { jobs.run(stop); });
         faults.run_until(now() + std::chrono::nanoseconds(std::chrono::seconds(seconds)).count());
         await_recovery(cluster, faults.members());
         stop = true;
     }
     history::History seen = recorder.take_history();
     report(recorder);
+    if (seconds >= kSecondsWithJobs) jobs.check_end();
     read_end(cluster, faults.members(), seen);
     const std::vector<history::Anomaly> anomalies = history::check(seen);
     std::printf("%zu anomalies\n", anomalies.size());
