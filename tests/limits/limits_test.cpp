@@ -248,9 +248,9 @@ void memory_has_a_limit(const std::string& binary) {
     must(*greedy, "SELECT 1");
 }
 
-/// Each may have more than there is, and together they hash three times that.
+/// Each may have more than there is, and together they hash four times that.
 void joins_share_memory(const std::string& binary) {
-    const auto server = start_server({.binary = binary, .options = {"--memory-limit", "700MB"}});
+    const auto server = start_server({.binary = binary, .options = {"--memory-limit", "500MB"}});
     const auto first = Connection::open(server->conninfo());
     must(*first, "CREATE TABLE t (id int PRIMARY KEY, other int, filler text)");
     for (int part = 0; part < 10; ++part)
