@@ -41,6 +41,7 @@ target_link_libraries(pkg_spdlog INTERFACE fmt::fmt)
 aerolith_package(jemalloc LIBRARIES jemalloc)
 aerolith_package(doctest HEADER doctest/doctest.h)
 aerolith_package(lz4 HEADER lz4.h LIBRARIES lz4)
+aerolith_package(isal HEADER isa-l/crc.h LIBRARIES isal)
 # Of Abseil only a container is used; these are what it calls when it fails.
 aerolith_package(absl HEADER absl/container/btree_set.h
                  LIBRARIES libabsl_throw_delegate.a libabsl_raw_logging_internal.a)

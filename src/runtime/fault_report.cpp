@@ -41,11 +41,19 @@ int frames_of(const ucontext_t& context, void** frames) {
 #if defined(__x86_64__)
     const auto registers = context.uc_mcontext.gregs;
     const auto stack = static_cast<std::uintptr_t>(registers[REG_RSP]);
-    int count = 0;
-    frames[count++] = registers[REG_RIP] != 0 ? reinterpret_cast<void*>(registers[REG_RIP])
-                                              : *reinterpret_cast<void**>(stack);
-    auto below = stack;
     auto frame = static_cast<std::uintptr_t>(registers[REG_RBP]);
+    frames[0] = registers[REG_RIP] != 0 ? reinterpret_cast<void*>(registers[REG_RIP])
+                                        : *reinterpret_cast<void**>(stack);
+#elif defined(__aarch64__)
+    const mcontext_t& registers = context.uc_mcontext;
+    const std::uintptr_t stack = registers.sp;
+    std::uintptr_t frame = registers.regs[29];
+    frames[0] = reinterpret_cast<void*>(registers.pc != 0 ? registers.pc : registers.regs[30]);
+#else
+#error "the registers of this processor are not known"
+#endif
+    int count = 1;
+    std::uintptr_t below = stack - 1;
     while (count < kMostFrames && frame > below && frame < stack + Fiber::kStackBytes &&
            frame % sizeof(void*) == 0) {
         auto* const saved = reinterpret_cast<std::uintptr_t*>(frame);
@@ -53,10 +61,6 @@ int frames_of(const ucontext_t& context, void** frames) {
         below = std::exchange(frame, saved[0]);
     }
     return count;
-#else
-    (void)context, (void)frames;
-    return 0;
-#endif
 }
 
 /// Calls only what a signal handler may.

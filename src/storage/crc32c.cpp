@@ -1,19 +1,21 @@
 #include "storage/crc32c.h"
 
-#include <nmmintrin.h>
+#include <isa-l/crc.h>
 
-#include "common/bytes.h"
+#include <algorithm>
 
 namespace aerolith {
 
 std::uint32_t crc32c(std::uint32_t seed, std::string_view bytes) {
-    std::uint64_t crc = static_cast<std::uint32_t>(~seed);
-    const char* at = bytes.data();
-    std::size_t left = bytes.size();
-    for (; left >= 8; left -= 8, at += 8) crc = _mm_crc32_u64(crc, load_little<std::uint64_t>(at));
-    auto crc32 = static_cast<std::uint32_t>(crc);
-    for (; left > 0; --left, ++at) crc32 = _mm_crc32_u8(crc32, static_cast<std::uint8_t>(*at));
-    return ~crc32;
+    constexpr std::size_t kMostAtOnce = 1u << 30;
+    std::uint32_t crc = ~seed;
+    while (!bytes.empty()) {
+        const std::size_t size = std::min(bytes.size(), kMostAtOnce);
+        crc = crc32_iscsi(reinterpret_cast<unsigned char*>(const_cast<char*>(bytes.data())),
+                          static_cast<int>(size), crc);
+        bytes.remove_prefix(size);
+    }
+    return ~crc;
 }
 
 }  // namespace aerolith

@@ -1,3 +1,5 @@
+#include <sys/utsname.h>
+
 #include <charconv>
 #include <cmath>
 
@@ -42,10 +44,13 @@ std::int32_t backend_pid(EvalContext& context) {
     return context.backend_pid();
 }
 std::string_view version() {
-    static const std::string text = fmt::format(
-        "PostgreSQL {} (AerolithDB 0.1.0) on x86_64-pc-linux-gnu, compiled by gcc, "
-        "64-bit",
-        kPostgresVersion);
+    static const std::string text = [] {
+        utsname system{};
+        uname(&system);
+        return fmt::format(
+            "PostgreSQL {} (AerolithDB 0.1.0) on {}-pc-linux-gnu, compiled by gcc, 64-bit",
+            kPostgresVersion, system.machine);
+    }();
     return text;
 }
 Status client_encoding(EvalContext& context, std::string& out) {
