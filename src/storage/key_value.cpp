@@ -34,7 +34,7 @@ void KeyValueBatch::clear() {
 }
 
 void KeyValueBatch::make_room(std::size_t bytes) {
-    bytes_.resize(std::max(bytes, 2 * bytes_.size()));
+    bytes_.resize(std::max({bytes, 2 * bytes_.size(), std::min<std::size_t>(8 * bytes, 4096)}));
 }
 
 void KeyValueBatch::finish() {

@@ -4,6 +4,7 @@
 #include "storage/history_reader.h"
 #include "storage/mvcc_format.h"
 #include "storage/mvcc_store.h"
+#include "storage/row_cache.h"
 
 namespace aerolith {
 
@@ -22,11 +23,18 @@ void prefetch_rows_behind(std::string_view row) {
 
 class MvccCursor final : public ScanCursor {
   public:
-    MvccCursor(OrderedStore& engine, KeySpan span, Timestamp at, Direction direction)
-        : engine_(engine), span_(std::move(span)), at_(at), direction_(direction) {}
+    MvccCursor(MvccStore& store, OrderedStore& engine, RegionCache& regions, KeySpan span,
+               Timestamp at, Direction direction)
+        : store_(store),
+          engine_(engine),
+          regions_(regions),
+          span_(std::move(span)),
+          at_(at),
+          direction_(direction) {}
 
     Status next(KeyValueBatch& batch, std::size_t max_rows) override {
         batch.clear();
+        if (!iterator_ && max_rows == 1 && TRY(look_up_first(batch))) return {};
         if (!iterator_) start(batch);
         while (batch.pending() == 0 && iterator_->valid()) {
             loan_.reset();
@@ -64,12 +72,23 @@ class MvccCursor final : public ScanCursor {
         return {};
     }
 
+    /// As a search of an inverted index begins. False: it takes an iterator.
+    Result<bool> look_up_first(KeyValueBatch& batch) {
+        const std::optional<std::string> key =
+            direction_ == Direction::kForward ? regions_.first_key(span_) : std::nullopt;
+        RowBuffer row;
+        if (!key || !TRY(store_.get(*key, at_, row))) return false;
+        batch.add(*key, row.view());
+        batch.finish();
+        (span_.start = *key) += '\0';
+        return true;
+    }
+
     void start(const KeyValueBatch& batch) {
         const bool lends = batch.takes_loans() && direction_ == Direction::kForward;
-        iterator_ = engine_.iterate(Family::kRows, span_.start, span_.end,
-                                    batch.reads_once() ? Caching::kSpare
-                                    : lends            ? Caching::kLend
-                                                       : Caching::kKeep);
+        iterator_ = regions_.iterate(span_, batch.reads_once() ? Caching::kSpare
+                                            : lends            ? Caching::kLend
+                                                               : Caching::kKeep);
         if (direction_ == Direction::kForward) {
             iterator_->seek(span_.start);
         } else {
@@ -102,7 +121,9 @@ class MvccCursor final : public ScanCursor {
         return {};
     }
 
+    MvccStore& store_;
     OrderedStore& engine_;
+    RegionCache& regions_;
     KeySpan span_;
     Timestamp at_;
     Direction direction_;
@@ -114,7 +135,8 @@ class MvccCursor final : public ScanCursor {
 }  // namespace
 
 std::unique_ptr<ScanCursor> MvccStore::scan(KeySpan span, Timestamp at, Direction direction) {
-    return std::make_unique<MvccCursor>(*engine_, std::move(span), at, direction);
+    return std::make_unique<MvccCursor>(*this, *engine_, rows_->regions(), std::move(span), at,
+                                        direction);
 }
 
 }  // namespace aerolith

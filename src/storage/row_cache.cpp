@@ -1,13 +1,12 @@
 #include "storage/row_cache.h"
 
 #include "common/statement_meter.h"
-#include "storage/crc32c.h"
 
 namespace aerolith {
 namespace {
 
 /// In its table and for the allocator.
-constexpr std::size_t kBytesBesideEntry = 64;
+constexpr std::size_t kBytesBesideEntry = 80;
 
 /// The cache's memory is no statement's.
 struct Unmetered {
@@ -17,9 +16,8 @@ struct Unmetered {
 
 }  // namespace
 
-RowCache::Shard& RowCache::shard_of(std::string_view key) {
-    return shards_[crc32c(0, key) % kShards];
-}
+RowCache::Key::Key(std::string_view bytes)
+    : hash(std::hash<std::string_view>()(bytes)), bytes(bytes) {}
 
 void RowCache::catch_up(Shard& shard) const {
     const std::uint64_t epoch = epoch_.load(std::memory_order_acquire);
@@ -32,32 +30,33 @@ void RowCache::catch_up(Shard& shard) const {
 }
 
 /// REQUIRES: the young generation does not have it.
-void RowCache::keep(Shard& shard, std::string_view key, std::string_view value,
-                    std::string_view more) const {
+void RowCache::keep(Shard& shard, Key key, std::string_view value, std::string_view more) const {
     const std::size_t value_bytes = value.size() + more.size();
-    const std::size_t bytes = key.size() + value_bytes + kBytesBesideEntry;
+    const std::size_t bytes = key.bytes.size() + value_bytes + kBytesBesideEntry;
     if (bytes > std::min(kLongestRow, generation_bytes_)) return;
-    Entry entry{std::make_unique_for_overwrite<char[]>(key.size() + value_bytes), value_bytes};
+    Entry entry{std::make_unique_for_overwrite<char[]>(key.bytes.size() + value_bytes),
+                value_bytes};
     char* end = entry.bytes.get();
-    for (std::string_view part : {key, value, more}) end += part.copy(end, part.size());
+    for (std::string_view part : {key.bytes, value, more}) end += part.copy(end, part.size());
     if (shard.young_bytes + bytes > generation_bytes_) {
         shard.old = std::exchange(shard.young, {});
         shard.old_bytes = std::exchange(shard.young_bytes, 0);
     }
-    const std::string_view own_key(entry.bytes.get(), key.size());
-    shard.young.emplace(own_key, std::move(entry));
+    key.bytes = {entry.bytes.get(), key.bytes.size()};
+    shard.young.emplace(key, std::move(entry));
     shard.young_bytes += bytes;
 }
 
-Result<bool> RowCache::get(std::string_view key, std::string& value, Caching caching) {
-    if (generation_bytes_ == 0) return engine_.get(Family::kRows, key, value);
+Result<bool> RowCache::get(std::string_view key_bytes, std::string& value, Caching caching) {
+    if (generation_bytes_ == 0) return engine_.get(Family::kRows, key_bytes, value);
+    const Key key(key_bytes);
     Shard& shard = shard_of(key);
     std::unique_lock lock(shard.mutex);
     catch_up(shard);
     auto read = [&](const Generation& generation) {
         const auto found = generation.find(key);
         if (found == generation.end()) return false;
-        value.assign(found->second.bytes.get() + key.size(), found->second.value_bytes);
+        value.assign(found->second.bytes.get() + key.bytes.size(), found->second.value_bytes);
         return true;
     };
     if (read(shard.young)) return true;
@@ -66,7 +65,7 @@ Result<bool> RowCache::get(std::string_view key, std::string& value, Caching cac
         const bool is_kept = caching != Caching::kSpare &&
                              (shard.old_bytes == 0 || ++shard.misses % kMissesPerKept == 0);
         lock.unlock();
-        if (!TRY(engine_.get(Family::kRows, key, value))) return false;
+        if (!TRY(engine_.get(Family::kRows, key_bytes, value))) return false;
         if (!is_kept) return true;
         lock.lock();
         catch_up(shard);
@@ -77,15 +76,17 @@ Result<bool> RowCache::get(std::string_view key, std::string& value, Caching cac
     return true;
 }
 
-void RowCache::written(std::string_view key, std::string_view value, std::string_view more) {
+void RowCache::written(std::string_view key_bytes, std::string_view value, std::string_view more) {
+    regions_.written(key_bytes);
     if (generation_bytes_ == 0) return;
+    const Key key(key_bytes);
     Shard& shard = shard_of(key);
     const std::lock_guard lock(shard.mutex);
     ++shard.changes;
     shard.old.erase(key);
     const auto found = shard.young.find(key);
     if (found == shard.young.end()) return;
-    shard.young_bytes -= key.size() + found->second.value_bytes + kBytesBesideEntry;
+    shard.young_bytes -= key.bytes.size() + found->second.value_bytes + kBytesBesideEntry;
     shard.young.erase(found);
     keep(shard, key, value, more);
 }

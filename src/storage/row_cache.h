@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "storage/ordered_store.h"
+#include "storage/region_cache.h"
 
 namespace aerolith {
 
@@ -26,7 +26,12 @@ class RowCache {
     /// The value is the concatenation of the two parts.
     void written(std::string_view key, std::string_view value, std::string_view more);
     /// Any rows may be others now.
-    void forget() { epoch_.fetch_add(1, std::memory_order_acq_rel); }
+    void forget() {
+        epoch_.fetch_add(1, std::memory_order_acq_rel);
+        regions_.forget();
+    }
+    /// For scans; it hears of the same changes.
+    RegionCache& regions() { return regions_; }
     std::size_t bytes() const;
 
   private:
@@ -35,11 +40,20 @@ class RowCache {
     /// for than fit, not each costs a copy and another one's place.
     static constexpr std::size_t kMissesPerKept = 8;
 
+    /// Growing a table needs no look at the keys' bytes.
+    struct Key {
+        explicit Key(std::string_view bytes);
+        bool operator==(const Key&) const = default;
+        friend std::size_t hash_value(const Key& key) { return key.hash; }
+
+        std::size_t hash;
+        std::string_view bytes;
+    };
     struct Entry {
         std::unique_ptr<char[]> bytes;  // key and value
         std::size_t value_bytes = 0;
     };
-    using Generation = boost::unordered_flat_map<std::string_view, Entry>;
+    using Generation = boost::unordered_flat_map<Key, Entry>;
     /// When the young generation is full it takes the place of the old one, from which what is asked
     /// for comes back.
     struct alignas(64) Shard {
@@ -51,15 +65,15 @@ class RowCache {
         std::uint64_t changes = 0;  // what was read while this grew may be outdated
     };
 
-    Shard& shard_of(std::string_view key);
+    Shard& shard_of(const Key& key) { return shards_[key.hash % kShards]; }
     void catch_up(Shard& shard) const;
-    void keep(Shard& shard, std::string_view key, std::string_view value,
-              std::string_view more) const;
+    void keep(Shard& shard, Key key, std::string_view value, std::string_view more) const;
 
     OrderedStore& engine_;
     const std::size_t generation_bytes_;
     std::atomic<std::uint64_t> epoch_{0};
     std::array<Shard, kShards> shards_;
+    RegionCache regions_{engine_};
 };
 
 }  // namespace aerolith

@@ -20,7 +20,7 @@ namespace aerolith {
 namespace {
 
 std::size_t row_cache_bytes(const NodeStorageOptions& options) {
-    constexpr std::size_t kMost = 256u << 20;
+    constexpr std::size_t kMost = 1u << 30;
     return std::min(kMost, block_cache_bytes(options.block_cache_bytes) / 8);
 }
 /// What groups keep for members that are behind, and what they move up the log only now and then.
