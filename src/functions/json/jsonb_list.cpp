@@ -4,6 +4,7 @@
 #include "common/stop_point.h"
 #include "functions/families.h"
 #include "functions/json/changed_member.h"
+#include "functions/json/prefetch_document.h"
 #include "functions/json/to_json.h"
 #include "functions/numeric/to_float.h"
 #include "functions/spec.h"
@@ -93,11 +94,20 @@ bool extract_path_text(Bytes value, Bytes path, std::string& out) {
     return write_text(follow(JsonbView(value), path), out);
 }
 
-bool contains_jsonb(Bytes left, Bytes right) {
-    return jsonb_contains(JsonbView(left), JsonbView(right));
-}
-bool jsonb_contained(Bytes left, Bytes right) {
-    return contains_jsonb(right, left);
+/// `outer`: which of the two arguments is to contain the other.
+template <std::size_t outer>
+Status contains_jsonb(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                      Vector& out) {
+    const bool has_nulls = detail::propagate_nulls(arguments, count, out);
+    const VectorView documents = arguments[outer].view(), parts = arguments[1 - outer].view();
+    bool* const answers = out.data<bool>();
+    for (std::size_t row = 0; row < count; ++row) {
+        if (has_nulls && out.is_null(row)) continue;
+        if (!has_nulls) prefetch_document(documents, row, count);
+        answers[row] =
+            jsonb_contains(JsonbView(documents.get<Bytes>(row)), JsonbView(parts.get<Bytes>(row)));
+    }
+    return {};
 }
 
 bool exists_key(JsonbView value, Bytes key) {
@@ -425,8 +435,8 @@ constexpr FunctionSpec kJsonbFunctions[] = {
              "The part a path leads to."),
     function(3940, "jsonb_extract_path_text(jsonb, variadic text[]) -> text",
              vectorise<extract_path_text>, "The part a path leads to, as text."),
-    internal(4046, "jsonb_contains(jsonb, jsonb) -> boolean", vectorise<contains_jsonb>),
-    internal(4050, "jsonb_contained(jsonb, jsonb) -> boolean", vectorise<jsonb_contained>),
+    internal(4046, "jsonb_contains(jsonb, jsonb) -> boolean", contains_jsonb<0>),
+    internal(4050, "jsonb_contained(jsonb, jsonb) -> boolean", contains_jsonb<1>),
     internal(4047, "jsonb_exists(jsonb, text) -> boolean", vectorise<jsonb_exists>),
     internal(4048, "jsonb_exists_any(jsonb, text[]) -> boolean", vectorise<jsonb_exists_any>),
     internal(4049, "jsonb_exists_all(jsonb, text[]) -> boolean", vectorise<jsonb_exists_all>),

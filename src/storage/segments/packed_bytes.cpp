@@ -49,7 +49,7 @@ void PackedBytes::unpack(BlockRows rows, std::string_view* out) const {
     const PackedBytes values = *this;  // which `out` cannot be
     for (std::size_t i = 0; i < rows.count; ++i) out[i] = values.at(rows[i]);
     // The processor foresees only what follows each other.
-    constexpr std::size_t kLine = 64, kFetchedAhead = 6 * kLine;
+    constexpr std::size_t kLine = 64, kFetchedAhead = kLine;
     for (std::size_t i = 0; rows.picked && i < rows.count; ++i)
         for (std::size_t at = 0; at < std::min(out[i].size(), kFetchedAhead); at += kLine)
             __builtin_prefetch(out[i].data() + at, 0, 1);

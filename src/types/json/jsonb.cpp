@@ -145,7 +145,9 @@ int compare_values(JsonbView left, JsonbView right) {
 }
 
 bool equal_scalars(JsonbView left, JsonbView right) {
-    return rank(left.kind()) == rank(right.kind()) && compare_scalar_kinds(left, right) == 0;
+    return left.bytes() == right.bytes() ||
+           (left.kind() == JsonKind::kNumber && right.kind() == JsonKind::kNumber &&
+            compare_json_numbers(left, right) == 0);
 }
 
 bool array_holds(JsonbView array, JsonbView wanted) {

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <algorithm>
+
+#include "common/prefetch.h"
+#include "types/vector.h"
+
+namespace aerolith {
+
+/// Long documents lie apart, where the processor does not expect the next one.
+inline void prefetch_document(const VectorView& documents, std::size_t row, std::size_t count) {
+    constexpr std::size_t kRowsAhead = 4, kLine = 64, kMostBytes = 10 * kLine;
+    if (row + kRowsAhead >= count) return;
+    const auto bytes = documents.get<std::string_view>(row + kRowsAhead);
+    for (std::size_t at = 0; at < std::min(bytes.size(), kMostBytes); at += kLine)
+        prefetch_memory(bytes.data() + at);
+    // And its end, where the values of its longest keys lie.
+    for (std::size_t back = 1; back <= 2 * kLine + 1 && bytes.size() > kMostBytes; back += kLine)
+        prefetch_memory(bytes.data() + bytes.size() - back);
+}
+
+}  // namespace aerolith
