@@ -70,7 +70,8 @@ class SystemFile final : public File {
     }
     Status fill_zero(std::uint64_t size) override {
         std::uint64_t at = TRY(this->size());
-        const std::string zeros(std::min<std::uint64_t>(size, 1u << 20), '\0');
+        // The kernel caches a file in pieces as large as the writes that made it, and each sync walks a whole one.
+        const std::string zeros(16u << 10, '\0');
         while (at < size) {
             std::size_t part = std::min<std::uint64_t>(zeros.size(), size - at);
             TRY(pwrite(std::string_view(zeros).substr(0, part), at));
