@@ -92,6 +92,7 @@ Status scan_entries(
     const std::function<Result<bool>(std::string_view key, std::string_view row)>& each) {
     const std::unique_ptr<ScanCursor> cursor = TRY(transaction.scan(snapshot, span));
     KeyValueBatch batch;
+    batch.read_once();
     for (;;) {
         TRY(cancel.check());
         TRY(cursor->next(batch, kVectorSize));

@@ -14,7 +14,8 @@ void append_to_layer(std::string& layer, std::string_view key,
 Status LayeredRows::add(std::string layer) {
     std::string_view rest = layers_.emplace_back(std::move(layer)), last_key;
     std::vector<Entry> merged;
-    merged.reserve(entries_.size());
+    constexpr std::size_t kLikelyBytesOfEntry = 64;
+    merged.reserve(entries_.size() + rest.size() / kLikelyBytesOfEntry);
     auto older = entries_.begin();
     while (!rest.empty()) {
         Entry entry;

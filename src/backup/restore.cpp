@@ -9,6 +9,7 @@
 #include "executor/catalog/system_sequences.h"
 #include "executor/rows/table_format.h"
 #include "txn/cluster_node.h"
+#include "txn/unlogged_load.h"
 
 namespace aerolith {
 namespace {
@@ -220,7 +221,7 @@ class Restorer {
         return {};
     }
 
-    /// What goes into one commit: enough for a node on its own to write it as a table file.
+    /// What is written at a time.
     std::vector<std::vector<const BackupPart*>> batches_of_parts() const {
         std::vector<std::vector<const BackupPart*>> batches;
         std::uint64_t bytes = 0;
@@ -236,8 +237,24 @@ class Restorer {
         return batches;
     }
 
-    /// Nobody knows of these keys yet: they need no locks.
+    /// The backup is their log.
+    Status load_parts(const std::vector<const BackupPart*>& parts) const {
+        UnloggedLoad load(run_.storage.store(), run_.storage.transactions().visible());
+        for (const BackupPart* part : parts) {
+            const LayeredRows rows = TRY(run_.repository.read_part(*part));
+            for (const auto& [key, row] : rows.entries()) TRY(load.put(key, row));
+        }
+        return in_transaction([&](Transaction& transaction, const Snapshot&) -> Status {
+            TRY(job_.guard(transaction));
+            return load.finish();
+        });
+    }
+
+    /// Nobody knows of these keys yet: they need no locks. Those of the system come first, and can be read.
     Status write_parts(const std::vector<const BackupPart*>& parts) const {
+        if (!run_.storage.cluster() &&
+            load_big<IndexId>(parts.front()->span.start.data()) >= kFirstUserIndex)
+            return load_parts(parts);
         return in_transaction([&](Transaction& transaction, const Snapshot&) -> Status {
             for (const BackupPart* part : parts) {
                 LayeredRows rows = TRY(run_.repository.read_part(*part));
@@ -251,9 +268,6 @@ class Restorer {
                     if (is_chosen(key)) TRY(transaction.put(key, row, PutKind::kInsertNew));
             }
             TRY(job_.guard(transaction));
-            // It does not, when another commit comes with it.
-            std::unique_lock one_at_a_time(commit_mutex_, std::defer_lock);
-            if (!run_.storage.cluster()) one_at_a_time.lock();
             return transaction.commit();
         });
     }
@@ -327,7 +341,6 @@ class Restorer {
     std::vector<CatalogPtr> catalogs_;
     std::set<IndexId> storages_;
     std::vector<std::pair<RelationPtr, CatalogPtr>> tables_;
-    mutable std::mutex commit_mutex_;
 };
 
 }  // namespace

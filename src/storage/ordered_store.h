@@ -97,7 +97,7 @@ class OrderedStore {
 
     virtual std::unique_ptr<StoreBatch> new_batch() = 0;
     virtual Status write(StoreBatch& batch) = 0;
-    /// One at a time.
+    /// Several at a time have other keys each.
     virtual std::unique_ptr<StoreLoad> new_load() = 0;
     virtual Result<bool> get(Family family, std::string_view key, std::string& value) = 0;
     /// As a crash now would leave it.

@@ -38,8 +38,7 @@ rocksdb::Status write_table_file(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* f
 RocksLoad::RocksLoad(rocksdb::DB& db, const Handles& families, std::string directory)
     : db_(db), families_(families), directory_(std::move(directory)) {
     std::error_code ignored;  // whatever is wrong with the directory the first file says, too
-    std::filesystem::remove_all(directory_, ignored);
-    std::filesystem::create_directory(directory_, ignored);
+    std::filesystem::create_directories(directory_, ignored);
 }
 
 RocksLoad::~RocksLoad() {

@@ -3,6 +3,7 @@
 #include <rocksdb/db.h>
 
 #include <array>
+#include <filesystem>
 
 #include "storage/newest_stamp.h"
 #include "storage/rocks_access.h"
@@ -55,6 +56,8 @@ class RocksStore final : public OrderedStore {
         std::vector<rocksdb::ColumnFamilyHandle*> handles;
         TRY(from_rocks(rocksdb::DB::Open(options, directory, descriptors, &handles, &db)));
         db_.reset(db);
+        std::error_code ignored;
+        std::filesystem::remove_all(directory + "/load", ignored);
         default_family_ = handles.front();
         families_.assign(handles.begin() + 1, handles.end());
         return {};
@@ -79,7 +82,8 @@ class RocksStore final : public OrderedStore {
     }
 
     std::unique_ptr<StoreLoad> new_load() override {
-        return std::make_unique<RocksLoad>(*db_, families_, db_->GetName() + "/load");
+        return std::make_unique<RocksLoad>(*db_, families_,
+                                           fmt::format("{}/load/{}", db_->GetName(), ++loads_));
     }
 
     Result<bool> get(Family family, std::string_view key, std::string& value) override {
@@ -213,6 +217,7 @@ class RocksStore final : public OrderedStore {
     std::shared_ptr<rocksdb::Cache> cache_;
     std::array<std::unique_ptr<GarbageFilter>, kFamilyCount> filters_;
     rocksdb::WriteOptions no_log_;
+    std::atomic<std::uint64_t> loads_{0};
     std::unique_ptr<rocksdb::DB> db_;
     rocksdb::ColumnFamilyHandle* default_family_ = nullptr;
     std::vector<rocksdb::ColumnFamilyHandle*> families_;

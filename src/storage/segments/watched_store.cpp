@@ -54,11 +54,15 @@ class WatchedLoad final : public StoreLoad {
     WatchedLoad(std::unique_ptr<StoreLoad> load, const ForgetRows& forget)
         : load_(std::move(load)), forget_(forget) {}
     Status put(Family family, std::string_view key, std::string_view value) override {
-        written_.add(family, key);
+        if (family == Family::kRows) {
+            if (!last_row_) written_.add(family, key);
+            last_row_ = key;
+        }
         return load_->put(family, key, value);
     }
     Status finish() override {
         Status status = load_->finish();
+        if (last_row_) written_.add(Family::kRows, *last_row_);
         written_.tell(forget_);
         return status;
     }
@@ -67,6 +71,7 @@ class WatchedLoad final : public StoreLoad {
     std::unique_ptr<StoreLoad> load_;
     const ForgetRows& forget_;
     WrittenSpan written_;
+    std::optional<std::string> last_row_;
 };
 
 class WatchedStore final : public OrderedStore {
