@@ -33,7 +33,9 @@ void Job::stop_by(CancelToken& cancel) {
 
 void Job::advance(std::uint64_t by) {
     std::lock_guard lock(jobs_->mutex_);
-    jobs_->running_.at(number_).record.done += by;
+    JobRecord& record = jobs_->running_.at(number_).record;
+    record.done += by;
+    if (record.total > 0) record.total = std::max(record.total, record.done);
 }
 
 void Job::progress(std::uint64_t done, std::uint64_t total) {

@@ -152,6 +152,30 @@ void restart_alone(Server& server, const std::string& sql, bool kills) {
         expect_index(client, "1");
 }
 
+void restart_inverted(Server& server) {
+    Gate gate(server.conninfo());
+    Client worker(server.conninfo()), before(server.conninfo());
+    worker.ask(
+        "ALTER TABLE t ADD filler text; SET maintenance_work_mem = '1MB';"
+        "UPDATE t SET filler = (SELECT string_agg(md5(id || '.' || g), '') FROM generate_series(1, "
+        "16) g)");
+    worker.ask("VACUUM t");
+    const std::string job = gate.hold(
+        worker, "CREATE INDEX CONCURRENTLY t_gated ON t USING gin ((ARRAY[gated(id, n), -1]))");
+    change_rows(before);
+    before.ask("SELECT setval('visits', 1)");
+    server.restart(true);
+    Client client(server.conninfo());
+    client.await_rows(state_of(job), "done");
+    client.expect_rows("SELECT last_value FROM visits", "1");
+    const std::string search = "SELECT count(*), sum(n) FROM t WHERE ARRAY[gated(id, n), -1] && ";
+    client.ask("SET enable_seqscan = off");
+    expect_part(client.ask("EXPLAIN " + search + "'{-1}'"), "t_gated");
+    client.expect_rows(search + "'{-1}'", "9000|40487984");
+    client.expect_rows(search + "'{5, 6, 8500, 8501}'", "0|NULL");
+    client.expect_rows(search + "'{-5, -8500, 0, 9001}'", "4|496");
+}
+
 void lose_node(const std::string& binary) {
     Cluster cluster(binary, 3);
     const int leader = cluster.await_leader(1), lost = leader % 3 + 1, other = lost % 3 + 1;
@@ -184,6 +208,34 @@ std::string await_job(Client& client, const std::string& kind, int done) {
         fmt::format("FROM aerolith.jobs WHERE kind = '{}' AND state = 'running'", kind);
     client.await_rows(fmt::format("SELECT done >= {} {}", done, where), "t");
     return client.ask("SELECT job " + where);
+}
+
+/// It is held by its rests, of a quarter of a minute in all.
+void restart_analysis(const std::string& binary) {
+    const auto server = start_server({.binary = binary, .options = {"-c", "autovacuum=on"}});
+    Client before(server->conninfo());
+    const auto set = [&](const std::string& setting) {
+        before.ask("ALTER SYSTEM SET " + setting);
+        before.ask("SELECT pg_reload_conf()");
+    };
+    set("default_statistics_target = 1");
+    set("autovacuum_vacuum_cost_delay = 100");
+    before.ask(
+        "CREATE TABLE t (id int PRIMARY KEY, early text, late int);"
+        "INSERT INTO t SELECT g, CASE WHEN g <= 70000 THEN 'early' END, g / 70000 FROM "
+        "generate_series(1, 1200000) g");
+    set("autovacuum_naptime = 1");
+    const std::string job = await_job(before, "AUTO ANALYZE", 90000);
+    before.ask("PAUSE JOB " + job);
+    set("autovacuum_naptime = 3600");
+    set("autovacuum_vacuum_cost_delay = 0");
+    before.ask("DELETE FROM t WHERE id <= 70000 OR id > 1199000");
+    server->restart(true);
+    Client client(server->conninfo());
+    client.ask("RESUME JOB " + job);
+    client.await_rows(state_of(job), "done");
+    client.expect_rows("SELECT reltuples::int FROM pg_class WHERE relname = 't'", "1199000");
+    client.expect_rows("SELECT most_common_vals FROM pg_stats WHERE attname = 'early'", "{early}");
 }
 
 void back_up_and_restore(const std::string& binary) {
@@ -237,7 +289,9 @@ void jobs(const std::string& binary, const std::string&) {
     restart_alone(*server, kIndex, true);
     restart_alone(*server, kAlter, true);
     restart_alone(*server, kAlter, false);
+    restart_inverted(*server);
     back_up_and_restore(binary);
+    restart_analysis(binary);
     lose_node(binary);
 }
 

@@ -107,4 +107,17 @@ Status fold_pending(IndexId storage, std::uint64_t end_epoch, ExecContext& conte
     return state.put(storage, transaction);
 }
 
+Status merge_runs(IndexId storage, ExecContext& context) {
+    PostingParts runs = TRY(PostingParts::read(storage, context.transaction, context.snapshot));
+    std::erase_if(runs.parts, [](const PostingPart& part) { return part.is_tail; });
+    if (runs.parts.size() < 2) return {};
+    PostingBlockWriter writer;
+    TRY(merge_parts(runs.parts, writer, context));
+    for (const PostingKind kind : {PostingKind::kRunEntry, PostingKind::kRunBlock})
+        TRY(erase_postings(KeySpan::of_prefix(posting_prefix(storage, kind)), context));
+    const auto number = static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1)));
+    TRY(put_blocks(PostingPart::run(storage, number), writer.finish(), context));
+    return put_run_entry(storage, number, *runs.exact_through, context.transaction);
+}
+
 }  // namespace aerolith

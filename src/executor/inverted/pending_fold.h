@@ -21,4 +21,7 @@ Status await_pending_writers(Oid table, Transaction& transaction);
 /// and no larger, so that their number grows with the logarithm of their size.
 Status fold_pending(IndexId storage, std::uint64_t end_epoch, ExecContext& context);
 
+/// Puts one run in the place of all. REQUIRES: nobody adds to the pending list, and it is empty.
+Status merge_runs(IndexId storage, ExecContext& context);
+
 }  // namespace aerolith

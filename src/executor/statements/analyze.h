@@ -1,7 +1,6 @@
 #pragma once
 
 #include "executor/statements/statement_context.h"
-#include "runtime/jobs.h"
 
 namespace aerolith {
 
@@ -10,9 +9,5 @@ namespace aerolith {
 Status analyze_table(const RelationPtr& table, StatementContext& context);
 /// Only how many rows it has, for VACUUM. REQUIRES: it is not partitioned.
 Status count_rows(const RelationPtr& table, StatementContext& context);
-/// The statistics that a snapshot shows, not stored. Needs no lock, and of the session only
-/// default_statistics_target. REQUIRES: the table is not partitioned, and had this shape then.
-Result<TableStatistics> gather_statistics(const RelationPtr& table, const Snapshot& snapshot,
-                                          Transaction& transaction, EvalContext& eval, Job& job);
 
 }  // namespace aerolith

@@ -5,6 +5,8 @@
 #include <boost/unordered/unordered_flat_set.hpp>
 
 #include "catalog/index_methods.h"
+#include "executor/inverted/pending_fold.h"
+#include "executor/inverted/run_builder.h"
 #include "executor/rows/ordered_writer.h"
 #include "executor/statements/acting_as.h"
 #include "executor/statements/drop_index.h"
@@ -12,6 +14,7 @@
 #include "executor/statements/inverted_build.h"
 #include "executor/statements/table_rewrite.h"
 #include "jobs/lasting_job.h"
+#include "txn/cluster_node.h"
 
 namespace aerolith {
 namespace {
@@ -50,11 +53,57 @@ class ConcurrentBuild {
     static constexpr std::size_t kBatch = 2000, kRemoteBatch = 500;
 
     Status fill_inverted() {
-        return in_transaction([&]() -> Status {
-            TRY(hold_table());
-            TRY(renew_inverted(table_, index_, context_, job_.shown()));
-            return make_valid();
-        });
+        const TableStatisticsPtr statistics = context_.catalog().statistics(table_->oid);
+        if (statistics)
+            job_.shown().progress(job_.shown().record().done,
+                                  static_cast<std::uint64_t>(statistics->rows));
+        for (;;) {
+            std::optional<BuildProgress> next;
+            TRY(in_transaction([&]() -> Status {
+                next = TRY(step_inverted());
+                return next ? Status() : make_valid();
+            }));
+            if (!next) return {};
+            TRY(job_.save(progress_ = std::move(*next)));
+        }
+    }
+
+    /// Where it is once that has committed; nothing: at the end. A run that is made twice does no harm.
+    Result<std::optional<BuildProgress>> step_inverted() {
+        using Next = std::optional<BuildProgress>;
+        TRY(hold_table());
+        const KeySpan all = KeySpan::of_prefix(index_prefix(table_->storage));
+        if (progress_.storage != index_.storage) {
+            if (runs_for(all) == 1) {
+                TRY(renew_inverted(table_, index_, context_, job_.shown()));
+                return Next();
+            }
+            const bool is_clear = TRY(clear_inverted(index_, context_));
+            Status is_ours = job_.guard(context_.transaction());
+            if (!is_ours.ok()) TRY(context_.restart_transaction());
+            TRY(std::move(is_ours));
+            return Next({is_clear ? index_.storage : 0, all.start});
+        }
+        if (progress_.position == all.end) {
+            TRY(merge_runs(index_.storage, *context_.make_exec_context()));
+            return Next();
+        }
+        const KeySpan rest{all.contains(progress_.position) ? progress_.position : all.start,
+                           all.end};
+        const KeySpan span = TRY(context_.transaction().divide(rest, runs_for(rest))).front();
+        TRY(add_inverted_run(table_, index_, span, context_, job_.shown()));
+        return Next({index_.storage, span.end});
+    }
+
+    /// Each is of about maintenance_work_mem of the table. Older nodes cannot read what a merge writes.
+    std::size_t runs_for(const KeySpan& rows) const {
+        constexpr std::size_t kMost = 256;
+        NodeStorage& storage = context_.storage();
+        if (storage.cluster() &&
+            !storage.cluster()->membership().check_version(kPendingListsVersion, {}).ok())
+            return 1;
+        return std::min(
+            kMost, 1 + storage.approximate_bytes(rows) / RunBuilder::memory_of(context_.eval()));
     }
 
     Status fill() {

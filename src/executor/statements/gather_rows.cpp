@@ -85,12 +85,12 @@ Crew maintenance_crew(const RelationDescriptor& table, StatementContext& context
     return Crew::for_maintenance(context.workers(), *context.make_exec_context());
 }
 
-Status gather_rows(const RelationPtr& table, const IndexDescriptor& index, const Snapshot& snapshot,
-                   StatementContext& context, Job& job, const MakeGatherer& make) {
+Status gather_rows(const RelationPtr& table, const IndexDescriptor& index, const KeySpan& span,
+                   const Snapshot& snapshot, StatementContext& context, Job& job,
+                   const MakeGatherer& make) {
     constexpr std::size_t kPartsPerThread = 8;
     const std::unique_ptr<ExecContext> exec = context.make_exec_context();
     exec->snapshot = snapshot;
-    const KeySpan all = KeySpan::of_prefix(index_prefix(table->storage));
     const std::size_t threads = maintenance_crew(*table, context).threads;
     std::mutex job_mutex;
     auto count = [&](std::size_t rows) {
@@ -106,11 +106,11 @@ Status gather_rows(const RelationPtr& table, const IndexDescriptor& index, const
     if (!is_shared) {
         IndexedRowReader alone(table, index, *exec, context.eval());
         alone.begin(make, 1);
-        return alone.read(all, count);
+        return alone.read(span, count);
     }
     for (IndexedRowReader& worker : workers) worker.begin(make, threads);
     const std::vector<KeySpan> parts =
-        TRY(context.transaction().divide(all, threads * kPartsPerThread));
+        TRY(context.transaction().divide(span, threads * kPartsPerThread));
     return run_parts_on(context.workers(), threads, parts.size(), *exec->use, stop,
                         [&](std::size_t thread, std::size_t part) {
                             return workers[thread].read(parts[part], count);

@@ -22,9 +22,10 @@ class RowGatherer {
 using MakeGatherer =
     std::function<std::unique_ptr<RowGatherer>(const IndexedTable& table, std::size_t threads)>;
 
-/// Gives each row that a snapshot shows to one of the gatherers of that crew, or of the session alone if the
+/// Gives each row of a span that a snapshot shows to one of the gatherers of that crew, or of the session alone if the
 /// index's expressions need it. Columns that the index does not read may be NULL.
-Status gather_rows(const RelationPtr& table, const IndexDescriptor& index, const Snapshot& snapshot,
-                   StatementContext& context, Job& job, const MakeGatherer& make);
+Status gather_rows(const RelationPtr& table, const IndexDescriptor& index, const KeySpan& span,
+                   const Snapshot& snapshot, StatementContext& context, Job& job,
+                   const MakeGatherer& make);
 
 }  // namespace aerolith

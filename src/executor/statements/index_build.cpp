@@ -85,11 +85,11 @@ Status fill_index(const RelationPtr& table, const IndexDescriptor& index, Statem
                   Job& job) {
     const NewestRows newest(context);
     std::deque<SortedEntries> parts;
-    TRY(gather_rows(table, index, newest.snapshot(), context, job,
-                    [&](const IndexedTable& indexed, std::size_t threads) {
-                        return std::make_unique<EntryGatherer>(indexed, index, parts.emplace_back(),
-                                                               threads);
-                    }));
+    TRY(gather_rows(
+        table, index, KeySpan::of_prefix(index_prefix(table->storage)), newest.snapshot(), context,
+        job, [&](const IndexedTable& indexed, std::size_t threads) {
+            return std::make_unique<EntryGatherer>(indexed, index, parts.emplace_back(), threads);
+        }));
     TRY(maintenance_crew(*table, context).run(parts.size(), [&](std::size_t part) {
         parts[part].sort();
         return Status();

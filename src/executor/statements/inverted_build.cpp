@@ -33,8 +33,18 @@ Result<bool> erase_parts(IndexId storage, ExecContext& context) {
 
 Status build_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context, Job& job) {
+    return add_inverted_run(table, index, KeySpan::of_prefix(index_prefix(table->storage)), context,
+                            job);
+}
+
+Result<bool> clear_inverted(const IndexDescriptor& index, StatementContext& context) {
+    return erase_parts(index.storage, *context.make_exec_context());
+}
+
+Status add_inverted_run(const RelationPtr& table, const IndexDescriptor& index, const KeySpan& span,
+                        StatementContext& context, Job& job) {
     const NewestRows newest(context);
-    const auto run = TRY(gather_terms(table, index, newest.snapshot(), context, job));
+    const auto run = TRY(gather_terms(table, index, newest.snapshot(), context, job, span));
     if (run->postings() == 0) return {};
     return run->write_run(index.storage, newest.snapshot().timestamp, *context.make_exec_context(),
                           maintenance_crew(*table, context));

@@ -16,7 +16,14 @@ Status build_inverted(const RelationPtr& table, const IndexDescriptor& index,
 Status renew_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context, Job& job);
 
-/// The same for VACUUM, once the table is locked SHARE UPDATE EXCLUSIVE. Nothing is done
+// The same in steps, each a transaction, for an index that nobody reads yet; merge_runs() is the last.
+/// Erases what the snapshot shows of it; false: some is left for another time.
+Result<bool> clear_inverted(const IndexDescriptor& index, StatementContext& context);
+/// A run of the rows in the span. REQUIRES: the snapshot is later than the commit of the former.
+Status add_inverted_run(const RelationPtr& table, const IndexDescriptor& index, const KeySpan& span,
+                        StatementContext& context, Job& job);
+
+/// renew_inverted() for VACUUM, once the table is locked SHARE UPDATE EXCLUSIVE. Nothing is done
 /// when `policy` is not to wait for that, or the index is gone or not valid.
 Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContext& context);
 

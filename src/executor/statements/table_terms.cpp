@@ -28,9 +28,11 @@ class TermGatherer final : public RowGatherer {
 Result<std::unique_ptr<RunBuilder>> gather_terms(const RelationPtr& table,
                                                  const IndexDescriptor& index,
                                                  const Snapshot& snapshot,
-                                                 StatementContext& context, Job& job) {
+                                                 StatementContext& context, Job& job,
+                                                 const std::optional<KeySpan>& only) {
     std::deque<RunBuilder> runs;
-    TRY(gather_rows(table, index, snapshot, context, job,
+    const KeySpan span = only.value_or(KeySpan::of_prefix(index_prefix(table->storage)));
+    TRY(gather_rows(table, index, span, snapshot, context, job,
                     [&](const IndexedTable& indexed, std::size_t threads) {
                         runs.emplace_back(RunBuilder::memory_of(context.eval(), threads));
                         return std::make_unique<TermGatherer>(indexed, index, runs.back());

@@ -9,6 +9,7 @@ namespace aerolith {
 Result<std::unique_ptr<RunBuilder>> gather_terms(const RelationPtr& table,
                                                  const IndexDescriptor& index,
                                                  const Snapshot& snapshot,
-                                                 StatementContext& context, Job& job);
+                                                 StatementContext& context, Job& job,
+                                                 const std::optional<KeySpan>& only = {});
 
 }  // namespace aerolith

@@ -1,5 +1,6 @@
 #include "executor/statements/index_build.h"
 #include "executor/statements/online_alteration.h"
+#include "runtime/blocking.h"
 #include "session/backend/backend.h"
 #include "session/jobs/job_session.h"
 #include "session/jobs/repository_jobs.h"
@@ -16,6 +17,14 @@ Status resume_alteration(LastingJob& job, Backend& session) {
         .resume(job);
 }
 
+Status resume_analysis(LastingJob& job, Backend& session) {
+    Status done;
+    run_blocking(nullptr, [&](std::atomic<bool>&) {
+        done = session.parts().analyzer->run(job, session.cancel_token());
+    });
+    return done;
+}
+
 struct JobKind {
     std::string_view name;
     Status (*resume)(LastingJob& job, Backend& session);
@@ -25,6 +34,7 @@ constexpr JobKind kJobKinds[] = {
     {kIndexBuildJob,
      [](LastingJob& job, Backend& session) { return resume_index_build(job, session); }},
     {OnlineAlteration::kJob, resume_alteration},
+    {AutoAnalyzer::kJob, resume_analysis},
     {BackupTask::kJob, resume_backup},
     {RestoreTask::kJob, resume_restore},
 };

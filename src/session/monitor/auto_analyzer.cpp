@@ -2,7 +2,7 @@
 
 #include "common/metered.h"
 #include "executor/parallel/restricted_eval.h"
-#include "executor/statements/analyze.h"
+#include "executor/statements/row_sample.h"
 #include "session/instance_parts.h"
 #include "types/boolean/boolean.h"
 
@@ -23,6 +23,15 @@ class AnalyzerEval final : public RestrictedEval {
     const SettingFiles& settings_;
     CancelToken& stop_;
 };
+
+void rest_for(const std::string& delay, CancelToken& cancel) {
+    constexpr double kMostMicros = 100'000;
+    const double micros = std::atof(delay.c_str()) * (delay.ends_with("us") ? 1 : 1000);
+    if (!(micros > 0)) return;
+    Event never;
+    const std::chrono::microseconds rest(static_cast<std::int64_t>(std::min(micros, kMostMicros)));
+    (void)wait(never, Deadline::after(rest), &cancel);
+}
 
 }  // namespace
 
@@ -94,15 +103,18 @@ Status AutoAnalyzer::analyze_changed() {
     return {};
 }
 
+std::string AutoAnalyzer::parameter(const RelationDescriptor& table, std::string_view name) const {
+    const std::string_view own = table.option(name);
+    return own.empty() ? node_.setting_files->value(name) : std::string(own);
+}
+
 bool AutoAnalyzer::is_due(const RelationDescriptor& table, const TableStatistics* known,
                           const Counts& counts) {
     if (!table.has_rows() || table.partition_key || table.temporary ||
         !parse_boolean_word(table.option("autovacuum_enabled")).value_or(true))
         return false;
     const auto number = [&](std::string_view name) {
-        const std::string_view own = table.option(name);
-        return std::atof(
-            (own.empty() ? node_.setting_files->value(name) : std::string(own)).c_str());
+        return std::atof(parameter(table, name).c_str());
     };
     const double threshold = number("autovacuum_analyze_threshold") +
                              number("autovacuum_analyze_scale_factor") * (known ? known->rows : 0);
@@ -121,25 +133,58 @@ Result<bool> AutoAnalyzer::is_unchanged(Oid database, const RelationDescriptor& 
 }
 
 Status AutoAnalyzer::analyze(Oid database, const RelationPtr& table) {
+    constexpr std::uint64_t kBytesWorthLasting = 4u << 20;
     if (!TRY(store(database, *table, nullptr))) return {};
+    if (node_.table_sizes->bytes(table->storage) < kBytesWorthLasting)
+        return run_as_job(std::string(kJob), table->name,
+                          [&](Job& job) { return sample(database, table, job, nullptr, stop_); });
+    for (const StoredJob& other : TRY(JobTable(node_.storage->transactions()).list()))
+        if (other.record.kind == kJob && !other.record.has_ended() &&
+            TRY(ByteReader(other.task).get<Oid>()) == table->oid)
+            return {};
+    LastingJob job(*node_.storage, std::string(kJob), table->name,
+                   {database, kBootstrapRole, kBootstrapRole}, table->oid);
+    Status done = run(job, stop_);
+    stop_.clear_statement();
+    return done;
+}
+
+Status AutoAnalyzer::run(LastingJob& job, CancelToken& cancel) {
+    return job.run(cancel, [&]() -> Status {
+        const Oid database = job.stored().origin.database;
+        Oid oid = kInvalidOid;
+        TRY(job.read_task(oid));
+        const CatalogPtr catalog = TRY(node_.catalog(database));
+        if (const TableStatisticsPtr known = catalog->statistics(oid))
+            job.shown().progress(job.shown().record().done,
+                                 static_cast<std::uint64_t>(known->rows));
+        const RelationPtr table = catalog->relation(oid);
+        return table ? sample(database, table, job.shown(), &job, cancel) : Status();
+    });
+}
+
+Status AutoAnalyzer::sample(Oid database, const RelationPtr& table, Job& job, LastingJob* lasting,
+                            CancelToken& cancel) {
     TransactionManager& transactions = node_.storage->transactions();
-    const std::unique_ptr<SessionSlot> slot = transactions.attach_session(0, &stop_);
+    const std::unique_ptr<SessionSlot> slot = transactions.attach_session(0, &cancel);
     const std::unique_ptr<Transaction> reader = transactions.begin(*slot, {.read_only = true});
     const Snapshot snapshot = TRY(reader->begin_statement());
     // As it was before the snapshot and after it, so it was then. The snapshot keeps its rows.
     if (!TRY(is_unchanged(database, *table))) return {};
-    return run_as_job("AUTO ANALYZE", table->name, [&](Job& job) -> Status {
-        AnalyzerEval eval(*node_.setting_files, stop_);
-        StatementUse use{stop_};
-        const TableStatistics statistics = TRY(metered(use, [&] {
-            return gather_statistics(table, snapshot, *reader, eval, job);
-        }));
-        if (!TRY(store(database, *table, &statistics))) return {};
-        TransactionCounts counts(node_.counts, database);
-        counts.analyzed(table->oid, true);
-        node_.cluster_sessions.reset_counts_elsewhere(counts.end(true));
-        return {};
-    });
+    AnalyzerEval eval(*node_.setting_files, cancel);
+    StatementUse use{cancel};
+    const TableStatistics statistics = TRY(metered(use, [&]() -> Result<TableStatistics> {
+        RowSample rows(table, eval, &job);
+        if (lasting) TRY(rows.last_as(*lasting));
+        rows.rest_by([&] { rest_for(parameter(*table, "autovacuum_vacuum_cost_delay"), cancel); });
+        TRY(rows.read(table, snapshot, *reader));
+        return rows.finish();
+    }));
+    if (!TRY(store(database, *table, &statistics))) return {};
+    TransactionCounts counts(node_.counts, database);
+    counts.analyzed(table->oid, true);
+    node_.cluster_sessions.reset_counts_elsewhere(counts.end(true));
+    return {};
 }
 
 Result<bool> AutoAnalyzer::store(Oid database, const RelationDescriptor& table,
