@@ -153,6 +153,11 @@ constexpr std::pair<std::string_view, Oid> kAclColumns[] = {{"grantor", type_oid
 constexpr std::pair<std::string_view, Oid> kArrayColumns[] = {{"x", type_oid::kAnyElement},
                                                               {"n", type_oid::kInt4}};
 
+constexpr std::pair<std::string_view, Oid> kIdentityColumns[] = {{"type", type_oid::kText},
+                                                                 {"schema", type_oid::kText},
+                                                                 {"name", type_oid::kText},
+                                                                 {"identity", type_oid::kText}};
+
 constexpr SetFunctionSpec kCatalogRowSets[] = {
     {.oid = 1689,
      .signature = "aclexplode(aclitem[]) -> setof record",
@@ -160,6 +165,12 @@ constexpr SetFunctionSpec kCatalogRowSets[] = {
      .columns = kAclColumns,
      .volatility = Volatility::kStable,
      .open = AclRows::open},
+    {.oid = 3839,
+     .signature = "pg_identify_object(oid, oid, integer) -> setof record",
+     .summary = "The kind and the full name of an object that a user has made.",
+     .columns = kIdentityColumns,
+     .volatility = Volatility::kStable,
+     .open = SessionRows<"pg_identify_object">::open},
     {.oid = 3566,
      .signature = "pg_event_trigger_dropped_objects() -> setof record",
      .summary = "In an event trigger on sql_drop: what the statement has dropped.",

@@ -11,6 +11,7 @@
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
+#include "session/event_triggers/addresses.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -76,6 +77,11 @@ Result<Value> get_constraint_definition(Backend& session, const std::vector<Valu
         for (const ConstraintDescriptor& constraint : relation->constraints) {
             if (constraint.oid != oid_at(arguments, 0)) continue;
             return Value::text(constraint_definition(session, *relation, constraint, pretty));
+        }
+        for (const TriggerDescriptor& trigger : relation->triggers) {
+            if (!trigger.constraint || trigger.constraint != oid_at(arguments, 0)) continue;
+            return Value::text(fmt::format("TRIGGER{}{}", trigger.deferrable ? " DEFERRABLE" : "",
+                                           trigger.deferred ? " INITIALLY DEFERRED" : ""));
         }
     }
     for (const auto& [oid, type] : session.catalog().types()) {
@@ -177,6 +183,32 @@ Result<Value> describe_object(Backend& session, const std::vector<Value>& argume
     return Value::text(object_of(object, session).text());
 }
 
+/// All empty: there is none.
+ObjectAddress find_address(const ObjectAddress& wanted, const Catalog& catalog) {
+    std::vector<Oid> wholes{wanted.oid};
+    for (const auto& [oid, relation] : catalog.relations()) wholes.push_back(oid);
+    for (const auto& [oid, type] : catalog.types()) wholes.push_back(oid);
+    for (Oid whole : wholes)
+        for (const ObjectAddress& address : addresses_of(whole, catalog))
+            if (address.is(wanted)) return address;
+    return {};
+}
+
+/// One row: see SessionRows.
+Result<Value> identify_object(Backend& session, const std::vector<Value>& arguments) {
+    if (arguments.size() == 3) return Value::int8(1);
+    const ObjectAddress address =
+        find_address({oid_at(arguments, 0), oid_at(arguments, 1), arguments[2].as<std::int32_t>()},
+                     session.catalog());
+    auto name = [&](const std::string& text) { return text.empty() ? text : quoted_name(text); };
+    // A column has the name of its table.
+    const std::string row[] = {address.type, name(address.schema),
+                               name(address.column ? address.names[1] : address.name),
+                               address.identity};
+    const std::string& text = row[arguments[4].as<std::int64_t>()];
+    return text.empty() ? no_text() : Value::text(text);
+}
+
 constexpr CatalogFunction kDefinitionFunctions[] = {
     {"pg_get_indexdef", get_index_definition},
     {"pg_get_constraintdef", get_constraint_definition},
@@ -188,6 +220,7 @@ constexpr CatalogFunction kDefinitionFunctions[] = {
     {"pg_get_partition_constraintdef", get_partition_condition},
     {"pg_get_statisticsobjdef_columns", get_nothing},
     {"pg_describe_object", describe_object},
+    {"pg_identify_object", identify_object},
 };
 
 }  // namespace

@@ -54,7 +54,35 @@ Result<Value> relation_size(Backend& session, const std::vector<Value>& argument
     return is_computed ? Value::int8(0) : Value::null({type_oid::kInt8});
 }
 
-Result<Value> database_size(Backend& session, const std::vector<Value>&) {
+Result<const DatabaseDescriptor*> database_named_by(const Value& argument, const Catalog& catalog) {
+    if (argument.type().oid == type_oid::kOid) {
+        const auto found = catalog.databases().find(static_cast<Oid>(argument.as<std::int32_t>()));
+        return found == catalog.databases().end() ? nullptr : found->second.get();
+    }
+    const auto name = argument.as<std::string_view>();
+    if (const DatabaseDescriptor* found = catalog.find_database(name)) return found;
+    return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
+}
+
+/// A block, and its tables with their indexes.
+Result<Value> database_size(Backend& session, const std::vector<Value>& arguments) {
+    const DatabaseDescriptor* database = TRY(database_named_by(arguments[0], session.catalog()));
+    if (!database) return Value::null({type_oid::kInt8});
+    const Authority authority = authority_of(session);
+    if (!(authority.on(session.current_role(), *database) & privilege::kConnect) &&
+        !authority.acts_as(session.current_role(), kReadAllStatsRole))
+        return error(SqlState::kInsufficientPrivilege, "permission denied for database {}",
+                     database->name);
+    const CatalogPtr catalog = TRY(session.parts().catalog(database->oid));
+    std::int64_t bytes = kBlockBytes;
+    for (const auto& [oid, table] : catalog->relations()) {
+        TRY(session.cancel_token().check());
+        if (table->has_rows()) bytes += table_bytes(session, *table) + index_bytes(session, *table);
+    }
+    return Value::int8(bytes);
+}
+
+Result<Value> tablespace_size(Backend& session, const std::vector<Value>&) {
     return Value::int8(static_cast<std::int64_t>(session.storage().statistics().table_file_bytes));
 }
 
@@ -223,7 +251,7 @@ constexpr CatalogFunction kNodeFunctions[] = {
     {"pg_table_size", relation_size<true, false>},
     {"pg_total_relation_size", relation_size<true, true>},
     {"pg_indexes_size", relation_size<false, true>},
-    {"pg_tablespace_size", database_size},
+    {"pg_tablespace_size", tablespace_size},
     {"pg_database_size", database_size},
     {"pg_relation_filenode", relation_filenode},
     {"pg_relation_filepath", null_text},

@@ -86,6 +86,7 @@ Status produce_pg_constraint(SystemViewContext& context, const VirtualTable::Emi
                 .set("conname", trigger.name)
                 .set("connamespace", relation->schema);
             row.set("contype", 't')
+                .set("connoinherit", true)
                 .set("convalidated", true)
                 .set("conrelid", oid)
                 .set("condeferrable", trigger.deferrable)

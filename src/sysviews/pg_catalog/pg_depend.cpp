@@ -3,6 +3,7 @@
 #include "executor/statements/column_readers.h"
 #include "executor/statements/extension.h"
 #include "functions/registry.h"
+#include "planner/deparse/stored_sql.h"
 #include "session/system_view_context.h"
 #include "sysviews/facts.h"
 #include "sysviews/pg_catalog/class_oids.h"
@@ -98,7 +99,10 @@ Status emit_trigger_uses(RowBuilder& row, Oid table, const TriggerDescriptor& tr
     TRY(emit_dependency(row, {kClassOfTriggers, trigger.oid, table, 0, 'a'}));
     for (std::int16_t column : trigger.columns)
         TRY(emit_dependency(row, {kClassOfTriggers, trigger.oid, table, column, 'n'}));
-    return {};
+    if (!trigger.constraint) return {};
+    TRY(emit_dependency(row, {kClassOfConstraints, trigger.constraint, table, 0, 'a'}));
+    return emit_dependency(
+        row, {kClassOfConstraints, trigger.constraint, trigger.oid, 0, 'i', kClassOfTriggers});
 }
 
 /// The schema of our own views belongs to an extension, as what pg_dump leaves to the server does.
@@ -121,8 +125,11 @@ Status emit_extension(RowBuilder& row, Oid extension) {
 /// first.
 Status emit_constraint(RowBuilder& row, Oid table, const ConstraintDescriptor& constraint,
                        const Catalog& catalog) {
-    for (std::int16_t number : constraint.columns)
+    for (std::int16_t number : constraint.columns) {
         TRY(emit_dependency(row, {kClassOfConstraints, constraint.oid, table, number, 'a'}));
+        if (constraint.kind == 'c')
+            TRY(emit_dependency(row, {kClassOfConstraints, constraint.oid, table, number, 'n'}));
+    }
     if (constraint.kind != 'f') return {};
     const RelationPtr referenced = catalog.relation(constraint.referenced_table);
     if (!referenced) return {};
@@ -149,6 +156,40 @@ Status emit_index_owner(RowBuilder& row, Oid table, const IndexDescriptor& index
         TRY(emit_dependency(row, {kClassOfRelations, index.oid, table, column.number, 'a'}));
     }
     return any ? Status() : emit_dependency(row, {kClassOfRelations, index.oid, table, 0, 'a'});
+}
+
+/// The functions, operators and types of users in an expression over `table`.
+std::set<Oid> objects_in(std::string_view sql, const RelationDescriptor& table,
+                         CatalogView& session) {
+    // They are stored with their schemas, so most expressions need not be parsed.
+    if (sql.find('.') == std::string_view::npos) return {};
+    BindEnvironment binding = session.bind_environment();
+    const CatalogNames names{session.catalog(), {}};
+    const Result<StoredSql> stored =
+        print_expression(sql, &table, ExprPlace::kOther, binding, {names, session.eval().format()});
+    if (!stored.ok()) return {};  // who may not use them still reads the other rows
+    std::set<Oid> objects;
+    for (const ObjectUse& use : stored->uses)
+        if (session.catalog().catalog_of(use.relation)) objects.insert(use.relation);
+    return objects;
+}
+
+/// What the checks and the indexes of a table call.
+Status emit_expression_uses(RowBuilder& row, const RelationDescriptor& table,
+                            CatalogView& session) {
+    const Catalog& catalog = session.catalog();
+    for (const ConstraintDescriptor& check : table.constraints) {
+        for (Oid used : objects_in(check.check_sql, table, session))
+            TRY(emit_dependency(row, use_of(catalog, kClassOfConstraints, check.oid, {used, 0})));
+    }
+    for (const IndexDescriptor& index : table.indexes) {
+        std::set<Oid> objects = objects_in(index.predicate_sql, table, session);
+        for (const IndexColumn& column : index.columns)
+            objects.merge(objects_in(column.expression_sql, table, session));
+        for (Oid used : objects)
+            TRY(emit_dependency(row, use_of(catalog, kClassOfRelations, index.oid, {used, 0})));
+    }
+    return {};
 }
 
 /// Generated columns depend on those that they are computed from.
@@ -231,8 +272,9 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
             TRY(emit_type_use(row, kClassOfRelations, oid, column.type.oid, column.number));
             if (has_generated) TRY(emit_readers(row, *relation, column.number, context.session));
             if (column.default_sql.empty() || column.identity) continue;
+            const char kind = column.generated ? 'i' : 'a';
             TRY(emit_dependency(row,
-                                {kClassOfDefaults, column.default_oid, oid, column.number, 'a'}));
+                                {kClassOfDefaults, column.default_oid, oid, column.number, kind}));
             for (Oid used : column.default_uses) {
                 TRY(emit_dependency(
                     row, use_of(catalog, kClassOfDefaults, column.default_oid, {used, 0})));
@@ -242,6 +284,7 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
             TRY(emit_constraint(row, oid, constraint, catalog));
         for (const IndexDescriptor& index : relation->indexes)
             TRY(emit_index_owner(row, oid, index));
+        TRY(emit_expression_uses(row, *relation, context.session));
         for (const TriggerDescriptor& trigger : relation->triggers)
             TRY(emit_trigger_uses(row, oid, trigger));
         TRY(emit_partition_parts(row, kClassOfRelations, oid, relation->indexes));

@@ -1,4 +1,5 @@
 #include "executor/catalog/large_object_store.h"
+#include "executor/statements/default_privileges.h"
 #include "session/system_view_context.h"
 #include "sysviews/pg_catalog/class_oids.h"
 #include "sysviews/row_builder.h"
@@ -6,6 +7,8 @@
 
 namespace aerolith {
 namespace {
+
+constexpr Oid kClassOfDefaultAcls = 826;
 
 struct SharedObject {
     Oid database, class_oid, object;
@@ -52,6 +55,8 @@ Status produce_pg_shdepend(SystemViewContext& context, const VirtualTable::Emit&
             if (!column.dropped) TRY(emit_roles(row, object, relation->owner, column.acl));
         }
     }
+    for (const DefaultAcl& entry : default_acls(context.session))
+        TRY(emit_roles(row, {here, kClassOfDefaultAcls, entry.oid}, entry.role, entry.acl));
     Status emitted;
     catalog.for_each_object([&](const auto& object) {
         if (emitted.ok() && object.owner != kInvalidOid)

@@ -29,7 +29,9 @@ void set_session(RowBuilder& row, const ActivityRecord& session, bool is_shown) 
     }
     row.set("client_port", session.client_port);
     set_time(row, "backend_start", session.backend_start);
-    set_time(row, "xact_start", session.transaction_start);
+    // A statement is listed before it begins a transaction of its own.
+    const bool begins = session.state == "active" && session.transaction_start == 0;
+    set_time(row, "xact_start", begins ? session.query_start : session.transaction_start);
     set_time(row, "query_start", session.query_start);
     set_time(row, "state_change", session.state_change);
     if (session.state != "active")
