@@ -366,13 +366,15 @@ void Instance::Parts::watch_memory() {
 Result<bool> Instance::Parts::await_roles(const SessionOptions& asked) {
     const ClusterNode* cluster = storage->cluster();
     const bool is_joined = has_joined.load();
-    if (cluster && (!is_joined || cluster->replica().leadership().leader == 0)) {
+    const auto does_without_leader = [&]() -> Result<bool> {
         const std::pair<std::string, std::string> local("read_from", "local");
-        if (std::ranges::count(asked.settings, local) > 0) {
-            const CatalogPtr known = TRY(catalog(kPostgresDatabase));
-            const RoleDescriptor* role = known->find_role(asked.user);
-            if (role && role->superuser) return true;
-        }
+        if (!cluster || std::ranges::count(asked.settings, local) == 0) return false;
+        const CatalogPtr known = TRY(catalog(kPostgresDatabase));
+        const RoleDescriptor* role = known->find_role(asked.user);
+        return role && role->superuser;
+    };
+    if (cluster && (!is_joined || cluster->replica().leadership().leader == 0)) {
+        if (TRY(does_without_leader())) return true;
         const RaftNode self = cluster->configuration().node;
         if (TRY(cluster->membership().was_removed(self)))
             return error(SqlState::kCannotConnectNow, "node {} has been removed from the cluster",
@@ -382,6 +384,8 @@ Result<bool> Instance::Parts::await_roles(const SessionOptions& asked) {
     CancelToken never;
     Status waited = is_joined ? storage->transactions().catch_up(never) : no_leader_error();
     if (waited.ok()) return false;
+    // It had not noticed yet that the leader is gone.
+    if (TRY(does_without_leader())) return true;
     return waited.take_error().hint(
         "A majority of its nodes must be running and connected. Superusers can read what this node "
         "has with PGOPTIONS='-c read_from=local'; see also: aerolith cluster status");

@@ -57,6 +57,7 @@ void bad_day(const std::string& binary, const std::string&) {
     for (int i = 0; i < 5; ++i) writers.await_steps();
     cluster.signal(1, SIGKILL);
     writers.stop();
+    expect_part(status_of(binary, cluster.conninfo(3)), "voter");
     const Ledger ledger{"the end", writers.acknowledged(), writers.acknowledged()};
 
     await_status(binary, cluster.conninfo(3), "only 1 of them is there");
