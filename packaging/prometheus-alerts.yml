@@ -46,6 +46,10 @@ groups:
         expr: aerolith_archive_age_seconds > 300
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} has not archived for {{ $value }} s: its log says why"}
+      - alert: AerolithBackupNotEverywhere
+        expr: aerolith_backup_configured == 0 and on (job) aerolith_backup_configured == 1
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} lacks aerolith.backup_to: while it leads, nothing is archived"}
       - alert: AerolithBackupOld
         expr: aerolith_backup_age_seconds > 2 * 24 * 3600
         labels: {severity: warning}

@@ -3,30 +3,15 @@
 #include "backup/archive_format.h"
 #include "backup/cluster_contents.h"
 #include "backup/part_writer.h"
-#include "txn/cluster_node.h"
 
 namespace aerolith {
-namespace {
-
-KeySpan all_keys() {
-    return {{}, std::string(sizeof(IndexId) + 1, '\xff')};
-}
-
-}  // namespace
-
-Status check_has_all_rows(NodeStorage& storage, Timestamp since) {
-    ClusterNode* cluster = storage.cluster();
-    if (!cluster || cluster->rows().placement().serves(all_keys(), since)) return {};
-    return Error(SqlState::kFeatureNotSupported,
-                 "this node does not have the rows of all tables, and cannot archive");
-}
 
 Result<std::unique_ptr<Archiver>> Archiver::begin(const Repository& repository,
                                                   NodeStorage& storage, std::int64_t timeline,
                                                   Timestamp from, CancelToken& cancel) {
     std::unique_ptr<Archiver> archiver(new Archiver(repository, storage, timeline, cancel));
     TRY(archiver->hold(from));
-    TRY(archiver->check_versions());
+    TRY(storage.transactions().rows().check_kept(from, cancel));
     return archiver;
 }
 
@@ -41,9 +26,7 @@ Status Archiver::hold(Timestamp moment) {
 }
 
 Status Archiver::check_versions() const {
-    if (storage_.store().replacements() == replacements_ &&
-        check_has_all_rows(storage_, reach_).ok())
-        return {};
+    if (storage_.store().replacements() == replacements_) return {};
     return Error(SqlState::kSnapshotTooOld, "this node has lacked rows meanwhile");
 }
 
@@ -62,8 +45,8 @@ Status Archiver::archive() {
 Status Archiver::write(const ArchiveWindow& window) const {
     MvccStore& store = storage_.store();
     ArchiveFile file{window, kNewestClusterVersion};
-    const std::optional<std::vector<KeySpan>> known = store.watch().spans(window.from, window.to);
     file.sequences = store.watch().states(window.from, window.to);
+    const bool known = store.watch().knows_since(window.from);
     if (!known || !has_written_) {
         // What they are now is at least what the window's commits have used: it has the last word where
         // changes were missed.
@@ -71,8 +54,8 @@ Status Archiver::write(const ArchiveWindow& window) const {
         file.sequences.insert(known ? file.sequences.begin() : file.sequences.end(), now.begin(),
                               now.end());
     }
-    TRY(scan_changes(
-        store, known ? *known : std::vector{all_keys()}, window.from, window.to,
+    TRY(storage_.transactions().rows().scan_changes(
+        window.from, window.to,
         [&](const VersionLife& version) -> Status {
             append_version(file.versions, window, version);
             if (file.versions.size() < PartWriter::kPartBytes) return {};
@@ -80,7 +63,7 @@ Status Archiver::write(const ArchiveWindow& window) const {
             file.versions.clear();
             return {};
         },
-        [&] { return cancel_.check(); }));
+        cancel_));
     TRY(check_versions());
     return repository_.write_archive(file);
 }

@@ -6,11 +6,11 @@
 
 namespace aerolith {
 
-/// Writes what was committed to a repository, window by window, out of the versions that the store keeps;
+/// Writes what was committed to a repository, window by window, out of the versions that the nodes keep;
 /// those that it has yet to write stay there. Calls block their thread.
 class Archiver {
   public:
-    /// 72000: the versions since `from` are not all here any more.
+    /// 72000: the versions since `from` are not all there any more.
     static Result<std::unique_ptr<Archiver>> begin(const Repository& repository,
                                                    NodeStorage& storage, std::int64_t timeline,
                                                    Timestamp from, CancelToken& cancel);
@@ -42,8 +42,5 @@ class Archiver {
     std::unique_ptr<Hold> hold_;
     bool has_written_ = false;
 };
-
-/// 0A000: some table has rows at other nodes only, or had at the moment.
-Status check_has_all_rows(NodeStorage& storage, Timestamp since);
 
 }  // namespace aerolith

@@ -73,7 +73,9 @@ void BackupKeeper::attempt(std::string_view what, Attempts& attempts,
                            const std::function<Status()>& work) {
     if (!attempts.next.passed()) return;
     const Status done = work();
-    const std::string failure = done.ok() ? "" : std::string(done.error().message());
+    std::string failure = done.ok() ? "" : std::string(done.error().message());
+    if (!done.ok() && !done.error().diagnostic().detail.empty())
+        failure += ". " + done.error().diagnostic().detail;
     if (!done.ok()) attempts.next = Deadline::after(attempts.pause);
     if (std::exchange(attempts.failure, failure) != failure && !done.ok() && !stop_.is_cancelled())
         host_.report(Severity::kWarning, fmt::format("{} to {}: {}", what, plan_.place, failure));
@@ -142,10 +144,13 @@ Status BackupKeeper::begin_archive() {
     next_window_ = Deadline::after(std::chrono::seconds(0));
     TRY(storage.transactions().catch_up(stop_));
     const Timestamp now = storage.transactions().visible();
-    TRY(check_has_all_rows(storage, now));
-    const auto begin_at = [&](Timestamp from) -> Status {
-        archiver_ = TRY(Archiver::begin(repository, storage, place_->timeline, from, stop_));
-        return {};
+    // False: the versions since then are gone.
+    const auto begin_at = [&](Timestamp from) -> Result<bool> {
+        auto begun = Archiver::begin(repository, storage, place_->timeline, from, stop_);
+        if (!begun.ok() && begun.error().state() == SqlState::kSnapshotTooOld) return false;
+        archiver_.reset();
+        archiver_ = TRY(std::move(begun));
+        return true;
     };
     if (std::optional<Manifest> newest = TRY(newest_whole_backup(repository))) {
         const std::vector<ArchiveWindow> windows = TRY(repository.windows());
@@ -153,9 +158,9 @@ Status BackupKeeper::begin_archive() {
         const std::vector<Timestamp> open_ends =
             TRY(open_ends_before(end.backup, repository, windows));
         if (end.backup.timeline == place_->timeline && end.until <= now &&
-            begin_at(end.until).ok()) {
+            TRY(begin_at(end.until))) {
             for (const Timestamp earlier : open_ends)
-                if (!begin_at(earlier).ok()) break;
+                if (!TRY(begin_at(earlier))) break;
             return {};
         }
         host_.report(Severity::kWarning,
@@ -163,7 +168,9 @@ Status BackupKeeper::begin_archive() {
                                  plan_.place, moment_text(end.time())));
     }
     needs_backup_ = true;
-    return begin_at(host_.storage.transactions().visible());
+    archiver_ = TRY(Archiver::begin(repository, storage, place_->timeline,
+                                    storage.transactions().visible(), stop_));
+    return {};
 }
 
 Status BackupKeeper::archive_if_due(bool is_last) {

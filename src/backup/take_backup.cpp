@@ -1,4 +1,3 @@
-#include "backup/archiver.h"
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
 #include "backup/part_writer.h"
@@ -49,7 +48,7 @@ class BackupTaker {
         for (std::string& file : TRY(run_.repository.layers())) files_.insert(std::move(file));
         if (!newest.empty()) TRY(read_previous(newest, task_.is_full));
         if (!TRY(can_go_on(newest))) TRY(begin(newest));
-        manifest_.source = check_has_all_rows(run_.storage, manifest_.snapshot).ok() ? source_ : 0;
+        manifest_.source = transactions_.rows().has_all(manifest_.snapshot) ? source_ : 0;
         TRY(write_parts());
         // A node that takes over another's state ends its sessions: rows may have been missed.
         TRY(run_.cancel.check());

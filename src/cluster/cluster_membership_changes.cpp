@@ -39,9 +39,11 @@ Status ClusterMembership::check_removal(RaftNode node) const {
     TRY(check_known(node));
     if (groups_.has_only_copy(node))
         return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be removed", node)
-            .detail("It has rows that no other node has.")
+            .detail(
+                "It has rows, or versions of them that are still needed, that no other node has.")
             .hint(fmt::format("ALTER NODE {} DRAIN has them moved; aerolith.row_places shows when "
-                              "that is done.",
+                              "that is done. If it is lost, drop or truncate these tables, and "
+                              "wait for ten minutes.",
                               node));
     const AddressBook members = TRY(this->members());
     std::size_t before = 0, after = 0;

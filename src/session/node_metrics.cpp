@@ -191,6 +191,8 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     add_storage(parts, list);
     add_io(list);
     list.count("spans_lost", spans().lost(), "", "of traces, that the collector has not taken");
+    list.add("backup_configured", !parts.setting_files->value("aerolith.backup_to").empty(), "",
+             "1: it takes backups while it leads");
     add_backups(*parts.backups, list);
     if (ClusterNode* cluster = parts.storage->cluster()) {
         add_members(*cluster, list);

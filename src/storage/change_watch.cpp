@@ -37,19 +37,29 @@ void ChangeWatch::turn(bool on) {
     states_ = {};
 }
 
-std::optional<std::vector<KeySpan>> ChangeWatch::spans(Timestamp from, Timestamp to) const {
+bool ChangeWatch::knows_since(Timestamp from) const {
+    const std::lock_guard lock(mutex_);
+    return is_on_.load() && from >= forgotten_ && from.value >= missed_.load();
+}
+
+std::vector<KeySpan> ChangeWatch::spans(const KeySpan& within, Timestamp from, Timestamp to) const {
     std::vector<KeySpan> noted, merged;
     {
         const std::lock_guard lock(mutex_);
-        if (from < forgotten_ || from.value < missed_.load()) return std::nullopt;
         for (const auto& [key, commit] : keys_)
-            if (commit > from && commit <= to) noted.push_back({key, {}});
+            if (commit > from && commit <= to &&
+                (within.contains(key) || within.start.starts_with(key)))
+                noted.push_back({key, {}});
         for (const auto& [index, range] : ranges_)
             if (range.newest > from) noted.push_back({range.first, prefix_end(range.last)});
     }
+    if (!knows_since(from)) return {within};
     std::ranges::sort(noted, {}, &KeySpan::start);
     for (KeySpan& span : noted) {
         if (span.end.empty()) span.end = prefix_end(span.start);
+        if (span.start < within.start) span.start = within.start;
+        if (span.end > within.end) span.end = within.end;
+        if (span.start >= span.end) continue;
         if (merged.empty() || merged.back().end < span.start)
             merged.push_back(std::move(span));
         else if (merged.back().end < span.end)

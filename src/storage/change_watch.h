@@ -4,7 +4,6 @@
 #include <deque>
 #include <map>
 #include <mutex>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -38,9 +37,11 @@ class ChangeWatch {
 
     /// It begins off. Of what was stored before it was made it knows nothing: forget() that.
     void turn(bool on);
-    /// Where the commits in (from, to] have written, and perhaps more: ascending, apart. Nothing: something of that
-    /// time was not noted, rows or states. REQUIRES: `to` is visible.
-    std::optional<std::vector<KeySpan>> spans(Timestamp from, Timestamp to) const;
+    /// Whether it has noted all rows and states of the commits behind that one.
+    bool knows_since(Timestamp from) const;
+    /// Where within a span the commits in (from, to] have written, and perhaps more: ascending, apart; all of it if
+    /// it does not know. REQUIRES: `to` is visible.
+    std::vector<KeySpan> spans(const KeySpan& within, Timestamp from, Timestamp to) const;
     /// Those that it has noted of that time, in their order.
     std::vector<StateChange> states(Timestamp from, Timestamp to) const;
     /// The commits at or below it.

@@ -9,7 +9,7 @@ namespace {
 
 bool tells_of(const ChangeWatch& watch, std::uint64_t from, std::uint64_t to,
               std::string_view key) {
-    return std::ranges::any_of(watch.spans({from}, {to}).value(),
+    return std::ranges::any_of(watch.spans({"A", "Z"}, {from}, {to}),
                                [&](const KeySpan& span) { return span.contains(key); });
 }
 
@@ -28,23 +28,24 @@ TEST_CASE("change watch: it tells of all keys, also when it has no room for them
     CHECK_FALSE(tells_of(watch, 10, 30, "BBBBq"));
     watch.forget({20});
     CHECK(tells_of(watch, 20, 30, "BBBBc"));
-    CHECK_FALSE(watch.spans({19}, {30}));
+    CHECK_FALSE(watch.knows_since({19}));
 }
 
 TEST_CASE("change watch: it knows what it has missed") {
     ChangeWatch watch(1);
+    CHECK(tells_of(watch, 0, 5, "BBBB"));
     watch.note_row("AAAAa", {10});
     watch.turn(true);
     watch.note_row("AAAAb", {20});
-    CHECK_FALSE(watch.spans({9}, {20}));
+    CHECK_FALSE(watch.knows_since({9}));
     CHECK(tells_of(watch, 10, 20, "AAAAb"));
     watch.turn(false);
     watch.turn(true);
-    CHECK_FALSE(watch.spans({10}, {20}));
+    CHECK_FALSE(watch.knows_since({10}));
     watch.note_state("s", "1", {20});
     CHECK(watch.states({20}, {30}).size() == 1);
     watch.note_state("s", "2", {30});
-    CHECK_FALSE(watch.spans({30}, {40}));
+    CHECK_FALSE(watch.knows_since({30}));
 }
 
 }  // namespace

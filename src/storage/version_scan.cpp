@@ -30,31 +30,38 @@ Result<std::vector<RowVersion>> scan_versions(MvccStore& store, const KeySpan& s
 }
 
 Status scan_changes(MvccStore& store, const std::vector<KeySpan>& spans, Timestamp from,
-                    Timestamp to, const std::function<Status(const VersionLife&)>& each,
-                    const std::function<Status()>& look_up) {
+                    Timestamp to, const VersionVisitor& each,
+                    const std::function<Result<bool>(std::string_view next)>& goes_on) {
     if (spans.empty()) return {};
     const auto is_within = [&](Timestamp moment) { return moment > from && moment <= to; };
-    std::size_t steps = 0;
+    const auto iterate = [&](Family family) {
+        return store.engine().iterate(family, spans.front().start, spans.back().end,
+                                      Caching::kSpare);
+    };
     // In this order: what has left the rows meanwhile is in the history.
-    for (const Family family : {Family::kRows, Family::kHistory}) {
-        const auto stored =
-            store.engine().iterate(family, spans.front().start, spans.back().end, Caching::kSpare);
-        for (const KeySpan& span : spans) {
-            for (stored->seek(span.start); stored->valid() && stored->key() < span.end;
-                 stored->next()) {
-                if (++steps % kVectorSize == 0) TRY(look_up());
-                const VersionHead head = TRY(read_version_head(stored->value()));
-                VersionLife life{stored->key(), stored->value().substr(VersionHead::kBytes),
-                                 head.timestamp, VersionLife::kOpenEnd};
-                if (family == Family::kHistory) {
-                    life.key.remove_suffix(sizeof(std::uint64_t));
-                    life.begin = {~load_big<std::uint64_t>(life.key.data() + life.key.size())};
-                    life.end = head.timestamp;
-                }
-                if (!head.deleted && (is_within(life.begin) || is_within(life.end)))
-                    TRY(each(life));
+    const auto rows = iterate(Family::kRows), history = iterate(Family::kHistory);
+    for (const KeySpan& span : spans) {
+        rows->seek(span.start);
+        history->seek(span.start);
+        for (;;) {
+            if (!rows->valid()) TRY(rows->status());
+            if (!history->valid()) TRY(history->status());
+            const bool is_past =
+                history->valid() && (!rows->valid() || history->key() < rows->key());
+            StoreIterator& stored = is_past ? *history : *rows;
+            if (!stored.valid() || stored.key() >= span.end) break;
+            const VersionHead head = TRY(read_version_head(stored.value()));
+            VersionLife life{stored.key(), stored.value().substr(VersionHead::kBytes),
+                             head.timestamp, VersionLife::kOpenEnd};
+            if (is_past) {
+                life.key.remove_suffix(sizeof(std::uint64_t));
+                life.begin = {~load_big<std::uint64_t>(life.key.data() + life.key.size())};
+                life.end = head.timestamp;
             }
-            TRY(stored->status());
+            // One that has ended later may still be among the rows of another store.
+            if ((!is_past || life.end <= to) && !TRY(goes_on(stored.key()))) return {};
+            if (!head.deleted && (is_within(life.begin) || is_within(life.end))) TRY(each(life));
+            stored.next();
         }
     }
     return {};

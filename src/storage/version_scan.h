@@ -25,12 +25,14 @@ struct VersionLife {
     Timestamp begin, end;
 };
 
-/// The versions in the spans that begin or end in (from, to], in no order, some of them twice.
-/// `look_up` is called now and then, and may end it. REQUIRES: the spans ascend, and begin and end
-/// between keys; `to` is visible; the horizon is not above `from`.
+using VersionVisitor = std::function<Status(const VersionLife&)>;
+
+/// The versions in the spans that begin or end in (from, to], some of them twice. `goes_on` is asked on the way; when
+/// it says no, the rest are those from `next` on, in any store that has these commits. REQUIRES: the spans ascend, and
+/// begin and end between keys or at such a place; `to` is visible; the horizon is not above `from`.
 Status scan_changes(MvccStore& store, const std::vector<KeySpan>& spans, Timestamp from,
-                    Timestamp to, const std::function<Status(const VersionLife&)>& each,
-                    const std::function<Status()>& look_up);
+                    Timestamp to, const VersionVisitor& each,
+                    const std::function<Result<bool>(std::string_view next)>& goes_on);
 
 /// Writes those whose keys have no version here yet. REQUIRES: nothing is applied meanwhile.
 Status add_missing_versions(MvccStore& store, const std::vector<RowVersion>& versions);

@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "storage/change_watch.h"
 #include "storage/memory_store.h"
 
 namespace aerolith {
@@ -34,6 +35,33 @@ TEST_CASE("version scan: a copy knows whether the last change kept the row's key
         CHECK(to.latest("k", row).value().commit == Timestamp{20});
         CHECK(to.keys_kept_since("k", {15}).value() ==
               (effect == WriteEffect::kReplaceKeepingKeys));
+    }
+}
+
+TEST_CASE("version scan: changes go on in a store that has applied less") {
+    MvccStore ahead(memory_store()), behind(memory_store());
+    for (MvccStore* store : {&ahead, &behind}) {
+        store->watch().turn(true);
+        for (std::uint64_t commit = 1; commit <= (store == &ahead ? 7 : 5); ++commit)
+            write(*store, WriteEffect::kReplace, std::to_string(commit), commit);
+    }
+    for (int steps = 0; steps < 7; ++steps) {
+        std::string told;
+        KeySpan rest{"a", "z"};
+        int left = steps;
+        const auto tell = [&](const VersionLife& version) {
+            told += version.row;
+            return Status();
+        };
+        const auto goes_on = [&](std::string_view next) -> Result<bool> {
+            if (left-- == 0) rest.start = next;
+            return left != -1;
+        };
+        for (MvccStore* store : {&ahead, &behind}) {
+            const auto spans = store->watch().spans(std::exchange(rest, {"z", "z"}), {2}, {5});
+            REQUIRE(scan_changes(*store, spans, {2}, {5}, tell, goes_on).ok());
+        }
+        CHECK(told == "5432");
     }
 }
 

@@ -6,6 +6,17 @@
 
 namespace aerolith {
 
+/// Whether others have got some of its rows too late for a snapshot that is still read, as the archive's is.
+static bool alone_has_past(RaftNode node, NodeRows& rows) {
+    const auto serves = [at = rows.needed_elsewhere()](const RowHolder& holder) {
+        return !holder.fills && holder.since <= at;
+    };
+    return std::ranges::any_of(*rows.placement().ranges(), [&](const PlacedRange& range) {
+        const RowHolder* own = range.find(node);
+        return own && serves(*own) && std::ranges::count_if(range.holders, serves) == 1;
+    });
+}
+
 namespace {
 
 constexpr RaftMillis kElectionTimeout = 400;
@@ -133,7 +144,10 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
     groups.may_lose_rows = [this](RaftNode node, RaftIndex applied) {
         return rows_->may_lose_rows(node, applied);
     };
-    groups.has_only_copy = [this](RaftNode node) { return rows_->placement().has_only_copy(node); };
+    groups.has_only_copy = [this](RaftNode node) {
+        const bool answers = node == configuration_.node || network_->connected(node);
+        return rows_->placement().has_only_copy(node) || (answers && alone_has_past(node, *rows_));
+    };
     groups.others = [this] { return connected_peers(); };
     groups.on_map = [this](const std::vector<Shard>& map) { options_.map->replace(map); };
     groups.configure = [this](RaftReplica& replica) {

@@ -1,6 +1,7 @@
 #include "txn/maintenance.h"
 
 #include "cluster/commands/drop_index.h"
+#include "txn/dropped_indexes.h"
 #include "txn/retention.h"
 
 namespace aerolith {
@@ -40,21 +41,10 @@ Status Maintenance::checkpoint() {
 }
 
 Status Maintenance::remove_dropped_indexes() {
-    std::vector<DropIndex> due;
-    auto names = store_.iterate_state(state_names::kDroppedIndexPrefix);
-    for (names->seek(state_names::kDroppedIndexPrefix); names->valid(); names->next()) {
-        std::string_view name = names->key().substr(state_names::kDroppedIndexPrefix.size());
-        if (name.size() != 12)
-            return Error(SqlState::kDataCorrupted, "stored list of dropped indexes is damaged");
-        DropIndex command;
-        command.dropped_at = {load_big<std::uint64_t>(name.data())};
-        command.index_id = load_big<std::uint32_t>(name.data() + 8);
-        if (command.dropped_at <= store_.horizon_of(command.index_id)) due.push_back(command);
-    }
-    TRY(names->status());
-    for (const DropIndex& command : due) {
-        TRY(replica_.propose_and_wait(encode_entry(command)));
-        TRY(forget_retention(command.index_id));
+    for (const auto& [index, dropped_at] : TRY(read_dropped_indexes(store_))) {
+        if (dropped_at > store_.horizon_of(index)) continue;
+        TRY(replica_.propose_and_wait(encode_entry(DropIndex{dropped_at, index})));
+        TRY(forget_retention(index));
     }
     return {};
 }

@@ -1,4 +1,4 @@
-// The archive of a cluster while clients write, shards split and whichever node is killed: any moment restores to
+// The archive of a cluster while clients write, shards split, rows move and whichever node is killed: any moment restores to
 // what the clients' ledger says.
 #include <signal.h>
 
@@ -21,6 +21,16 @@ Ledger note_moment(Client& client, const Writers& writers) {
     return ledger;
 }
 
+void await_backup(Client& client, const std::string& place) {
+    await_truth(
+        [&] {
+            return !client.connection()
+                        .execute(fmt::format("SHOW BACKUPS IN '{}'", place))
+                        .rows.empty();
+        },
+        [] { return "no backup is taken"; });
+}
+
 std::vector<Ledger> archive_under_faults(const std::string& binary, const std::string& place,
                                          int rounds) {
     const unsigned seed = choose_seed();
@@ -29,24 +39,20 @@ std::vector<Ledger> archive_under_faults(const std::string& binary, const std::s
     Cluster cluster(binary, 3,
                     {"-c", "aerolith.backup_to=" + place, "-c", "aerolith.archive_interval=300"});
     Client first(cluster.conninfo(1));
-    await_truth(
-        [&] {
-            return !first.connection()
-                        .execute(fmt::format("SHOW BACKUPS IN '{}'", place))
-                        .rows.empty();
-        },
-        [] { return "no backup is taken"; });
+    await_backup(first, place);
     Writers::create_tables(first);
+    first.ask("ALTER TABLE entries SET (replicas = 2)");
     const Writers writers({cluster.conninfo(1), cluster.conninfo(2), cluster.conninfo(3)});
     std::vector<Ledger> ledgers;
     for (int round = 0; round < rounds; ++round) {
         const int leader = cluster.await_leader(1);
         const int victim = round % 3 == 2 ? leader % 3 + 1 : leader;
         Client client(cluster.conninfo(victim % 3 + 1)), other(cluster.conninfo(victim % 3 + 1));
-        other.connection().send(
-            random() % 3 == 0
-                ? fmt::format("BACKUP CLUSTER TO '{}'", place)
-                : fmt::format("ALTER TABLE totals SPLIT AT VALUES ({})", random() % 10));
+        const std::string meanwhile[] = {
+            fmt::format("BACKUP CLUSTER TO '{}' WITH (full = {})", place, random() % 4 == 0),
+            fmt::format("ALTER TABLE totals SPLIT AT VALUES ({})", random() % 10),
+            fmt::format("ALTER TABLE totals SET (replicas = {})", 2 + random() % 2)};
+        other.connection().send(meanwhile[random() % std::size(meanwhile)]);
         const std::size_t known = ledgers.size();
         ledgers.push_back(note_moment(client, writers));
         cluster.signal(victim, SIGKILL);
@@ -72,6 +78,57 @@ void archive_faults(const std::string& binary, const std::string& rounds) {
             fmt::format("RESTORE CLUSTER FROM '{}' WITH (until = '{}')", place, ledger.moment));
         expect_ledger(client, ledger);
     }
+}
+
+void archive_places(const std::string& binary, const std::string&) {
+    const TemporaryDirectory scratch;
+    const std::string place = "file://" + scratch.path();
+    Cluster cluster(binary, 4,
+                    {"-c", "aerolith.backup_to=" + place, "-c", "aerolith.archive_interval=300"});
+    const int leader = cluster.await_leader(1), old = leader % 4 + 1, lost = old % 4 + 1;
+    Client client(cluster.conninfo(leader)), reader(cluster.conninfo(leader));
+    const auto expect_restored = [&](const std::string& query) {
+        const std::string moment = client.ask("SELECT now() + '1ms'");
+        client.await_rows(
+            fmt::format("INSERT INTO tick VALUES (now()) RETURNING at - interval '2ms' > '{}'",
+                        moment),
+            "t");
+        await_archived(client, place, moment);
+        const auto alone = start_server({.binary = binary});
+        Client restored(alone->conninfo());
+        restored.ask(fmt::format("RESTORE CLUSTER FROM '{}'", place));
+        restored.expect_rows(query, client.ask(query));
+    };
+    await_backup(client, place);
+    client.ask("CREATE TABLE tick (at timestamptz)");
+    client.ask(fmt::format("ALTER NODE {} SET (zone = 'a')", old));
+    client.ask(
+        "CREATE TABLE far (id int PRIMARY KEY, note text) WITH (replicas = 1, placement = "
+        "'zone=a')");
+    client.ask(
+        "INSERT INTO far SELECT g, repeat(md5(g::text), 30) FROM generate_series(1, 10000) g");
+
+    // Who has given its rows away stays while their past is needed.
+    reader.ask("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+    client.ask("DELETE FROM far WHERE id % 10 = 0");
+    client.ask(fmt::format("ALTER NODE {} SET (zone = 'a')", lost));
+    client.ask(fmt::format("ALTER NODE {} SET (zone = 'b')", old));
+    client.await_rows(
+        fmt::format(
+            "SELECT state FROM aerolith.row_places WHERE relation = 'far'::regclass AND node = {}",
+            lost),
+        "has them");
+    client.expect_error(fmt::format("ALTER NODE {} REMOVE", old), "55000");
+    reader.ask("COMMIT");
+    client.await_rows("SELECT DISTINCT node FROM aerolith.row_places", std::to_string(lost));
+    expect_restored("SELECT count(*), sum(hashtext(note)) FROM far");
+
+    cluster.signal(lost, SIGKILL);
+    client.ask("DROP TABLE far");
+    client.await_rows("SELECT count(*) FROM aerolith.jobs WHERE kind = 'BACKUP' AND state = 'done'",
+                      "2");
+    client.ask("CREATE TABLE later AS SELECT 1 AS one");
+    expect_restored("TABLE later");
 }
 
 }  // namespace aerolith::testing

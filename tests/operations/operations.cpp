@@ -95,6 +95,7 @@ int main(int argc, char** argv) {
     const std::map<std::string, decltype(&monitoring)> tests{{"backup_files", backup_files},
                                                              {"backup_faults", backup_faults},
                                                              {"archive_faults", archive_faults},
+                                                             {"archive_places", archive_places},
                                                              {"point_in_time", point_in_time},
                                                              {"bad_day", bad_day},
                                                              {"jobs", jobs},

@@ -26,7 +26,10 @@ Result<std::vector<DroppedTable>> find_dropped(std::string_view name, Backend& s
                 known = {version.end, relation.name == name && !relation.temporary};
             return {};
         },
-        [&] { return session.cancel_token().check(); }));
+        [&](std::string_view) -> Result<bool> {
+            TRY(session.cancel_token().check());
+            return true;
+        }));
     std::vector<DroppedTable> dropped;
     for (const auto& [oid, end] : ends)
         if (end.second && end.first != VersionLife::kOpenEnd && !session.catalog().relation(oid))

@@ -3,6 +3,7 @@
 #include "cluster/shard_merge.h"
 #include "runtime/jobs.h"
 #include "storage/mvcc_store.h"
+#include "txn/dropped_indexes.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/leader/leader_term.h"
 #include "txn/leader/leader_term_reply.h"
@@ -22,9 +23,8 @@ constexpr std::uint64_t kSmallPart = 4;
 /// What transactions have dropped is listed until nobody can want to see it any more.
 std::set<std::uint32_t> dropped_indexes(MvccStore& store) {
     std::set<std::uint32_t> dropped;
-    auto each = store.iterate_state(state_names::kDroppedIndexPrefix);
-    for (each->seek(state_names::kDroppedIndexPrefix); each->valid(); each->next())
-        dropped.insert(load_big<std::uint32_t>(each->key().data() + each->key().size() - 4));
+    if (const auto listed = read_dropped_indexes(store); listed.ok())
+        for (const auto& [index, dropped_at] : *listed) dropped.insert(index);
     return dropped;
 }
 

@@ -1,5 +1,6 @@
 #include "txn/rows/answer_question.h"
 
+#include "storage/change_watch.h"
 #include "storage/mvcc_format.h"
 #include "storage/version_scan.h"
 
@@ -75,6 +76,26 @@ Result<RowAnswer> versions(MvccStore& store, const RowQuestion& question) {
     return answer;
 }
 
+Result<RowAnswer> changes(MvccStore& store, const RowQuestion& question) {
+    constexpr std::size_t kChangeBytes = 8u << 20, kBytesOfStep = 32;
+    RowAnswer answer;
+    std::size_t bytes = 0;
+    const auto add = [&](const VersionLife& version) {
+        RowLine& line = answer.lines.emplace_back(std::string(version.key), "", version.begin);
+        append_little(line.row, version.end.value);
+        if (version.begin > question.at) line.row += version.row;
+        bytes += line.key.size() + line.row.size();
+        return Status();
+    };
+    TRY(scan_changes(store, store.watch().spans(question.span, question.at, question.seen),
+                     question.at, question.seen, add, [&](std::string_view next) -> Result<bool> {
+                         answer.more = (bytes += kBytesOfStep) > kChangeBytes;
+                         if (answer.more) answer.row = next;
+                         return !answer.more;
+                     }));
+    return answer;
+}
+
 }  // namespace
 
 Result<RowAnswer> answer_from(MvccStore& store, const RowQuestion& question) {
@@ -110,6 +131,8 @@ Result<RowAnswer> answer_from(MvccStore& store, const RowQuestion& question) {
         case RowRequest::kVersions:
         case RowRequest::kStored:
             return versions(store, question);
+        case RowRequest::kChanges:
+            return changes(store, question);
     }
     return FieldReader::damaged();
 }

@@ -36,7 +36,8 @@ bool may_go_elsewhere(const Error& error) {
 Result<std::optional<RowAnswer>> ask_for_rows(const RowSources& sources,
                                               const RowQuestion& question, CancelToken& cancel) {
     RowQuestion asked = question;
-    asked.seen = std::min(question.at, sources.replica.visible());
+    if (question.kind != RowRequest::kChanges)
+        asked.seen = std::min(question.at, sources.replica.visible());
     if (question.kind == RowRequest::kNewest || question.kind == RowRequest::kUntouched)
         asked.seen = sources.replica.visible();
     const std::string request = encode_rows_message(asked);

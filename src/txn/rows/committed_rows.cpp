@@ -1,6 +1,7 @@
 #include "txn/rows/committed_rows.h"
 
 #include "storage/segments/segment_store.h"
+#include "txn/dropped_indexes.h"
 #include "txn/rows/answer_question.h"
 
 namespace aerolith {
@@ -10,22 +11,54 @@ namespace {
 constexpr Timestamp kNewest{UINT64_MAX};
 /// Above all keys there are.
 const std::string kEndOfKeys(8, '\xff');
+
+/// To drop a table is how one gives up rows whose nodes are lost: nobody is to wait for these any longer.
+class DroppedRows {
+  public:
+    explicit DroppedRows(std::multimap<std::uint32_t, Timestamp> indexes)
+        : indexes_(std::move(indexes)) {}
+
+    bool were_dropped_by(const KeySpan& span, Timestamp moment) const {
+        constexpr std::size_t kIndexBytes = sizeof(std::uint32_t);
+        if (span.start.size() < kIndexBytes ||
+            span.end > prefix_end(span.start.substr(0, kIndexBytes)))
+            return false;
+        const auto found = indexes_.find(load_big<std::uint32_t>(span.start.data()));
+        return found != indexes_.end() && found->second <= moment;
+    }
+    /// What a failure to read them means.
+    Error judge(Error failure, const KeySpan& span) const {
+        if (failure.state() != SqlState::kCannotConnectNow || !were_dropped_by(span, kNewest))
+            return failure;
+        return Error(SqlState::kSnapshotTooOld,
+                     "a table was dropped whose nodes cannot be reached");
+    }
+
+  private:
+    const std::multimap<std::uint32_t, Timestamp> indexes_;
+};
+
 }  // namespace
 
 /// Placement is looked at again behind the read: what has left this node meanwhile was not there
 /// any more, or only in part.
-Result<RowAnswer> CommittedRows::ask(const RowQuestion& question, CancelToken& cancel) {
-    if (!sources_) return answer_from(store_, question);
-    const Placement& placement = sources_->placement;
+Result<std::optional<RowAnswer>> CommittedRows::try_to_ask(const RowQuestion& question,
+                                                           CancelToken& cancel) {
+    const auto is_served = [&] {
+        return !sources_ || sources_->placement.serves(question.span, question.at);
+    };
     for (;;) {
-        if (placement.serves(question.span, question.at)) {
-            RowAnswer answer = TRY(answer_from(store_, question));
-            if (placement.serves(question.span, question.at)) return answer;
+        if (is_served()) {
+            std::optional<RowAnswer> answer = TRY(answer_from(store_, question));
+            if (is_served()) return answer;
         }
         std::optional<RowAnswer> answer = TRY(ask_for_rows(*sources_, question, cancel));
-        if (answer) return std::move(*answer);
-        if (!placement.serves(question.span, question.at)) return RowAnswer();
+        if (answer || !is_served()) return answer;
     }
+}
+
+Result<RowAnswer> CommittedRows::ask(const RowQuestion& question, CancelToken& cancel) {
+    return TRY(try_to_ask(question, cancel)).value_or(RowAnswer());
 }
 
 Result<bool> CommittedRows::get_placed(std::string_view key, Timestamp at, RowBuffer& out,
@@ -140,6 +173,47 @@ Result<bool> CommittedRows::scan_written(const KeySpan& span, Timestamp since, T
                                          const MvccStore::ChangeVisitor& each) {
     const auto is_served = [&] { return !sources_ || sources_->placement.serves(span, since); };
     return is_served() && TRY(store_.scan_written(span, since, at, each)) && is_served();
+}
+
+Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVisitor& each,
+                                   CancelToken& cancel) {
+    const DroppedRows dropped(TRY(read_dropped_indexes(store_)));
+    for (KeySpan rest{{}, kEndOfKeys}; rest.start < rest.end;) {
+        TRY(cancel.check());
+        const RowQuestion question{RowRequest::kChanges, from, to, first_piece(rest)};
+        if (dropped.were_dropped_by(question.span, from)) {
+            rest.start = question.span.end;
+            continue;
+        }
+        Result<std::optional<RowAnswer>> asked = try_to_ask(question, cancel);
+        if (!asked.ok()) return dropped.judge(asked.take_error(), question.span);
+        const std::optional<RowAnswer>& answer = *asked;
+        if (!answer) continue;
+        for (const RowLine& line : answer->lines) {
+            ByteReader row(line.row);
+            const Timestamp end{TRY(row.get<std::uint64_t>())};
+            TRY(each({line.key, row.rest(), line.commit, end}));
+        }
+        rest.start = answer->more ? answer->row : question.span.end;
+    }
+    return {};
+}
+
+Status CommittedRows::check_kept(Timestamp since, CancelToken& cancel) {
+    if (all_here()) return {};
+    RowBuffer row;
+    const auto ranges = sources_->placement.ranges();
+    const DroppedRows dropped(TRY(read_dropped_indexes(store_)));
+    for (const PlacedRange& range : *ranges) {
+        if (dropped.were_dropped_by(range.span, since)) continue;
+        Result<bool> read = get(range.span.start, since, row, cancel);
+        if (!read.ok()) return dropped.judge(read.take_error(), range.span);
+    }
+    return {};
+}
+
+bool CommittedRows::has_all(Timestamp since) const {
+    return !sources_ || sources_->placement.serves(KeySpan{{}, kEndOfKeys}, since);
 }
 
 std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span) {

@@ -2,7 +2,7 @@
 
 #include "cluster/placement/placement.h"
 #include "runtime/wait.h"
-#include "storage/mvcc_store.h"
+#include "storage/version_scan.h"
 #include "txn/rows/row_messages.h"
 #include "txn/rows/rows_ahead.h"
 
@@ -51,6 +51,14 @@ class CommittedRows {
     /// See MvccStore::scan_written; false also where this node has not had the rows all that time.
     Result<bool> scan_written(const KeySpan& span, Timestamp since, Timestamp at,
                               const MvccStore::ChangeVisitor& each);
+    /// The versions of all rows that begin or end in (from, to], some of them twice; those that began before come
+    /// without their row. REQUIRES: `to` is visible; a snapshot at `from` is held.
+    Status scan_changes(Timestamp from, Timestamp to, const VersionVisitor& each,
+                        CancelToken& cancel);
+    /// 72000: of some rows no node has the versions since then. REQUIRES: a snapshot of then is held.
+    Status check_kept(Timestamp since, CancelToken& cancel);
+    /// Whether this node has had all rows since then.
+    bool has_all(Timestamp since) const;
     /// See SegmentStore; only of what this node has.
     SegmentPiece first_piece(const SegmentRequest& request, const KeySpan& span, Timestamp at);
     void missed_segments(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
@@ -72,6 +80,8 @@ class CommittedRows {
                             CancelToken& cancel);
     /// What this node's store says, if it can answer by then still; else what another node does.
     /// Nothing when parts of the span have just gone different ways.
+    Result<std::optional<RowAnswer>> try_to_ask(const RowQuestion& question, CancelToken& cancel);
+    /// An empty answer then.
     Result<RowAnswer> ask(const RowQuestion& question, CancelToken& cancel);
     /// Of what the same nodes have all of.
     KeySpan first_piece(const KeySpan& span) const;

@@ -21,6 +21,9 @@ enum class RowRequest : std::uint8_t {
     kVersions = 8,  ///< a scan with the commit timestamps; older nodes ask for it
     kRows = 9,      ///< of the keys, as the snapshot shows them: as many as fit into an answer
     kStored = 10,   ///< a scan of rows as the store has them, VersionHead and all
+    /// See scan_changes(): from `at` to `seen`. Each row has the end of its life (u64 LE) in front; the answer's own
+    /// is where to go on.
+    kChanges = 11,
 };
 
 inline constexpr std::uint8_t kRowsVersion = 1;
