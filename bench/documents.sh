@@ -53,12 +53,14 @@ if [ "$(sql pg -c 'SHOW server_version_num')" -ge 170000 ]; then
     measure 'JSON_TABLE over an array' "SELECT count(sku), sum(price * count) FROM customer, JSON_TABLE(doc, '\$.items[*]' COLUMNS (sku text, price numeric, count int)) item"
 fi
 
-clients() {  # name, script
+clients() {  # name, script, how often each client runs it before it is measured
     local server
     local -A tps
     echo "$2" > "$work/one.sql"
     for server in pg ours; do
-        tps[$server]=$(pgbench -h "${host[$server]}" -p "${port[$server]}" -U postgres -n -T "$seconds" -c 8 -j 1 -M prepared -f "$work/one.sql" postgres | awk '/^tps/ { print $3 }')
+        local run=(pgbench -h "${host[$server]}" -p "${port[$server]}" -U postgres -n -c 8 -j 1 -M prepared -f "$work/one.sql")
+        [ -z "${3:-}" ] || "${run[@]}" -t "$3" postgres > /dev/null
+        tps[$server]=$("${run[@]}" -T "$seconds" postgres | awk '/^tps/ { print $3 }')
     done
     report "$1, 8 clients" "${tps[ours]}" "${tps[pg]}" tps more
 }
@@ -87,6 +89,8 @@ for class in jsonb_path_ops jsonb_ops; do
     size "$class: size with the table" "pg_total_relation_size('event')"
     clients "$class: ten rows" "\\set id random(0, 50020)
 SELECT count(*) FROM event WHERE doc @> jsonb_build_object('user', jsonb_build_object('id', :id::int));"
+    # Of jsonb_ops PostgreSQL would take minutes for that.
+    [ $class = jsonb_ops ] || clients "the same, warm" "$(cat "$work/one.sql")" 16000
     measure "$class: three common members" "SELECT count(*) FROM event WHERE doc @> '{\"kind\": \"kind 3\", \"user\": {\"country\": \"c5\", \"plan\": \"paid\"}}'"
     measure "$class: a path, 1 % of the rows" "SELECT count(*) FROM event WHERE doc @? '\$.tags[*] ? (@ == \"t77\")'"
     measure "$class: 10 % of the rows" "SELECT count(*) FROM event WHERE doc @> '{\"kind\": \"kind 3\"}'"

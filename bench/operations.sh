@@ -5,7 +5,8 @@ binary=$(realpath "$1")
 rows=$((${2:-5} * 1000000))
 work=$(mktemp -d)
 source "$(dirname "$0")/servers.sh"
-seconds() { local began=$EPOCHREALTIME; "$@" >"$work/answer"; awk "BEGIN { printf \"%.2f\", $EPOCHREALTIME - $began }"; }
+# What the one before has left for the disk is not to count.
+seconds() { sync; local began=$EPOCHREALTIME; "$@" >"$work/answer"; awk "BEGIN { printf \"%.2f\", $EPOCHREALTIME - $began }"; }
 megabytes() { du -sm "$1" | cut -f1; }
 row() { printf '%-28s %12s %12s\n' "$@"; }
 
@@ -61,10 +62,14 @@ done
 
 keep() { sql ours -c "ALTER SYSTEM SET aerolith.$1 = '$2'" -c 'SELECT pg_reload_conf()' >/dev/null; }
 row "tpcb-like, per second" alone "beside backup"
-alone=$(tps)
-sql ours -c "$backup WITH (full)" >/dev/null &
-row "" "$alone" "$(tps)"
-wait $!
+backing_up="FROM aerolith.jobs WHERE kind = 'BACKUP' AND state = 'running'"
+for _ in 1 2 3; do
+    before=$(tps -T 5)
+    (while sql ours -c "$backup WITH (full)" >/dev/null 2>&1; do :; done) &
+    beside=$(tps -T 10)
+    while kill -0 $! 2>/dev/null; do sql ours <<<"SELECT 'CANCEL JOB ' || job $backing_up \gexec" 2>/dev/null || true; done
+    row "" $(((before + $(tps -T 5)) / 2)) "$beside"
+done
 keep backup_to "file://$work/backups"
 row "tpcb-like, per second" unarchived archived
 for _ in 1 2 3; do
