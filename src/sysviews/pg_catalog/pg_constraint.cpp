@@ -1,4 +1,6 @@
 #include "catalog/inheritance.h"
+#include "planner/bind/binder.h"
+#include "planner/bind/resolve.h"
 #include "session/system_view_context.h"
 #include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
@@ -19,6 +21,42 @@ RowBuilder& set_no_foreign_key(RowBuilder& row) {
         .set("confupdtype", ' ')
         .set("confdeltype", ' ')
         .set("confmatchtype", ' ');
+}
+
+/// The OID of one; 0: the session finds none.
+std::string operator_between(std::string_view name, Type left, Type right, CatalogView& session) {
+    BindEnvironment environment = session.bind_environment();
+    ParameterTypes parameters;
+    const Binder binder(environment, parameters);
+    const Result<ResolvedScalar> found =
+        resolve_operator(name, left.oid, right.oid, binder.coercer(), -1);
+    return std::to_string(found.ok() && found->op ? found->op->oid : kInvalidOid);
+}
+
+void set_exclusion_operators(RowBuilder& row, const ConstraintDescriptor& constraint,
+                             const IndexDescriptor& index, CatalogView& session) {
+    std::vector<std::string> oids;
+    for (const IndexColumn& column : index.columns)
+        oids.push_back(
+            operator_between(constraint.operators.empty() ? "=" : constraint.operators[oids.size()],
+                             column.type, column.type, session));
+    row.set("conexclop", array_text(oids));
+}
+
+void set_key_operators(RowBuilder& row, const ConstraintDescriptor& key,
+                       const RelationDescriptor& table, const RelationDescriptor& referenced,
+                       CatalogView& session) {
+    std::vector<std::string> across, of_referenced, of_own;
+    for (std::size_t i = 0; i < key.columns.size(); ++i) {
+        const Type own = table.column(key.columns[i]).type,
+                   other = referenced.column(key.referenced_columns[i]).type;
+        across.push_back(operator_between("=", other, own, session));
+        of_referenced.push_back(operator_between("=", other, other, session));
+        of_own.push_back(operator_between("=", own, own, session));
+    }
+    row.set("conpfeqop", array_text(across))
+        .set("conppeqop", array_text(of_referenced))
+        .set("conffeqop", array_text(of_own));
 }
 
 }  // namespace
@@ -65,6 +103,8 @@ Status produce_pg_constraint(SystemViewContext& context, const VirtualTable::Emi
                     context.session.catalog().relation(constraint.referenced_table);
                 row.set("conindid",
                         referenced ? referenced_index(*referenced, constraint) : kInvalidOid);
+                if (referenced)
+                    set_key_operators(row, constraint, *relation, *referenced, context.session);
                 if (!constraint.set_columns.empty())
                     row.set("confdelsetcols", array_text(texts(constraint.set_columns)));
             }
@@ -76,6 +116,7 @@ Status produce_pg_constraint(SystemViewContext& context, const VirtualTable::Emi
                 columns.push_back(std::to_string(index->columns[i].number));
             for (std::size_t i = 0; !index && i < constraint.columns.size(); ++i)
                 columns.push_back(std::to_string(constraint.columns[i]));
+            if (index) set_exclusion_operators(row, constraint, *index, context.session);
             if (!columns.empty()) row.set("conkey", array_text(columns));
             if (!constraint.check_sql.empty()) row.set("conbin", constraint.check_sql);
             TRY(row.emit());
