@@ -16,7 +16,7 @@ done
 sql -c 'CREATE TABLE event (id int PRIMARY KEY, at timestamp, region int, url text, price numeric(10, 2)) WITH (segments = on)' \
     -c "CREATE TABLE region AS SELECT g AS region, 'country ' || g % 20 AS country FROM generate_series(0, 199) g"
 for ((first = 0; first < millions * 1000000; first += 250000)); do
-    sql -c "INSERT INTO event SELECT g, timestamp '2024-01-01' + g * interval '1 s', g % 200, '/page/' || hashint4(g), g % 9973 * 0.01
+    sql -c "INSERT INTO event SELECT g, timestamp '2024-01-01' + g * interval '1 s', g % 200, '/page/' || hashtext(g::text), g % 9973 * 0.01
             FROM generate_series($first, $first + 249999) g"
 done
 sql -c ANALYZE
