@@ -320,7 +320,7 @@ PathOutcome PathEvaluator::variable(const PathStep& step, PathSequence* found) {
             if (passed.name == step.text) return go_on(step, passed.item, found);
         return unknown();
     }
-    if (!options_.variables) return go_on_with_text(step, JsonKind::kNull, {}, found);
+    if (!options_.variables) return unknown();
     JsonbView variables(*options_.variables);
     std::optional<JsonbView> value = variables.find(std::string_view(step.text));
     if (!value) return unknown();
