@@ -1,5 +1,7 @@
 #include "storage/key_value.h"
 
+#include <algorithm>
+
 #include "common/assert.h"
 
 namespace aerolith {
