@@ -154,8 +154,6 @@ std::string PathSource::statement() {
         "jsonb_path_query_array", "jsonb_path_query_first",    "jsonb_path_exists",
         "jsonb_path_match",       "jsonb_path_query_array_tz", "jsonb_path_match_tz"};
     std::uint32_t kind = choices_.below(10);
-    // Debian 12's releases of PostgreSQL differ in this: findings/postgresql-path-operator-unknown-variable.sh.
-    if (kind >= 8 && followed.find("$x") != followed.npos) kind = 0;
     if (kind == 9) return "SELECT " + target + " @? " + followed;
     if (kind == 8) return "SELECT " + target + " @@ " + followed;
     if (kind == 7) return "SELECT " + followed + "::jsonpath";
