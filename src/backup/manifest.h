@@ -6,7 +6,7 @@
 #include "cluster/cluster_version.h"
 #include "common/oid.h"
 #include "storage/change_watch.h"
-#include "txn/leader/fields.h"
+#include "storage/fields.h"
 
 // What a backup consists of. On disk: never change, but with a new format of the repository.
 namespace aerolith {
@@ -45,7 +45,7 @@ struct Manifest {
     std::string name;           ///< "20261227T031500.123Z": they sort by their time
     std::int64_t taken_at = 0;  ///< microseconds of Unix; what was acknowledged by then is in it
     Timestamp snapshot;
-    std::uint32_t cluster_version = 0;      ///< the newest that the writing program knew
+    std::uint32_t cluster_version = 0;      ///< see written_version()
     std::int64_t timeline = 0;              ///< see timeline_of(); 0: no archive leads on from it
     std::string scope;                      ///< "DATABASE a, b"; empty: the cluster
     std::vector<Oid> databases;             ///< that a scope has all of

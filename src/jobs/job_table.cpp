@@ -1,7 +1,7 @@
 #include "jobs/job_table.h"
 
+#include "storage/fields.h"
 #include "storage/mvcc_store.h"
-#include "txn/leader/fields.h"
 
 namespace aerolith {
 namespace {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "jobs/job_table.h"
-#include "txn/leader/fields.h"
+#include "storage/fields.h"
 #include "txn/node_storage.h"
 
 namespace aerolith {
@@ -9,7 +9,7 @@ namespace aerolith {
 /// A job that another session goes on with, from its last checkpoint, when this one's node has ended or
 /// the job was paused. The two may overlap for a moment: what must not be done twice needs guard().
 ///
-/// A task and a progress are structs with fields() (txn/leader/fields.h), and on disk. One thread at a
+/// A task and a progress are structs with fields() (storage/fields.h), and on disk. One thread at a
 /// time, but for guard(). What says that the job is no longer this one's to run is 57014.
 class LastingJob {
   public:

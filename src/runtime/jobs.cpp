@@ -31,6 +31,11 @@ void Job::stop_by(CancelToken& cancel) {
     jobs_->running_.at(number_).cancel = &cancel;
 }
 
+void Job::steer_by(std::function<void(JobState)> told) {
+    std::lock_guard lock(jobs_->mutex_);
+    jobs_->running_.at(number_).told = std::move(told);
+}
+
 void Job::advance(std::uint64_t by) {
     std::lock_guard lock(jobs_->mutex_);
     JobRecord& record = jobs_->running_.at(number_).record;
@@ -83,6 +88,14 @@ bool Jobs::cancel(std::uint64_t number) {
     const auto found = running_.find(number);
     if (found == running_.end() || !found->second.cancel) return false;
     found->second.cancel->cancel(CancelReason::kUserRequest);
+    return true;
+}
+
+bool Jobs::steer(std::uint64_t number, JobState state) {
+    std::lock_guard lock(mutex_);
+    const auto found = running_.find(number);
+    if (found == running_.end() || !found->second.told) return false;
+    found->second.told(found->second.record.state = state);
     return true;
 }
 

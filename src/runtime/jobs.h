@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -58,6 +59,8 @@ class Job {
     JobRecord record() const;
     /// What Jobs::cancel() cancels. REQUIRES: it outlives the job's finish.
     void stop_by(CancelToken& cancel);
+    /// Lets Jobs::steer() change its state, which it has to obey. `told` runs on any thread, and must not call here.
+    void steer_by(std::function<void(JobState)> told);
     void advance(std::uint64_t by = 1);
     void progress(std::uint64_t done, std::uint64_t total);
     void finish(const Status& outcome = {});
@@ -79,6 +82,8 @@ class Jobs {
     bool is_running(std::uint64_t number) const;
     /// False: it does not run here, or cannot be stopped.
     bool cancel(std::uint64_t number);
+    /// To kPaused, kRunning or kCancelling. False: it does not run here, or cannot be steered.
+    bool steer(std::uint64_t number, JobState state);
     /// Of this process in its cluster.
     void set_node(std::uint64_t node);
     /// The oldest first.
@@ -91,6 +96,7 @@ class Jobs {
     struct Running {
         JobRecord record;
         CancelToken* cancel = nullptr;
+        std::function<void(JobState)> told;
     };
 
     void finish(std::uint64_t number, const Status& outcome);

@@ -4,7 +4,7 @@
 #include <mutex>
 
 #include "session/session.h"
-#include "txn/leader/fields.h"
+#include "storage/fields.h"
 
 namespace aerolith {
 

@@ -62,14 +62,22 @@ ClusterSessions::FromNodes<JobRecord> ClusterSessions::all_jobs(CancelToken& can
     return all;
 }
 
-bool ClusterSessions::cancel_job(std::uint64_t number, CancelToken& cancel) {
-    if (jobs().cancel(number)) return true;
+bool ClusterSessions::does_any_other(CancelToken& cancel, const auto&... fields) {
     return std::ranges::any_of(other_nodes(), [&](RaftNode node) {
         FieldWriter request;
-        request(SessionRequest::kCancelJob, number);
+        request(fields...);
         const Result<std::string> answer = ask(*node_, node, request.take(), cancel);
         return answer.ok() && *answer == "\1";
     });
+}
+
+bool ClusterSessions::cancel_job(std::uint64_t number, CancelToken& cancel) {
+    return jobs().cancel(number) || does_any_other(cancel, SessionRequest::kCancelJob, number);
+}
+
+bool ClusterSessions::steer_job(std::uint64_t number, JobState state, CancelToken& cancel) {
+    return jobs().steer(number, state) ||
+           does_any_other(cancel, SessionRequest::kSteerJob, number, state);
 }
 
 ClusterSessions::FromNodes<NodeMetric> ClusterSessions::all_metrics(CancelToken& cancel) {
@@ -148,6 +156,13 @@ Result<std::string> ClusterSessions::answer_report(SessionRequest what, std::str
             std::uint64_t number = 0;
             request(number);
             answer(jobs().cancel(number));
+            break;
+        }
+        case SessionRequest::kSteerJob: {
+            std::uint64_t number = 0;
+            JobState state{};
+            request(number, state);
+            answer(request.finish().ok() && jobs().steer(number, state));
             break;
         }
         case SessionRequest::kMetrics: {

@@ -15,8 +15,9 @@ namespace aerolith {
 
 //   request = kind(u8) [process id(i32) of kCancel and kTerminate
 //                       | count(u32) CountReset* of kResetCounts
-//                       | StatementRecord::Key of kResetStatements | number(u64) of kCancelJob]
-//   answer  = kCancel, kTerminate, kCancelJob: there was such a one(u8) | of resets: nothing
+//                       | StatementRecord::Key of kResetStatements | number(u64) of kCancelJob
+//                       | number(u64) JobState(u8) of kSteerJob]
+//   answer  = kCancel, kTerminate, of jobs: there was such a one(u8) | of resets: nothing
 //           | of the others: count(u32) and so many of their records
 enum class SessionRequest : std::uint8_t {
     kList = 1,
@@ -31,7 +32,8 @@ enum class SessionRequest : std::uint8_t {
     kCounts = 10,
     kResetCounts = 11,
     kResetStatements = 12,
-    kCancelJob = 13
+    kCancelJob = 13,
+    kSteerJob = 14
 };
 
 /// The sessions of all nodes, as those of this node see and stop them; what other nodes ask about
@@ -56,6 +58,8 @@ class ClusterSessions final : public SessionRequests {
     FromNodes<JobRecord> all_jobs(CancelToken& cancel);
     /// See Jobs::cancel().
     bool cancel_job(std::uint64_t number, CancelToken& cancel);
+    /// See Jobs::steer().
+    bool steer_job(std::uint64_t number, JobState state, CancelToken& cancel);
     FromNodes<NodeMetric> all_metrics(CancelToken& cancel);
     FromNodes<EncryptedSession> all_encrypted(CancelToken& cancel);
     FromNodes<SessionSample> all_samples(CancelToken& cancel);
@@ -69,6 +73,7 @@ class ClusterSessions final : public SessionRequests {
   private:
     template <class Record>
     FromNodes<Record> ask_all(SessionRequest what, std::vector<Record> own, CancelToken& cancel);
+    bool does_any_other(CancelToken& cancel, const auto&... fields);
     void tell_others(SessionRequest what, const auto& body);
     Result<std::string> answer_report(SessionRequest what, std::string_view body);
     Result<std::string> answer(std::string_view request) override;

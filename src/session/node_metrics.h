@@ -1,7 +1,7 @@
 #pragma once
 
 #include "session/instance.h"
-#include "txn/leader/fields.h"
+#include "storage/fields.h"
 
 namespace aerolith {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "txn/leader/fields.h"
+#include "storage/fields.h"
 
 namespace aerolith {
 namespace {

@@ -87,6 +87,7 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
         alone =
             TRY(LoneNode::open(*store, *log, runtime, options.log_poll, options.memtable_bytes / 4,
                                options.notified, digest_options(options)));
+    TRY(store->segments().resume_builds());
     make_transactions(options);
     // Before anybody reads below what an earlier process has collected.
     (void)transactions->advance_horizon();
@@ -158,12 +159,13 @@ void NodeStorage::Parts::make_transactions(const NodeStorageOptions& options) {
 Status NodeStorage::Parts::start_segments(const NodeStorageOptions& options) {
     const std::string files = directory->segments_path();
     TRY(runtime.disk.create_directories(files));
-    for (const std::string& name : TRY(runtime.disk.list(files)))
-        TRY(runtime.disk.remove(files + "/" + name));
-    if (options.segment_bytes == 0) return {};
     SegmentOptions segments{
         .memory_bytes = options.segment_bytes, .disk = &runtime.disk, .directory = files};
     std::error_code unknown;
+    constexpr const char* kProgram = "/proc/self/exe";
+    segments.program =
+        fmt::format("{} {}", std::filesystem::file_size(kProgram, unknown),
+                    std::filesystem::last_write_time(kProgram, unknown).time_since_epoch().count());
     segments.disk_bytes = options.segment_disk_bytes.value_or(std::min<std::size_t>(
         4 * options.segment_bytes, std::filesystem::space(files, unknown).available / 10));
     if (options.report)
@@ -177,6 +179,7 @@ Status NodeStorage::Parts::start_segments(const NodeStorageOptions& options) {
         segments.files_every = 4;
     }
     store->segments().enable(segments, runtime.clock, [this] { segment_builder->wake(); });
+    if (options.segment_bytes == 0) return {};
     segment_builder = runtime.scheduler.start_service(
         {"segments"}, [this] { return store->segments().build_next(); });
     return {};

@@ -238,6 +238,45 @@ void restart_analysis(const std::string& binary) {
     client.expect_rows("SELECT most_common_vals FROM pg_stats WHERE attname = 'early'", "{early}");
 }
 
+/// Nothing holds a build: one that ends before it is paused is begun anew.
+std::string pause_segment_build(Client& client) {
+    const std::string last =
+        "SELECT coalesce(max(job), 0) FROM aerolith.jobs WHERE kind = 'segment build' AND done > "
+        "65536";
+    for (;;) {
+        client.ask(
+            "DROP TABLE IF EXISTS t; CREATE TABLE t AS SELECT g, g || 'a' AS a, g || 'b' AS b FROM "
+            "generate_series(1, 1500000) g");
+        const std::string before = client.ask(last);
+        client.ask("SELECT sum(g) FROM t");
+        client.await_rows(fmt::format("SELECT ({}) > {}", last, before), "t");
+        const std::string job = client.ask(last);
+        client.connection().execute("PAUSE JOB " + job);
+        // Not with its last segment under way.
+        if (client.ask("SELECT state = 'paused' AND (SELECT sum(rows) FROM aerolith.segments) < "
+                       "1400000 FROM aerolith.jobs WHERE job = " +
+                       job) == "t")
+            return job;
+    }
+}
+
+void restart_segment_build(const std::string& binary) {
+    const auto server = start_server({.binary = binary});
+    Client before(server->conninfo());
+    std::string job = pause_segment_build(before);
+    before.ask("UPDATE t SET g = 0 WHERE g = 100000");
+    server->restart(true);
+    Client client(server->conninfo());
+    client.expect_rows(state_of(job), "paused");
+    client.ask("RESUME JOB " + job);
+    client.await_rows(state_of(job), "done");
+    client.expect_rows("SELECT sum(rows) > 65536 FROM aerolith.segments", "t");
+    client.expect_rows("SELECT sum(g), max(a) FROM t", "1125000650000|9a");
+    job = pause_segment_build(client);
+    client.ask("CANCEL JOB " + job);
+    client.await_rows(state_of(job), "cancelled: job " + job + " was cancelled");
+}
+
 void back_up_and_restore(const std::string& binary) {
     const TemporaryDirectory scratch;
     const std::string place = fmt::format("'file://{}'", scratch.path());
@@ -292,6 +331,7 @@ void jobs(const std::string& binary, const std::string&) {
     restart_inverted(*server);
     back_up_and_restore(binary);
     restart_analysis(binary);
+    restart_segment_build(binary);
     lose_node(binary);
 }
 

@@ -9,6 +9,11 @@ namespace {
 
 using ast::JobVerb;
 
+JobState state_after(JobVerb verb) {
+    if (verb == JobVerb::kCancel) return JobState::kCancelling;
+    return verb == JobVerb::kPause ? JobState::kPaused : JobState::kRunning;
+}
+
 Error wrong_state(const JobRecord& job) {
     return error(SqlState::kObjectNotInPrerequisiteState, "job {} is in state \"{}\"", job.number,
                  name_of(job.state));
@@ -24,9 +29,7 @@ Status check_owner(Oid owner, Backend& session) {
 Status steer(StoredJob& job, JobVerb verb, Backend& session) {
     TRY(check_owner(job.origin.role, session));
     JobRecord& record = job.record;
-    const JobState wanted = verb == JobVerb::kPause    ? JobState::kPaused
-                            : verb == JobVerb::kResume ? JobState::kRunning
-                                                       : JobState::kCancelling;
+    const JobState wanted = state_after(verb);
     if (record.state == wanted) return {};
     if (record.has_ended() || record.state == JobState::kCancelling) return wrong_state(record);
     if (std::exchange(record.state, wanted) != JobState::kPaused) return {};
@@ -37,7 +40,7 @@ Status steer(StoredJob& job, JobVerb verb, Backend& session) {
     return {};
 }
 
-/// One that ends with its statement or its node.
+/// One that only its node knows of.
 Status steer_passing(std::uint64_t number, JobVerb verb, Backend& session) {
     ClusterSessions& nodes = session.parts().cluster_sessions;
     for (const auto& [node, listed] : nodes.all_jobs(session.cancel_token())) {
@@ -45,11 +48,10 @@ Status steer_passing(std::uint64_t number, JobVerb verb, Backend& session) {
         if (job == listed.end()) continue;
         TRY(check_owner(kInvalidOid, session));
         if (job->has_ended()) return wrong_state(*job);
+        if (nodes.steer_job(number, state_after(verb), session.cancel_token())) return {};
         if (verb != JobVerb::kCancel)
             return error(SqlState::kWrongObjectType, "job {} cannot be paused", number)
-                .detail(
-                    "Only backups, restores, index builds that are CONCURRENTLY and table rewrites "
-                    "can.");
+                .detail("It ends with its statement, or is a step of the node's upkeep.");
         if (nodes.cancel_job(number, session.cancel_token())) return {};
         return error(SqlState::kWrongObjectType, "job {} cannot be cancelled", number)
             .detail("It is the node's own upkeep, or has just ended.");

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// Byte strings side by side, to be read where they lie. A view of bytes that only this process reads.
+/// Byte strings side by side, to be read where they lie. A view of bytes that only this program reads.
 class PackedBytes {
   public:
     /// Appends them.

@@ -20,7 +20,7 @@ struct BlockRows {
 
 /// Integers as distances from the least of them (frame of reference), in as few bits as the greatest
 /// needs, or in whole bytes where these are hardly more; or as runs of equal ones, where those are
-/// long. A view of bytes that only this process reads.
+/// long. A view of bytes that only this program reads.
 class PackedIntegers {
   public:
     /// Appends them.

@@ -15,6 +15,7 @@ class RowShape {
         std::optional<std::string> missing;
         bool is_numeric = false;
         bool operator==(const Column&) const = default;
+        void fields(auto& archive) { archive(kind, missing, is_numeric); }
     };
 
     explicit RowShape(std::vector<Column> columns);
@@ -23,6 +24,7 @@ class RowShape {
     }
 
     std::size_t size() const { return columns_.size(); }
+    const std::vector<Column>& columns() const { return columns_; }
     const Column& column(std::size_t column) const { return columns_[column]; }
     /// REQUIRES: at most size().
     const RowLayout& layout(std::size_t version) const { return layouts_[version]; }

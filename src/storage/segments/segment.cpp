@@ -1,6 +1,10 @@
 #include "storage/segments/segment.h"
 
+#include <xxhash.h>
+
+#include "storage/fields.h"
 #include "storage/mvcc_format.h"
+#include "storage/segments/segment_checkpoint.h"
 
 namespace aerolith {
 namespace {
@@ -30,6 +34,7 @@ Status read_rows(OrderedStore& store, SegmentSizes sizes, Segment& segment, Segm
             return Error(SqlState::kProgramLimitExceeded, "row is too long for a segment");
         rows.keys.push_back(rows.arena.copy(stored->key()));
         rows.values.push_back(rows.arena.copy(row));
+        segment.digest = XXH3_64bits_withSeed(row.data(), row.size(), segment.digest);
         bytes += rows.keys.back().size() + row.size();
     }
     return stored->status();
@@ -72,13 +77,22 @@ SegmentColumnPtr updated_column(const Segment& segment, std::size_t column,
 }  // namespace
 
 Result<SegmentPtr> Segment::build(OrderedStore& store, KeySpan span, RowShapePtr shape,
-                                  SegmentSizes sizes, Texts texts) {
+                                  SegmentSizes sizes, Texts texts, SegmentCheckpoint* checkpoint) {
     auto segment = std::make_shared<Segment>(Segment{std::move(span), std::move(shape)});
+    FieldWriter form;
+    form(segment->shape->columns(), sizes.block_rows, sizes.block_bytes);
+    const std::string formed = form.take();
+    segment->digest = XXH3_64bits(formed.data(), formed.size());
+    if (checkpoint) checkpoint->align(segment->span);
     SegmentRows rows;
     TRY(read_rows(store, sizes, *segment, rows));
     segment->keys = std::make_shared<const SegmentKeys>(rows.keys, block_ends(rows.values, sizes));
+    if (checkpoint)
+        for (std::string& bytes : checkpoint->find(segment->digest))
+            segment->columns.push_back(std::make_shared<const SegmentColumn>(
+                segment->shape->column(segment->columns.size()), std::move(bytes)));
     std::vector<RowValue> values(rows.values.size());
-    for (std::size_t column = 0; column < segment->shape->size(); ++column) {
+    for (std::size_t column = segment->columns.size(); column < segment->shape->size(); ++column) {
         for (std::size_t row = 0; row < values.size(); ++row)
             values[row] = segment->shape->value(rows.values[row], column);
         segment->columns.push_back(make_column(*segment, column, values, texts));

@@ -23,15 +23,17 @@ struct PlacedChange : RowChange {
     bool is_update() const { return place.is_taken && !deleted; }
 };
 
+class SegmentCheckpoint;
 struct Segment;
 using SegmentPtr = std::shared_ptr<const Segment>;
 
 /// The newest rows of a span of keys at one moment, column by column. Copies share their parts.
 struct Segment {
     /// Of the first rows of the span. XX001: one of them does not have the shape; 54000: it is
-    /// longer than a segment.
+    /// longer than a segment. Columns that the checkpoint has are not made again.
     static Result<SegmentPtr> build(OrderedStore& store, KeySpan span, RowShapePtr shape,
-                                    SegmentSizes sizes, Texts texts = Texts::kPlain);
+                                    SegmentSizes sizes, Texts texts = Texts::kPlain,
+                                    SegmentCheckpoint* checkpoint = nullptr);
 
     PlacedChange place(const RowChange& change) const;
     /// One that has these versions, and shares the columns that they leave as they are. Null: rows
@@ -46,6 +48,8 @@ struct Segment {
     Timestamp newest;
     std::shared_ptr<const SegmentKeys> keys;
     std::vector<SegmentColumnPtr> columns;  ///< null: it is not in memory
+    /// Of all that build() has made the columns of.
+    std::uint64_t digest = 0;
 };
 
 }  // namespace aerolith

@@ -14,7 +14,7 @@ std::int64_t signed_integer(std::string_view bytes);
 enum class Texts : std::uint8_t { kPlain, kCompressed };
 
 /// The values of one column in the rows of a segment, block by block, as one string of bytes that only
-/// this process reads. Immutable.
+/// this program reads. Immutable.
 class SegmentColumn {
   public:
     enum class Form : char {

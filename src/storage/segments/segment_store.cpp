@@ -5,8 +5,6 @@
 namespace aerolith {
 namespace {
 
-/// Rows that the scans of a table have to miss until a build is worth it.
-constexpr std::size_t kRowsWorthBuilding = 16384;
 /// Fewer are read about as fast from the rows.
 constexpr std::size_t kRowsWorthMissing = 256;
 /// A scan has a segment built anew when its delta has one change for so many rows; writers stop
@@ -80,7 +78,9 @@ void SegmentStore::forget(const KeySpan& span) {
     drop_overlapping(span);
     for (Build& build : builds_)
         if (overlap(build.span, span)) build.delta = nullptr;
-    std::erase_if(wishes_, [&](const auto& wish) { return overlap(wish.second.span, span); });
+    const auto gone =
+        std::erase_if(wishes_, [&](const auto& wish) { return overlap(wish.second.span, span); });
+    if (gone > 0 && !jobs_.empty()) wake_();
 }
 
 bool SegmentStore::is_worn(const Entry& entry) const {
@@ -152,58 +152,6 @@ bool SegmentStore::add_wish(const SegmentRequest& request, const KeySpan& span, 
     return wish.rows >= kRowsWorthBuilding;
 }
 
-bool SegmentStore::build_next() {
-    std::unique_lock lock(mutex_);
-    const auto found = std::ranges::find_if(
-        wishes_, [](const auto& wish) { return wish.second.rows >= kRowsWorthBuilding; });
-    if (found == wishes_.end()) {
-        for (auto& [table, progress] : std::exchange(progress_, {})) progress.job.finish();
-        return false;
-    }
-    Wish wish = std::move(wishes_.extract(found).mapped());
-    KeySpan span{wish.span.start, wish.request.table.end};
-    auto is_good = [&](const Entry& entry) {
-        return *entry.segment->shape == *wish.request.shape && !is_worn(entry);
-    };
-    auto next = first_behind(span.start);
-    for (; next != entries_.end() && next->first <= span.start && is_good(next->second); ++next)
-        span.start = next->second.segment->span.end;
-    if (span.start >= wish.span.end) return true;
-    const bool replaces = next != entries_.end() && next->first <= span.start;
-    if (replaces) span.start = next++->first;
-    if (next != entries_.end()) span.end = std::min(span.end, next->first);
-    const SegmentPtr built = build(lock, span, wish.request.shape);
-    if (built && built->span.end < wish.span.end)
-        add_wish(wish.request, {built->span.end, wish.span.end}, wish.rows);
-    lock.unlock();
-    if (!replaces) show_progress(wish, built.get());
-    return true;
-}
-
-/// The total is an estimate, by the bytes that are done and left.
-void SegmentStore::show_progress(const Wish& wish, const Segment* built) {
-    auto found = progress_.find(wish.request.table.start);
-    if (built && found == progress_.end())
-        found = progress_
-                    .emplace(wish.request.table.start,
-                             Progress{jobs().begin("segment build", wish.request.name)})
-                    .first;
-    if (found == progress_.end()) return;
-    Progress& progress = found->second;
-    progress.rows += built ? built->rows() : 0;
-    if (!built || built->span.end >= wish.span.end) {
-        progress.job.progress(progress.rows, progress.rows);
-        progress.job.finish();
-        progress_.erase(found);
-        return;
-    }
-    progress.bytes += rows_.approximate_bytes(Family::kRows, built->span.start, built->span.end);
-    const auto left = rows_.approximate_bytes(Family::kRows, built->span.end, wish.span.end);
-    const double more = static_cast<double>(left) / static_cast<double>(progress.bytes + 1);
-    progress.job.progress(
-        progress.rows, static_cast<std::uint64_t>(static_cast<double>(progress.rows) * (1 + more)));
-}
-
 SegmentStore::Home SegmentStore::make_room(const Entry* replaced) {
     if (process_memory::is_short()) return Home::kNone;
     const std::size_t needed = (builds_.size() + 1) * options_.sizes.bytes;
@@ -230,20 +178,22 @@ SegmentStore::Home SegmentStore::make_room(const Entry* replaced) {
     const bool compresses = options_.files_every > 0 && begun_ % options_.files_every == 1;
     if (!is_forced && fits(for_columns))
         return compresses || !fits(for_columns / 2) ? Home::kShortMemory : Home::kMemory;
-    while (disk_bytes_ + needed > options_.disk_bytes)
+    while (disk_bytes_ + checkpoint_bytes_ + needed > options_.disk_bytes)
         if (!drop_idle(true)) return Home::kNone;
     return fits(options_.memory_bytes) ? Home::kFile : Home::kNone;
 }
 
 Result<SegmentStore::Entry> SegmentStore::make_entry(const Entry& old, const KeySpan& span,
-                                                     RowShapePtr shape, Home home) {
+                                                     RowShapePtr shape, Home home,
+                                                     SegmentCheckpoint* checkpoint) {
     Entry entry;
     if (old.segment && *old.segment->shape == *shape)
         entry.segment = old.segment->updated(old.delta->changes(*old.segment)->all);
     if (!entry.segment)
-        entry.segment =
-            TRY(Segment::build(rows_, span, std::move(shape), options_.sizes,
-                               home == Home::kShortMemory ? Texts::kCompressed : Texts::kPlain));
+        entry.segment = TRY(Segment::build(
+            rows_, span, std::move(shape), options_.sizes,
+            home == Home::kShortMemory ? Texts::kCompressed : Texts::kPlain, checkpoint));
+    if (checkpoint && !old.segment && has_checkpoint_room()) (void)checkpoint->add(*entry.segment);
     if (home != Home::kFile) return entry;
     entry.file = TRY(SegmentFile::write(*entry.segment, *options_.disk,
                                         fmt::format("{}/{}", options_.directory, ++files_)));
@@ -254,7 +204,7 @@ Result<SegmentStore::Entry> SegmentStore::make_entry(const Entry& old, const Key
 }
 
 SegmentPtr SegmentStore::build(std::unique_lock<std::mutex>& lock, const KeySpan& span,
-                               RowShapePtr shape) {
+                               RowShapePtr shape, SegmentCheckpoint* checkpoint) {
     const auto found = entries_.find(span.start);
     const Home home = make_room(found == entries_.end() ? nullptr : &found->second);
     if (home == Home::kNone) return nullptr;
@@ -262,7 +212,7 @@ SegmentPtr SegmentStore::build(std::unique_lock<std::mutex>& lock, const KeySpan
     const auto build = builds_.insert(builds_.end(), {span, std::make_shared<Delta>()});
     lock.unlock();
     // What is wrong with a row, the scan that reads it will say; with the disk, who writes.
-    Result<Entry> entry = make_entry(old, span, std::move(shape), home);
+    Result<Entry> entry = make_entry(old, span, std::move(shape), home, checkpoint);
     lock.lock();
     std::shared_ptr<Delta> delta = std::move(build->delta);
     builds_.erase(build);

@@ -5,46 +5,11 @@
 #include <map>
 
 #include "runtime/clock.h"
-#include "runtime/jobs.h"
 #include "storage/segments/segment_batch.h"
 #include "storage/segments/segment_file.h"
+#include "storage/segments/segment_job.h"
 
 namespace aerolith {
-
-/// Whether the scans of a table read segments.
-enum class SegmentUse : std::uint8_t {
-    kOff,
-    kAuto,  // those that there are; what is scanned much is built in the background
-    kOn,    // a scan builds what it misses
-};
-
-struct SegmentOptions {
-    /// Of all segments; 0: there are none.
-    std::size_t memory_bytes = 0;
-    SegmentSizes sizes;
-    /// What kAuto is; kOn for tests.
-    SegmentUse automatic = SegmentUse::kAuto;
-
-    /// Of the files of those for which there is no memory; 0: there are none.
-    std::size_t disk_bytes = 0;
-    Disk* disk = nullptr;
-    std::string directory;  ///< it is there, and empty
-    /// One of so many goes to a file though there is memory, and the next has its texts compressed;
-    /// 0: none. For tests.
-    std::size_t files_every = 0;
-    /// Told of a file that cannot be read.
-    std::function<void(const Error&)> report = [](const Error&) {};
-};
-
-/// What a scan wants to read.
-struct SegmentRequest {
-    KeySpan table;  // all of its keys
-    RowShapePtr shape;
-    SegmentUse use = SegmentUse::kAuto;
-    ColumnMask columns = ColumnMask::all();
-    bool reads_files = true;  ///< false: it wants too few of the rows for that
-    std::string name;         ///< of the table
-};
 
 /// The first part of a span: of one segment, or up to the next one.
 struct SegmentPiece {
@@ -63,6 +28,8 @@ class SegmentStore {
     explicit SegmentStore(OrderedStore& rows) : rows_(rows) {}
     /// Before any scan. `wake`: build_next() has work.
     void enable(SegmentOptions options, Clock& clock, std::function<void()> wake);
+    /// Goes on with the builds of an earlier process, and removes its other files. Before any scan.
+    Status resume_builds();
 
     // --- Who writes: after the store has it, before any snapshot may see it
     void note(std::span<const RowChange> changes);
@@ -94,6 +61,9 @@ class SegmentStore {
     void give_back(std::size_t bytes);
 
   private:
+    /// Rows that the scans of a table have to miss until a build is worth it.
+    static constexpr std::size_t kRowsWorthBuilding = 16384;
+
     struct Entry {
         SegmentPtr segment;
         std::shared_ptr<const SegmentFile> file;  // null: the segment has its columns
@@ -112,11 +82,6 @@ class SegmentStore {
         KeySpan span;
         std::size_t rows = 0;
     };
-    /// Of the builds for a wish.
-    struct Progress {
-        Job job;
-        std::uint64_t rows = 0, bytes = 0;  // of the row store
-    };
     enum class Home : std::uint8_t { kNone, kMemory, kShortMemory, kFile };
 
     /// The first that ends behind the key.
@@ -131,10 +96,17 @@ class SegmentStore {
     /// Where a new one has room, when those that are idle have gone.
     Home make_room(const Entry* replaced);
     /// Unlocks meanwhile. Null: there is no new segment.
-    SegmentPtr build(std::unique_lock<std::mutex>& lock, const KeySpan& span, RowShapePtr shape);
+    SegmentPtr build(std::unique_lock<std::mutex>& lock, const KeySpan& span, RowShapePtr shape,
+                     SegmentCheckpoint* checkpoint = nullptr);
     /// Without the lock, and all but its delta. `old`: what may only have to be brought up to date.
-    Result<Entry> make_entry(const Entry& old, const KeySpan& span, RowShapePtr shape, Home home);
-    void show_progress(const Wish& wish, const Segment* built);
+    Result<Entry> make_entry(const Entry& old, const KeySpan& span, RowShapePtr shape, Home home,
+                             SegmentCheckpoint* checkpoint);
+    /// Of what is left of the wish, what one build is to do; `replaces`: there is a segment already.
+    KeySpan next_span(const Wish& wish, bool& replaces);
+    /// One that is cancelled or has nothing left to do, taken from the others.
+    std::unique_ptr<SegmentJob> take_ended_job();
+    /// Without the lock. Checkpoints leave half of the disk's bytes to segments.
+    bool has_checkpoint_room() const;
 
     OrderedStore& rows_;
     SegmentOptions options_;
@@ -144,10 +116,11 @@ class SegmentStore {
     mutable std::mutex mutex_;
     Entries entries_;
     std::size_t bytes_ = 0, disk_bytes_ = 0, begun_ = 0;
+    std::size_t checkpoint_bytes_ = 0;
     std::atomic<std::size_t> files_{0};
     std::list<Build> builds_;
-    std::map<std::string, Wish> wishes_;        // by the first key of the table
-    std::map<std::string, Progress> progress_;  // the same; of who calls build_next()
+    std::map<std::string, Wish> wishes_;                       // by the first key of the table
+    std::map<std::string, std::unique_ptr<SegmentJob>> jobs_;  // the same
 };
 
 }  // namespace aerolith

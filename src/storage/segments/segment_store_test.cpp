@@ -249,5 +249,58 @@ TEST_CASE("a segment's file with a flipped bit is noticed, dropped and built ane
     CHECK(std::filesystem::remove(directory));
 }
 
+TEST_CASE("a build goes on after a restart, with the columns of the rows that are as they were") {
+    const std::string directory =
+        std::filesystem::temp_directory_path() / fmt::format("aerolith_builds_test_{}", ::getpid());
+    Disk& disk = system_disk();
+    REQUIRE(disk.create_directories(directory).ok());
+    for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+        INFO("seed ", seed);
+        const auto start = [&] {
+            auto table = std::make_unique<SegmentedTable>(64);
+            SeededRandom same(seed);
+            table->commit(same, 2000, 2000);
+            table->store.segments().enable({1u << 30,
+                                            {.rows = 64, .block_rows = 16},
+                                            SegmentUse::kAuto,
+                                            1u << 30,
+                                            &disk,
+                                            directory},
+                                           system_clock(), [] {});
+            REQUIRE(table->store.segments().resume_builds().ok());
+            return table;
+        };
+        SeededRandom random(seed + 100);
+        auto table = start();
+        const auto build = [&](int most) {
+            while (most-- > 0 && table->store.segments().build_next()) {
+            }
+        };
+        CHECK(table->check(table->request.table, {table->visible}, random) == 0);
+        build(10);
+        const std::uint64_t job = jobs().list().back().number;
+        REQUIRE(jobs().steer(job, JobState::kPaused));
+        table.reset();
+
+        const std::string path = fmt::format("{}/build-{}", directory, job);
+        std::string bytes = disk.read_file(path).value();
+        const std::size_t somewhere = bytes.size() / 10 + random.below(bytes.size() / 2);
+        if (seed % 4 == 1) bytes[somewhere] ^= 4;
+        if (seed % 4 == 2) bytes.resize(somewhere);
+        REQUIRE(disk.replace_file(path, bytes).ok());
+        table = start();
+        if (seed % 4 == 3) table->commit(random, 2000, 5);
+        CHECK(!table->store.segments().build_next());
+        REQUIRE(jobs().steer(job, JobState::kRunning));
+        build(10);
+        if (seed % 4 == 0) CHECK(disk.read_file(path).value().size() < bytes.size() * 3 / 2);
+        build(100);
+        const JobRecord ended = jobs().list().back();
+        CHECK((ended.number == job && ended.state == JobState::kDone && ended.done > 800));
+        CHECK(table->check(table->request.table, {table->visible}, random) == ended.done);
+    }
+    CHECK(std::filesystem::remove(directory));
+}
+
 }  // namespace
 }  // namespace aerolith

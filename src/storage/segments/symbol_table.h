@@ -17,7 +17,7 @@ class SymbolTable {
 
     /// For texts like these; it looks at some of them.
     static SymbolTable train(std::span<const std::string_view> texts);
-    /// Takes from the front what write() has made, which only this process reads.
+    /// Takes from the front what write() has made, which only this program reads.
     explicit SymbolTable(std::string_view& bytes);
     void write(std::string& out) const;
 

@@ -5,7 +5,7 @@
 
 #include "cluster/raft/raft_types.h"
 #include "cluster/shard_layout.h"
-#include "txn/leader/fields.h"
+#include "storage/fields.h"
 #include "txn/leader/placement_order.h"
 #include "txn/lock_manager.h"
 #include "txn/lock_name.h"

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "common/result.h"
-#include "txn/leader/fields.h"
+#include "storage/fields.h"
 
 namespace aerolith {
 

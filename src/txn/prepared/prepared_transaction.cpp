@@ -1,8 +1,8 @@
 #include "txn/prepared/prepared_transaction.h"
 
 #include "cluster/shard_map.h"
+#include "storage/fields.h"
 #include "storage/mvcc_store.h"
-#include "txn/leader/fields.h"
 
 namespace aerolith {
 namespace {

@@ -13,7 +13,7 @@
 
 namespace aerolith {
 
-/// Messages between nodes name their fields once, `fields(archive)`, for writing and for reading.
+/// Messages and records name their fields once, `fields(archive)`, for writing and for reading.
 /// `archive.since(version, field)`: one that earlier versions of the message do not have.
 class FieldWriter {
   public:

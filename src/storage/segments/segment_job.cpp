@@ -1,0 +1,116 @@
+#include "storage/segments/segment_job.h"
+
+#include "storage/fields.h"
+
+namespace aerolith {
+namespace {
+
+constexpr const char* kBuildPrefix = "build-";
+/// Of an empty file beside the checkpoint.
+constexpr const char* kPausedSuffix = ".paused";
+
+struct StoredPlan {
+    std::string program;
+    JobRecord record;
+    KeySpan table, span;
+    std::vector<RowShape::Column> columns;
+
+    void fields(auto& archive) {
+        archive(program, record, table.start, table.end, span.start, span.end, columns);
+    }
+};
+
+}  // namespace
+
+SegmentJob::SegmentJob(Job job, Plan plan, const SegmentOptions& options, Wake wake)
+    : job_(std::move(job)),
+      plan_(std::move(plan)),
+      disk_(options.disk_bytes > 0 ? options.disk : nullptr),
+      path_(fmt::format("{}/{}{}", options.directory, kBuildPrefix, job_.record().number)),
+      program_(options.program) {
+    job_.steer_by([disk = disk_, mark = path_ + kPausedSuffix, wake](JobState state) {
+        if (disk && state == JobState::kPaused) (void)disk->open(mark, OpenMode::kCreate);
+        if (disk && state == JobState::kRunning) (void)disk->remove(mark);
+        wake();
+    });
+}
+
+std::unique_ptr<SegmentJob> SegmentJob::begin(Plan plan, const SegmentOptions& options, Wake wake) {
+    Job job = jobs().begin("segment build", plan.request.name);
+    auto begun =
+        std::make_unique<SegmentJob>(std::move(job), std::move(plan), options, std::move(wake));
+    if (!begun->disk_) return begun;
+    auto checkpoint = SegmentCheckpoint::open(*begun->disk_, begun->path_);
+    if (checkpoint.ok()) begun->checkpoint_ = std::move(*checkpoint);
+    return begun;
+}
+
+Status SegmentJob::store_plan() {
+    FieldWriter stored;
+    stored(StoredPlan{program_, job_.record(), plan_.request.table, plan_.span,
+                      plan_.request.shape->columns()});
+    return checkpoint_->set_plan(stored.take());
+}
+
+Result<std::unique_ptr<SegmentJob>> SegmentJob::resume(const std::string& path,
+                                                       const SegmentOptions& options, Wake wake) {
+    SegmentCheckpoint checkpoint = TRY(SegmentCheckpoint::open(*options.disk, path));
+    StoredPlan stored;
+    FieldReader reader(checkpoint.plan());
+    reader(stored);
+    if (!reader.finish().ok() || stored.program != options.program ||
+        jobs().is_running(stored.record.number))
+        return Error(SqlState::kObjectNotInPrerequisiteState, "the build is another program's");
+    const bool is_paused = TRY(options.disk->exists(path + kPausedSuffix));
+    stored.record.state = is_paused ? JobState::kPaused : JobState::kRunning;
+    Plan plan{{.table = stored.table,
+               .shape = std::make_shared<const RowShape>(stored.columns),
+               .name = stored.record.target},
+              stored.span};
+    auto job = std::make_unique<SegmentJob>(jobs().resume(stored.record), std::move(plan), options,
+                                            std::move(wake));
+    job->checkpoint_ = std::move(checkpoint);
+    return job;
+}
+
+Result<std::vector<std::unique_ptr<SegmentJob>>> SegmentJob::resume_all(
+    const SegmentOptions& options, const Wake& wake) {
+    std::vector<std::unique_ptr<SegmentJob>> resumed;
+    for (const std::string& name : TRY(options.disk->list(options.directory))) {
+        const std::string path = options.directory + "/" + name;
+        if (!resumed.empty() && path == resumed.back()->path_ + kPausedSuffix) continue;
+        if (name.starts_with(kBuildPrefix) && options.memory_bytes > 0 && options.disk_bytes > 0) {
+            if (auto job = resume(path, options, wake); job.ok()) {
+                resumed.push_back(std::move(*job));
+                continue;
+            }
+        }
+        TRY(options.disk->remove(path));
+    }
+    return resumed;
+}
+
+void SegmentJob::advance(const Segment& built, const KeySpan& wanted, OrderedStore& rows) {
+    plan_.span = {std::min(plan_.span.start, wanted.start), std::max(plan_.span.end, wanted.end)};
+    rows_ += built.rows();
+    bytes_ += rows.approximate_bytes(Family::kRows, built.span.start, built.span.end);
+    const std::uint64_t left =
+        built.span.end < plan_.span.end
+            ? rows.approximate_bytes(Family::kRows, built.span.end, plan_.span.end)
+            : 0;
+    const double more = static_cast<double>(left) / static_cast<double>(bytes_ + 1);
+    job_.progress(rows_, static_cast<std::uint64_t>(static_cast<double>(rows_) * (1 + more)));
+    if (checkpoint_) (void)store_plan();
+}
+
+void SegmentJob::finish() {
+    checkpoint_.reset();
+    if (disk_)
+        for (const std::string& path : {path_, path_ + kPausedSuffix}) (void)disk_->remove(path);
+    if (const JobRecord record = job_.record(); record.state == JobState::kCancelling)
+        return job_.finish(error(SqlState::kQueryCanceled, "job {} was cancelled", record.number));
+    job_.progress(rows_, rows_);
+    job_.finish();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,87 @@
+// What is built in the background.
+#include "storage/segments/segment_store.h"
+
+namespace aerolith {
+
+Status SegmentStore::resume_builds() {
+    for (std::unique_ptr<SegmentJob>& job : TRY(SegmentJob::resume_all(options_, wake_))) {
+        const std::lock_guard lock(mutex_);
+        const SegmentJob::Plan& plan = job->plan();
+        add_wish(plan.request, plan.span, kRowsWorthBuilding);
+        if (!jobs_.try_emplace(plan.request.table.start, std::move(job)).second) job->finish();
+        wake_();
+    }
+    return {};
+}
+
+std::unique_ptr<SegmentJob> SegmentStore::take_ended_job() {
+    for (const auto& [table, job] : jobs_) {
+        if (job->state() == JobState::kCancelling) wishes_.erase(table);
+        const auto wish = wishes_.find(table);
+        if (wish == wishes_.end() || wish->second.rows < kRowsWorthBuilding)
+            return std::move(jobs_.extract(table).mapped());
+    }
+    return nullptr;
+}
+
+bool SegmentStore::has_checkpoint_room() const {
+    const std::lock_guard lock(mutex_);
+    return disk_bytes_ + checkpoint_bytes_ + options_.sizes.bytes <= options_.disk_bytes / 2;
+}
+
+KeySpan SegmentStore::next_span(const Wish& wish, bool& replaces) {
+    KeySpan span{wish.span.start, wish.request.table.end};
+    auto is_good = [&](const Entry& entry) {
+        return *entry.segment->shape == *wish.request.shape && !is_worn(entry);
+    };
+    auto next = first_behind(span.start);
+    for (; next != entries_.end() && next->first <= span.start && is_good(next->second); ++next)
+        span.start = next->second.segment->span.end;
+    replaces = next != entries_.end() && next->first <= span.start;
+    if (replaces) span.start = next++->first;
+    if (next != entries_.end()) span.end = std::min(span.end, next->first);
+    return span;
+}
+
+bool SegmentStore::build_next() {
+    std::unique_lock lock(mutex_);
+    if (const std::unique_ptr<SegmentJob> ended = take_ended_job()) {
+        lock.unlock();
+        ended->finish();
+        return true;
+    }
+    checkpoint_bytes_ = 0;
+    for (const auto& [table, job] : jobs_)
+        if (job->checkpoint()) checkpoint_bytes_ += job->checkpoint()->bytes();
+    const auto job_of = [&](const std::string& table) {
+        return jobs_.contains(table) ? jobs_.at(table).get() : nullptr;
+    };
+    const auto found = std::ranges::find_if(wishes_, [&](const auto& wish) {
+        const SegmentJob* job = job_of(wish.first);
+        return wish.second.rows >= kRowsWorthBuilding &&
+               !(job && job->state() == JobState::kPaused);
+    });
+    if (found == wishes_.end()) return false;
+    SegmentJob* job = job_of(found->first);
+    const Wish wish = std::move(wishes_.extract(found).mapped());
+    bool replaces = false;
+    const KeySpan span = next_span(wish, replaces);
+    if (span.start >= wish.span.end) return true;
+    const SegmentPtr built =
+        build(lock, span, wish.request.shape, job && !replaces ? job->checkpoint() : nullptr);
+    if (built && built->span.end < wish.span.end)
+        add_wish(wish.request, {built->span.end, wish.span.end}, wish.rows);
+    if (!built || replaces) return true;
+    const std::string& table = wish.request.table.start;
+    const KeySpan wanted = wishes_.contains(table) ? wishes_.at(table).span : wish.span;
+    lock.unlock();
+    if (!job) {
+        auto begun = SegmentJob::begin({wish.request, wish.span}, options_, wake_);
+        const std::lock_guard again(mutex_);
+        job = (jobs_[table] = std::move(begun)).get();
+    }
+    job->advance(*built, wanted, rows_);
+    return true;
+}
+
+}  // namespace aerolith
