@@ -11,12 +11,16 @@ using Numbers = std::span<const std::uint64_t>;
 
 /// Fast where it is near the front.
 Numbers::iterator first_from(Numbers numbers, std::uint64_t least) {
-    std::size_t step = 8;
+    std::size_t step = 16;
     for (; step < numbers.size() && numbers[step] < least; step *= 2)
         numbers = numbers.subspan(step);
-    if (step > 8)
-        return std::ranges::lower_bound(numbers.first(std::min(step, numbers.size())), least);
-    return std::ranges::find_if(numbers, [least](std::uint64_t number) { return number >= least; });
+    if (numbers.empty()) return numbers.end();
+    // Without a branch, which could not be foreseen.
+    auto first = numbers.begin();
+    for (auto left = static_cast<std::ptrdiff_t>(std::min(step, numbers.size())); left > 1;
+         left -= left / 2)
+        first += first[left / 2] < least ? left / 2 : 0;
+    return first + (*first < least);
 }
 
 /// Ascending numbers, some at a time.
@@ -28,14 +32,16 @@ class NumberList {
     Result<Numbers> from(std::uint64_t least) {
         while (!has_ended_ && (rest_.empty() || rest_.back() < least)) {
             numbers_.clear();
+            rest_ = {};
             has_ended_ = !TRY(fill(least));
-            rest_ = has_ended_ ? Numbers() : numbers_;
+            if (!has_ended_ && rest_.empty()) rest_ = numbers_;
         }
         return rest_ = {first_from(rest_, least), rest_.end()};
     }
 
   protected:
-    /// Appends some that it has not given before, or none; false: there are none from there on.
+    /// Appends some that it has not given before, or none, or has `rest_` show another's; false: there are
+    /// none from there on.
     virtual Result<bool> fill(std::uint64_t least) = 0;
     std::vector<std::uint64_t> numbers_;
     Numbers rest_;
@@ -124,7 +130,7 @@ class MergedNumbers final : public NumberList {
         if (needs_both_)
             intersect(left, right);
         else if (left.empty())
-            numbers_.assign(right.begin(), right.end());
+            rest_ = right;
         else
             std::ranges::set_union(left, right, std::back_inserter(numbers_));
         return true;

@@ -1,8 +1,8 @@
 #include "executor/inverted/pending_fold.h"
 
-#include "common/short_bytes.h"
 #include "executor/inverted/pending_list.h"
-#include "executor/inverted/posting_reader.h"
+#include "executor/inverted/run_builder.h"
+#include "executor/inverted/run_merge.h"
 
 namespace aerolith {
 namespace {
@@ -34,33 +34,35 @@ std::vector<PendingState::Run> runs_to_merge(std::uint64_t postings, PendingStat
     return taken;
 }
 
-/// Each posting of the parts once; how many they are.
-Result<std::uint64_t> merge_parts(const std::vector<PostingPart>& parts, PostingBlockWriter& out,
-                                  ExecContext& context) {
-    std::deque<PostingReader> readers;
-    std::vector<PostingReader*> heap;
-    for (const PostingPart& part : parts)
-        if (TRY(readers.emplace_back(part, "", context).next())) heap.push_back(&readers.back());
-    const auto is_behind = [](const PostingReader* left, const PostingReader* right) {
-        const int order = compare_short(left->term(), right->term());
-        return (order != 0 ? order : compare_short(left->row(), right->row())) > 0;
-    };
-    std::ranges::make_heap(heap, is_behind);
-    std::uint64_t postings = 0;
-    while (!heap.empty()) {
-        std::ranges::pop_heap(heap, is_behind);
-        PostingReader& reader = *heap.back();
-        bool has_more = true;
-        do {
-            postings += out.add_unless_last(reader.term(), reader.row());
-            has_more = TRY(reader.next());
-        } while (has_more && (heap.size() == 1 || !is_behind(&reader, heap[0])));
-        if (has_more)
-            std::ranges::push_heap(heap, is_behind);
-        else
-            heap.pop_back();
-    }
-    return postings;
+/// Between two batches it holds nothing of the store.
+BlockSource stored_blocks(const PostingPart& run, ExecContext& context) {
+    constexpr std::size_t kBlocksAtOnce = 64;
+    return
+        [&context, rest = KeySpan::of_prefix(run.prefix), batch = std::make_shared<KeyValueBatch>(),
+         at = std::size_t{0}]() mutable -> Result<std::string_view> {
+            if (at == batch->size()) {
+                TRY(context.eval.check_interrupts());
+                const auto blocks = TRY(context.transaction.scan(context.snapshot, rest));
+                TRY(blocks->next(*batch, kBlocksAtOnce));
+                if (batch->empty()) return std::string_view();
+                rest.start = KeySpan::of_key(batch->key(batch->size() - 1)).end;
+                at = 0;
+            }
+            if (batch->value(at).empty()) return damaged_postings();
+            return batch->value(at++);
+        };
+}
+
+/// Each of its postings once; how many they are.
+Result<std::uint64_t> sort_pending(const PendingPostings& pending, PostingBlockWriter& out) {
+    RunBuilder builder(SIZE_MAX);
+    pending.for_each_row(
+        [&](std::string_view row, const TermList& terms) { builder.add(terms, row); });
+    TRY(builder.read([&](std::string_view term, std::span<const std::string_view> rows) {
+        out.add(term, rows);
+        return Status();
+    }));
+    return builder.postings();
 }
 
 }  // namespace
@@ -91,17 +93,22 @@ Status fold_pending(IndexId storage, std::uint64_t end_epoch, ExecContext& conte
     const auto pending = TRY(PendingPostings::read(epochs, transaction, context.snapshot));
     if (pending->size() == 0) return state.put(storage, transaction);
 
-    std::vector<PostingPart> parts{{{}, true, pending}};
     PendingState::Run made{static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1))),
                            pending->exact_through()};
     TRY(erase_postings(epochs, context));
-    for (const PendingState::Run& run : runs_to_merge(pending->size(), state)) {
-        parts.push_back(PostingPart::run(storage, run.number));
-        made.exact_through = std::min(made.exact_through, run.exact_through);
-        TRY(erase_postings(KeySpan::of_prefix(parts.back().prefix), context));
-    }
     PostingBlockWriter writer;
-    made.postings = TRY(merge_parts(parts, writer, context));
+    made.postings = TRY(sort_pending(*pending, writer));
+    std::vector<BlockSource> merged;
+    for (const PendingState::Run& run : runs_to_merge(made.postings, state)) {
+        const PostingPart part = PostingPart::run(storage, run.number);
+        merged.push_back(stored_blocks(part, context));
+        made.exact_through = std::min(made.exact_through, run.exact_through);
+        TRY(erase_postings(KeySpan::of_prefix(part.prefix), context));
+    }
+    if (!merged.empty()) {
+        merged.push_back(blocks_in_memory(writer.finish()));
+        made.postings = TRY(merge_blocks(std::move(merged), writer));
+    }
     TRY(put_blocks(PostingPart::run(storage, made.number), writer.finish(), context));
     state.runs.push_back(made);
     return state.put(storage, transaction);
@@ -112,7 +119,9 @@ Status merge_runs(IndexId storage, ExecContext& context) {
     std::erase_if(runs.parts, [](const PostingPart& part) { return part.is_tail; });
     if (runs.parts.size() < 2) return {};
     PostingBlockWriter writer;
-    TRY(merge_parts(runs.parts, writer, context));
+    std::vector<BlockSource> merged;
+    for (const PostingPart& part : runs.parts) merged.push_back(stored_blocks(part, context));
+    TRY(merge_blocks(std::move(merged), writer));
     for (const PostingKind kind : {PostingKind::kRunEntry, PostingKind::kRunBlock})
         TRY(erase_postings(KeySpan::of_prefix(posting_prefix(storage, kind)), context));
     const auto number = static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1)));

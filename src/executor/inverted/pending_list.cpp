@@ -86,10 +86,33 @@ Status PendingPostings::add(std::string_view entry) {
     Posting posting;
     if (!take_sized(entry, posting.row)) return damaged_postings();
     while (!entry.empty()) {
-        if (!take_sized(entry, posting.term)) return damaged_postings();
+        if (!take_sized(entry, posting.term) || posting.term.empty()) return damaged_postings();
         postings_.push_back(posting);
     }
     return {};
+}
+
+void PendingPostings::for_each_row(
+    const std::function<void(std::string_view, const TermList&)>& visit) const {
+    std::vector<std::span<const Posting>> entries;
+    for (auto first = postings_.begin(); first != postings_.end();) {
+        const auto end = std::find_if(first, postings_.end(), [&](const Posting& each) {
+            return each.row.data() != first->row.data();
+        });
+        entries.emplace_back(std::exchange(first, end), end);
+    }
+    std::ranges::sort(entries, {}, [](const auto& entry) { return entry[0].row; });
+    TermList terms;
+    for (std::size_t i = 0; i < entries.size(); ++i) {
+        for (const Posting& posting : entries[i]) {
+            terms.set_column(static_cast<unsigned char>(posting.term[0]));
+            terms.add(posting.term.substr(1));
+        }
+        // A key may have been deleted and used again.
+        if (i + 1 < entries.size() && entries[i + 1][0].row == entries[i][0].row) continue;
+        visit(entries[i][0].row, terms);
+        terms.clear();
+    }
 }
 
 void PendingPostings::sort(std::vector<Posting>& postings) {

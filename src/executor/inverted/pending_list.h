@@ -54,6 +54,9 @@ class PendingPostings {
     Timestamp exact_through() const { return exact_through_; }
     /// Those whose terms begin so, each once and in their order, as the keys and values of a tail without prefix.
     void find(std::string_view beginning, KeyValueBatch& out);
+    /// Each once, ascending.
+    void for_each_row(
+        const std::function<void(std::string_view row, const TermList& terms)>& visit) const;
 
   private:
     struct Posting {

@@ -71,25 +71,32 @@ bool take_rest(std::string_view& in, std::uint64_t shared, std::string& text) {
     return true;
 }
 
-/// How many bits its highs have; 0: they do not end. All of `steps` is written.
+/// `out` gets `before` plus the steps so far, for each. Gives how many bits its highs have; 0: they do not end.
 VECTORISED std::size_t decode_pack(const char* lows, std::size_t count, std::size_t bits,
-                                   std::uint32_t least, std::uint32_t* __restrict steps) {
-    std::uint32_t ends[1 + 2 * kRowsOfPack];  // of the highs
-    std::size_t found = 0;
-    ends[0] = 0;
-    for (std::uint32_t word = 0; word < kMostHighBytes && found < count; word += 8)
-        for (auto ones = load_little<std::uint64_t>(lows + (count * bits + 7) / 8 + word);
-             ones != 0; ones &= ones - 1)
-            ends[++found] = word * 8 + static_cast<std::uint32_t>(std::countr_zero(ones)) + 1;
-    if (found < count) return 0;
-    if (count < kRowsOfPack) std::fill(ends + count + 1, ends + kRowsOfPack + 1, 0);
-    for (std::size_t at = 0; at < kRowsOfPack; ++at)
-        steps[at] = least + (bits < 32 ? (ends[at + 1] - ends[at] - 1) << bits : 0);
-    const std::uint64_t mask = (std::uint64_t{1} << bits) - 1;
-    for (std::size_t at = 0, bit = 0; bits > 0 && at < count; ++at, bit += bits)
-        steps[at] += static_cast<std::uint32_t>(
-            load_little<std::uint64_t>(lows + bit / 8) >> bit % 8 & mask);
-    return ends[count];
+                                   std::uint64_t least, std::uint64_t before,
+                                   std::uint64_t* __restrict out) {
+    const char* highs = lows + (count * bits + 7) / 8;
+    // Where the n-th one stands, less n, is the sum of the highs so far.
+    const std::uint64_t unit = std::uint64_t{1} << bits, each = least - unit;
+    std::uint64_t sum = before + unit;
+    for (std::size_t word = 0, bit = 0; word < kMostHighBytes; word += 8, sum += 64 * unit) {
+        auto ones = load_little<std::uint64_t>(highs + word);
+        const std::size_t here = std::min<std::size_t>(count, std::popcount(ones));
+        std::uint64_t place = 0;
+        if (bits == 0) {
+#pragma GCC unroll 4
+            for (std::size_t i = 0; i < here; ++i, ones &= ones - 1)
+                out[i] = (sum += each) + (place = __builtin_ctzll(ones));
+        } else {
+            for (std::size_t i = 0; i < here; ++i, ones &= ones - 1, bit += bits) {
+                sum += each + (load_little<std::uint64_t>(lows + bit / 8) >> bit % 8 & (unit - 1));
+                out[i] = sum + ((place = __builtin_ctzll(ones)) << bits);
+            }
+        }
+        out += here;
+        if ((count -= here) == 0) return word * 8 + place + 1;
+    }
+    return 0;
 }
 
 }  // namespace
@@ -122,12 +129,6 @@ void PostingBlockWriter::add(std::string_view term, std::span<const std::string_
         } while (!rows.empty() && !is_full());
         row_ = before;
     }
-}
-
-bool PostingBlockWriter::add_unless_last(std::string_view term, std::string_view row) {
-    if (row == row_ && term == term_) return false;
-    add(term, {&row, 1});
-    return true;
 }
 
 bool PostingBlockWriter::is_full() const {
@@ -233,7 +234,7 @@ bool PostingBlockReader::next_term() {
            fail();
 }
 
-bool PostingBlockReader::unpack() {
+std::size_t PostingBlockReader::unpack(std::uint64_t before, std::uint64_t* out) {
     if (rows_.size() < 3) return fail();
     const std::size_t count = static_cast<unsigned char>(rows_[1]),
                       bits = static_cast<unsigned char>(rows_[2]), bytes = (count * bits + 7) / 8;
@@ -251,19 +252,25 @@ bool PostingBlockReader::unpack() {
         lows = padded;
     }
     const std::size_t high_bit =
-        decode_pack(lows, count, bits, static_cast<std::uint32_t>(least), steps_.data());
+        decode_pack(lows, count, bits, static_cast<std::uint32_t>(least), before, out);
     if (high_bit == 0) return fail();
     rows_.remove_prefix(bytes + (high_bit + 7) / 8);
-    step_at_ = 0;
-    step_count_ = count;
-    return true;
+    return count;
+}
+
+void PostingBlockReader::step_to(std::size_t row) {
+    add_to_row_number(row_, static_cast<std::int64_t>(sums_[row] - sums_[step_at_]));
+    step_at_ = row;
 }
 
 bool PostingBlockReader::next_row() {
-    if (step_at_ == step_count_ && !is_at_first_row_ && rows_.starts_with('\0') && !unpack())
-        return false;
+    if (step_at_ == step_count_ && !is_at_first_row_ && rows_.starts_with('\0')) {
+        step_count_ = unpack(sums_[0] = 0, &sums_[1]);
+        step_at_ = 0;
+        if (step_count_ == 0) return false;
+    }
     if (step_at_ < step_count_) {
-        add_to_row_number(row_, steps_[step_at_++]);
+        step_to(step_at_ + 1);
         return true;
     }
     if (rows_.empty()) return false;
@@ -279,26 +286,30 @@ bool PostingBlockReader::next_row() {
 void PostingBlockReader::append_numbers(std::size_t width, std::vector<std::uint64_t>& out) {
     while (next_row() && (row_.size() == width || fail())) {
         const std::uint64_t first = number_of_bytes(row_);
-        std::uint64_t numbers[kRowsOfPack + 1], number = numbers[0] = first;
-        std::size_t count = 1;
-#pragma GCC unroll 8
-        for (std::size_t at = std::exchange(step_at_, step_count_), end = step_at_; at < end; ++at)
-            numbers[count++] = number += steps_[at];
-        out.insert(out.end(), numbers, numbers + count);
-        add_to_row_number(row_, static_cast<std::int64_t>(number - first));
+        out.push_back(first);
+        if (!rows_.starts_with('\0')) continue;
+        do {
+            std::uint64_t numbers[8 * kRowsOfPack], last = out.back();
+            std::size_t count = 0;
+            while (count + kRowsOfPack <= std::size(numbers) && rows_.starts_with('\0')) {
+                count += unpack(last, numbers + count);
+                if (is_damaged_) return;
+                last = numbers[count - 1];
+            }
+            out.insert(out.end(), numbers, numbers + count);
+        } while (rows_.starts_with('\0'));
+        add_to_row_number(row_, static_cast<std::int64_t>(out.back() - first));
     }
 }
 
 bool PostingBlockReader::next_row_from(std::string_view row) {
     while (next_row()) {
         if (compare_short(row_, row) >= 0) return true;
-        if (!differ_in_number(row_, row)) continue;
-        // Rows on the way are only added up.
-        const std::uint64_t distance = row_number(row) - row_number(row_);
-        std::uint64_t passed = 0;
-        while (step_at_ < step_count_ && passed + steps_[step_at_] < distance)
-            passed += steps_[step_at_++];
-        add_to_row_number(row_, static_cast<std::int64_t>(passed));
+        if (step_at_ == step_count_ || !differ_in_number(row_, row)) continue;
+        const std::uint64_t wanted = sums_[step_at_] + row_number(row) - row_number(row_);
+        std::size_t last_below = step_at_;
+        while (last_below < step_count_ && sums_[last_below + 1] < wanted) ++last_below;
+        step_to(last_below);
     }
     return false;
 }

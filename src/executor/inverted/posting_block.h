@@ -43,8 +43,6 @@ class PostingBlockWriter {
 
     /// REQUIRES: each comes behind the one before.
     void add(std::string_view term, std::span<const std::string_view> rows);
-    /// REQUIRES: it comes behind the one before, or is that again, which gives false.
-    bool add_unless_last(std::string_view term, std::string_view row);
     std::vector<PostingBlock> finish();
 
   private:
@@ -79,7 +77,7 @@ class PostingBlockReader {
     /// The same for the next one that is not below `row`.
     bool next_row_from(std::string_view row);
     /// All rows that the term has left, as big-endian numbers. REQUIRES: `width` is from 1 to 8; a row
-    /// of another is damage.
+    /// of another is damage. It is before the term's first row.
     void append_numbers(std::size_t width, std::vector<std::uint64_t>& out);
     std::string_view term() const { return term_; }
     std::string_view row() const { return row_; }
@@ -87,11 +85,14 @@ class PostingBlockReader {
 
   private:
     bool fail();
-    bool unpack();
+    /// Takes a pack from `rows_`: how many rows it has, whose numbers go to `out`; 0: it is damaged.
+    std::size_t unpack(std::uint64_t before, std::uint64_t* out);
+    /// To that row of the pack, counted from 1.
+    void step_to(std::size_t row);
 
     std::string_view rest_, rows_, first_row_;
     std::string term_, row_;
-    std::array<std::uint32_t, kRowsOfPack> steps_;
+    std::array<std::uint64_t, 1 + kRowsOfPack> sums_;  // of the first steps of the pack
     std::size_t step_at_ = 0, step_count_ = 0;
     bool is_single_ = false, is_at_first_row_ = false, is_damaged_ = false;
 };

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "common/bytes.h"
+#include "executor/inverted/run_merge.h"
 
 namespace aerolith {
 namespace {
@@ -69,6 +70,29 @@ TEST_CASE("posting blocks skip to the first row that is not below another") {
         REQUIRE(reader.next_term());
         REQUIRE(reader.next_row_from(wanted) == (expected != postings.end()));
         if (expected != postings.end()) CHECK(reader.row() == expected->second);
+    }
+}
+
+TEST_CASE("runs that are merged have each posting once") {
+    std::mt19937_64 random(5);
+    for (int round = 0; round < 30; ++round) {
+        TestPostings all = random_postings(random, 3000), read;
+        for (std::uint32_t row = 0; row < 5000; ++row)
+            append_big(all.emplace_back("z", "").second, row);
+        std::vector<TestPostings> runs(1 + random() % 6);
+        for (std::size_t run = 0; const auto& posting : all) {
+            if (random() % (1 + round * round) == 0) run = random() % runs.size();
+            for (std::size_t each = 0; each < runs.size(); ++each)
+                if (each == run || random() % (2 + round * round) == 0)
+                    runs[each].push_back(posting);
+        }
+        std::vector<BlockSource> sources;
+        for (const TestPostings& run : runs) sources.push_back(blocks_in_memory(blocks_of(run)));
+        PostingBlockWriter writer;
+        CHECK(merge_blocks(std::move(sources), writer).value() == all.size());
+        for (const PostingBlock& block : writer.finish())
+            CHECK(read_postings(block.bytes, read).ok());
+        CHECK(read == all);
     }
 }
 
