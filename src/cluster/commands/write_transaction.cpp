@@ -2,6 +2,7 @@
 
 #include "cluster/commands/notify.h"
 #include "cluster/state_names.h"
+#include "common/short_bytes.h"
 
 namespace aerolith {
 
@@ -92,10 +93,21 @@ WriteTransactionBuilder::WriteTransactionBuilder(
 }
 
 void WriteTransactionBuilder::add(WriteEffect effect, std::string_view key, std::string_view row) {
-    entry_ += static_cast<char>(effect);
-    append_little(entry_, static_cast<std::uint32_t>(key.size()));
-    entry_.append(key);
-    if (effect == WriteEffect::kDelete) return;
+    const bool has_row = effect != WriteEffect::kDelete;
+    // Short ones, as an index has millions of, are appended in one go.
+    char head[128];
+    head[0] = static_cast<char>(effect);
+    store_little(head + 1, static_cast<std::uint32_t>(key.size()));
+    if (const std::size_t size = kWriteHeadBytes + key.size() + row.size();
+        has_row && size <= sizeof head) {
+        copy_short(head + 5, key);
+        store_little(head + 5 + key.size(), static_cast<std::uint32_t>(row.size()));
+        copy_short(head + size - row.size(), row);
+        entry_.append(head, size);
+        return;
+    }
+    entry_.append(head, 5).append(key);
+    if (!has_row) return;
     append_little(entry_, static_cast<std::uint32_t>(row.size()));
     entry_.append(row);
 }

@@ -18,7 +18,7 @@ namespace {
 
 class EntryGatherer final : public RowGatherer {
   public:
-    EntryGatherer(const IndexedTable& table, const IndexDescriptor& index, SortedEntries& entries,
+    EntryGatherer(const IndexedTable& table, const IndexDescriptor& index, GatheredEntries& entries,
                   std::size_t threads)
         : table_(table), index_(index), entries_(entries), threads_(threads) {}
 
@@ -33,32 +33,9 @@ class EntryGatherer final : public RowGatherer {
   private:
     const IndexedTable table_;
     const IndexDescriptor& index_;
-    SortedEntries& entries_;
+    GatheredEntries& entries_;
     const std::size_t threads_;
     TableFormat::Entry entry_;
-};
-
-class MergedEntries final : public SortedRun {
-  public:
-    explicit MergedEntries(std::deque<SortedEntries> parts) : parts_(std::move(parts)) {}
-
-    void for_each(const Visitor& visit) const override {
-        (void)SortedEntries::merge(parts_, [&](std::string_view key, std::string_view value) {
-            visit(key, value);
-            return Status();
-        });
-    }
-    std::size_t count() const override { return sum(&SortedEntries::count); }
-    std::size_t bytes() const override { return sum(&SortedEntries::bytes); }
-
-  private:
-    std::size_t sum(std::size_t (SortedEntries::*of)() const) const {
-        std::size_t all = 0;
-        for (const SortedEntries& part : parts_) all += (part.*of)();
-        return all;
-    }
-
-    const std::deque<SortedEntries> parts_;
 };
 
 /// What is said of the row of an entry whose key another one has.
@@ -84,16 +61,14 @@ Status refuse_duplicate(const RelationPtr& table, const IndexDescriptor& index,
 Status fill_index(const RelationPtr& table, const IndexDescriptor& index, StatementContext& context,
                   Job& job) {
     const NewestRows newest(context);
-    std::deque<SortedEntries> parts;
+    std::deque<GatheredEntries> parts;
     TRY(gather_rows(
         table, index, KeySpan::of_prefix(index_prefix(table->storage)), newest.snapshot(), context,
         job, [&](const IndexedTable& indexed, std::size_t threads) {
             return std::make_unique<EntryGatherer>(indexed, index, parts.emplace_back(), threads);
         }));
-    TRY(maintenance_crew(*table, context).run(parts.size(), [&](std::size_t part) {
-        parts[part].sort();
-        return Status();
-    }));
+    auto entries = std::make_unique<SortedEntries>();
+    TRY(entries->sort(std::move(parts), maintenance_crew(*table, context)));
     Transaction& transaction = context.transaction();
     KeySpan span = KeySpan::of_prefix(index_prefix(index.storage));
     const bool is_run = !context.in_transaction_block() && !transaction.has_written_in(span);
@@ -108,12 +83,12 @@ Status fill_index(const RelationPtr& table, const IndexDescriptor& index, Statem
         if (is_run || !duplicate.first.empty()) return {};
         return transaction.put(key, value, PutKind::kInsertNew);
     };
-    if (!is_run || index.unique) TRY(SortedEntries::merge(parts, take));
+    if (!is_run || index.unique) TRY(entries->read(take));
     if (!duplicate.first.empty())
         return refuse_duplicate(table, index, duplicate.first, duplicate.second, newest.snapshot(),
                                 context);
     if (!is_run) return {};
-    return transaction.put_run(std::move(span), std::make_unique<MergedEntries>(std::move(parts)));
+    return transaction.put_run(std::move(span), std::move(entries));
 }
 
 }  // namespace

@@ -3,59 +3,164 @@
 #include <boost/sort/pdqsort/pdqsort.hpp>
 
 #include "catalog/descriptors.h"
-#include "common/bytes.h"
-#include "common/huge_pages.h"
-#include "common/prefetch.h"
+#include "common/short_bytes.h"
 #include "common/stop_point.h"
 
 namespace aerolith {
+namespace {
 
-[[gnu::noinline]] bool SortedEntries::Entry::has_less_bytes(const Entry& other) const {
-    return std::pair(key(), value()) < std::pair(other.key(), other.value());
+constexpr std::size_t kEntrySizesBytes = 2 * sizeof(std::uint32_t);
+
+/// The first bytes behind the index's id, by which most keys are told apart.
+[[gnu::always_inline]] inline unsigned __int128 head_of_key(std::string_view key) {
+    char padded[16] = {};
+    key.remove_prefix(sizeof(IndexId));
+    const char* head = key.size() < sizeof padded ? padded : key.data();
+    if (head == padded) copy_short(padded, key);
+    return static_cast<unsigned __int128>(load_big<std::uint64_t>(head)) << 64 |
+           load_big<std::uint64_t>(head + 8);
 }
 
-void SortedEntries::add(std::string_view key, std::string_view value) {
-    char head[16] = {};
-    key.copy(head, sizeof head, sizeof(IndexId));
-    char* bytes = static_cast<char*>(arena_.allocate(key.size() + value.size(), 1));
-    value.copy(bytes + key.copy(bytes, key.size()), value.size());
-    if (entries_.size() == entries_.capacity()) {
-        std::vector<Entry> more;
-        more.reserve(2 * entries_.size() + 16);
-        prefer_huge_pages(more.data(), more.capacity() * sizeof(Entry));
-        more.assign(entries_.begin(), entries_.end());
-        entries_ = std::move(more);
+struct EntryToSort {
+    unsigned __int128 head;
+    const char* bytes;  // key, value
+    std::uint32_t key_size, value_size;
+
+    std::string_view key() const { return {bytes, key_size}; }
+    std::string_view value() const { return {bytes + key_size, value_size}; }
+    [[gnu::noinline]] bool has_less_bytes(const EntryToSort& other) const {
+        return std::pair(key(), value()) < std::pair(other.key(), other.value());
     }
-    entries_.push_back({load_big<std::uint64_t>(head), load_big<std::uint64_t>(head + 8), bytes,
-                        static_cast<std::uint32_t>(key.size()),
-                        static_cast<std::uint32_t>(value.size())});
+};
+
+/// How many of the bounds are not above the key. `heads`: theirs.
+std::size_t range_of_key(std::string_view key, std::span<const std::string> bounds,
+                         std::span<const unsigned __int128> heads) {
+    if (bounds.empty()) return 0;
+    const auto head = head_of_key(key);
+    const auto is_passed = [&](std::size_t at) {
+        if (heads[at] == head) [[unlikely]]
+            return bounds[at] <= key;
+        return heads[at] < head;
+    };
+    std::size_t first = 0;
+    for (std::size_t left = bounds.size(); left > 1; left -= left / 2)
+        first += is_passed(first + left / 2) * (left / 2);
+    return first + is_passed(first);
 }
 
-[[gnu::flatten]] void SortedEntries::sort() {
+}  // namespace
+
+void GatheredEntries::add(std::string_view key, std::string_view value) {
+    // All alike, so that one that is given back serves as the next.
+    constexpr std::size_t kBlockBytes = 32 * 1024;
+    const std::size_t size = kEntrySizesBytes + key.size() + value.size();
+    if (blocks_.empty() || blocks_.back().size + size > blocks_.back().room)
+        blocks_.emplace_back(std::max(size, kBlockBytes));
+    Block& block = blocks_.back();
+    char* to = block.bytes.get() + std::exchange(block.size, block.size + size);
+    store_little(to, std::uint64_t{value.size()} << 32 | key.size());
+    copy_short(to + kEntrySizesBytes, key);
+    copy_short(to + kEntrySizesBytes + key.size(), value);
+    ++count_;
+    bytes_ += size;
+}
+
+void SortedEntries::for_each_in(const GatheredEntries::Block& block, const auto& visit) {
+    for (const char *at = block.bytes.get(), *end = at + block.size; at < end;) {
+        const std::string_view key(at + kEntrySizesBytes, load_little<std::uint32_t>(at));
+        const std::string_view value(key.end(), load_little<std::uint32_t>(at + 4));
+        visit(key, value);
+        at = value.end();
+    }
+}
+
+std::vector<std::string> SortedEntries::choose_bounds(
+    const std::deque<GatheredEntries>& parts) const {
+    constexpr std::size_t kRangeBytes = 512 * 1024, kMostRanges = 512;
+    std::vector<std::string_view> samples;
+    for (const GatheredEntries& part : parts)
+        for (const GatheredEntries::Block& block : part.blocks_)
+            samples.emplace_back(block.bytes.get() + kEntrySizesBytes,
+                                 load_little<std::uint32_t>(block.bytes.get()));
+    std::ranges::sort(samples);
+    const std::size_t ranges = std::min(bytes_ / kRangeBytes, kMostRanges);
+    std::vector<std::string> bounds;
+    for (std::size_t i = 1; i < ranges; ++i)
+        bounds.emplace_back(samples[i * samples.size() / ranges]);
+    return bounds;
+}
+
+GatheredEntries SortedEntries::sort_range(std::vector<GatheredEntries> shares) {
     constexpr std::size_t kComparisonsPerStop = 1 << 20;
-    std::size_t comparisons = 0;
-    boost::sort::pdqsort_branchless(entries_.begin(), entries_.end(),
-                                    [&](const Entry& left, const Entry& right) {
-                                        if (++comparisons % kComparisonsPerStop == 0) stop_point();
-                                        return left < right;
-                                    });
+    std::size_t count = 0, comparisons = 0;
+    for (const GatheredEntries& share : shares) count += share.count_;
+    std::vector<EntryToSort> entries;
+    entries.reserve(count);
+    for (const GatheredEntries& share : shares)
+        for (const GatheredEntries::Block& block : share.blocks_)
+            for_each_in(block, [&](std::string_view key, std::string_view value) {
+                entries.push_back({head_of_key(key), key.data(),
+                                   static_cast<std::uint32_t>(key.size()),
+                                   static_cast<std::uint32_t>(value.size())});
+            });
+    boost::sort::pdqsort_branchless(
+        entries.begin(), entries.end(),
+        [&](const EntryToSort& left, const EntryToSort& right) __attribute__((always_inline)) {
+            if (++comparisons % kComparisonsPerStop == 0) stop_point();
+            if (left.head == right.head) [[unlikely]]
+                return left.has_less_bytes(right);
+            return left.head < right.head;
+        });
+    GatheredEntries sorted;
+    for (const EntryToSort& entry : entries) sorted.add(entry.key(), entry.value());
+    return sorted;
 }
 
-Status SortedEntries::merge(const std::deque<SortedEntries>& parts, const Visitor& visit) {
-    constexpr std::size_t kAhead = 32;
-    std::vector<std::span<const Entry>> rests;
-    for (const SortedEntries& part : parts)
-        if (!part.entries_.empty()) rests.emplace_back(part.entries_);
-    while (!rests.empty()) {
-        const auto least = std::ranges::min_element(
-            rests, [](const auto& left, const auto& right) { return left[0] < right[0]; });
-        if (least->size() > kAhead) prefetch_memory((*least)[kAhead].bytes);
-        const Entry& entry = least->front();
-        TRY(visit(entry.key(), entry.value()));
-        *least = least->subspan(1);
-        if (least->empty()) rests.erase(least);
+Status SortedEntries::sort(std::deque<GatheredEntries> parts, const Crew& crew) {
+    for (const GatheredEntries& part : parts) count_ += part.count_, bytes_ += part.bytes_;
+    const std::vector<std::string> bounds = choose_bounds(parts);
+    std::vector<unsigned __int128> heads;
+    for (const std::string& bound : bounds) heads.push_back(head_of_key(bound));
+    ranges_.resize(bounds.size() + 1);
+    std::vector<std::vector<GatheredEntries>> dealt(parts.size());  // by part, by range
+    TRY(crew.run(parts.size(), [&](std::size_t part) {
+        dealt[part].resize(ranges_.size());
+        for (GatheredEntries::Block& block : parts[part].blocks_) {
+            stop_point();
+            for_each_in(block, [&](std::string_view key, std::string_view value) {
+                dealt[part][range_of_key(key, bounds, heads)].add(key, value);
+            });
+            block.bytes.reset();
+        }
+        return Status();
+    }));
+    return crew.run(ranges_.size(), [&](std::size_t range) {
+        stop_point();
+        std::vector<GatheredEntries> shares;
+        for (std::vector<GatheredEntries>& part : dealt) shares.push_back(std::move(part[range]));
+        ranges_[range] = sort_range(std::move(shares));
+        return Status();
+    });
+}
+
+Status SortedEntries::read(
+    const std::function<Status(std::string_view, std::string_view)>& visit) const {
+    for (const GatheredEntries& range : ranges_) {
+        for (const GatheredEntries::Block& block : range.blocks_) {
+            Status status;
+            for_each_in(block, [&](std::string_view key, std::string_view value) {
+                if (status.ok()) status = visit(key, value);
+            });
+            TRY(std::move(status));
+        }
     }
     return {};
+}
+
+void SortedEntries::for_each(const Visitor& visit) const {
+    for (const GatheredEntries& range : ranges_)
+        for (const GatheredEntries::Block& block : range.blocks_) for_each_in(block, visit);
 }
 
 }  // namespace aerolith

@@ -4,42 +4,54 @@
 #include <functional>
 #include <vector>
 
-#include "common/arena.h"
-#include "common/result.h"
+#include "executor/parallel/crew.h"
+#include "txn/sorted_run.h"
 
 namespace aerolith {
 
-/// Keys and values of one index, in memory, to be read in the order of the keys, and of the values of one key.
-class SortedEntries {
+/// Keys and values of one index as one thread comes by them.
+class GatheredEntries {
   public:
     void add(std::string_view key, std::string_view value);
-    void sort();
-    std::size_t count() const { return entries_.size(); }
-    std::size_t bytes() const { return arena_.bytes_reserved() + entries_.size() * sizeof(Entry); }
-
-    using Visitor = std::function<Status(std::string_view key, std::string_view value)>;
-    /// Those of all parts, which are sorted.
-    static Status merge(const std::deque<SortedEntries>& parts, const Visitor& visit);
+    std::size_t bytes() const { return bytes_; }
 
   private:
-    /// Most are told apart by the bytes behind the index's id, without a look at the rest.
-    struct Entry {
-        std::uint64_t high, low;
-        const char* bytes;  // key, value
-        std::uint32_t key_size, value_size;
+    friend class SortedEntries;
 
-        std::string_view key() const { return {bytes, key_size}; }
-        std::string_view value() const { return {bytes + key_size, value_size}; }
-        bool operator<(const Entry& other) const {
-            if (high != other.high) return high < other.high;
-            if (low != other.low) return low < other.low;
-            return has_less_bytes(other);
-        }
-        bool has_less_bytes(const Entry& other) const;
+    /// Entries side by side: the sizes of key and value (u32), and their bytes.
+    struct Block {
+        explicit Block(std::size_t room)
+            : bytes(std::make_unique_for_overwrite<char[]>(room)), room(room) {}
+
+        std::unique_ptr<char[]> bytes;
+        std::size_t room, size = 0;
     };
 
-    Arena arena_{256 * 1024};
-    std::vector<Entry> entries_;
+    std::vector<Block> blocks_;
+    std::size_t count_ = 0, bytes_ = 0;
+};
+
+/// The same in the order of the keys, and of the values of one key. A sample sort: they are dealt into ranges of keys that
+/// are sorted within the processor's cache, and nothing is left to merge. Memory is given back as it goes.
+class SortedEntries final : public SortedRun {
+  public:
+    /// Once. The parts are used up.
+    Status sort(std::deque<GatheredEntries> parts, const Crew& crew);
+
+    Status read(
+        const std::function<Status(std::string_view key, std::string_view value)>& visit) const;
+    void for_each(const Visitor& visit) const override;
+    std::size_t count() const override { return count_; }
+    std::size_t bytes() const override { return bytes_; }
+
+  private:
+    static void for_each_in(const GatheredEntries::Block& block, const auto& visit);
+    /// The first keys of all ranges but the first.
+    std::vector<std::string> choose_bounds(const std::deque<GatheredEntries>& parts) const;
+    static GatheredEntries sort_range(std::vector<GatheredEntries> shares);
+
+    std::vector<GatheredEntries> ranges_;
+    std::size_t count_ = 0, bytes_ = 0;
 };
 
 }  // namespace aerolith
