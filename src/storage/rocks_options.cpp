@@ -73,7 +73,9 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
     result.max_bytes_for_level_base = 32u << 20;
     result.target_file_size_base = 8u << 20;
     result.target_file_size_multiplier = 2;
-    result.compression = family == Family::kHistory ? rocksdb::kZSTD : rocksdb::kLZ4Compression;
+    // Each merge of history rewrites what is soon to go anyway, and few read it.
+    if (family == Family::kHistory) result.level0_file_num_compaction_trigger = 10;
+    result.compression = rocksdb::kLZ4Compression;
     return result;
 }
 
