@@ -13,14 +13,16 @@ namespace aerolith {
 /// connection's fiber.
 class Channel {
   public:
-    /// Output beyond this is handed to the socket at once, and waits for it.
+    /// Output beyond this is handed to the socket at once.
     static constexpr std::size_t kOutputLimit = 64 * 1024;
+    /// So much may be on its way while more is made.
+    static constexpr std::size_t kUnsentLimit = 1024 * 1024;
 
     virtual ~Channel() = default;
 
     /// What is to be sent: whole messages are appended here.
     virtual std::string& output() = 0;
-    /// Hands the output over; parks while more than kOutputLimit of it is unsent. Fails with 08006
+    /// Hands the output over; parks while much of the last, or kUnsentLimit of this, is unsent. Fails with 08006
     /// when the peer is gone, with the token's error when that is cancelled meanwhile.
     virtual Status send(CancelToken* token) = 0;
     /// Hands the output over once nothing is left to do, without waiting.

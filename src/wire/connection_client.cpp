@@ -149,7 +149,10 @@ Status ConnectionClient::begin_copy_out(bool binary, std::size_t columns) {
 
 Status ConnectionClient::send_copy_data(std::string_view data) {
     MessageWriter(channel_.output(), 'd').bytes(data);
-    return send_when_full();
+    // Each sending is a trip to the io thread and back, during which nothing is read.
+    const bool is_under_way = send_from_ == Channel::kOutputLimit;
+    return is_under_way && channel_.output().size() < Channel::kUnsentLimit / 2 ? Status()
+                                                                                : send_when_full();
 }
 
 Status ConnectionClient::end_copy_out() {

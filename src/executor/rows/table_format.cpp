@@ -296,7 +296,7 @@ Status TableFormat::decode(const std::string_view* keys, const std::string_view*
     chunk.columns.resize(output.size());
     for (std::size_t i = 0; i < output.size(); ++i) {
         if (chunk.columns[i].capacity() == 0)
-            chunk.columns[i] = Vector(types[i]);
+            chunk.columns[i] = Vector(types[i], count == 1 ? 1 : kVectorSize);
         else
             chunk.columns[i].reset();
         if (loan && chunk.columns[i].physical() == Physical::kBytes)

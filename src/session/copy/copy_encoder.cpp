@@ -11,6 +11,21 @@ namespace {
 /// Signature, flags, size of the extension.
 constexpr std::string_view kBinaryHeader("PGCOPY\n\377\r\n\0\0\0\0\0\0\0\0\0", 19);
 
+/// Whether it has a control character, a backslash or the delimiter. REQUIRES: it has 8 bytes or more.
+bool has_special_byte(std::string_view text, char delimiter) {
+    constexpr std::uint64_t kEach = 0x0101010101010101;
+    const auto below = [](std::uint64_t word, std::uint64_t byte) {
+        return (word - kEach * byte) & ~word;
+    };
+    std::uint64_t found = 0;
+    for (std::size_t at = 0; at < text.size(); at += 8) {
+        const auto word = load_little<std::uint64_t>(text.data() + std::min(at, text.size() - 8));
+        found |= below(word, ' ') | below(word ^ kEach * '\\', 1) |
+                 below(word ^ kEach * static_cast<unsigned char>(delimiter), 1);
+    }
+    return (found & kEach * 0x80) != 0;
+}
+
 }  // namespace
 
 CopyEncoder::CopyEncoder(const CopyOptions& options, const std::vector<CopyColumn>& columns,
@@ -48,10 +63,9 @@ std::string_view CopyEncoder::binary_end(bool is_first) {
 }
 
 void CopyEncoder::append_text(std::string_view value) {
-    char any = 0;
-    for (const char byte : value) any |= text_escapes_[static_cast<unsigned char>(byte)];
+    const bool may_have_some = value.size() < 8 || has_special_byte(value, options_.delimiter);
     std::size_t copied = 0;
-    for (std::size_t at = 0; any != 0 && at < value.size(); ++at) {
+    for (std::size_t at = 0; may_have_some && at < value.size(); ++at) {
         char letter = text_escapes_[static_cast<unsigned char>(value[at])];
         if (letter == '\0') continue;
         out_.append(value, copied, at - copied);

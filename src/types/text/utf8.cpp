@@ -37,6 +37,8 @@ bool is_utf8_name(std::string_view name) {
 }
 
 Status check_utf8(std::string_view text) {
+    if (text.size() < 16 && std::ranges::all_of(text, [](signed char byte) { return byte > 0; }))
+        return {};
     if (text.find('\0') == text.npos && simdjson::validate_utf8(text.data(), text.size()))
         return {};
     std::size_t at = 0;

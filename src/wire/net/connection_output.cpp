@@ -80,9 +80,10 @@ Status Connection::send(CancelToken* token) {
 Status Connection::hand_over_and_wait(CancelToken* token) {
     FiberExecutor& here = Fiber::current()->executor();
     return_to_io_thread();
+    bool sent = sending_.size() <= kOutputLimit || wait_until_sent(token, Deadline::never());
     hand_over();
     write_some();
-    bool sent = unsent() <= kOutputLimit || wait_until_sent(token, Deadline::never());
+    if (sent && unsent() > kUnsentLimit) sent = wait_until_sent(token, Deadline::never());
     bool cancelled = !sent && token && token->is_cancelled();
     if (&here != &thread_) Fiber::current()->move_to(here);
     if (closed_) return Error(SqlState::kConnectionFailure, "connection to client lost");
