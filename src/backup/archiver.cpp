@@ -3,6 +3,7 @@
 #include "backup/archive_format.h"
 #include "backup/cluster_contents.h"
 #include "backup/part_writer.h"
+#include "backup/written_version.h"
 
 namespace aerolith {
 
@@ -44,7 +45,7 @@ Status Archiver::archive() {
 
 Status Archiver::write(const ArchiveWindow& window) const {
     MvccStore& store = storage_.store();
-    ArchiveFile file{window, kNewestClusterVersion};
+    ArchiveFile file{window, TRY(written_version(storage_))};
     file.sequences = store.watch().states(window.from, window.to);
     const bool known = store.watch().knows_since(window.from);
     if (!known || !has_written_) {

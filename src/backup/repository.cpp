@@ -188,7 +188,10 @@ Status Repository::read_record(const std::string& file, auto& record) const {
     const std::string plain = TRY(unpack(packed, file));
     FieldReader reader(plain);
     reader(record);
-    return reader.finish().ok() ? Status() : damaged_file(file);
+    if (reader.finish().ok()) return {};
+    if (record.cluster_version <= kNewestClusterVersion) return damaged_file(file);
+    return error(SqlState::kFeatureNotSupported,
+                 "a newer version of AerolithDB has written file \"{}\" of the backup", file);
 }
 
 Result<LayerFile> Repository::write_listed(std::string_view folder, std::string name,

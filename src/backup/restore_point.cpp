@@ -45,7 +45,9 @@ Result<RestorePoint> find_restore_point(const Repository& repository, const std:
     if (!until || until->wall_micros() <= point.time()) return point;
     return missing()
         .detail(fmt::format("The last before it is {}.", moment_text(point.time())))
-        .hint("Ask for that. Nothing was committed between the two, or it was not archived.");
+        .hint(
+            "Ask for that. Nothing was committed between the two, or it was not archived, or not "
+            "yet.");
 }
 
 Status replay_archive(const Repository& repository, const RestorePoint& point,

@@ -1,8 +1,8 @@
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
 #include "backup/part_writer.h"
+#include "backup/written_version.h"
 #include "catalog/inheritance.h"
-#include "cluster/cluster_version.h"
 #include "executor/catalog/catalog_store.h"
 #include "executor/rows/table_format.h"
 #include "security/secure_random.h"
@@ -122,10 +122,10 @@ class BackupTaker {
         for (int attempt = 0; attempt < kAttempts; ++attempt) {
             manifest_.taken_at = system_clock().wall_micros() / 1000 * 1000;
             manifest_.name = backup_name(manifest_.taken_at);
-            manifest_.cluster_version = kNewestClusterVersion;
             begin_transaction();
             snapshot_ = TRY(transaction_->begin_statement());
             manifest_.snapshot = snapshot_.timestamp;
+            manifest_.cluster_version = TRY(written_version(run_.storage));
             catalogs_ = TRY(load_catalogs(*transaction_, snapshot_.timestamp, scope_.databases));
             if (catalogs_.size() < scope_.databases.size()) return dropped_meanwhile();
             if (!TRY(read_sequences())) continue;

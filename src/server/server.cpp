@@ -15,6 +15,7 @@
 #include "server/instance_backend.h"
 #include "server/log.h"
 #include "server/restart.h"
+#include "server/service_manager.h"
 #include "session/instance.h"
 #include "sysviews/list.h"
 #include "wire/auth/hba_listing.h"
@@ -235,6 +236,7 @@ Status run_server(ServerOptions options) {
     std::unique_ptr<WireServer> wire =
         TRY(WireServer::start(wire_options(options, owner), backend));
     open_instance = instance.get();
+    notify_service_manager();
     if (!has_joined && !stop_requested())
         write_log(Severity::kWarning,
                   "waiting for a majority of the nodes; `aerolith cluster status` tells more");

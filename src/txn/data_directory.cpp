@@ -33,6 +33,9 @@ Result<DataDirectory> DataDirectory::claim(Disk& disk, const std::string& path) 
         for (const std::string& name : TRY(disk.list(path))) {
             if (name == "lock" || name == "lost+found" || name == "AEROLITH.new") continue;
             if (name == "cluster") continue;  // who the node is may be there before its data
+            if (name == "postgresql.conf" || name == "postgresql.auto.conf" ||
+                name == "pg_hba.conf")
+                continue;
             return error(SqlState::kObjectNotInPrerequisiteState,
                          "directory \"{}\" exists but is not an AerolithDB data directory", path)
                 .hint("Choose an empty directory, or one that AerolithDB created.");

@@ -48,6 +48,14 @@ TEST_CASE("a data directory has one server, and only ours is taken") {
           std::string::npos);
 }
 
+TEST_CASE("a new data directory may have its settings already") {
+    NodeDirectory directory;
+    REQUIRE(system_disk().create_directories(directory.path).ok());
+    for (const char* name : {"/postgresql.conf", "/postgresql.auto.conf", "/pg_hba.conf"})
+        REQUIRE(system_disk().replace_file(directory.path + name, "").ok());
+    CHECK(directory.open().value()->was_created());
+}
+
 TEST_CASE("sequences count as PostgreSQL's and never repeat over a restart") {
     NodeDirectory directory;
     std::set<std::int64_t> seen;

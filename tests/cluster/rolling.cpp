@@ -182,6 +182,14 @@ void finish_upgrade(Cluster& cluster) {
     execute(cluster, 3, kFunction);
 }
 
+/// A backup asks no more of who restores it than its cluster's version.
+void restore_at_first_version(const std::string& binary, Cluster& source) {
+    const TemporaryDirectory place;
+    execute(source, 1, fmt::format("BACKUP CLUSTER TO 'file://{}'", place.path()));
+    Cluster target(binary, kNodes, {}, nullptr, "version 1\n");
+    execute(target, 1, fmt::format("RESTORE CLUSTER FROM 'file://{}'", place.path()));
+}
+
 /// Without an older program the cluster is as one would have left it.
 void run(const std::string& binary, int rounds, const std::string& older) {
     Cluster cluster(older.empty() ? binary : older, kNodes, {}, nullptr,
@@ -199,6 +207,7 @@ void run(const std::string& binary, int rounds, const std::string& older) {
     expect(!older.empty() || labels == "55000", "a cluster at version 1 has labels");
     if (older.empty()) execute(cluster, 1, kInvertedIndex, "55000");
     if (older.empty()) execute(cluster, 2, kFunction, "55000");
+    if (older.empty()) restore_at_first_version(binary, cluster);
     Load load(cluster);
     std::vector<std::jthread> clients;
     struct Stopper {

@@ -1,6 +1,6 @@
 #!/bin/bash
 # run.sh [--update] <expected>: the stock pg_dump of a filled schema, on the server of libpq's environment, against what
-# PostgreSQL's gave; then the dump restored into a new database and dumped again, which must change nothing.
+# PostgreSQL's gave; then the dump restored into a new database and dumped again, which must change nothing, nor must one with --create.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 update=0
@@ -14,8 +14,8 @@ drop() {
     quiet -d postgres -c "SET client_min_messages = error" -c "DROP DATABASE IF EXISTS dumped" \
         -c "DROP DATABASE IF EXISTS restored" -c "DROP ROLE IF EXISTS reader, writer, boss"
 }
-dump() {  # dump <database>: without what differs from run to run
-    "$pg_dump" -d "$1" | grep -vE '^(-- Dumped (from|by)|\\(un)?restrict )'
+dump() {  # dump <database> [options]: without what differs from run to run
+    "$pg_dump" -d "$@" | grep -vE '^(-- Dumped (from|by)|\\(un)?restrict )'
 }
 drop
 quiet -d postgres -c "CREATE DATABASE dumped" -c "CREATE DATABASE restored"
@@ -23,6 +23,11 @@ quiet -d dumped -f tests/psql/schema.sql -f tests/dump/data.sql -f tests/dump/pr
 dump dumped >"$scratch/first.sql"
 quiet -d restored -f "$scratch/first.sql"
 dump restored >"$scratch/second.sql"
+quiet -d postgres -c "ALTER DATABASE restored SET work_mem = '7MB'" -c "ALTER DATABASE restored CONNECTION LIMIT 9" \
+    -c "COMMENT ON DATABASE restored IS 'a copy'" -c "GRANT CREATE ON DATABASE restored TO writer"
+dump restored --create --clean >"$scratch/whole.sql"
+quiet -d postgres -f "$scratch/whole.sql"
+dump restored --create --clean | diff -u "$scratch/whole.sql" -
 drop
 diff -u "$scratch/first.sql" "$scratch/second.sql"
 if [[ $update == 1 ]]; then cp "$scratch/first.sql" "$expected"; fi

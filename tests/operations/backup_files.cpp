@@ -71,6 +71,12 @@ void round_trips(const std::string& binary, Server& source, const std::string& p
     const std::string restore = fmt::format("RESTORE CLUSTER FROM '{}'", place);
     client.expect_error(restore, "58P01");
     const std::string first_dump = dump_of(source);
+    const auto copy = start_server({.binary = binary});
+    output_of(
+        fmt::format("/usr/lib/postgresql/15/bin/pg_dumpall -d '{}' | grep -vx 'CREATE ROLE "
+                    "postgres;' | psql -Xq -v ON_ERROR_STOP=1 '{}'",
+                    source.conninfo(), copy->conninfo()));
+    expect(dump_of(*copy) == first_dump, "what pg_dumpall writes gives another cluster");
     const Taken first = take(client, backup);
     expect(take(client, backup).own_bytes == 0, "a backup of no change has rows");
 

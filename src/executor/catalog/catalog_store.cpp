@@ -355,7 +355,7 @@ Status CatalogStore::retain_rows(const RelationDescriptor& table) {
     const std::string_view option = table.option("retention");
     if (option.empty() && !TRY(has_retention(transaction_, database_, table.storage))) return {};
     if (cluster_)
-        TRY(cluster_->membership().check_version(kRetentionVersion, "retention of tables"));
+        TRY(cluster_->membership().check_version(kRetentionVersion, "tables with a retention"));
     const std::chrono::milliseconds length = TRY(parse_retention(option));
     for (const IndexId storage : table.storages())
         TRY(set_retention(transaction_, database_, storage, length));

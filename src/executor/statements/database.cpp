@@ -95,6 +95,13 @@ Result<std::string> execute_create_database(const ast::Statement& syntax,
                    option.name == "locale") {
             if (option.text != "C" && option.text != "POSIX" && option.text != "C.UTF-8")
                 return not_supported("a locale other than C", option.location);
+        } else if (option.name == "locale_provider") {
+            if (option.text != "libc")
+                return not_supported("a locale provider other than libc", option.location);
+        } else if (option.name == "tablespace") {
+            if (option.text != "pg_default")
+                return error(SqlState::kUndefinedObject, "tablespace \"{}\" does not exist",
+                             option.text);
         } else {
             return not_supported(fmt::format("the database option {}", option.name),
                                  option.location);
