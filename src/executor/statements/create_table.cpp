@@ -6,6 +6,7 @@
 #include "executor/statements/materialized_view.h"
 #include "executor/statements/parents.h"
 #include "executor/statements/partition_parts.h"
+#include "executor/statements/relation_oids.h"
 #include "executor/statements/row_places.h"
 #include "executor/statements/sharding.h"
 #include "executor/statements/storage_clauses.h"
@@ -46,8 +47,7 @@ Result<RelationDescriptor> new_table(const ast::RelationName& name, Oid schema,
     table.name = name.name;
     table.owner = context.current_role();
     table.acl = initial_acl(AclKind::kTable, table.owner, table.schema, context);
-    table.oid = TRY(context.new_oid());
-    table.row_type = TRY(context.new_oid());
+    TRY(take_oids(table, context));
     table.storage = TRY(context.new_oid());
     return table;
 }

@@ -3,6 +3,7 @@
 #include "executor/statements/handlers.h"
 #include "executor/statements/inner_query.h"
 #include "executor/statements/names.h"
+#include "executor/statements/relation_oids.h"
 #include "executor/statements/stored_expressions.h"
 #include "executor/statements/view_options.h"
 #include "functions/text/text_functions.h"
@@ -136,8 +137,7 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
         view.row_type = existing->row_type;
         TRY(context.transaction().lock_relation(view.oid, RelationLockMode::kAccessExclusive));
     } else {
-        view.oid = TRY(context.new_oid());
-        view.row_type = TRY(context.new_oid());
+        TRY(take_oids(view, context));
         TRY(claim_relation_name(view.schema, view.name, view.oid, context));
     }
     TRY(context.store().put(view));
