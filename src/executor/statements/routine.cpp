@@ -9,7 +9,7 @@
 #include "executor/statements/stored_expressions.h"
 #include "executor/statements/stored_settings.h"
 #include "planner/bind/polymorphic.h"
-#include "planner/deparse/body_uses.h"
+#include "planner/deparse/standard_body.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
 
@@ -246,11 +246,14 @@ Status check_replaced(const FunctionDescriptor& before, const FunctionDescriptor
     return {};
 }
 
-Status put_uses_of_body(FunctionDescriptor function, StatementContext& context) {
+Status put_bound_body(FunctionDescriptor function, StatementContext& context) {
     std::set<ObjectUse> uses = TRY(uses_of_body(function, context.bind_environment()));
     uses.insert(function.depends_on.begin(), function.depends_on.end());
     uses.erase({function.oid, 0});
     function.depends_on.assign(uses.begin(), uses.end());
+    const CatalogNames names{context.catalog(), {}};
+    const FormatSettings format;
+    function.body = TRY(stored_body(function, context.bind_environment(), {names, format}));
     TRY(context.store().put(function));
     return context.catalog_changed();
 }
@@ -372,7 +375,7 @@ Result<std::string> execute_create_routine(const ast::Statement& syntax,
     // Its body may call itself.
     if (Status checked = context.check_routine(function); !checked.ok())
         return in_statement(checked.take_error(), function.body, statement.body_location);
-    if (function.has_standard_body) TRY(put_uses_of_body(function, context));
+    if (function.has_standard_body) TRY(put_bound_body(function, context));
     return std::string(statement.is_procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION");
 }
 

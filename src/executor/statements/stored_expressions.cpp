@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include "catalog/system_domains.h"
+#include "planner/deparse/standard_body.h"
 
 namespace aerolith {
 namespace {
@@ -100,6 +101,10 @@ class Reprinter {
             for (FunctionParameter& parameter : function.parameters)
                 changed |= TRY(again(parameter.default_sql, nullptr, ExprPlace::kDefault, {},
                                      {parameter.type}));
+            if (function.has_standard_body && mentions(function.body)) {
+                function.body = TRY(stored_body(function, binding_, {names_, format_}));
+                changed |= function.body != current->descriptor.body;
+            }
             if (changed) TRY(context_.store().put(function));
         }
         for (const auto& [oid, current] : catalog.types()) {

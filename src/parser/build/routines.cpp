@@ -165,7 +165,7 @@ ast::RoutineOption TreeBuilder::routine_option(Cursor c) {
     return option;
 }
 
-/// RETURN x is SELECT x; the parts of BEGIN ATOMIC ... END come one after the other.
+/// RETURN x is SELECT x; the parts of BEGIN ATOMIC ... END come one after the other, each with a semicolon.
 std::string_view TreeBuilder::standard_body(Cursor c) {
     std::string text;
     auto add_return = [&](Cursor& at) {
@@ -183,11 +183,12 @@ std::string_view TreeBuilder::standard_body(Cursor c) {
     while (c.is_rule()) {
         const std::uint32_t first = c.token();
         Cursor statement = c.enter();
-        if (!text.empty()) text += ";\n";
+        if (!text.empty()) text += '\n';
         if (statement.is(sql::K_RETURN))
             add_return(statement);
         else
             text += text_between(first, c.token());
+        text += ';';
         c.accept(sql::SEMI);
     }
     return arena_.copy(text);

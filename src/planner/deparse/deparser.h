@@ -30,6 +30,8 @@ class Deparser {
     std::string print(const Expr& expr, bool show_implicit);
     /// `columns`: names of the result where they are not the query's own (a view's); null: its own.
     std::string print(const QueryRecord& query, const std::vector<std::string>* columns);
+    /// A statement of a function's body; `as_value`: what it selects alone, on one line.
+    std::string print_in_body(const QueryRecord& query, bool as_value);
     /// Functions, operators, casts and types printed so far that somebody has made, and relations that constants name
     /// (nextval('s'::regclass)).
     const std::set<Oid>& named() const { return named_; }
@@ -50,6 +52,7 @@ class Deparser {
     void put_bool(const Expr& expr);
     bool put_between(const Expr& expr, const Expr& parent);
     void put_test(const Expr& expr);
+    void put_parameter(std::uint32_t index);
     void put_field(const Expr& expr);
     void put_call(const Expr& expr, bool show_implicit);
     void put_function(const Expr& expr);
@@ -106,6 +109,7 @@ class Deparser {
     void put_limit(const QueryRecord& query);
     void put_locking(const QueryRecord& query);
     void keyword(std::string_view text, int before, int after, int plus);
+    void space();
 
     // print_window.cpp
     void put_window_call(const Expr& expr);
@@ -130,7 +134,7 @@ class Deparser {
     std::string out_;
     int indent_ = 0;
     std::string row_name_;  // of name_row(): in a subquery its columns need it
-    bool is_in_query_ = false;
+    bool is_in_query_ = false, is_in_body_ = false, is_one_line_ = false;
     std::map<ColumnId, ColumnLabel> labels_;
     std::map<std::uint32_t, ColumnLabel> parameters_;
     std::map<const TableRecord*, std::string> aliases_;

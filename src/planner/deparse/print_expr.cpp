@@ -65,14 +65,8 @@ void Deparser::put(const Expr& expr, bool show_implicit) {
                                              : names_.quoted(label->second.column);
             return;
         }
-        case ExprKind::kParameter: {
-            const auto known = parameters_.find(expr.get<ParameterRef>().index);
-            if (known == parameters_.end())
-                out_ += fmt::format("${}", expr.get<ParameterRef>().index + 1);
-            else
-                out_ += known->second.table + "." + names_.quoted(known->second.column);
-            return;
-        }
+        case ExprKind::kParameter:
+            return put_parameter(expr.get<ParameterRef>().index);
         case ExprKind::kField:
             return put_field(expr);
         case ExprKind::kFunction:
@@ -146,6 +140,21 @@ void Deparser::put(const Expr& expr, bool show_implicit) {
 }
 
 /// (t.price).amount
+/// An argument needs the name of its function beside tables, and its number beside one of that name.
+void Deparser::put_parameter(std::uint32_t index) {
+    const auto known = parameters_.find(index);
+    if (known == parameters_.end() || (is_in_body_ && taken_.contains(known->second.table))) {
+        out_ += fmt::format("${}", index + 1);
+        return;
+    }
+    const ColumnLabel& label = known->second;
+    if (!is_in_body_)
+        out_ += label.table + ".";
+    else if (!taken_.empty())
+        out_ += names_.quoted(label.table) + ".";
+    out_ += names_.quoted(label.column);
+}
+
 void Deparser::put_field(const Expr& expr) {
     const Expr& row = *expr.children.front();
     const std::size_t position = expr.get<FieldRef>().position;

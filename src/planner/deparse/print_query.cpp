@@ -18,8 +18,17 @@ bool has_own_clauses(const QueryRecord& query) {
 
 }  // namespace
 
+void Deparser::space() {
+    if (!is_one_line_ || !(out_.empty() || out_.ends_with(' ') || out_.ends_with('('))) out_ += ' ';
+}
+
 /// A word that starts a line; the indentation changes before and after it.
 void Deparser::keyword(std::string_view text, int before, int after, int plus) {
+    if (is_one_line_) {
+        if (!text.empty() && text[0] != ')') space();
+        out_ += text.substr(std::min(text.find_first_not_of(' '), text.size()));
+        return;
+    }
     indent_ += before;
     trim_spaces(out_);
     out_ += '\n';
@@ -39,6 +48,16 @@ std::string Deparser::print(const QueryRecord& query, const std::vector<std::str
     // The names of the rows a rewrite rule may refer to are never free.
     taken_ = {"old", "new"};
     put_query(query, columns, true, 0);
+    return std::exchange(out_, {});
+}
+
+std::string Deparser::print_in_body(const QueryRecord& query, bool as_value) {
+    is_in_body_ = true;
+    is_one_line_ = as_value;
+    if (as_value)
+        put(*query.targets.front().expr, false);
+    else
+        put_query(query, nullptr, false, 1);
     return std::exchange(out_, {});
 }
 
@@ -70,7 +89,8 @@ void Deparser::put_with(const QueryRecord& query) {
     if (!query.syntax->with) return;
     const ast::WithClause& with = *query.syntax->with;
     indent_ += kStep;
-    out_ += with.recursive ? " WITH RECURSIVE " : " WITH ";
+    space();
+    out_ += with.recursive ? "WITH RECURSIVE " : "WITH ";
     for (std::size_t i = 0; i < query.ctes.size(); ++i) {
         const ast::CommonTableExpr& syntax = with.expressions[i];
         if (i > 0) out_ += ", ";
@@ -141,6 +161,7 @@ void Deparser::put_set_operations(const QueryRecord& query, std::size_t count, N
     }
     put_set_operations(query, count - 1, columns, visible_names);
     keyword(bracketed ? ") " : "", -step, 0, 0);
+    if (is_one_line_) space();
     out_ += kNames[static_cast<int>(last.operation->set_operation)];
     if (last.operation->all) out_ += "ALL ";
     bool right_set = !last.query->branches.empty() && !has_own_clauses(*last.query);
@@ -154,7 +175,7 @@ void Deparser::put_set_operations(const QueryRecord& query, std::size_t count, N
 
 void Deparser::put_select(const QueryRecord& query, Names columns, bool visible_names) {
     indent_ += kStep;
-    out_ += ' ';
+    space();
     if (!query.values.empty()) return put_values(query);
     out_ += "SELECT";
     if (query.syntax->distinct || !query.distinct_on.empty()) out_ += " DISTINCT";

@@ -2,6 +2,7 @@
 
 #include "catalog/foreign_key_triggers.h"
 #include "functions/text/text_functions.h"
+#include "planner/deparse/standard_body.h"
 #include "planner/deparse/stored_sql.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
@@ -95,6 +96,11 @@ std::string dollar_quoted(const std::string& body, std::string tag) {
     return "$" + tag + "$" + body + "$" + tag + "$";
 }
 
+Result<std::string> standard_body(Backend& session, const FunctionDescriptor& function) {
+    return shown_body(function, session.bind_environment(),
+                      {shown_names(session), session.eval().format()});
+}
+
 Result<Value> get_function_definition(Backend& session, const std::vector<Value>& arguments) {
     const RoutinePtr routine = routine_at(session, arguments);
     if (!routine) {
@@ -114,7 +120,8 @@ Result<Value> get_function_definition(Backend& session, const std::vector<Value>
     text += " LANGUAGE " + quoted_name(function.language) + "\n";
     if (const std::string more = attributes(function); !more.empty()) text += more + "\n";
     for (const std::string& setting : function.settings) text += setting_text(setting);
-    if (function.has_standard_body) return Value::text(text + standard_body(function) + "\n");
+    if (function.has_standard_body)
+        return Value::text(text + TRY(standard_body(session, function)) + "\n");
     return Value::text(
         text + "AS " +
         dollar_quoted(function.body, function.kind == 'p' ? "procedure" : "function") + "\n");
@@ -159,7 +166,7 @@ Result<Value> get_argument_default(Backend& session, const std::vector<Value>& a
 Result<Value> get_function_body(Backend& session, const std::vector<Value>& arguments) {
     const RoutinePtr routine = routine_at(session, arguments);
     if (!routine || !routine->descriptor.has_standard_body) return no_text();
-    return Value::text(standard_body(routine->descriptor));
+    return Value::text(TRY(standard_body(session, routine->descriptor)));
 }
 
 Result<Value> get_trigger_definition(Backend& session, const std::vector<Value>& arguments) {
@@ -194,15 +201,6 @@ constexpr CatalogFunction kProgramFunctions[] = {
 };
 
 }  // namespace
-
-std::string standard_body(const FunctionDescriptor& function) {
-    if (function.body.find(";\n") == std::string::npos && function.body.starts_with("SELECT "))
-        return "RETURN " + function.body.substr(7);
-    if (function.body.empty()) return "BEGIN ATOMIC\nEND";
-    std::string text = "BEGIN ATOMIC\n ";
-    for (char c : function.body) text += c == '\n' ? "\n " : std::string(1, c);
-    return text + ";\nEND";
-}
 
 std::string trigger_definition(Backend& session, const RelationDescriptor& table,
                                const TriggerDescriptor& trigger, bool pretty) {

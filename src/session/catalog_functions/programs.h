@@ -11,7 +11,5 @@ class Backend;
 /// "CREATE TRIGGER ..."; `pretty` leaves out schemas that the search path finds.
 std::string trigger_definition(Backend& session, const RelationDescriptor& table,
                                const TriggerDescriptor& trigger, bool pretty);
-/// RETURN ..., or BEGIN ATOMIC ... END.
-std::string standard_body(const FunctionDescriptor& function);
 
 }  // namespace aerolith
