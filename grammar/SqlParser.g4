@@ -71,7 +71,7 @@ alterStatement
     : K_ALTER ( alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterRule | alterType
               | alterDomain | alterAggregate | alterOperator | alterEventTrigger | alterRole | alterGroup
               | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | alterForeignObject
-              | alterSystem | alterTextSearch | unsupportedAlter )
+              | alterSystem | alterTextSearch | alterExtension | unsupportedAlter )
     ;
 
 dropStatement

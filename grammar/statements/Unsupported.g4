@@ -6,7 +6,7 @@ unsupportedStatement
 unsupportedCreate
     : (K_OR K_REPLACE)? K_TRUSTED? K_PROCEDURAL? (unsupportedObject | K_TRANSFORM | K_ACCESS K_METHOD) anyTokens
     ;
-unsupportedAlter : (unsupportedObject | K_EXTENSION | K_PROCEDURAL K_LANGUAGE) anyTokens ;
+unsupportedAlter : (unsupportedObject | K_PROCEDURAL K_LANGUAGE) anyTokens ;
 unsupportedDrop
     : ( K_OPERATOR (K_CLASS | K_FAMILY) | K_TRANSFORM | K_SUBSCRIPTION | K_TABLESPACE
       | K_USER K_MAPPING ) anyTokens

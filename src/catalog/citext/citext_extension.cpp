@@ -5,7 +5,7 @@
 namespace aerolith {
 namespace {
 
-using type_oid::kText, type_oid::kTextArray;
+using type_oid::kBool, type_oid::kText, type_oid::kTextArray;
 constexpr Oid kCitext = AvailableExtension::kOwnType;
 
 std::vector<AvailableExtension::Function> citext_functions() {
@@ -18,7 +18,25 @@ std::vector<AvailableExtension::Function> citext_functions() {
 // The second argument as a pattern that matches nothing else.
 #define LITERALLY "'***=' OPERATOR(pg_catalog.||) $2::pg_catalog.text"
 #define LOWER(n) "pg_catalog.lower($" #n "::pg_catalog.text)"
-    return {
+#define COMPARE(op) LOWER(1) " OPERATOR(pg_catalog." op ") " LOWER(2)
+#define MATCH(op) "$1::pg_catalog.text OPERATOR(pg_catalog." op ") $2::pg_catalog.text"
+    std::vector<AvailableExtension::Function> functions{
+        {"citext_eq", two, kBool, COMPARE("=")},
+        {"citext_ne", two, kBool, COMPARE("<>")},
+        {"citext_lt", two, kBool, COMPARE("<")},
+        {"citext_le", two, kBool, COMPARE("<=")},
+        {"citext_gt", two, kBool, COMPARE(">")},
+        {"citext_ge", two, kBool, COMPARE(">=")},
+        {"citext_pattern_lt", two, kBool, COMPARE("~<~")},
+        {"citext_pattern_le", two, kBool, COMPARE("~<=~")},
+        {"citext_pattern_gt", two, kBool, COMPARE("~>~")},
+        {"citext_pattern_ge", two, kBool, COMPARE("~>=~")},
+        {"citext_hash", {kCitext}, type_oid::kInt4, "pg_catalog.hashtext(" LOWER(1) ")"},
+        {"citextsend",
+         {kCitext},
+         type_oid::kBytea,
+         "pg_catalog.textsend($1::pg_catalog.text)",
+         Volatility::kStable},
         {"citext_smaller", two, kCitext,
          "CASE WHEN " LOWER(1) " OPERATOR(pg_catalog.<) " LOWER(2) " THEN $1 ELSE $2 END",
          kImmutable, false, true},
@@ -56,6 +74,18 @@ std::vector<AvailableExtension::Function> citext_functions() {
              2) ", $3), "
                 "pg_catalog.upper($2::pg_catalog.text), $3)"},
     };
+    for (std::string_view name : {"citext_cmp", "citext_pattern_cmp"})
+        functions.push_back(
+            {name, two, type_oid::kInt4, "pg_catalog.bttextcmp(" LOWER(1) ", " LOWER(2) ")"});
+    for (Oid pattern : {kCitext, kText})
+        functions.insert(functions.end(),
+                         {{"texticlike", {kCitext, pattern}, kBool, MATCH("~~*")},
+                          {"texticnlike", {kCitext, pattern}, kBool, MATCH("!~~*")},
+                          {"texticregexeq", {kCitext, pattern}, kBool, MATCH("~*")},
+                          {"texticregexne", {kCitext, pattern}, kBool, MATCH("!~*")}});
+    return functions;
+#undef COMPARE
+#undef MATCH
 #undef SEARCH
 #undef FLAGS
 #undef LITERALLY
@@ -65,17 +95,38 @@ std::vector<AvailableExtension::Function> citext_functions() {
 std::vector<AvailableExtension::Operator> citext_operators() {
     const Registry& registry = Registry::instance();
     std::vector<AvailableExtension::Operator> operators;
+    struct Facts {
+        std::string_view name, commutator, negator, estimators;
+        std::string_view by = {};  // the operator of texts, or the function, that does it
+    };
+    auto add = [&](const Facts& op, Oid right, const OperatorSpec* built_in) {
+        operators.push_back({op.name, kCitext, right, built_in ? built_in->function : kInvalidOid,
+                             kBool, built_in ? "" : op.by, op.commutator, op.negator,
+                             op.estimators});
+    };
     // Those of enums go by the order of whatever type they are given, and indexes serve them.
-    for (std::string_view name : {"=", "<>", "<", "<=", ">", ">="})
-        operators.push_back(
-            {name, kCitext, kCitext, registry.find_operator(name, kAnyEnum, kAnyEnum)->function});
-    constexpr std::pair<std::string_view, std::string_view> kMatches[] = {
-        {"~", "~*"}, {"!~", "!~*"}, {"~~", "~~*"}, {"!~~", "!~~*"}};
-    for (const auto& [with_case, without] : kMatches)
-        for (std::string_view name : {with_case, without})
-            for (Oid pattern : {kCitext, kText})
-                operators.push_back({name, kCitext, pattern,
-                                     registry.find_operator(without, kText, kText)->function});
+    for (const Facts& op : {Facts{"=", "=", "<>", "eq"},
+                            {"<>", "<>", "=", "neq"},
+                            {"<", ">", ">=", "scalarlt"},
+                            {"<=", ">=", ">", "scalarle"},
+                            {">", "<", "<=", "scalargt"},
+                            {">=", "<=", "<", "scalarge"}})
+        add(op, kCitext, registry.find_operator(op.name, kAnyEnum, kAnyEnum));
+    for (const Facts& op : {Facts{"~<~", "~>~", "~>=~", "scalarlt", "citext_pattern_lt"},
+                            {"~<=~", "~>=~", "~>~", "scalarlt", "citext_pattern_le"},
+                            {"~>~", "~<~", "~<=~", "scalargt", "citext_pattern_gt"},
+                            {"~>=~", "~<=~", "~<~", "scalargt", "citext_pattern_ge"}})
+        add(op, kCitext, nullptr);
+    for (const Facts& op : {Facts{"~", "", "!~", "icregexeq", "~*"},
+                            {"~*", "", "!~*", "icregexeq", "~*"},
+                            {"!~", "", "~", "icregexne", "!~*"},
+                            {"!~*", "", "~*", "icregexne", "!~*"},
+                            {"~~", "", "!~~", "iclike", "~~*"},
+                            {"~~*", "", "!~~*", "iclike", "~~*"},
+                            {"!~~", "", "~~", "icnlike", "!~~*"},
+                            {"!~~*", "", "~~*", "icnlike", "!~~*"}})
+        for (Oid pattern : {kCitext, kText})
+            add(op, pattern, registry.find_operator(op.by, kText, kText));
     return operators;
 }
 

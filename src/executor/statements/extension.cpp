@@ -157,6 +157,23 @@ Status drop_extension(std::string_view name, bool if_exists, bool cascade,
     return put_plpgsql(std::nullopt, context);
 }
 
+Status move_extension(std::string_view name, Oid schema, StatementContext& context) {
+    if (name == kPlpgsql && has_plpgsql(context))
+        return error(SqlState::kFeatureNotSupported, "extension \"{}\" does not support SET SCHEMA",
+                     name);
+    std::vector<ExtensionDescriptor> all = extensions_of(context);
+    const auto found = std::ranges::find(all, name, &ExtensionDescriptor::name);
+    if (found == all.end()) return no_such_extension(name);
+    TRY(require_owner(*found, context));
+    if (found->schema == schema) return {};
+    if (context.catalog().schema(schema)->name.starts_with("pg_"))
+        return not_supported("an extension in a schema of the system");
+    for (const AvailableExtension& source : available_extensions())
+        if (source.name == name) TRY(move_members(source, *found, schema, context));
+    found->schema = schema;
+    return put_extensions(std::move(all), context);
+}
+
 Status comment_on_extension(std::string_view name, std::string text, StatementContext& context) {
     std::vector<ExtensionDescriptor> all = extensions_of(context);
     if (const auto found = std::ranges::find(all, name, &ExtensionDescriptor::name);

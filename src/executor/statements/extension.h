@@ -18,6 +18,7 @@ Status check_not_of_extension(Oid object, std::string_view described, StatementC
 /// 42704 for one that was not made.
 Status drop_extension(std::string_view name, bool if_exists, bool cascade,
                       StatementContext& context);
+Status move_extension(std::string_view name, Oid schema, StatementContext& context);
 Status comment_on_extension(std::string_view name, std::string text, StatementContext& context);
 
 inline bool has_extension(std::string_view name, StatementContext& context) {

@@ -4,10 +4,32 @@
 
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
+#include "executor/statements/rule.h"
+#include "executor/statements/stored_expressions.h"
 #include "functions/text/text_functions.h"
+#include "functions/type_functions.h"
 
 namespace aerolith {
 namespace {
+
+std::string member_body(const AvailableExtension::Function& source, std::string_view schema) {
+    return boost::replace_all_copy(fmt::format("SELECT {}", source.expression), "@extschema@",
+                                   quoted_name(schema));
+}
+
+Status move_member_name(const SchemaObject& member, const SchemaDescriptor& to,
+                        StatementContext& context) {
+    TRY(check_no_rule_names({member.head.oid}, "move", context));
+    TRY(context.store().release_name(member.object_class, member.head.schema, member.key));
+    const bool is_row_type = member.object_class == class_of(TypeDescriptor()) &&
+                             context.catalog().find_relation(to.oid, member.head.name);
+    if (!is_row_type &&
+        TRY(context.store().claim_name(member.object_class, to.oid, member.key, member.head.oid)))
+        return {};
+    return error(member.object_class == ObjectClass::kFunction ? SqlState::kDuplicateFunction
+                                                               : SqlState::kDuplicateObject,
+                 "{} already exists in schema \"{}\"", member.text(), to.name);
+}
 
 class MemberMaker {
   public:
@@ -80,9 +102,7 @@ class MemberMaker {
         function.cost = 1;
         for (std::string_view column : source.columns)
             function.parameters.push_back({std::string(column), type_oid::kText, 'o', {}});
-        function.body = fmt::format("SELECT {}", source.expression);
-        boost::replace_all(function.body, "@extschema@",
-                           quoted_name(context_.catalog().schema(schema_)->name));
+        function.body = member_body(source, context_.catalog().schema(schema_)->name);
         TRY(add(function));
         functions_[{source.name, source.arguments}] = function.oid;
         return {};
@@ -97,6 +117,14 @@ class MemberMaker {
         std::erase(operands, kInvalidOid);
         op.function = source.own_function.empty() ? source.function
                                                   : functions_.at({source.own_function, operands});
+        if (!source.commutator.empty()) op.commutator = {schema_, std::string(source.commutator)};
+        if (!source.negator.empty()) op.negator = {schema_, std::string(source.negator)};
+        for (const TypeFunction& function : type_functions()) {
+            if (function.name == std::string(source.estimators) + "sel")
+                op.restriction = function.oid;
+            if (function.name == std::string(source.estimators) + "joinsel") op.join = function.oid;
+        }
+        op.hashes = op.merges = source.name == "=";
         return add(op);
     }
 
@@ -143,6 +171,41 @@ class MemberMaker {
 Result<std::vector<Oid>> put_members(const AvailableExtension& source, Oid schema,
                                      StatementContext& context) {
     return MemberMaker(schema, context).make(source);
+}
+
+Status move_members(const AvailableExtension& source, const ExtensionDescriptor& extension,
+                    Oid schema, StatementContext& context) {
+    const Catalog& catalog = context.catalog();
+    const SchemaDescriptor &from = *catalog.schema(extension.schema), &to = *catalog.schema(schema);
+    Catalog moved = catalog;
+    auto move = [&]<class Member>(Member member) -> Status {
+        if (member.schema == kInvalidOid) return {};
+        TRY(move_member_name(object_of(member, context), to, context));
+        member.schema = schema;
+        if constexpr (std::is_same_v<Member, OperatorDescriptor>)
+            for (OperatorName* partner : {&member.commutator, &member.negator})
+                if (partner->schema == from.oid) partner->schema = schema;
+        if constexpr (std::is_same_v<Member, FunctionDescriptor>)
+            for (const AvailableExtension::Function& function : source.functions)
+                if (member.body == member_body(function, from.name))
+                    member.body = member_body(function, to.name);
+        moved.add(member);
+        return context.store().put(member);
+    };
+    for (Oid oid : extension.members) {
+        Status done;
+        catalog.with_object(oid, [&](const auto& member) { done = move(member); });
+        TRY(std::move(done));
+        if (!catalog.relation(oid)) continue;
+        auto view = std::make_shared<RelationDescriptor>(*catalog.relation(oid));
+        TRY(move_member_name({ObjectClass::kRelation, *view, "relation", view->name, view->name},
+                             to, context));
+        view->schema = schema;
+        TRY(context.store().put(*view));
+        moved.remove_relation(oid);
+        moved.add(RelationPtr(view));
+    }
+    return reprint_renamed(moved, {}, context);
 }
 
 }  // namespace aerolith

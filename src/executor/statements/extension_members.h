@@ -9,4 +9,8 @@ namespace aerolith {
 Result<std::vector<Oid>> put_members(const AvailableExtension& source, Oid schema,
                                      StatementContext& context);
 
+/// All at once: stored SQL over a type means something else without its operators.
+Status move_members(const AvailableExtension& source, const ExtensionDescriptor& extension,
+                    Oid schema, StatementContext& context);
+
 }  // namespace aerolith

@@ -1,5 +1,6 @@
 #include "catalog/system_columns.h"
 #include "executor/statements/authorize.h"
+#include "executor/statements/extension.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
@@ -230,6 +231,10 @@ Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
                      statement.new_schema);
     const Oid target = schema->oid;
     TRY(require_create(target, context));
+    if (statement.object_type == ast::ObjectType::kExtension) {
+        TRY(move_extension(statement.object.name.base(), target, context));
+        return alter_tag(statement.object_type);
+    }
     if (is_schema_object(statement.object_type)) {
         const SchemaObject object =
             TRY(get_object(statement.object_type, statement.object, context));

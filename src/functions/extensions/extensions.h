@@ -30,6 +30,8 @@ struct AvailableExtension {
         Oid function;  // built in; takes the operands as they are
         Oid result = type_oid::kBool;
         std::string_view own_function = {};  // one of `functions` instead
+        std::string_view commutator = {}, negator = {};
+        std::string_view estimators = {};  // "eq": eqsel and eqjoinsel
     };
     /// Explicit, by one of `functions`.
     struct Conversion {

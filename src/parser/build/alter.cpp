@@ -29,6 +29,8 @@ const ast::Statement* TreeBuilder::alter(Cursor c) {
             return alter_event_trigger(body);
         case sql::RuleAlterForeignObject:
             return alter_foreign_object(body);
+        case sql::RuleAlterExtension:
+            return alter_extension(body);
         case sql::RuleAlterRule:
             return alter_rule(body);
         case sql::RuleAlterPolicy:
@@ -60,6 +62,16 @@ const ast::Statement* TreeBuilder::alter(Cursor c) {
         default:
             return unsupported("ALTER", body, location);
     }
+}
+
+const ast::Statement* TreeBuilder::alter_extension(Cursor c) {
+    const int location = place(c.token());
+    c.accept(sql::K_EXTENSION);
+    ast::ObjectReference object;
+    object.location = place(c.token());
+    object.name = plain_name(ident(c), object.location);
+    if (!c.is(sql::K_SET)) refuse(not_supported("this form of ALTER EXTENSION", place(c.token())));
+    return alter_object(ast::ObjectType::kExtension, object, c, location);
 }
 
 const ast::Statement* TreeBuilder::alter_sequence(Cursor c) {

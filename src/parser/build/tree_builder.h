@@ -321,6 +321,7 @@ class TreeBuilder {
     const ast::Statement* create_sequence(Cursor c);
     const ast::Statement* create_schema(Cursor c);
     const ast::Statement* create_extension(Cursor c);
+    const ast::Statement* alter_extension(Cursor c);
     const ast::Statement* create_database(Cursor c);
     const ast::Statement* create_role(Cursor c);
     ast::List<ast::Option> sequence_options(Cursor& c);

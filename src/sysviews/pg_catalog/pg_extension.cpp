@@ -20,7 +20,7 @@ Status produce_pg_extension(SystemViewContext& context, const VirtualTable::Emit
         row.set("oid", made.oid).set("extname", made.name).set("extowner", made.owner);
         for (const AvailableExtension& source : available_extensions())
             if (source.name == made.name) row.set("extversion", source.version);
-        TRY(row.set("extnamespace", made.schema).set("extrelocatable", false).emit());
+        TRY(row.set("extnamespace", made.schema).set("extrelocatable", true).emit());
     }
     return {};
 }
