@@ -43,6 +43,8 @@ std::vector<ForeignKeyTrigger> foreign_key_triggers(const RelationPtr& table,
     add(true, TriggerDescriptor::kUpdate, function_of(key.on_update) + 1, key.on_update == 'a');
     add(false, TriggerDescriptor::kInsert, kCheckInsert, true);
     add(false, TriggerDescriptor::kUpdate, kCheckInsert + 1, true);
+    // The referenced table has its two once, for the key of the partitioned table.
+    if (key.parent != kInvalidOid) triggers.erase(triggers.begin(), triggers.begin() + 2);
     return triggers;
 }
 

@@ -128,15 +128,19 @@ Status Instance::Parts::bootstrap() {
         TRY(shared.put(predefined));
         TRY(shared.claim_name(ObjectClass::kRole, kInvalidOid, predefined.name, oid));
     }
-    for (auto [oid, name] :
-         {std::pair(kTemplate1Database, "template1"), std::pair(kPostgresDatabase, "postgres")}) {
+    constexpr Oid kTemplate0Database = 4;
+    for (auto [oid, name, comment] :
+         {std::tuple(kTemplate1Database, "template1", "default template for new databases"),
+          std::tuple(kTemplate0Database, "template0", "unmodifiable empty database"),
+          std::tuple(kPostgresDatabase, "postgres",
+                     "default administrative connection database")}) {
         DatabaseDescriptor database;
         database.oid = oid;
         database.name = name;
         database.owner = kBootstrapRole;
-        database.is_template = oid == kTemplate1Database;
-        database.comment = database.is_template ? "default template for new databases"
-                                                : "default administrative connection database";
+        database.is_template = oid != kPostgresDatabase;
+        database.allow_connections = oid != kTemplate0Database;
+        database.comment = comment;
         if (database.is_template) {
             database.acl =
                 Acl{{kInvalidOid, kBootstrapRole, privilege::kConnect, 0},

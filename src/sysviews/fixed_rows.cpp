@@ -6,6 +6,7 @@
 #include <map>
 
 #include "sysviews/row_builder.h"
+#include "types/own/own_types.h"
 #include "types/range/range_facts.h"
 #include "types/type_info.h"
 
@@ -123,6 +124,9 @@ Oid default_operator_class(Oid method, Oid type) {
         return all;
     }();
     constexpr Oid kCidr = 650, kInet = 869;
+    type = base_type({type}).oid;
+    if (type_info(type).kind == 'e') type = kAnyEnum;
+    if (type_info(type).kind == 'c') type = type_oid::kRecord;
     if (type == type_oid::kVarchar) type = type_oid::kText;
     if (type == kCidr) type = kInet;
     if (const RangeFacts* facts = find_range_facts(type))

@@ -24,8 +24,7 @@ struct ViewSource {
 std::span<const ViewSource> view_sources();
 
 /// In pg_extension and pg_depend the owner of the schema `aerolith` and its views.
-inline constexpr Oid kAerolithExtension = 13099, kPlpgsqlExtension = 13559;
-inline constexpr Oid kPlpgsqlLanguage = 13563;  // pg_language.oid
+inline constexpr Oid kAerolithExtension = 13099;
 /// What our own schema belongs to, so that pg_dump leaves it to the server: plpgsql as long as it
 /// is there, for migration tools write down every extension that they see.
 Oid extension_of_server(CatalogView& session);

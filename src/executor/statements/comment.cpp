@@ -32,20 +32,50 @@ Status on_relation(const ast::CommentStatement& statement, std::string text,
     return context.catalog_changed();
 }
 
+Status set_column_comment(std::vector<ColumnDescriptor>& columns, std::string_view relation,
+                          std::string_view name, std::string text) {
+    for (ColumnDescriptor& column : columns) {
+        if (column.dropped || column.name != name) continue;
+        column.comment = std::move(text);
+        return {};
+    }
+    return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
+                 name, relation);
+}
+
+/// Null: there is none, or the search path finds a relation first.
+TypePtr composite_named(const ast::RelationName& name, StatementContext& context) {
+    const Catalog& catalog = context.catalog();
+    std::vector<Oid> schemas;
+    if (name.schema.empty())
+        schemas = context.search_path();
+    else if (const SchemaDescriptor* schema = catalog.find_schema(name.schema))
+        schemas = {schema->oid};
+    for (Oid schema : schemas) {
+        if (catalog.find_relation(schema, name.name)) break;
+        if (TypePtr type = catalog.types().find(schema, name.name); type && type->kind == 'c')
+            return type;
+    }
+    return nullptr;
+}
+
 Status on_column(const ast::CommentStatement& statement, std::string text,
                  StatementContext& context) {
     ast::ObjectName owner = statement.object.name;
     std::string_view column_name = owner.base();
     owner.parts = owner.parts.first(owner.parts.size() - 1);
     if (owner.parts.empty()) return Error(SqlState::kSyntaxError, "column name must be qualified");
+    if (const TypePtr type = composite_named(relation_name(owner), context)) {
+        TRY(require_owner_of(*type, "relation", context));
+        TypeDescriptor changed = *type;
+        TRY(set_column_comment(changed.attributes, changed.name, column_name, std::move(text)));
+        TRY(context.store().put(changed));
+        return context.catalog_changed();
+    }
     RelationPtr relation = TRY(find_relation(relation_name(owner), context));
     TRY(require_owner(*relation, context));
     RelationDescriptor changed = *relation;
-    const ColumnDescriptor* column = changed.find_column(column_name);
-    if (!column)
-        return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
-                     column_name, changed.name);
-    changed.columns[static_cast<std::size_t>(column->number) - 1].comment = std::move(text);
+    TRY(set_column_comment(changed.columns, changed.name, column_name, std::move(text)));
     TRY(context.store().put(changed));
     return context.catalog_changed();
 }
@@ -153,6 +183,7 @@ Result<std::string> execute_comment(const ast::Statement& syntax, StatementConte
             break;
         case ast::ObjectType::kTrigger:
         case ast::ObjectType::kPolicy:
+        case ast::ObjectType::kRule:
             TRY(comment_on_table_part(statement, std::move(text), context));
             break;
         default: {

@@ -152,6 +152,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     index.stores_included = can_store_included(index, context_);
     std::string joined;
     for (const std::string& name : names) joined += (joined.empty() ? "" : "_") + name;
+    for (const ast::Identifier& name : syntax.including) joined.append("_").append(name.name);
     index.name =
         !syntax.name.empty() ? std::string(syntax.name)
         : primary ? choose_name(table_.name, "", "pkey", table_.schema, context_, own_names())

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "catalog/index_methods.h"
+#include "catalog/virtual_table.h"
 #include "planner/cost/joint_shares.h"
 #include "planner/cost/term_shares.h"
 #include "planner/logical/comparisons.h"
@@ -10,6 +11,14 @@
 
 namespace aerolith {
 namespace {
+
+/// For the order of joins: columns come last, and so stay as tools have sorted them.
+double system_table_rows(std::string_view name) {
+    return name == "pg_namespace"   ? 10
+           : name == "pg_class"     ? 400
+           : name == "pg_attribute" ? 3000
+                                    : 100;
+}
 
 /// Null: no inverted index has the column.
 std::shared_ptr<TermShares> term_shares_of(const RelationDescriptor& table, std::int16_t number,
@@ -248,7 +257,7 @@ double Estimator::rows(const LogicalOp& op) const {
         case LogicalKind::kScan:
             return table_rows(static_cast<const LogicalScan&>(op));
         case LogicalKind::kVirtualScan:
-            return 100;
+            return system_table_rows(static_cast<const LogicalVirtualScan&>(op).table->name);
         case LogicalKind::kValues:
             return static_cast<const LogicalValues&>(op).estimated_rows();
         case LogicalKind::kSetFunction:

@@ -1,5 +1,6 @@
 #include "session/catalog_functions/comments.h"
 
+#include "catalog/plpgsql_oids.h"
 #include "catalog/virtual_table.h"
 #include "executor/catalog/large_object_store.h"
 #include "session/backend/backend.h"
@@ -7,14 +8,14 @@
 
 namespace aerolith {
 
-std::vector<CommentRow> comments_in(const Catalog& catalog, bool shared) {
+std::vector<CommentRow> comments_in(const Catalog& catalog, Oid database, bool shared) {
     std::vector<CommentRow> rows;
     auto add = [&](Oid object, Oid class_oid, std::int32_t column, std::string_view text) {
         if (!text.empty()) rows.push_back({object, class_oid, column, text});
     };
     if (shared) {
-        for (const auto& [oid, database] : catalog.databases())
-            add(oid, kDatabaseClass, 0, database->comment);
+        for (const auto& [oid, each] : catalog.databases())
+            add(oid, kDatabaseClass, 0, each->comment);
         for (const auto& [oid, role] : catalog.roles()) add(oid, kRoleClass, 0, role->comment);
         return rows;
     }
@@ -35,6 +36,17 @@ std::vector<CommentRow> comments_in(const Catalog& catalog, bool shared) {
         for (const PolicyDescriptor& policy : relation->policies)
             add(policy.oid, kPolicyClass, 0, policy.comment);
     }
+    for (const auto& [oid, type] : catalog.types())
+        for (const ColumnDescriptor& attribute : type->attributes)
+            if (!attribute.dropped)
+                add(type->relation, kRelationClass, attribute.number, attribute.comment);
+    const DatabaseDescriptor& here = *catalog.databases().at(database);
+    for (const ExtensionDescriptor& extension : here.extensions)
+        add(extension.oid, kExtensionClass, 0, extension.comment);
+    if (here.plpgsql) {
+        add(kPlpgsqlExtension, kExtensionClass, 0, *here.plpgsql);
+        add(kPlpgsqlLanguage, kLanguageClass, 0, "PL/pgSQL procedural language");
+    }
     catalog.for_each_object(
         [&](const auto& object) { add(object.oid, object.kCatalog, 0, object.comment); });
     return rows;
@@ -47,7 +59,7 @@ Value find_comment(Backend& session, const std::vector<Value>& arguments, bool s
     const VirtualTable* table = VirtualTables::find("pg_catalog", catalog_name);
     const Oid wanted = table ? table->oid : kInvalidOid;
     auto object = static_cast<Oid>(arguments[0].as<std::int32_t>());
-    for (const CommentRow& row : comments_in(session.catalog(), shared)) {
+    for (const CommentRow& row : comments_in(session.catalog(), session.database(), shared)) {
         bool in_class = catalog_name.empty() || row.class_oid == wanted;
         if (in_class && row.object == object && row.column == column) return Value::text(row.text);
     }

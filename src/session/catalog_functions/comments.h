@@ -17,9 +17,10 @@ struct CommentRow {
 
 inline constexpr Oid kRelationClass = 1259, kSchemaClass = 2615, kConstraintClass = 2606,
                      kDatabaseClass = 1262, kRoleClass = 1260, kTriggerClass = 2620,
-                     kPolicyClass = 3256, kRuleClass = 2618;
+                     kPolicyClass = 3256, kRuleClass = 2618, kExtensionClass = 3079,
+                     kLanguageClass = 2612;
 
 /// Comments of the database's own objects, or with `shared` of databases and roles.
-std::vector<CommentRow> comments_in(const Catalog& catalog, bool shared);
+std::vector<CommentRow> comments_in(const Catalog& catalog, Oid database, bool shared);
 
 }  // namespace aerolith

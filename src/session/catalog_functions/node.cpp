@@ -50,6 +50,8 @@ Result<Value> relation_size(Backend& session, const std::vector<Value>& argument
     }
     if (const IndexDescriptor* index = session.catalog().index(oid).index)
         return Value::int8(with_rows ? stored_bytes(session, index->storage) : 0);
+    for (const auto& [number, type] : session.catalog().types())
+        if (type->kind == 'c' && type->relation == oid) return Value::int8(0);
     const bool is_computed = VirtualTables::find(oid) || session.catalog().listed_index(oid).index;
     return is_computed ? Value::int8(0) : Value::null({type_oid::kInt8});
 }
@@ -65,6 +67,16 @@ Result<const DatabaseDescriptor*> database_named_by(const Value& argument, const
 }
 
 /// A block, and its tables with their indexes.
+Result<std::int64_t> database_bytes(Backend& session, Oid database) {
+    const CatalogPtr catalog = TRY(session.parts().catalog(database));
+    std::int64_t bytes = kBlockBytes;
+    for (const auto& [oid, table] : catalog->relations()) {
+        TRY(session.cancel_token().check());
+        if (table->has_rows()) bytes += table_bytes(session, *table) + index_bytes(session, *table);
+    }
+    return bytes;
+}
+
 Result<Value> database_size(Backend& session, const std::vector<Value>& arguments) {
     const DatabaseDescriptor* database = TRY(database_named_by(arguments[0], session.catalog()));
     if (!database) return Value::null({type_oid::kInt8});
@@ -73,17 +85,26 @@ Result<Value> database_size(Backend& session, const std::vector<Value>& argument
         !authority.acts_as(session.current_role(), kReadAllStatsRole))
         return error(SqlState::kInsufficientPrivilege, "permission denied for database {}",
                      database->name);
-    const CatalogPtr catalog = TRY(session.parts().catalog(database->oid));
-    std::int64_t bytes = kBlockBytes;
-    for (const auto& [oid, table] : catalog->relations()) {
-        TRY(session.cancel_token().check());
-        if (table->has_rows()) bytes += table_bytes(session, *table) + index_bytes(session, *table);
-    }
-    return Value::int8(bytes);
+    return Value::int8(TRY(database_bytes(session, database->oid)));
 }
 
-Result<Value> tablespace_size(Backend& session, const std::vector<Value>&) {
-    return Value::int8(static_cast<std::int64_t>(session.storage().statistics().table_file_bytes));
+/// All databases lie in pg_default. What they share counts as a block, as their catalogs do.
+Result<Value> tablespace_size(Backend& session, const std::vector<Value>& arguments) {
+    constexpr Oid kDefault = 1663, kGlobal = 1664;
+    const bool is_named = arguments[0].type().oid != type_oid::kOid;
+    auto is = [&](Oid oid, std::string_view name) {
+        return is_named ? arguments[0].as<std::string_view>() == name : oid_at(arguments, 0) == oid;
+    };
+    if (is(kGlobal, "pg_global")) return Value::int8(kBlockBytes);
+    if (!is(kDefault, "pg_default")) {
+        if (!is_named) return Value::null({type_oid::kInt8});
+        return error(SqlState::kUndefinedObject, "tablespace \"{}\" does not exist",
+                     arguments[0].as<std::string_view>());
+    }
+    std::int64_t bytes = 0;
+    for (const auto& [oid, database] : session.catalog().databases())
+        bytes += TRY(database_bytes(session, oid));
+    return Value::int8(bytes);
 }
 
 Result<Value> relation_filenode(Backend& session, const std::vector<Value>& arguments) {

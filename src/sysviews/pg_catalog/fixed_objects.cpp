@@ -1,5 +1,6 @@
 #include "catalog/authority.h"
 #include "catalog/own_schema.h"
+#include "catalog/plpgsql_oids.h"
 #include "executor/statements/extension.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"

@@ -1,7 +1,5 @@
-#include "catalog/index_methods.h"
-#include "catalog/operator_classes/operator_class.h"
 #include "session/system_view_context.h"
-#include "sysviews/fixed_rows.h"
+#include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/text/collation.h"
@@ -11,10 +9,9 @@ namespace aerolith {
 namespace {
 
 Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
-                      const IndexDescriptor& index) {
+                      const IndexDescriptor& index, const Catalog& catalog) {
     std::vector<Oid> numbers, collations, classes, options;
     std::string expressions;
-    const Oid method = access_method(index.method);
     for (const IndexColumn& column : index.columns) {
         numbers.push_back(static_cast<Oid>(column.number));
         const std::string& named = column.collation.empty() && column.number > 0
@@ -22,10 +19,7 @@ Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
                                        : column.collation;
         const Collation* collation = named.empty() ? nullptr : find_collation(named);
         collations.push_back(collation ? collation->oid : type_info(column.type.oid).collation);
-        classes.push_back(
-            kind_of(index) == IndexKind::kInverted ? TRY(operator_class_of(column))->oid
-            : column.operator_class.empty()        ? default_operator_class(method, column.type.oid)
-                                            : operator_class_named(method, column.operator_class));
+        classes.push_back(listed_class(column, index.method, catalog));
         options.push_back((column.descending ? 1U : 0U) | (column.nulls_first ? 2U : 0U));
         if (column.number == 0)
             expressions += (expressions.empty() ? "" : ", ") + column.expression_sql;
@@ -59,7 +53,7 @@ Status produce_pg_index(SystemViewContext& context, const VirtualTable::Emit& em
     for (const Catalog* catalog : {&context.session.catalog(), &VirtualTables::keys()}) {
         for (const auto& [oid, relation] : catalog->relations())
             for (const IndexDescriptor& index : relation->indexes)
-                TRY(emit_index_row(row, *relation, index));
+                TRY(emit_index_row(row, *relation, index, *catalog));
     }
     return {};
 }

@@ -1,3 +1,4 @@
+#include "catalog/plpgsql_oids.h"
 #include "functions/registry.h"
 #include "functions/type_functions.h"
 #include "session/names.h"

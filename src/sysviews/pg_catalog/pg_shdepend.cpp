@@ -8,16 +8,14 @@
 namespace aerolith {
 namespace {
 
-constexpr Oid kClassOfDefaultAcls = 826;
-
 struct SharedObject {
     Oid database, class_oid, object;
     std::int16_t column = 0;
 };
 
-/// The first role needs no mention.
+/// Roles that are there from the start need no mention.
 Status emit_role(RowBuilder& row, const SharedObject& object, Oid role, char kind) {
-    if (role == kInvalidOid || role == kBootstrapRole) return {};
+    if (role < kFirstUserOid) return {};
     row.set("dbid", object.database)
         .set("classid", object.class_oid)
         .set("objid", object.object)

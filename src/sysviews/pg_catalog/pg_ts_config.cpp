@@ -1,6 +1,7 @@
 #include "catalog/catalog.h"
 #include "functions/full_text/dictionaries/templates.h"
 #include "functions/text/text_functions.h"
+#include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 

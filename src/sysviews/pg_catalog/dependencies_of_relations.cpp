@@ -1,0 +1,210 @@
+#include "catalog/foreign_key_triggers.h"
+#include "catalog/row_array.h"
+#include "planner/deparse/stored_sql.h"
+#include "sysviews/pg_catalog/dependency_rows.h"
+#include "sysviews/pg_catalog/pg_opclass.h"
+#include "sysviews/referenced_index.h"
+#include "sysviews/rules.h"
+
+namespace aerolith {
+namespace {
+
+class RelationDependencies {
+  public:
+    RelationDependencies(DependencyRows& rows, const RelationPtr& table)
+        : rows_(rows), table_(table), whole_{kClassOfRelations, table->oid} {}
+
+    Status add_all() {
+        TRY(add_whole());
+        for (const ColumnDescriptor& column : table_->columns)
+            if (!column.dropped) TRY(add(column));
+        TRY(add_parts(kClassOfConstraints, table_->constraints));
+        TRY(add_parts(kClassOfRelations, table_->indexes));
+        TRY(add_parts(kClassOfTriggers, table_->triggers));
+        if (table_->partition_key) TRY(add(*table_->partition_key));
+        if (table_->has_query())
+            TRY(add_rule(rule_of_view(table_->oid), 'i', table_->depends_on, table_->view_sql));
+        for (const RuleDescriptor& rule : table_->rules)
+            TRY(add_rule(rule.oid, 'a', rule.depends_on, rule.condition_sql));
+        for (const PolicyDescriptor& policy : table_->policies) {
+            const End self{kClassOfPolicies, policy.oid};
+            TRY(rows_.add(self, whole_, 'a'));
+            TRY(rows_.on_uses(self, policy.depends_on, policy.visible_sql + policy.writable_sql));
+        }
+        return {};
+    }
+
+  private:
+    using End = DependencyRows::End;
+    using Numbers = std::set<std::int16_t>;
+
+    Status on_columns(End dependent, const auto& numbers, char kind) {
+        for (std::int16_t number : numbers)
+            TRY(rows_.add(dependent, {kClassOfRelations, table_->oid, number}, kind));
+        return {};
+    }
+
+    /// It goes with any of them; without any, with the table.
+    Status belongs_to(End dependent, const Numbers& columns) {
+        return columns.empty() ? rows_.add(dependent, whole_, 'a')
+                               : on_columns(dependent, columns, 'a');
+    }
+
+    static Numbers plain_columns(const IndexDescriptor& index) {
+        Numbers numbers(index.included.begin(), index.included.end());
+        for (const IndexColumn& column : index.columns)
+            if (column.number != 0) numbers.insert(column.number);
+        return numbers;
+    }
+
+    Status add_whole() {
+        TRY(rows_.add(whole_, {kClassOfSchemas, table_->schema}));
+        if (const auto& sequence = table_->sequence; sequence && sequence->owner_table)
+            TRY(rows_.add(whole_,
+                          {kClassOfRelations, sequence->owner_table, sequence->owner_column},
+                          sequence->is_identity ? 'i' : 'a'));
+        // A dump makes functions of its rows behind it.
+        if (const End type{kClassOfTypes, table_->row_type}; type.object) {
+            TRY(rows_.add(type, whole_, 'i'));
+            if (const Oid array = row_array_of(*table_); array != table_->oid)
+                TRY(rows_.add({kClassOfTypes, array}, type, 'i'));
+        }
+        for (Oid parent : table_->parents)
+            TRY(rows_.add(whole_, {kClassOfRelations, parent},
+                          table_->partition_bound ? 'a' : 'n'));
+        if (table_->server)
+            TRY(rows_.add(whole_, {ForeignServerDescriptor::kCatalog, table_->server}));
+        // So that a dump makes the other table first.
+        if (const Oid other = table_->sharding.colocated_with; rows_.catalog.relation(other))
+            TRY(rows_.add(whole_, {kClassOfRelations, other}));
+        return {};
+    }
+
+    Status add(const ColumnDescriptor& column) {
+        const End self{kClassOfRelations, table_->oid, column.number};
+        TRY(rows_.on_type(self, column.type.oid));
+        TRY(rows_.on_collation(self, column.collation));
+        if (column.default_sql.empty() || column.identity) return {};
+        const End value{kClassOfDefaults, column.default_oid};
+        TRY(rows_.add(value, self, column.generated ? 'i' : 'a'));
+        if (column.generated) {
+            TRY(on_columns(value, rows_.columns_in(column.default_sql, *table_), 'n'));
+            return rows_.on_objects_in(value, column.default_sql, table_.get());
+        }
+        std::set<ObjectUse> uses;
+        for (Oid used : column.default_uses) uses.insert({used, 0});
+        return rows_.on_uses(value, std::move(uses), column.default_sql);
+    }
+
+    /// Those of a partition may be there for those of its table.
+    template <class Part>
+    Status add_parts(Oid class_oid, const std::vector<Part>& parts) {
+        for (const Part& part : parts) {
+            const End self{class_oid, part.oid};
+            TRY(add(self, part));
+            if (part.parent == kInvalidOid) continue;
+            TRY(rows_.add(self, {class_oid, part.parent}, 'P'));
+            TRY(rows_.add(self, whole_, 'S'));
+        }
+        return {};
+    }
+
+    Status add(End self, const ConstraintDescriptor& constraint) {
+        const IndexDescriptor* index = table_->find_index(constraint.index);
+        if (index && constraint.kind != 'f') return belongs_to(self, plain_columns(*index));
+        TRY(belongs_to(self, Numbers(constraint.columns.begin(), constraint.columns.end())));
+        if (constraint.kind == 'f') return add_references(self, constraint);
+        TRY(on_columns(self, constraint.columns, 'n'));
+        return rows_.on_objects_in(self, constraint.check_sql, table_.get());
+    }
+
+    /// A foreign key needs the columns that it refers to, and their unique index: a dump makes that
+    /// first.
+    Status add_references(End self, const ConstraintDescriptor& key) {
+        const RelationPtr referenced = rows_.catalog.relation(key.referenced_table);
+        if (!referenced) return {};
+        for (std::int16_t number : key.referenced_columns)
+            TRY(rows_.add(self, {kClassOfRelations, referenced->oid, number}));
+        for (const auto& [table, trigger] : foreign_key_triggers(table_, key, rows_.catalog))
+            TRY(rows_.add({kClassOfTriggers, trigger.oid}, self, 'i'));
+        const Oid index = referenced_index(*referenced, key);
+        return index == kInvalidOid ? Status() : rows_.add(self, {kClassOfRelations, index});
+    }
+
+    /// Of an index or of partitions. Gives the columns that its expressions read.
+    Result<Numbers> add_key(End self, const std::vector<IndexColumn>& key,
+                            std::string_view method) {
+        Numbers read;
+        std::set<std::string_view> collations;
+        std::set<Oid> classes;
+        for (const IndexColumn& column : key) {
+            collations.insert(column.collation.empty() && column.number > 0
+                                  ? table_->column(column.number).collation
+                                  : column.collation);
+            classes.insert(listed_class(column, method, rows_.catalog));
+            read.merge(rows_.columns_in(column.expression_sql, *table_));
+            TRY(rows_.on_objects_in(self, column.expression_sql, table_.get()));
+        }
+        for (std::string_view name : collations) TRY(rows_.on_collation(self, name));
+        for (Oid oid : classes)
+            if (is_of_extension(oid)) TRY(rows_.add(self, {kClassOfOperatorClasses, oid}));
+        return read;
+    }
+
+    Status add(End self, const IndexDescriptor& index) {
+        TRY(index.constraint ? rows_.add(self, {kClassOfConstraints, index.constraint}, 'i')
+                             : belongs_to(self, plain_columns(index)));
+        const Numbers read = TRY(add_key(self, index.columns, index.method));
+        TRY(on_columns(self, read, 'a'));
+        TRY(on_columns(self, rows_.columns_in(index.predicate_sql, *table_), 'a'));
+        return rows_.on_objects_in(self, index.predicate_sql, table_.get());
+    }
+
+    /// Its columns cannot go without the table.
+    Status add(const PartitionKey& key) {
+        Numbers numbers = TRY(add_key(whole_, key.columns, key.strategy == 'h' ? "hash" : "btree"));
+        for (const IndexColumn& column : key.columns)
+            if (column.number != 0) numbers.insert(column.number);
+        for (std::int16_t number : numbers)
+            TRY(rows_.add({kClassOfRelations, table_->oid, number}, whole_, 'i'));
+        return {};
+    }
+
+    Status add(End self, const TriggerDescriptor& trigger) {
+        if (trigger.function >= kFirstUserOid)
+            TRY(rows_.add(self, {kClassOfProcedures, trigger.function}));
+        TRY(rows_.add(self, whole_, 'a'));
+        TRY(on_columns(self, trigger.columns, 'n'));
+        if (rows_.catalog.relation(trigger.referenced_table))
+            TRY(rows_.add(self, {kClassOfRelations, trigger.referenced_table}, 'a'));
+        if (const End constraint{kClassOfConstraints, trigger.constraint}; constraint.object) {
+            TRY(rows_.add(constraint, whole_, 'a'));
+            TRY(rows_.add(constraint, self, 'i'));
+        }
+        if (trigger.when_sql.empty() || trigger.parent) return {};
+        BindEnvironment binding = rows_.session.bind_environment();
+        const CatalogNames names{rows_.catalog, {}};
+        const Result<StoredSql> condition = print_trigger_condition(
+            trigger.when_sql, *table_, binding, {names, rows_.session.eval().format()});
+        return condition.ok() ? rows_.on_uses(self, condition->uses, trigger.when_sql) : Status();
+    }
+
+    /// It is part of its relation, and names that as OLD and NEW.
+    Status add_rule(Oid rule, char kind, std::vector<ObjectUse> uses, std::string_view sql) {
+        TRY(rows_.add({kClassOfRules, rule}, whole_, kind));
+        uses.push_back({table_->oid, 0});
+        return rows_.on_uses({kClassOfRules, rule}, uses, sql);
+    }
+
+    DependencyRows& rows_;
+    const RelationPtr& table_;
+    const End whole_;
+};
+
+}  // namespace
+
+Status add_dependencies(DependencyRows& rows, const RelationPtr& relation) {
+    return RelationDependencies(rows, relation).add_all();
+}
+
+}  // namespace aerolith
