@@ -375,6 +375,7 @@ template <class A, class D>
 requires std::is_same_v<std::remove_const_t<D>, DomainCheck>
 void fields(A& a, D& d) {
     a(d.oid), a(d.name), a(d.sql), a(d.validated);
+    a.since(kDomainCommentsFormat, d.comment);
 }
 
 template <class A, class D>

@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-inline constexpr std::uint8_t kNewestDescriptorFormat = 21;
+inline constexpr std::uint8_t kNewestDescriptorFormat = 22;
 
 /// Stored form of a descriptor: format byte, then its fields in declaration order as ByteWriter
 /// writes them. A changed layout takes a new format byte; old ones stay readable.

@@ -48,6 +48,8 @@ inline constexpr std::uint8_t kTextSearchFormat = 19;
 inline constexpr std::uint8_t kOverflowFormat = 20;
 /// Before it no index had the values of its included columns.
 inline constexpr std::uint8_t kIncludedFormat = 21;
+/// Before it no constraint of a domain had a comment.
+inline constexpr std::uint8_t kDomainCommentsFormat = 22;
 
 /// The oldest that can hold it: a cluster's nodes may run different programs for a while.
 inline std::uint8_t format_of(const DatabaseDescriptor& database) {
@@ -111,6 +113,8 @@ inline std::uint8_t format_of(const FunctionDescriptor& function) {
     return function.aggregate ? kOperatorsFormat : kProgramsFormat;
 }
 inline std::uint8_t format_of(const TypeDescriptor& type) {
+    for (const DomainCheck& check : type.checks)
+        if (!check.comment.empty()) return kDomainCommentsFormat;
     if (type.implementation == "hstore") return kRoleSettingsFormat;
     return type.implementation.empty() ? kProgramsFormat : kOperatorsFormat;
 }

@@ -319,8 +319,12 @@ enum class RelationKind : char {
 struct RelationDescriptor : ObjectHead {
     RelationKind kind = RelationKind::kTable;
     Oid row_type = kInvalidOid;
-    /// Of arrays of its rows: no other type has the number of a table.
-    Oid row_array() const { return row_type == kInvalidOid ? kInvalidOid : oid; }
+    /// Of arrays of its rows: the OID before the row type's, where these two were taken before the relation's. Older
+    /// relations lend it their own.
+    Oid row_array() const {
+        if (row_type == kInvalidOid) return kInvalidOid;
+        return row_type < oid ? row_type - 1 : oid;
+    }
     std::vector<ColumnDescriptor> columns;  // in attnum order, dropped ones included
     std::vector<IndexDescriptor> indexes;   // the primary key's index first
     std::vector<ConstraintDescriptor> constraints;

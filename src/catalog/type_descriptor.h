@@ -16,6 +16,7 @@ struct DomainCheck {
     std::string name;
     std::string sql;  // over VALUE
     bool validated = true;
+    std::string comment;
 };
 
 /// An enum, composite type, domain, or the type of an extension.

@@ -28,9 +28,10 @@ namespace aerolith {
 //  15  large documents in pieces, pending lists of inverted indexes
 //  16  values of included columns in indexes
 //  17  retention of tables
+//  18  arrays of rows with OIDs of their own, comments on constraints of domains
 
 inline constexpr std::uint32_t kOldestClusterVersion = 1;
-inline constexpr std::uint32_t kNewestClusterVersion = 17;
+inline constexpr std::uint32_t kNewestClusterVersion = 18;
 /// From here on commits say where the keys of their parts lie.
 inline constexpr std::uint32_t kPartKeysVersion = 3;
 /// Leaders whose programs speak it lock several tables in one go.
@@ -64,6 +65,8 @@ inline constexpr std::uint32_t kIncludedColumnsVersion = 16;
 inline constexpr std::uint32_t kRetentionVersion = 17;
 /// Programs that speak it say in a backup who has taken it.
 inline constexpr std::uint32_t kBackupSourceVersion = 17;
+/// From here on all know such types.
+inline constexpr std::uint32_t kRowArraysVersion = 18, kDomainCommentsVersion = 18;
 
 class MvccStore;
 /// As the store's node has applied it. 55000: this program does not speak it.

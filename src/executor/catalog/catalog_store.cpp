@@ -314,6 +314,7 @@ Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view b
     };
     // Statements ask for the versions of the older formats themselves.
     static constexpr Needed kNeeded[] = {
+        {22, kDomainCommentsVersion, "comments on constraints of domains"},
         {21, kIncludedColumnsVersion, "indexes with included columns"},
         {20, kOverflowVersion, "documents in pieces"},
         {19, kTextSearchVersion, "text search dictionaries and configurations"},

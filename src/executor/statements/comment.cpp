@@ -119,6 +119,24 @@ Status on_constraint(const ast::CommentStatement& statement, std::string text,
     return context.catalog_changed();
 }
 
+Status on_domain_constraint(const ast::CommentStatement& statement, std::string text,
+                            StatementContext& context) {
+    const std::string_view parts[] = {statement.object.on.schema, statement.object.on.name};
+    ast::ObjectReference reference;
+    reference.name.parts = std::span(parts).subspan(parts[0].empty() ? 1 : 0);
+    const SchemaObject domain = TRY(get_object(ast::ObjectType::kType, reference, context));
+    TRY(require_owner_of(domain.head, domain.kind, context));
+    TypeDescriptor changed = *context.catalog().types().find(domain.head.schema, domain.head.name);
+    const std::string_view name = statement.object.name.base();
+    const auto check = std::ranges::find(changed.checks, name, &DomainCheck::name);
+    if (check == changed.checks.end())
+        return error(SqlState::kUndefinedObject, "constraint \"{}\" for domain {} does not exist",
+                     name, domain.name);
+    check->comment = std::move(text);
+    TRY(context.store().put(changed));
+    return context.catalog_changed();
+}
+
 Status on_named(const ast::CommentStatement& statement, std::string text,
                 StatementContext& context) {
     std::string_view name = statement.object.name.base();
@@ -172,6 +190,9 @@ Result<std::string> execute_comment(const ast::Statement& syntax, StatementConte
             break;
         case ast::ObjectType::kTableConstraint:
             TRY(on_constraint(statement, std::move(text), context));
+            break;
+        case ast::ObjectType::kDomainConstraint:
+            TRY(on_domain_constraint(statement, std::move(text), context));
             break;
         case ast::ObjectType::kExtension:
             TRY(comment_on_extension(statement.object.name.base(), std::move(text), context));

@@ -2,7 +2,6 @@
 
 #include "catalog/inheritance.h"
 #include "catalog/operator_classes/operator_class.h"
-#include "catalog/row_array.h"
 #include "executor/statements/acting_as.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/extension.h"
@@ -161,7 +160,7 @@ void DropPlan::visit(Item item) {
         }
         if (item.relation->row_type) {
             const CatalogNames names{context_.catalog(), context_.search_path()};
-            find_users_of_type(item.relation->row_type, row_array_of(*item.relation),
+            find_users_of_type(item.relation->row_type, item.relation->row_array(),
                                "type " + names.relation(item.relation->oid), dependents);
         }
         find_readers(item.relation->oid, 0, item.text, dependents);

@@ -4,9 +4,8 @@
 
 namespace aerolith {
 
-/// Of a new relation and its types, as catalog/row_array.h reads them.
+/// Of a new relation and its types, as row_array() reads them.
 inline Status take_oids(RelationDescriptor& relation, StatementContext& context) {
-    constexpr std::uint32_t kRowArraysVersion = 17;
     // Other sessions take OIDs in between.
     constexpr int kTries = 16;
     const bool is_understood = require_version(kRowArraysVersion, {}, context).ok();

@@ -42,6 +42,8 @@ void Deparser::put_constant(const Value& value, TypeLabel label) {
             text = names_.text_search(type.oid, *object);
         if (oid >= kFirstUserOid) named_.insert(oid);
     }
+    // Its output leaves out the declaration, which a cast to text shows.
+    if (constexpr Oid kXml = 142; type.oid == kXml) text = value.as<std::string_view>();
     if (text.empty()) type_info(type.oid).print(value.datum(), format_, text);
     bool needed = true;
     if (type.oid == type_oid::kInt4) {

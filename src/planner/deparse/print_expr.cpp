@@ -139,7 +139,6 @@ void Deparser::put(const Expr& expr, bool show_implicit) {
     out_ += ')';
 }
 
-/// (t.price).amount
 /// An argument needs the name of its function beside tables, and its number beside one of that name.
 void Deparser::put_parameter(std::uint32_t index) {
     const auto known = parameters_.find(index);
@@ -155,6 +154,7 @@ void Deparser::put_parameter(std::uint32_t index) {
     out_ += names_.quoted(label.column);
 }
 
+/// (t.price).amount
 void Deparser::put_field(const Expr& expr) {
     const Expr& row = *expr.children.front();
     const std::size_t position = expr.get<FieldRef>().position;

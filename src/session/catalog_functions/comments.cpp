@@ -36,10 +36,13 @@ std::vector<CommentRow> comments_in(const Catalog& catalog, Oid database, bool s
         for (const PolicyDescriptor& policy : relation->policies)
             add(policy.oid, kPolicyClass, 0, policy.comment);
     }
-    for (const auto& [oid, type] : catalog.types())
+    for (const auto& [oid, type] : catalog.types()) {
+        for (const DomainCheck& check : type->checks)
+            add(check.oid, kConstraintClass, 0, check.comment);
         for (const ColumnDescriptor& attribute : type->attributes)
             if (!attribute.dropped)
                 add(type->relation, kRelationClass, attribute.number, attribute.comment);
+    }
     const DatabaseDescriptor& here = *catalog.databases().at(database);
     for (const ExtensionDescriptor& extension : here.extensions)
         add(extension.oid, kExtensionClass, 0, extension.comment);

@@ -1,6 +1,5 @@
 #include "session/event_triggers/addresses.h"
 
-#include "catalog/row_array.h"
 #include "executor/statements/names.h"
 #include "planner/deparse/catalog_names.h"
 #include "session/catalog_functions/comments.h"
@@ -33,7 +32,7 @@ class AddressList {
         all.push_back(whole);
         if (relation.row_type != kInvalidOid) {
             add_type_part(relation.row_type);
-            add_type_part(row_array_of(relation));
+            add_type_part(relation.row_array());
         }
         for (const ColumnDescriptor& column : relation.columns) {
             if (column.dropped) continue;

@@ -1,5 +1,4 @@
 #include "catalog/foreign_key_triggers.h"
-#include "catalog/row_array.h"
 #include "planner/deparse/stored_sql.h"
 #include "sysviews/pg_catalog/dependency_rows.h"
 #include "sysviews/pg_catalog/pg_opclass.h"
@@ -66,7 +65,7 @@ class RelationDependencies {
         // A dump makes functions of its rows behind it.
         if (const End type{kClassOfTypes, table_->row_type}; type.object) {
             TRY(rows_.add(type, whole_, 'i'));
-            if (const Oid array = row_array_of(*table_); array != table_->oid)
+            if (const Oid array = table_->row_array(); array != table_->oid)
                 TRY(rows_.add({kClassOfTypes, array}, type, 'i'));
         }
         for (Oid parent : table_->parents)

@@ -1,4 +1,3 @@
-#include "catalog/row_array.h"
 #include "functions/type_functions.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/system_view_context.h"
@@ -107,8 +106,8 @@ Status emit_own_array(RowBuilder& row, const ObjectHead& of, Oid array, Oid elem
 /// The type of a table's rows and that of their arrays.
 Status emit_row_type(RowBuilder& row, const RelationDescriptor& relation) {
     own_part(row, relation, {relation.row_type, relation.name, 'c', 'C', kRowIo, -1, 'd'});
-    TRY(row.set("typrelid", relation.oid).set("typarray", row_array_of(relation)).emit());
-    return emit_own_array(row, relation, row_array_of(relation), relation.row_type);
+    TRY(row.set("typrelid", relation.oid).set("typarray", relation.row_array()).emit());
+    return emit_own_array(row, relation, relation.row_array(), relation.row_type);
 }
 
 /// The type itself and that of its arrays.
