@@ -13,11 +13,12 @@ umask 022
 install -Ds "$program" "$root/usr/bin/aerolith"
 install -Dm644 -t "$root/lib/systemd/system" aerolith.service
 install -Dm600 aerolith.default "$root/etc/default/aerolith"
+install -Dm644 aerolith.logrotate "$root/etc/logrotate.d/aerolith"
 install -Dm644 -t "$root/usr/share/aerolith" grafana-dashboard.json prometheus-alerts.yml
 install -Dm644 -t "$root/usr/share/doc/aerolith" ../docs/*.md
 install -Dm644 -t "$root/usr/share/doc/aerolith/pictures" ../docs/pictures/*
 install -Dm755 -t "$root/DEBIAN" debian/{postinst,prerm,postrm}
-echo /etc/default/aerolith >"$root/DEBIAN/conffiles"
+printf '%s\n' /etc/{default,logrotate.d}/aerolith >"$root/DEBIAN/conffiles"
 
 # The manual is the program's own help.
 mkdir -p "$root/usr/share/man/man1"

@@ -31,12 +31,19 @@ sed -i "s/^AEROLITH_PORT=.*/AEROLITH_PORT=$port/; s/^AEROLITH_OPTIONS=.*/AEROLIT
 start
 sql "CREATE TABLE kept AS SELECT to_tsvector('english', 'the cats') AS words, timestamptz '2020-01-01 Asia/Tokyo'"
 sql "ALTER SYSTEM SET aerolith.backup_to = 'file:///var/backups/aerolith'"
+sql 'ALTER SYSTEM SET logging_collector = on'
 sql 'SELECT pg_reload_conf()'
 timeout 60 sh -c "until ls $root/var/backups/aerolith/backups/*; do sleep 0.1; done"
 apt install "${newer#"$root"}"
 stop
 start
 [[ $(sql 'TABLE kept') == "'cat':2|2019-12-31 15:00:00+00" ]]
+log=$root/var/lib/aerolith/data/log/aerolith.log
+sql "DO 'BEGIN RAISE LOG ''before rotation''; END'"
+chroot "$root" logrotate --force /etc/logrotate.d/aerolith
+sql "DO 'BEGIN RAISE LOG ''after rotation''; END'"
+zgrep 'before rotation' "$log.1.gz"
+grep -I 'after rotation' "$log"
 stop
 apt purge aerolith
 [[ ! -e $root/usr/bin/aerolith && ! -e $root/etc/default/aerolith && -d $root/var/lib/aerolith/data ]]
