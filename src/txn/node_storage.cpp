@@ -31,6 +31,7 @@ constexpr std::size_t kKeptLogBytes = 192u << 20;
 struct NodeStorage::Parts {
     explicit Parts(Runtime& runtime) : runtime(runtime) {}
     ~Parts() {
+        is_closing = true;
         upkeep.reset();
         if (cluster) cluster->stop();
         if (alone) alone->stop();
@@ -40,6 +41,7 @@ struct NodeStorage::Parts {
 
     Runtime& runtime;
     bool ready = false;
+    std::atomic<bool> is_closing = false;
     std::optional<DataDirectory> directory;
     std::unique_ptr<LogStore> log;
     std::unique_ptr<MvccStore> store;
@@ -181,7 +183,7 @@ Status NodeStorage::Parts::start_segments(const NodeStorageOptions& options) {
     store->segments().enable(segments, runtime.clock, [this] { segment_builder->wake(); });
     if (options.segment_bytes == 0) return {};
     segment_builder = runtime.scheduler.start_service(
-        {"segments"}, [this] { return store->segments().build_next(); });
+        {"segments"}, [this] { return !is_closing && store->segments().build_next(); });
     return {};
 }
 
