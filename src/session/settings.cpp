@@ -1,6 +1,7 @@
 #include "session/settings.h"
 
 #include <algorithm>
+#include <boost/unordered/unordered_flat_map.hpp>
 
 #include "common/version.h"
 #include "session/setting_values.h"
@@ -24,14 +25,16 @@ constexpr bool is_before(std::string_view a, std::string_view b) {
 }
 static_assert(std::ranges::is_sorted(kSettings, is_before, &SettingSpec::name));
 
-using Values = std::map<std::string, std::string, std::less<>>;
+template <class T>
+using ByName = boost::unordered_flat_map<std::string_view, T, std::hash<std::string_view>>;
+using Values = ByName<std::string>;
 
 /// What every session begins with.
 const Values& default_values() {
     static const Values values = [] {
         Values made;
         for (const SettingSpec& spec : kSettings)
-            made[std::string(spec.name)] = canonical_setting(spec, spec.default_value).value();
+            made[spec.name] = canonical_setting(spec, spec.default_value).value();
         return made;
     }();
     return values;
@@ -56,6 +59,13 @@ std::span<const SettingSpec> all_settings() {
 }
 
 const SettingSpec* find_setting(std::string_view name) {
+    // Each plan asks for a dozen, as they are spelled here.
+    static const auto spelled = [] {
+        ByName<const SettingSpec*> all;
+        for (const SettingSpec& spec : kSettings) all[spec.name] = &spec;
+        return all;
+    }();
+    if (const auto found = spelled.find(name); found != spelled.end()) return found->second;
     const auto* found = std::ranges::lower_bound(kSettings, name, is_before, &SettingSpec::name);
     return found != std::end(kSettings) && same_setting_word(found->name, name) ? found : nullptr;
 }
