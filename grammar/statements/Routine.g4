@@ -27,7 +27,7 @@ routineOption
     ;
 
 // The standard's bodies, which are read when the function is made.
-routineBody : K_RETURN expr | K_BEGIN K_ATOMIC (atomicStatement SEMI)* K_END ;
+routineBody : K_RETURN expr | K_BEGIN K_ATOMIC SEMI* (atomicStatement SEMI+)* K_END ;
 atomicStatement : queryStatement | K_RETURN expr ;
 
 alterRoutine

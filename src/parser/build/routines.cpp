@@ -180,7 +180,8 @@ std::string_view TreeBuilder::standard_body(Cursor c) {
     }
     c.accept(sql::K_BEGIN);
     c.accept(sql::K_ATOMIC);
-    while (c.is_rule()) {
+    while (c.is_rule() || c.is(sql::SEMI)) {
+        if (c.accept(sql::SEMI)) continue;
         const std::uint32_t first = c.token();
         Cursor statement = c.enter();
         if (!text.empty()) text += '\n';
@@ -189,7 +190,6 @@ std::string_view TreeBuilder::standard_body(Cursor c) {
         else
             text += text_between(first, c.token());
         text += ';';
-        c.accept(sql::SEMI);
     }
     return arena_.copy(text);
 }

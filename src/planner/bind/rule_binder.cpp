@@ -1,7 +1,6 @@
 #include "planner/bind/rule_binder.h"
 
 #include "common/scoped_value.h"
-#include "functions/text/text_functions.h"
 #include "parser/ast/notify.h"
 #include "planner/bind/call/calls.h"
 #include "planner/bind/change/change.h"
@@ -364,14 +363,9 @@ Result<RuleDescriptor> RuleBinder::complete(RuleDescriptor rule, const RelationP
     Rows rows{&scope, std::move(values), &rule};
     std::set<ObjectUse> uses;
     const auto qualify = [&](std::string& sql) {
-        std::map<int, Oid, std::greater<>> schemas;
-        for (const NameLookup::Named& name : std::exchange(named, {})) {
+        context.names.qualify(sql);
+        for (const NameLookup::Named& name : std::exchange(named, {}))
             uses.insert({name.object, 0});
-            if (name.location >= 0) schemas[name.location] = name.schema;
-        }
-        for (const auto& [location, schema] : schemas)
-            sql.insert(static_cast<std::size_t>(location),
-                       quoted_name(environment.catalog.schema(schema)->name) + ".");
     };
     if (!rule.condition_sql.empty()) TRY(self.bind_condition(rule, scope));
     qualify(rule.condition_sql);

@@ -3,25 +3,62 @@
 #include <boost/algorithm/string/trim.hpp>
 
 #include "planner/bind/argument_names.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/statement.h"
 #include "planner/deparse/catalog_names.h"
 #include "planner/deparse/deparser.h"
 #include "planner/deparse/stored_sql.h"
+#include "types/own/own_types.h"
 
 namespace aerolith {
 namespace {
 
-/// There is no printing of changes, which would tell all that they name.
-void add_uses_of_change(const ast::Statement& change, BindEnvironment& environment,
-                        std::set<ObjectUse>& uses) {
-    ParameterTypes parameters(environment.variables->parameter_types(), false);
-    Binder binder(environment, parameters);
-    if (!binder.bind(change).ok()) return;
-    for (const RelationAccess& access : binder.accesses()) {
-        if (access.role != kInvalidOid) continue;
-        uses.insert({access.relation, 0});
-        for (const auto* columns : {&access.selected, &access.inserted, &access.updated})
-            for (std::int16_t column : *columns) uses.insert({access.relation, column});
+/// With the fields of those that are rows, for their types only.
+class ArgumentsAndFields final : public Variables {
+  public:
+    explicit ArgumentsAndFields(const FunctionDescriptor& function) : whole_(function) {}
+
+    Result<std::optional<Variable>> find(std::span<const std::string_view> name) override {
+        if (auto found = TRY(whole_.find(name)); found || name.size() < 2) return found;
+        std::optional<Variable> row = TRY(whole_.find(name.first(name.size() - 1)));
+        if (!row) return row;
+        for (const RowTypeField& field : row_type_fields(type_info(row->places[0].type.oid))) {
+            if (field.name != name.back()) continue;
+            row->places[0].type = field.type;
+            return row;
+        }
+        return std::optional<Variable>();
     }
+    std::vector<Oid> parameter_types() const override { return whole_.parameter_types(); }
+    Conflict conflict() const override { return whole_.conflict(); }
+
+  private:
+    ArgumentNames whole_;
+};
+
+/// A statement that cannot be printed: as it was written, with the schemas of what it names.
+Result<StoredSql> qualified(const RawStatement& raw, const FunctionDescriptor& function,
+                            BindEnvironment environment) {
+    StoredSql stored;
+    stored.text = function.body.substr(static_cast<std::size_t>(raw.begin),
+                                       static_cast<std::size_t>(raw.length));
+    ArgumentsAndFields arguments(function);
+    environment.variables = &arguments;
+    ParameterTypes parameters(function.input_types(), false);
+    BindContext context(environment, parameters);
+    std::vector<NameLookup::Named> named;
+    context.names.report_to(named);
+    const RawStatement alone = TRY(Parser().parse(stored.text)).front();
+    if (!bind_whole(context, *alone.statement).ok()) return stored;
+    for (const NameLookup::Named& name : named) stored.uses.insert({name.object, 0});
+    for (const RelationAccess& access : context.uses.accesses()) {
+        if (access.role != kInvalidOid) continue;
+        stored.uses.insert({access.relation, 0});
+        for (const auto* columns : {&access.selected, &access.inserted, &access.updated})
+            for (std::int16_t column : *columns) stored.uses.insert({access.relation, column});
+    }
+    context.names.qualify(stored.text);
+    return stored;
 }
 
 constexpr std::string_view kStoredReturn = "SELECT ";
@@ -63,15 +100,22 @@ class BodyPrinter {
             const std::optional<std::string> printed =
                 reads_back(*raw.statement) ? print(*raw.statement, options_, names_arguments_)
                                            : std::nullopt;
-            if (is_return_) return printed.value_or(function_.body.substr(kStoredReturn.size()));
-            const std::string written = function_.body.substr(static_cast<std::size_t>(raw.begin),
-                                                              static_cast<std::size_t>(raw.length));
-            text += "\n " + boost::trim_left_copy(printed.value_or(written)) + ";";
+            const std::string one = printed ? *printed : TRY(as_written(raw));
+            if (is_return_) return printed ? one : one.substr(kStoredReturn.size());
+            text += "\n " + boost::trim_left_copy(one) + ";";
         }
         return text;
     }
 
   private:
+    Result<std::string> as_written(const RawStatement& raw) const {
+        StoredSql stored = TRY(qualified(raw, function_, environment_));
+        if (std::ranges::all_of(stored.uses, [&](ObjectUse use) { return is_meant(use.relation); }))
+            return std::move(stored.text);
+        return function_.body.substr(static_cast<std::size_t>(raw.begin),
+                                     static_cast<std::size_t>(raw.length));
+    }
+
     /// A function must not stop working for what the printer gets wrong.
     bool reads_back(const ast::Statement& statement) {
         const CatalogNames names{environment_.catalog, {}};
@@ -135,12 +179,13 @@ Result<std::set<ObjectUse>> uses_of_body(const FunctionDescriptor& function,
         const auto* query = raw.statement->try_as<ast::SelectStatement>();
         if (query && is_printable(*query)) {
             Result<StoredSql> stored = print_query(*query, nullptr, environment, {names, format});
-            if (stored.ok()) uses.merge(stored->uses);
+            if (!stored.ok()) stored = TRY(qualified(raw, function, environment));
+            uses.merge(stored->uses);
         } else if (query || raw.kind == ast::StatementKind::kInsert ||
                    raw.kind == ast::StatementKind::kUpdate ||
                    raw.kind == ast::StatementKind::kDelete ||
                    raw.kind == ast::StatementKind::kMerge) {
-            add_uses_of_change(*raw.statement, environment, uses);
+            uses.merge(TRY(qualified(raw, function, environment)).uses);
         } else {
             return Error(SqlState::kFeatureNotSupported,
                          "this statement is not yet supported in unquoted SQL function body");

@@ -1,6 +1,7 @@
 #include "planner/bind/context/name_lookup.h"
 
 #include "catalog/authority.h"
+#include "functions/text/text_functions.h"
 #include "parser/ast/expressions.h"
 #include "types/type_info.h"
 
@@ -129,6 +130,15 @@ Result<Type> NameLookup::bind_type_name(const ast::TypeName& name) const {
         type.oid = info->array;
     }
     return type;
+}
+
+void NameLookup::qualify(std::string& sql) const {
+    std::map<int, Oid, std::greater<>> schemas;
+    for (const Named& name : *named_)
+        if (name.location >= 0) schemas[name.location] = name.schema;
+    for (const auto& [location, schema] : schemas)
+        sql.insert(static_cast<std::size_t>(location),
+                   quoted_name(environment_.catalog.schema(schema)->name) + ".");
 }
 
 std::string NameLookup::schema_name(const RelationDescriptor& relation) const {

@@ -34,8 +34,13 @@ class NameLookup {
     void report_to(std::vector<Named>& named) { named_ = &named; }
     bool is_reporting() const { return named_ != nullptr; }
     void note_name(const ObjectHead& object, bool is_qualified, int location) const {
-        if (named_) named_->push_back({object.oid, object.schema, is_qualified ? -1 : location});
+        // Within a definition it is a place in another text.
+        if (named_)
+            named_->push_back(
+                {object.oid, object.schema, is_qualified || depth_ > 0 ? -1 : location});
     }
+    /// Writes the schemas of those that were reported into the text that was bound.
+    void qualify(std::string& sql) const;
 
   private:
     const TypeInfo* find_own_type(const ast::ObjectName& name) const;
