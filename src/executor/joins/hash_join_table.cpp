@@ -85,9 +85,12 @@ Status HashJoinBuild::route(const Chunk& rows, const KeyBatch& keys) {
     return spilled_.add(rows, keys, there);
 }
 
-/// Half the partitions that are in memory leave it.
+/// Half the partitions that are in memory leave it. Those that stay are there twice meanwhile, so
+/// none does where the server is short of memory.
 Status HashJoinBuild::shrink() {
-    resident_ /= 2;
+    const bool has_room = !process_memory::is_short() &&
+                          process_memory::has_room_for(static_cast<std::int64_t>(table_->bytes()));
+    resident_ = has_room ? resident_ / 2 : 0;
     std::unique_ptr<HashJoinTable> before =
         std::exchange(table_, std::make_unique<HashJoinTable>(types_));
     KeyBatch keys;
