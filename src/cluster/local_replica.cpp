@@ -50,9 +50,11 @@ void LocalReplica::start(std::chrono::microseconds log_poll) {
 
 void LocalReplica::propose(std::string entry, ProposeOptions options, OnApplied on_applied) {
     writer_->enqueue({std::move(entry), options.sync, 0, std::move(on_applied), options.index});
+    if (!options.lends_thread) writer_->wake();
 }
 
-void LocalReplica::logged(std::span<LogItem> items) {
+void LocalReplica::logged(std::span<LogItem> items, bool is_syncing) {
+    if (is_syncing) store_.run_ahead_of_log(machine_.visible());
     std::vector<LogRecord> entries;
     while (!items.empty()) {
         entries.clear();

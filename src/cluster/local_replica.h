@@ -9,11 +9,12 @@
 
 namespace aerolith {
 
-/// The only replica of its group: what the node's log holds is committed.
+/// The only replica of its group: what the node's log holds is committed. It applies entries while
+/// the disk takes them, so the store's `sync_log` has to sync this log.
 class LocalReplica final : public StoredReplica, public LogGroup {
   public:
     LocalReplica(std::uint64_t group, MvccStore& store, LogStore& log, Runtime& runtime)
-        : group_(group), machine_(group, store), log_(log), runtime_(runtime) {}
+        : group_(group), machine_(group, store), store_(store), log_(log), runtime_(runtime) {}
 
     /// Replays the log above what the store has applied. REQUIRES: before start().
     Status recover();
@@ -21,6 +22,7 @@ class LocalReplica final : public StoredReplica, public LogGroup {
     void stop() override { writer_.reset(); }
 
     void propose(std::string entry, ProposeOptions options, OnApplied on_applied) override;
+    void lend_thread() override { writer_->write_here(); }
     Timestamp visible() const override { return machine_.visible(); }
     void when_visible(Timestamp timestamp, std::function<void()> then) override {
         machine_.when_visible(timestamp, std::move(then));
@@ -37,11 +39,12 @@ class LocalReplica final : public StoredReplica, public LogGroup {
     static constexpr std::size_t kApplyBytes = 1u << 20;
     static constexpr std::size_t kReplayBytes = 4u << 20;
 
-    void logged(std::span<LogItem> items) override;
+    void logged(std::span<LogItem> items, bool is_syncing) override;
     void refused(std::span<LogItem> items, const Error& error) override;
 
     std::uint64_t group_;
     StateMachine machine_;
+    MvccStore& store_;
     LogStore& log_;
     Runtime& runtime_;
     std::uint64_t last_index_ = 0;

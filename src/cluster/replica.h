@@ -19,6 +19,8 @@ struct ProposeOptions {
     std::uint64_t* index = nullptr;
     /// The other members need not hear at once that it is committed: the next entry may say so.
     bool quiet = false;
+    /// The caller goes on with Replica::lend_thread(): no other thread need be woken.
+    bool lends_thread = false;
 };
 
 /// One group's replicated log as its users see it: an entry goes in, and comes back applied.
@@ -31,6 +33,9 @@ class Replica {
     /// are visible, or with the error that kept it out of the log; 08006 when that is not known
     /// (leadership was lost). It runs on a thread of the log and must be short.
     virtual void propose(std::string entry, ProposeOptions options, OnApplied on_applied) = 0;
+    /// Does the log's work on the calling thread, where that is quicker than to hand it over; it is a
+    /// thread of the log meanwhile, and waits for the disk. REQUIRES: the caller holds no mutex.
+    virtual void lend_thread() {}
     /// Every commit at or below it has been applied.
     virtual Timestamp visible() const = 0;
     /// Calls back when visible() has reached the timestamp: at once, or on a thread of the log.

@@ -1,19 +1,10 @@
 #include "jobs/lasting_job.h"
 
 #include "common/statement_boundary.h"
-#include "common/statement_meter.h"
+#include "common/unmetered.h"
 #include "txn/cluster_node.h"
 
 namespace aerolith {
-namespace {
-
-/// While it lives a statement that is cancelled is not ended where it allocates.
-struct Unmetered {
-    ~Unmetered() { StatementMeter::exchange(meter); }
-    StatementMeter* const meter = StatementMeter::exchange(nullptr);
-};
-
-}  // namespace
 
 std::uint64_t node_of(NodeStorage& storage) {
     return storage.cluster() ? storage.cluster()->configuration().node : 1;

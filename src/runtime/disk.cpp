@@ -58,6 +58,9 @@ class SystemFile final : public File {
         if (::fdatasync(descriptor_) != 0) return disk_error("synchronize", path_);
         return {};
     }
+    void begin_sync() override {
+        (void)::sync_file_range(descriptor_, 0, 0, SYNC_FILE_RANGE_WRITE);
+    }
     Result<std::uint64_t> size() override {
         struct stat status {};
         if (::fstat(descriptor_, &status) != 0) return disk_error("examine", path_);

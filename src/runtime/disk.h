@@ -22,6 +22,8 @@ class File {
     /// What was written before is durable when this returns. After a failure the file's content is
     /// unknown: never try again.
     virtual Status sync_data() = 0;
+    /// Has the disk begin with what the next sync_data() will wait for. It promises nothing.
+    virtual void begin_sync() {}
     virtual Result<std::uint64_t> size() = 0;
     virtual Status truncate(std::uint64_t size) = 0;
     /// Writes zeros up to `size`, so that later syncs journal no metadata, and syncs.

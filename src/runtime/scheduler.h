@@ -25,6 +25,9 @@ class FiberExecutor {
     /// are ignored.
     virtual void cancel_timer(TimerId id) = 0;
     virtual Clock& clock() = 0;
+    /// Whether it has lately worked for one client alone: to block it briefly should delay no other.
+    /// Thread-safe.
+    virtual bool has_one_client() const { return false; }
 };
 
 /// A long-lived background activity (log writer, garbage collector). Destroying it stops and joins

@@ -53,6 +53,8 @@ class LogStore {
     virtual Status append(std::span<const LogRecord> records, bool sync) = 0;
     /// Everything appended is durable afterwards.
     virtual Status sync() = 0;
+    /// Has the disk begin with what the next sync() will wait for.
+    virtual void begin_sync() = 0;
     /// Every record in order of appending. REQUIRES: once, before the first append.
     virtual Status replay(const std::function<Status(const LogRecord&)>& each) = 0;
     /// Nobody needs a group's entries at or below its index any more: whole segments of such

@@ -1,5 +1,7 @@
 #include "storage/log_writer.h"
 
+#include "common/unmetered.h"
+
 namespace aerolith {
 
 LogWriter::LogWriter(LogStore& log, LogGroup& group, std::uint64_t group_id,
@@ -20,22 +22,33 @@ LogWriter::~LogWriter() {
 }
 
 void LogWriter::enqueue(LogItem item) {
-    {
-        std::lock_guard lock(mutex_);
-        queue_.push_back(std::move(item));
-    }
-    service_->wake();
+    std::lock_guard lock(mutex_);
+    queued_bytes_ += item.data.size();
+    queue_.push_back(std::move(item));
+}
+
+void LogWriter::write_here() {
+    const Unmetered unmetered;
+    std::unique_lock lock(mutex_);
+    if (is_writing_) return;  // who does looks at the queue afterwards
+    if (was_quick_ && queued_bytes_ <= kQuickBytes && !write_queued(lock)) return;
+    lock.unlock();
+    wake();
 }
 
 bool LogWriter::step() {
-    {
-        std::lock_guard lock(mutex_);
-        std::swap(queue_, taken_);
-    }
-    if (taken_.empty()) {
-        sync_if_due();
-        return false;
-    }
+    std::unique_lock lock(mutex_);
+    if (is_writing_) return false;
+    const bool has_work = !queue_.empty();
+    return write_queued(lock) || has_work;
+}
+
+bool LogWriter::write_queued(std::unique_lock<std::mutex>& lock) {
+    is_writing_ = true;
+    std::swap(queue_, taken_);
+    queued_bytes_ = 0;
+    lock.unlock();
+    const std::int64_t began = clock_.monotonic_nanos();
     std::span<LogItem> rest(taken_);
     while (!rest.empty()) {
         std::size_t count = 1, bytes = rest[0].data.size();
@@ -44,9 +57,14 @@ bool LogWriter::step() {
         write(rest.first(count));
         rest = rest.subspan(count);
     }
+    const bool has_written = !taken_.empty();
     taken_.clear();
     sync_if_due();
-    return true;
+    const std::chrono::nanoseconds took(clock_.monotonic_nanos() - began);
+    lock.lock();
+    if (has_written) was_quick_ = took < kQuickTime;
+    is_writing_ = false;
+    return !queue_.empty();
 }
 
 void LogWriter::sync_if_due() {
@@ -67,19 +85,20 @@ void LogWriter::write(std::span<LogItem> items) {
         sync |= item.sync;
         records_.push_back({LogRecordKind::kEntry, group_id_, item.index, 1, item.data});
     }
-    Status appended = log_.append(records_, sync);
+    Status appended = log_.append(records_, false);
     if (!appended.ok()) {
         group_.refused(items, appended.error());
         return;
     }
     last_index_ = index;
     if (sync) {
+        log_.begin_sync();
         unsynced_since_ = 0;
     } else if (unsynced_since_ == 0) {
         unsynced_since_ = clock_.monotonic_nanos();
     }
     batches_.fetch_add(1, std::memory_order_relaxed);
-    group_.logged(items);
+    group_.logged(items, sync);
 }
 
 }  // namespace aerolith

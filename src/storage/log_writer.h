@@ -24,12 +24,13 @@ struct LogItem {
     std::uint64_t* place = nullptr;
 };
 
-/// A group's side of the log. Both are called on the log thread.
+/// A group's side of the log. Both are called by who writes it, one at a time.
 class LogGroup {
   public:
     virtual ~LogGroup() = default;
-    /// Written, and synced if any of them asked for it. In order, nothing left out.
-    virtual void logged(std::span<LogItem> items) = 0;
+    /// Written; in order, nothing left out. `is_syncing`: one of them has asked for a sync, and the
+    /// disk is at it. The group may work meanwhile, and has to sync the log before it tells of any.
+    virtual void logged(std::span<LogItem> items, bool is_syncing) = 0;
     /// Not in the log; their indexes will be given again.
     virtual void refused(std::span<LogItem> items, const Error& error) = 0;
 };
@@ -42,8 +43,12 @@ class LogWriter {
               Runtime& runtime, std::chrono::microseconds poll);
     ~LogWriter();
 
-    /// Thread-safe; items are written in the order of the calls.
+    /// Thread-safe; items are written in the order of the calls, after wake() or write_here().
     void enqueue(LogItem item);
+    void wake() { service_->wake(); }
+    /// Spares the way to the log thread and back, where that is at rest, little is queued and the last
+    /// write was quick; else it is wake().
+    void write_here();
     std::uint64_t batches() const { return batches_.load(std::memory_order_relaxed); }
 
   private:
@@ -52,7 +57,13 @@ class LogWriter {
     /// Commits that did not ask for a sync get theirs within about twice this.
     static constexpr std::chrono::milliseconds kAsynchronousDelay{200};
 
+    /// What write_here() takes on: about a fiber's slice.
+    static constexpr std::size_t kQuickBytes = 32u << 10;
+    static constexpr std::chrono::milliseconds kQuickTime{1};
+
     bool step();
+    /// REQUIRES: the lock is held, and nobody writes. Gives whether more has been queued meanwhile.
+    bool write_queued(std::unique_lock<std::mutex>& lock);
     void sync_if_due();
     void write(std::span<LogItem> items);
 
@@ -60,9 +71,12 @@ class LogWriter {
     LogGroup& group_;
     Clock& clock_;
     std::uint64_t group_id_;
-    std::uint64_t last_index_;
     std::mutex mutex_;
     std::vector<LogItem> queue_;
+    std::size_t queued_bytes_ = 0;
+    bool is_writing_ = false, was_quick_ = true;
+    // Of who writes:
+    std::uint64_t last_index_;
     std::vector<LogItem> taken_;
     std::vector<LogRecord> records_;
     /// When the oldest unsynced item was written; 0: everything is synced.

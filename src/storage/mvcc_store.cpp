@@ -19,9 +19,9 @@ void raise_to(std::atomic<std::uint64_t>& greatest, Timestamp to) {
 
 }  // namespace
 
-MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()> before_flush,
+MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()> sync_log,
                      std::size_t row_cache_bytes)
-    : before_flush_(std::move(before_flush)),
+    : sync_log_(std::move(sync_log)),
       engine_(std::move(engine)),
       rows_(std::make_unique<RowCache>(*engine_, row_cache_bytes)),
       segments_(std::make_unique<SegmentStore>(*engine_)),
@@ -31,7 +31,7 @@ MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()>
                                forget(span);
                            })),
       watch_(std::make_unique<ChangeWatch>()) {
-    engine_->set_hooks({std::bind_front(&MvccStore::is_garbage, this), before_flush_});
+    engine_->set_hooks({std::bind_front(&MvccStore::is_garbage, this), sync_log_});
 }
 
 MvccStore::~MvccStore() = default;
@@ -97,8 +97,15 @@ Result<bool> MvccStore::get(std::string_view key, Timestamp at, RowBuffer& out) 
 Result<MvccStore::Version> MvccStore::latest(std::string_view key, RowBuffer& out) {
     if (!TRY(rows_->get(key, out.bytes()))) return Version{};
     VersionHead head = TRY(read_version_head(out.bytes()));
+    if (head.timestamp.value > ahead_above_.load()) sync_log_();
     out.set_from_bytes(VersionHead::kBytes);
     return Version{true, head.deleted, head.timestamp};
+}
+
+void MvccStore::await_log() {
+    if (ahead_above_.load() == kNotAhead) return;
+    sync_log_();
+    ahead_above_.store(kNotAhead);
 }
 
 Result<bool> MvccStore::keys_kept_since(std::string_view key, Timestamp at) {
@@ -235,7 +242,7 @@ Status ApplyBatch::load_new_rows() {
         change.row.copy(value.data() + VersionHead::kBytes, change.row.size());
         TRY(load->put(Family::kRows, change.key, value));
     }
-    if (store_.before_flush_) store_.before_flush_();
+    if (store_.sync_log_) store_.sync_log_();
     TRY(store_.engine_->flush());
     Status loaded = load->finish();
     store_.rows_->forget();

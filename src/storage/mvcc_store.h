@@ -117,9 +117,9 @@ class ApplyBatch {
 /// horizon is not above it.
 class MvccStore {
   public:
-    /// `before_flush`: see StoreHooks.
-    explicit MvccStore(std::unique_ptr<OrderedStore> engine,
-                       std::function<void()> before_flush = {}, std::size_t row_cache_bytes = 0);
+    /// `sync_log`: returns when the log is durable that has what was applied.
+    explicit MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()> sync_log = {},
+                       std::size_t row_cache_bytes = 0);
     ~MvccStore();
 
     struct Version {
@@ -146,6 +146,11 @@ class MvccStore {
     Result<bool> keys_kept_since(std::string_view key, Timestamp at);
     /// Spans that make up this one, with about equal bytes each.
     Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts);
+
+    /// By who applies: versions above `shown` come while the log that has them is still being synced.
+    /// latest() tells of none before it is, and no snapshot may before await_log().
+    void run_ahead_of_log(Timestamp shown) { ahead_above_.store(shown.value); }
+    void await_log();
 
     Result<bool> get_state(std::string_view name, std::string& value) {
         return engine_->get(Family::kState, name, value);
@@ -201,7 +206,9 @@ class MvccStore {
     std::array<std::atomic<std::uint64_t>, 1024> collected_{};
     std::atomic<std::uint64_t> garbage_{0};
     std::atomic<std::uint64_t> replacements_{0}, rewrites_{0};
-    const std::function<void()> before_flush_;
+    static constexpr std::uint64_t kNotAhead = UINT64_MAX;
+    std::atomic<std::uint64_t> ahead_above_{kNotAhead};
+    const std::function<void()> sync_log_;
     std::unique_ptr<OrderedStore> engine_;  // behind the horizon, at which its threads look
     std::unique_ptr<RowCache> rows_;
     std::unique_ptr<SegmentStore> segments_;

@@ -1,18 +1,12 @@
 #include "storage/row_cache.h"
 
-#include "common/statement_meter.h"
+#include "common/unmetered.h"
 
 namespace aerolith {
 namespace {
 
 /// In its table and for the allocator.
 constexpr std::size_t kBytesBesideEntry = 80;
-
-/// The cache's memory is no statement's.
-struct Unmetered {
-    StatementMeter* const meter = StatementMeter::exchange(nullptr);
-    ~Unmetered() { StatementMeter::exchange(meter); }
-};
 
 }  // namespace
 

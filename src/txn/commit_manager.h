@@ -25,6 +25,7 @@ struct CommitRequest {
     std::shared_ptr<const WrittenKeys> written;
     bool sync = true;
     bool quiet = false;                     ///< as in ProposeOptions
+    bool lends_thread = false;              ///< as in ProposeOptions
     const ReadSpans* read_spans = nullptr;  ///< of a serializable transaction, settled
     Timestamp snapshot;
     /// Ends a commit that has yet to be decided about, as one that is large may be for long.

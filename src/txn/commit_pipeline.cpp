@@ -82,12 +82,14 @@ Result<Timestamp> CommitPipeline::put_in_order(CommitRequest request) {
             recent_.add(std::move(ended));
             forget_old();
         }
-        ProposeOptions options{.sync = request.sync, .quiet = request.quiet};
+        ProposeOptions options{
+            .sync = request.sync, .quiet = request.quiet, .lends_thread = request.lends_thread};
         replica_.propose(std::move(request.entry), options, [&](const Status& status) {
             if (!status.ok()) result = status.error().clone();
             applied.set();
         });
     }
+    if (request.lends_thread) replica_.lend_thread();
     wait_uninterrupted(applied);
     TRY(std::move(result));
     commits_.fetch_add(1, std::memory_order_relaxed);

@@ -465,6 +465,7 @@ Status Transaction::propose_writes(const CommitOptions& options) {
     if (!options.notifications.empty())
         request.entry = encode_entry(Notify{options.notifications, request.entry});
     request.sync = options.synchronous;
+    request.lends_thread = options.lends_thread;
     request.snapshot = snapshot_.timestamp;
     request.cancel = &session_.cancel_;
     request.log_index = &log_index_;

@@ -46,6 +46,8 @@ struct CommitOptions {
     /// Told to every node's sessions (NodeStorageOptions::notified), once and in the order of
     /// commits.
     std::string notifications;
+    /// The calling thread has nothing else to do, and may wait for the disk itself.
+    bool lends_thread = false;
 };
 
 /// kInsertNew promises that the key has no live row (latest() said so under the row lock, or the

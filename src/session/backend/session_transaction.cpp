@@ -8,6 +8,15 @@
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
+namespace {
+
+/// Should the disk stall, another thread goes on with this one's loop.
+Status commit_away(Transaction& transaction, const CommitOptions& options, Backend& backend) {
+    const SessionEval::Away away = backend.away();
+    return transaction.commit(options);
+}
+
+}  // namespace
 
 Status SessionTransaction::ensure() {
     if (transaction_) return {};
@@ -85,7 +94,10 @@ Status SessionTransaction::commit_written() noexcept {
         backend_.catalog_state().has_own_changes() || !catalog_keys.empty();
     if (changes_catalog) backend_.parts().catalogs.begin_change(&catalog_keys);
     const Waiting waiting(transaction_->has_writes() ? WaitEvent::kCommit : WaitEvent::kNone);
-    Status committed = transaction_->commit(options);
+    options.lends_thread =
+        transaction_->has_writes() && backend_.process().executor.has_one_client();
+    Status committed = options.lends_thread ? commit_away(*transaction_, options, backend_)
+                                            : transaction_->commit(options);
     if (committed.ok() && transaction_->log_index() != 0)
         last_log_index_ = transaction_->log_index();
     if (changes_catalog) backend_.parts().catalogs.end_change();

@@ -20,12 +20,25 @@ class IoThread final : public IoExecutor {
     /// Where reads land before they are copied to their connection.
     std::span<char> scratch() { return {scratch_.get(), kScratchBytes}; }
     std::unordered_set<Connection*>& connections() { return connections_; }
+    /// By the loop, for each turn that a connection takes.
+    void note_turn(const Connection& connection) {
+        const bool is_same = std::exchange(last_served_, &connection) == &connection;
+        turns_in_a_row_.store(is_same ? turns_in_a_row_.load(std::memory_order_relaxed) + 1 : 0,
+                              std::memory_order_relaxed);
+    }
+    bool has_one_client() const override {
+        return turns_in_a_row_.load(std::memory_order_relaxed) >= kTurnsOfOneClient;
+    }
 
   private:
     static constexpr std::size_t kScratchBytes = 64 * 1024;
+    /// More than those of a short transaction.
+    static constexpr std::uint64_t kTurnsOfOneClient = 16;
 
     std::unique_ptr<char[]> scratch_;
     std::unordered_set<Connection*> connections_;
+    const Connection* last_served_ = nullptr;
+    std::atomic<std::uint64_t> turns_in_a_row_{0};
 };
 
 }  // namespace aerolith
