@@ -21,7 +21,7 @@ function(aerolith_package name)  # an interface target from plain library and he
   endif()
 endfunction()
 
-# Debian's shared librocksdb is built with assertions and thread-local indirection: the archive is a third faster.
+# Debian builds RocksDB with assertions, and its shared library with thread-local indirection too: the archive is a third faster.
 set(ROCKSDB_LIBRARY librocksdb.a CACHE STRING "RocksDB archive; a Release build of the same source is faster still")
 aerolith_package(rocksdb HEADER rocksdb/db.h LIBRARIES ${ROCKSDB_LIBRARY} snappy lz4 zstd z bz2)
 target_link_libraries(pkg_rocksdb INTERFACE Threads::Threads ${CMAKE_DL_LIBS})

@@ -31,9 +31,6 @@ rocksdb::DBOptions rocks_database_options(const RocksStoreOptions& options,
     result.max_open_files = -1;
     result.write_buffer_manager =
         std::make_shared<rocksdb::WriteBufferManager>(options.write_buffer_bytes, cache);
-    result.info_log_level = rocksdb::InfoLogLevel::INFO_LEVEL;
-    result.max_log_file_size = 10u << 20;
-    result.keep_log_file_num = 4;
     result.allow_mmap_reads = false;
     result.use_direct_reads = false;
     return result;

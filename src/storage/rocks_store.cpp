@@ -8,6 +8,7 @@
 #include "storage/newest_stamp.h"
 #include "storage/rocks_access.h"
 #include "storage/rocks_files.h"
+#include "storage/rocks_info_log.h"
 #include "storage/rocks_io_listener.h"
 #include "storage/rocks_load.h"
 #include "storage/rocks_options.h"
@@ -38,6 +39,7 @@ class RocksStore final : public OrderedStore {
         std::shared_ptr<rocksdb::Cache> cache = new_block_cache(options_);
         cache_ = cache;
         rocksdb::DBOptions options = rocks_database_options(options_, cache);
+        options.info_log = open_rocks_info_log(directory);
         options.listeners.push_back(watcher_);
         options.listeners.push_back(std::make_shared<RocksIoListener>());
         std::vector<rocksdb::ColumnFamilyDescriptor> descriptors;
