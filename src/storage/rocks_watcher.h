@@ -9,6 +9,7 @@
 #include <mutex>
 
 #include "storage/memtable_sample.h"
+#include "storage/met_damage.h"
 #include "storage/ordered_store.h"
 
 namespace aerolith {
@@ -31,7 +32,9 @@ inline Status from_rocks(const rocksdb::Status& status) {
     SqlState state = SqlState::kIoError;
     if (status.IsNoSpace()) state = SqlState::kDiskFull;
     if (status.IsCorruption()) state = SqlState::kDataCorrupted;
-    return error(state, "storage engine: {}", status.ToString());
+    Error failure = error(state, "storage engine: {}", status.ToString());
+    if (status.IsCorruption()) MetDamage::note(failure);
+    return failure;
 }
 
 class GarbageFilter final : public rocksdb::CompactionFilter {

@@ -162,10 +162,12 @@ void expose(Cluster& cluster) {
     std::printf("a node with other rows is found and mends itself\n");
 }
 
-void rot(Cluster& cluster) {
+/// `finder`: the statement that comes upon it.
+void rot(Cluster& cluster, const char* finder) {
     constexpr int kDamaged = 2;
     (void)scalar(cluster, 1,
-                 "CREATE TABLE cold AS SELECT g, md5(g::text) FROM generate_series(1, 30000) g");
+                 "CREATE TABLE IF NOT EXISTS cold AS SELECT g, md5(g::text) FROM "
+                 "generate_series(1, 30000) g");
     expect_everywhere(cluster, "SELECT count(*) FROM cold", "30000");
     (void)scalar(cluster, kDamaged, "VACUUM");
     cluster.signal(kDamaged, SIGTERM);
@@ -181,7 +183,7 @@ void rot(Cluster& cluster) {
     cluster.wait_until_it_answers(kDamaged);
     // It may have come upon it by itself, and be gone.
     if (const auto connection = Connection::open(cluster.conninfo(kDamaged)))
-        (void)connection->execute("SELECT aerolith.scrub()");
+        (void)connection->execute(finder);
     expect_mended(cluster, kDamaged, "the store of this node is damaged");
     expect_everywhere(cluster, "SELECT count(*) FROM cold", "30000");
     std::printf("a node with a rotten file mends itself\n");
@@ -197,7 +199,8 @@ int main(int argc, char** argv) {
         agree(cluster);
         prove_rows(cluster, binary);
         expose(cluster);
-        rot(cluster);
+        rot(cluster, "SELECT aerolith.scrub()");
+        rot(cluster, "SELECT count(*) FROM cold");
     } catch (const std::exception& failure) {
         std::printf("FAILED: %s\n", failure.what());
         return 1;

@@ -2,6 +2,7 @@
 #include "cluster/commands/list.h"
 #include "cluster/digests/digest_service.h"
 #include "cluster/state_transfer.h"
+#include "storage/met_damage.h"
 
 namespace aerolith {
 
@@ -129,6 +130,7 @@ Result<std::optional<DigestRound>> DigestService::comparable_round() const {
 void DigestService::ask_for_witnesses() {
     constexpr std::int64_t kPatienceNanos = 600'000'000'000;
     if (const Status health = store_.engine().health(); !health.ok()) note_damage(health.error());
+    if (const std::optional<Error> met = MetDamage::take()) note_damage(*met);
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     {
         std::lock_guard lock(mutex_);
