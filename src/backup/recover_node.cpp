@@ -10,6 +10,7 @@
 #include "executor/rows/table_format.h"
 #include "storage/rocks_store.h"
 #include "txn/data_directory.h"
+#include "txn/removal_note.h"
 
 namespace aerolith {
 namespace {
@@ -97,6 +98,12 @@ Result<Recovery> recover_node(const RecoveryOptions& options) {
     if (!TRY(identity.exists(disk)))
         return error(SqlState::kObjectNotInPrerequisiteState, "\"{}\" is no node of a cluster",
                      options.survivor);
+    if (const RemovalNote note(disk, options.survivor); note.exists())
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "this node has been removed from its cluster, which has gone on without it")
+            .hint(fmt::format("If that is gone, with its backups, and rows of then are better than "
+                              "none, remove \"{}\".",
+                              note.path()));
     const DataDirectory survivor = TRY(DataDirectory::claim(disk, options.survivor));
     const std::string unfinished = options.target + ".unfinished";
     for (const std::string& path : {options.target, unfinished})

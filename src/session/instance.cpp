@@ -19,6 +19,7 @@
 #include "storage/segments/segment_store.h"
 #include "txn/cluster_node.h"
 #include "txn/leader/leader_errors.h"
+#include "txn/removal_note.h"
 
 namespace aerolith {
 
@@ -80,7 +81,10 @@ Status Instance::Parts::await_first_catalog() {
     if (const auto known = catalog(kPostgresDatabase); known.ok() && !(*known)->databases().empty())
         return {};
     for (;;) {
-        TRY(storage->await_leader(options.keep_waiting));
+        Status led =
+            storage->await_leader([&] { return options.keep_waiting() && check_member().ok(); });
+        TRY(check_member());
+        TRY(std::move(led));
         CatalogPtr found = TRY(catalog(kPostgresDatabase));
         if (!found->databases().empty()) return {};
         if (founds) break;
@@ -320,6 +324,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
 Status Instance::join(const std::function<bool()>& keep_waiting) {
     if (parts_->has_joined.load()) return {};
     TRY(parts_->storage->await_leader(keep_waiting));
+    RemovalNote(system_disk(), parts_->options.data_directory).remove();
     parts_->clear_up_after_crash();
     parts_->has_joined.store(true);
     return {};
@@ -367,6 +372,17 @@ void Instance::Parts::watch_memory() {
     if (chosen) chosen->cancel->refuse_memory();
 }
 
+Status Instance::Parts::check_member() const {
+    const ClusterNode* cluster = storage->cluster();
+    if (!cluster) return {};
+    const RaftNode self = cluster->configuration().node;
+    const bool was_told = cluster->replica().leadership().leader == 0 &&
+                          RemovalNote(system_disk(), options.data_directory).exists();
+    if (!was_told && !TRY(cluster->membership().was_removed(self))) return {};
+    return error(SqlState::kCannotConnectNow, "node {} has been removed from the cluster", self)
+        .hint("Connect to another node. This one may be stopped.");
+}
+
 Result<bool> Instance::Parts::await_roles(const SessionOptions& asked) {
     const ClusterNode* cluster = storage->cluster();
     const bool is_joined = has_joined.load();
@@ -379,17 +395,14 @@ Result<bool> Instance::Parts::await_roles(const SessionOptions& asked) {
     };
     if (cluster && (!is_joined || cluster->replica().leadership().leader == 0)) {
         if (TRY(does_without_leader())) return true;
-        const RaftNode self = cluster->configuration().node;
-        if (TRY(cluster->membership().was_removed(self)))
-            return error(SqlState::kCannotConnectNow, "node {} has been removed from the cluster",
-                         self)
-                .hint("Connect to another node. This one may be stopped.");
+        TRY(check_member());
     }
     CancelToken never;
     Status waited = is_joined ? storage->transactions().catch_up(never) : no_leader_error();
     if (waited.ok()) return false;
     // It had not noticed yet that the leader is gone.
     if (TRY(does_without_leader())) return true;
+    TRY(check_member());
     return waited.take_error().hint(
         "A majority of its nodes must be running and connected. Superusers can read what this node "
         "has with PGOPTIONS='-c read_from=local'; see also: aerolith cluster status");
@@ -536,6 +549,7 @@ Status Instance::reload_settings() {
 Status Instance::check_ready() {
     if (parts_->terminating)
         return Error(SqlState::kCannotConnectNow, "the database system is shutting down");
+    TRY(parts_->check_member());
     const ClusterNode* cluster = parts_->storage->cluster();
     if (cluster && (!parts_->has_joined.load() || cluster->replica().leadership().leader == 0))
         return Error(SqlState::kCannotConnectNow, "this node knows of no leader");

@@ -105,6 +105,8 @@ struct Instance::Parts {
     /// Until this node knows of all changes of roles. True: it cannot, and a superuser has asked to get in
     /// all the same.
     Result<bool> await_roles(const SessionOptions& asked);
+    /// 57P03: it has been removed from its cluster.
+    Status check_member() const;
     /// 57P03: operators have said that this node takes none.
     Status takes_clients(const RoleDescriptor& role) const;
     /// 53300: there are more sessions than the role or the database may have.

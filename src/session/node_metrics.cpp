@@ -195,6 +195,8 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
              "1: it takes backups while it leads");
     add_backups(*parts.backups, list);
     if (ClusterNode* cluster = parts.storage->cluster()) {
+        list.add("removed", !parts.check_member().ok(), "",
+                 "1: it is no node of its cluster any more");
         add_members(*cluster, list);
         add_groups(*cluster, list);
         add_peers(*cluster, list);

@@ -2,6 +2,7 @@
 
 #include "cluster/rpc/tls_peer_network.h"
 #include "cluster/shard_map.h"
+#include "txn/removal_note.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
@@ -219,6 +220,9 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     };
     peers.replicates_otherwise = [this](const Replication& others) {
         membership_->heard_of(others);
+    };
+    peers.told_of_removal = [note = RemovalNote(runtime.disk, options_.data_directory)] {
+        note.write();
     };
     peers.before_words = [this] { replica().tell_commits(); };
     network_ = std::make_unique<TlsPeerNetwork>(std::move(peers));

@@ -24,6 +24,10 @@ void expect_read_only(const std::string& conninfo) {
     client.expect_rows("SELECT count(*) FROM totals", "10");
     client.expect_error("SELECT * FROM no_such_table", "42P01");
     client.expect_rows("SHOW transaction_read_only", "on");
+    const std::string dump =
+        output_of(fmt::format("/usr/lib/postgresql/15/bin/pg_dump -d \"{}\" -T elsewhere", local));
+    expect_part(dump, "COPY public.totals");
+    expect_part(dump, "setval('public.entries_serial_seq'");
 }
 
 /// Node 3 has none of this table.
@@ -38,7 +42,30 @@ void create_table_elsewhere(Cluster& cluster) {
     client.ask("INSERT INTO elsewhere VALUES (1)");
 }
 
+void expect_removed(Cluster& cluster, int node, const std::string& binary) {
+    await_status(binary, cluster.conninfo(node), "has been removed from its cluster");
+    std::string problem;
+    expect(!Connection::open(cluster.conninfo(node), &problem), "a removed node takes clients");
+    expect_part(problem, "has been removed from the cluster");
+}
+
 }  // namespace
+
+void removed_nodes(const std::string& binary, const std::string&) {
+    Cluster cluster(binary, 3);
+    const int running = cluster.add_node(), down = cluster.add_node();
+    Client client(cluster.conninfo(1));
+    Client(cluster.conninfo(down)).ask("CHECKPOINT");
+    cluster.signal(down, SIGKILL);
+    for (const int node : {down, running}) client.ask(fmt::format("ALTER NODE {} REMOVE", node));
+    expect_removed(cluster, running, binary);
+    cluster.start(down);
+    expect_removed(cluster, down, binary);
+    cluster.signal(down, SIGKILL);
+    expect_part(output_of(fmt::format("! {0} cluster recover --data-dir {1} --into {1}-recovered",
+                                      binary, cluster.data(down))),
+                "has been removed from its cluster");
+}
 
 void bad_day(const std::string& binary, const std::string&) {
     // Commits name parts in the logs of other groups.

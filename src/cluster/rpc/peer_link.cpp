@@ -181,6 +181,8 @@ Status PeerLink::received(proto::Envelope& envelope) {
 Status PeerLink::greeted(const proto::Hello& hello) {
     TRY(check_hello(hello, peer_, shared_.options));
     TRY(check_replication(hello, shared_.options));
+    if (hello.refusal() == static_cast<std::uint32_t>(PeerRefusal::kRemoved))
+        shared_.options.told_of_removal();
     if (hello.refusal() != 0)
         return error(SqlState::kInsufficientPrivilege, "it says that this node {}",
                      reason_of(static_cast<PeerRefusal>(std::min(hello.refusal(), 255u))));

@@ -44,6 +44,8 @@ struct PeerNetworkOptions {
     Replication replication;
     /// Told how a peer replicates that does so otherwise, and is refused; on the io thread.
     std::function<void(const Replication&)> replicates_otherwise;
+    /// Called whenever a peer says that this node has been removed; on the io thread.
+    std::function<void()> told_of_removal = [] {};
     /// Called before a peer is asked something, and before it is answered; on any thread, must be
     /// short.
     std::function<void()> before_words = [] {};

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace aerolith {
 
 namespace {
@@ -9,6 +11,10 @@ namespace {
 constexpr const char* kNodesQuery =
     "SELECT node, coalesce(address, ''), role, is_leader, is_self, connected, state, "
     "labels FROM aerolith.nodes ORDER BY node";
+/// A node that was removed may not list itself.
+constexpr const char* kRemovedQuery =
+    "SELECT FROM aerolith.node_metrics WHERE name = 'removed' AND value = 1 AND node = ALL (SELECT "
+    "node FROM aerolith.nodes WHERE is_self)";
 
 struct NodeRow {
     std::string node, address, role, state, labels;
@@ -95,6 +101,13 @@ Status print_cluster_status(const NodeClientOptions& options) {
         fmt::print(
             "This database stands alone. To make it the first node of a cluster, stop it, then\n"
             "  aerolith cluster init --data-dir DATA --cluster NAME --listen HOST:PORT\n");
+        return {};
+    }
+    if (std::ranges::none_of(nodes, &NodeRow::is_leader) &&
+        !TRY(client.query(kRemovedQuery)).empty()) {
+        fmt::print(
+            "The node asked has been removed from its cluster: ask another one.\n"
+            "This one may be stopped, and its data directory removed.\n");
         return {};
     }
     print_nodes(nodes);

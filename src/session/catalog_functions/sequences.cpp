@@ -1,6 +1,9 @@
 #include "catalog/authority.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
+#include "session/run/local_reads.h"
+#include "txn/cluster_node.h"
+#include "txn/sequence_table.h"
 
 namespace aerolith {
 namespace {
@@ -12,7 +15,12 @@ Result<SequenceState> state_of(Backend& session, const RelationDescriptor& relat
     options.increment = sequence.increment;
     options.min = sequence.minimum;
     options.max = sequence.maximum;
-    return session.storage().sequences().state({relation.oid, sequence.generation}, options);
+    const SequenceId id{relation.oid, sequence.generation};
+    NodeStorage& storage = session.storage();
+    // What has been logged, as after a crash: no value that was given out is beyond it.
+    if (only_reads_locally(session))
+        return SequenceTable(storage.store(), storage.cluster()->replica()).state(id, options);
+    return storage.sequences().state(id, options);
 }
 
 /// NULL before the first nextval() and for who may not read it.

@@ -5,6 +5,7 @@
 #include "planner/bind/variables.h"
 #include "runtime/fiber.h"
 #include "session/event_triggers/event_triggers.h"
+#include "session/run/local_reads.h"
 #include "session/statements/session_statements.h"
 #include "session/statements/transaction_statements.h"
 
@@ -76,7 +77,7 @@ Result<std::string> run_utility(const RawStatement& raw, std::string_view text, 
         return execute_transaction(statement, backend);
     if (statement.kind == ast::StatementKind::kUnsupported)
         return not_supported(statement.as<ast::UnsupportedStatement>().name);
-    if (needs_newest_catalog(statement))
+    if (needs_newest_catalog(statement) && !only_reads_locally(backend))
         TRY(backend.storage().transactions().catch_up(backend.cancel_token()));
     TRY(backend.catalog_state().load());
     backend.eval().set_statement_time(backend.eval().clock_time());

@@ -10,6 +10,7 @@
 #include "session/copy/copy_file.h"
 #include "session/copy/copy_reader.h"
 #include "session/copy/copy_writer.h"
+#include "session/run/local_reads.h"
 #include "session/run/statement_run.h"
 #include "session/statements/session_statements.h"
 
@@ -188,14 +189,24 @@ Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
     return bound;
 }
 
+/// prepare_query() without locks, at what this node has applied.
+Result<BoundStatement> prepare_locally(const std::function<Result<BoundStatement>()>& bind,
+                                       Backend& session) {
+    BoundStatement bound = TRY(bind());
+    TRY(check_access(bound.accesses, session));
+    TRY(check_readable(bound.tables));
+    TRY(session.transaction().begin_statement(session.storage().transactions().visible()));
+    return bound;
+}
+
 Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptions& options,
                             Backend& session, Client& client, Job& job) {
-    BoundStatement bound = TRY(prepare_query(
-        [&] {
-            return statement.query ? bind_copied_query(*statement.query, session)
-                                   : bind_copied_table(statement, options, session);
-        },
-        session));
+    const auto bind = [&] {
+        return statement.query ? bind_copied_query(*statement.query, session)
+                               : bind_copied_table(statement, options, session);
+    };
+    BoundStatement bound = TRY(only_reads_locally(session) ? prepare_locally(bind, session)
+                                                           : prepare_query(bind, session));
     std::vector<CopyColumn> columns;
     for (const ResultField& field : bound.fields) columns.push_back({field.name, field.type});
     PhysicalPlanPtr plan = plan_statement(bound, session.eval());

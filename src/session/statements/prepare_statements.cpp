@@ -7,6 +7,7 @@
 #include "parser/ast/maintenance.h"
 #include "parser/ast/prepare.h"
 #include "parser/ast/transaction.h"
+#include "session/run/local_reads.h"
 #include "session/run/prepare.h"
 #include "session/run/queries.h"
 #include "session/run/utility.h"
@@ -317,6 +318,8 @@ Result<std::string> execute_lock(const ast::Statement& syntax, std::string_view,
             return error(SqlState::kWrongObjectType, "\"{}\" is not a table", relation->name);
         auto mode = static_cast<RelationLockMode>(statement.mode);
         if (!may_lock(*relation, mode, session)) return permission_denied(*relation);
+        // As for a SELECT there, the snapshot has to do.
+        if (mode == RelationLockMode::kAccessShare && only_reads_locally(session)) continue;
         std::vector<RelationPtr> family{relation};
         if (!ref->only)
             std::ranges::move(descendants_of(relation->oid, session.catalog()),
