@@ -24,6 +24,13 @@ std::vector<CountRecord> count_records(const CountTable& table) {
     return records;
 }
 
+std::vector<TransactionRecord> transaction_records(NodeStorage& storage) {
+    std::vector<TransactionRecord> records;
+    for (const TransactionInfo& each : storage.transactions().transactions())
+        records.push_back({each});
+    return records;
+}
+
 }  // namespace
 
 template <class Record>
@@ -78,6 +85,11 @@ bool ClusterSessions::cancel_job(std::uint64_t number, CancelToken& cancel) {
 bool ClusterSessions::steer_job(std::uint64_t number, JobState state, CancelToken& cancel) {
     return jobs().steer(number, state) ||
            does_any_other(cancel, SessionRequest::kSteerJob, number, state);
+}
+
+ClusterSessions::FromNodes<TransactionRecord> ClusterSessions::all_transactions(
+    CancelToken& cancel) {
+    return ask_all(SessionRequest::kTransactions, transaction_records(*parts_.storage), cancel);
 }
 
 ClusterSessions::FromNodes<NodeMetric> ClusterSessions::all_metrics(CancelToken& cancel) {
@@ -165,10 +177,14 @@ Result<std::string> ClusterSessions::answer_report(SessionRequest what, std::str
             answer(request.finish().ok() && jobs().steer(number, state));
             break;
         }
-        case SessionRequest::kMetrics: {
+        case SessionRequest::kMetrics:
+        case SessionRequest::kTransactions: {
             const std::lock_guard lock(parts_.open_mutex);
             if (!parts_.is_open) return Error(SqlState::kCannotConnectNow, "the node is not open");
-            answer(node_metrics(parts_));
+            if (what == SessionRequest::kMetrics)
+                answer(node_metrics(parts_));
+            else
+                answer(transaction_records(*parts_.storage));
             break;
         }
         case SessionRequest::kEncrypted:

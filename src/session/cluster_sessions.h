@@ -33,7 +33,15 @@ enum class SessionRequest : std::uint8_t {
     kResetCounts = 11,
     kResetStatements = 12,
     kCancelJob = 13,
-    kSteerJob = 14
+    kSteerJob = 14,
+    kTransactions = 15
+};
+
+struct TransactionRecord : TransactionInfo {
+    void fields(auto& archive) {
+        archive(process_id, transaction_id, start_wall_micros, isolation, oldest_snapshot,
+                write_bytes);
+    }
 };
 
 /// The sessions of all nodes, as those of this node see and stop them; what other nodes ask about
@@ -61,6 +69,7 @@ class ClusterSessions final : public SessionRequests {
     /// See Jobs::steer().
     bool steer_job(std::uint64_t number, JobState state, CancelToken& cancel);
     FromNodes<NodeMetric> all_metrics(CancelToken& cancel);
+    FromNodes<TransactionRecord> all_transactions(CancelToken& cancel);
     FromNodes<EncryptedSession> all_encrypted(CancelToken& cancel);
     FromNodes<SessionSample> all_samples(CancelToken& cancel);
     FromNodes<SessionSample> all_history(CancelToken& cancel);

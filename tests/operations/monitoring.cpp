@@ -98,12 +98,39 @@ void waits_are_seen(Cluster& cluster) {
                                         "WHERE pid = {} AND wait_event = '{}'",
                                         pid, event),
                             "t");
+        observer.await_rows(
+            fmt::format("SELECT count(*) FROM aerolith.transactions WHERE pid IN ({}, {})", pid,
+                        holder.connection().process_id()),
+            "2");
         holder.ask("ROLLBACK");
         expect(waiter.connection().receive(std::chrono::minutes(1)).has_value(), "it waits on");
     };
     expect_wait("LOCK counted", "SELECT count(*) FROM counted", "relation");
     expect_wait("DELETE FROM counted WHERE id = 101", "DELETE FROM counted WHERE id = 101",
                 "transactionid");
+}
+
+/// Of a table without statistics, too.
+void jobs_have_totals(Cluster& cluster) {
+    Client observer(cluster.conninfo(1)), worker(cluster.conninfo(2));
+    worker.ask(
+        "CREATE TABLE fresh (id int PRIMARY KEY, n int) WITH (autovacuum_enabled = off);"
+        "INSERT INTO fresh SELECT g, g FROM generate_series(1, 3000) g;"
+        "CREATE FUNCTION gated(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS "
+        "'BEGIN PERFORM pg_advisory_xact_lock_shared(7); RETURN $1; END'");
+    for (const char* work :
+         {"ALTER TABLE fresh ALTER n TYPE bigint USING gated(id)",
+          "CREATE INDEX ON fresh (gated(id))", "CREATE INDEX CONCURRENTLY ON fresh (gated(-id))"}) {
+        observer.ask("SELECT pg_advisory_lock(7)");
+        worker.connection().send(work);
+        observer.await_rows(
+            "SELECT done < total, total FROM aerolith.jobs WHERE target LIKE 'fresh%' AND finished "
+            "IS NULL",
+            "t|3000");
+        observer.ask("SELECT pg_advisory_unlock(7)");
+        const std::optional<Answer> answer = worker.connection().receive(std::chrono::minutes(1));
+        expect(answer && answer->ok(), work);
+    }
 }
 
 void http_tells_the_truth(Cluster& cluster) {
@@ -147,6 +174,7 @@ void monitoring(const std::string& binary, const std::string&) {
     counts_add_up(cluster);
     statistics_keep_themselves(cluster);
     waits_are_seen(cluster);
+    jobs_have_totals(cluster);
     http_tells_the_truth(cluster);
 }
 

@@ -2,6 +2,7 @@
 
 #include "executor/statements/parents.h"
 #include "executor/statements/row_sample.h"
+#include "executor/statements/table_job.h"
 #include "executor/statements/table_rewrite.h"
 
 namespace aerolith {
@@ -22,7 +23,7 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
 }  // namespace
 
 Status analyze_table(const RelationPtr& table, StatementContext& context) {
-    return run_as_job("ANALYZE", table->name, context.cancel_token(), [&](Job& job) -> Status {
+    return run_as_table_job("ANALYZE", table->name, *table, context, [&](Job& job) -> Status {
         return context.store().put(table->oid, TRY(learn(table, context, &job)));
     });
 }

@@ -12,6 +12,7 @@
 #include "executor/statements/drop_index.h"
 #include "executor/statements/index_build.h"
 #include "executor/statements/inverted_build.h"
+#include "executor/statements/table_job.h"
 #include "executor/statements/table_rewrite.h"
 #include "jobs/lasting_job.h"
 #include "txn/cluster_node.h"
@@ -43,6 +44,8 @@ class ConcurrentBuild {
     Status run() {
         TRY(job_.read_progress(progress_));
         TRY(in_transaction([&] { return wait_for_writers(); }));
+        expect_rows_of(*table_, context_.catalog(), context_.storage(), context_.cancel_token(),
+                       job_.shown());
         const ActingAs owner(table_->owner, context_);
         if (!index_.valid) TRY(kind_of(index_) == IndexKind::kInverted ? fill_inverted() : fill());
         return task_.replaced ? in_transaction([&] { return exchange_entries(); }) : Status();
@@ -53,10 +56,6 @@ class ConcurrentBuild {
     static constexpr std::size_t kBatch = 2000, kRemoteBatch = 500;
 
     Status fill_inverted() {
-        const TableStatisticsPtr statistics = context_.catalog().statistics(table_->oid);
-        if (statistics)
-            job_.shown().progress(job_.shown().record().done,
-                                  static_cast<std::uint64_t>(statistics->rows));
         for (;;) {
             std::optional<BuildProgress> next;
             TRY(in_transaction([&]() -> Status {
@@ -108,15 +107,12 @@ class ConcurrentBuild {
 
     Status fill() {
         if (progress_.storage != index_.storage) progress_ = {index_.storage};
-        const TableStatisticsPtr statistics = context_.catalog().statistics(table_->oid);
-        const auto expected = static_cast<std::uint64_t>(statistics ? statistics->rows : 0);
-        for (std::uint64_t done = job_.shown().record().done;;) {
+        for (;;) {
             Keys added;
             TRY(in_transaction([&] { return add_next(added); }));
             if (added.empty()) break;
             progress_.position = added.back() + '\0';
-            done += added.size();
-            job_.shown().progress(done, std::max(done, expected));
+            job_.shown().advance(added.size());
             TRY(job_.checkpoint(progress_));
         }
         for (const std::string& key : std::exchange(progress_.busy, {})) {

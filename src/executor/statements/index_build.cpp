@@ -10,8 +10,8 @@
 #include "executor/statements/inverted_build.h"
 #include "executor/statements/row_places.h"
 #include "executor/statements/sorted_entries.h"
+#include "executor/statements/table_job.h"
 #include "executor/statements/table_rewrite.h"
-#include "runtime/jobs.h"
 
 namespace aerolith {
 namespace {
@@ -127,7 +127,7 @@ Status build_index(const RelationPtr& table, const IndexDescriptor& index,
                    StatementContext& context) {
     TRY(place_rows_of(*table, context));
     const ActingAs owner(table->owner, context);
-    return run_as_job("index build", index.name, context.cancel_token(), [&](Job& job) {
+    return run_as_table_job("index build", index.name, *table, context, [&](Job& job) {
         return kind_of(index) == IndexKind::kInverted ? build_inverted(table, index, context, job)
                                                       : fill_index(table, index, context, job);
     });

@@ -3,6 +3,7 @@
 #include "executor/inverted/pending_list.h"
 #include "executor/inverted/posting_keys.h"
 #include "executor/statements/acting_as.h"
+#include "executor/statements/table_job.h"
 #include "executor/statements/table_rewrite.h"
 #include "executor/statements/table_terms.h"
 
@@ -78,7 +79,7 @@ Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContex
     TRY(PendingState::lock(place.index->storage, WaitPolicy::kBlock, transaction));
     TRY(transaction.begin_statement());
     const ActingAs owner(place.table->owner, context);
-    return run_as_job("index build", place.index->name, context.cancel_token(), [&](Job& job) {
+    return run_as_table_job("index build", place.index->name, *place.table, context, [&](Job& job) {
         return renew_inverted(place.table, *place.index, context, job);
     });
 }

@@ -3,6 +3,7 @@
 #include "executor/rows/table_format.h"
 #include "executor/statements/acting_as.h"
 #include "executor/statements/index_build.h"
+#include "executor/statements/table_job.h"
 #include "executor/statements/table_rewrite.h"
 #include "runtime/clock.h"
 #include "txn/rows/rows_ahead.h"
@@ -29,8 +30,9 @@ TableCopy::TableCopy(const RelationPtr& from, const RelationPtr& to, const NewVa
       side_(context),
       position_(std::move(from_position)) {
     if (position_.key.empty()) position_.key = index_prefix(from->storage);
-    const TableStatisticsPtr statistics = context.catalog().statistics(from->oid);
-    if (statistics) expected_ = static_cast<std::uint64_t>(statistics->rows);
+    expect_rows_of(*from, context.catalog(), context.storage(), context.cancel_token(),
+                   job.shown());
+    expected_ = job.shown().record().total;
 }
 
 void TableCopy::follow(IndexId journal) {

@@ -6,6 +6,7 @@
 #include "executor/statements/index_build.h"
 #include "executor/statements/required_version.h"
 #include "executor/statements/sharding.h"
+#include "executor/statements/table_job.h"
 
 namespace aerolith {
 
@@ -56,7 +57,7 @@ Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementCo
     std::unique_ptr<ExecContext> exec = context.make_exec_context();
     TableWriter writer(to, *exec);
     writer.begin_load();
-    TRY(scan_rows(from, context, [&](const Chunk& rows, const std::string_view*) -> Status {
+    const auto write = [&](const Chunk& rows) -> Status {
         const Chunk converted = TRY([&] {
             const ActingAs author(caller, context);
             return convert(rows);
@@ -64,6 +65,13 @@ Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementCo
         Status inserted = writer.insert(converted);
         if (!inserted.ok()) return while_building(inserted.take_error(), *to, context);
         return {};
+    };
+    TRY(run_as_table_job("ALTER TABLE", from->name, *from, context, [&](Job& job) {
+        return scan_rows(from, context, [&](const Chunk& rows, const std::string_view*) -> Status {
+            TRY(write(rows));
+            job.advance(rows.size);
+            return {};
+        });
     }));
     TRY(writer.end_load());
     drop_storage(*from, context);

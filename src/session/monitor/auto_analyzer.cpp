@@ -3,6 +3,7 @@
 #include "common/metered.h"
 #include "executor/parallel/restricted_eval.h"
 #include "executor/statements/row_sample.h"
+#include "executor/statements/table_job.h"
 #include "session/instance_parts.h"
 #include "types/boolean/boolean.h"
 
@@ -155,9 +156,6 @@ Status AutoAnalyzer::run(LastingJob& job, CancelToken& cancel) {
         Oid oid = kInvalidOid;
         TRY(job.read_task(oid));
         const CatalogPtr catalog = TRY(node_.catalog(database));
-        if (const TableStatisticsPtr known = catalog->statistics(oid))
-            job.shown().progress(job.shown().record().done,
-                                 static_cast<std::uint64_t>(known->rows));
         const RelationPtr table = catalog->relation(oid);
         return table ? sample(database, table, job.shown(), &job, cancel) : Status();
     });
@@ -171,6 +169,7 @@ Status AutoAnalyzer::sample(Oid database, const RelationPtr& table, Job& job, La
     const Snapshot snapshot = TRY(reader->begin_statement());
     // As it was before the snapshot and after it, so it was then. The snapshot keeps its rows.
     if (!TRY(is_unchanged(database, *table))) return {};
+    expect_rows_of(*table, *TRY(node_.catalog(database)), *node_.storage, cancel, job);
     AnalyzerEval eval(*node_.setting_files, cancel);
     StatementUse use{cancel};
     const TableStatistics statistics = TRY(metered(use, [&]() -> Result<TableStatistics> {

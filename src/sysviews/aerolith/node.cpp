@@ -1,3 +1,6 @@
+#include <ranges>
+
+#include "session/backend/backend.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -47,8 +50,9 @@ Status produce_log(SystemViewContext& context, const VirtualTable::Emit& emit) {
 
 Status produce_transactions(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "transactions", emit);
-    for (const TransactionInfo& transaction :
-         context.session.storage().transactions().transactions()) {
+    const auto all =
+        context.backend.parts().cluster_sessions.all_transactions(context.backend.cancel_token());
+    for (const TransactionInfo& transaction : all | std::views::values | std::views::join) {
         row.set("pid", transaction.process_id)
             .set("started", transaction.start_wall_micros - kUnixMicrosAt2000);
         if (transaction.transaction_id != 0) row.set("transaction_id", transaction.transaction_id);
