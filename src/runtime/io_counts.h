@@ -27,17 +27,34 @@ struct IoCount {
     }
 };
 
+struct IoCounts {
+    IoCount& of(IoSource source, IoOperation operation) {
+        return all[static_cast<std::size_t>(source)][static_cast<std::size_t>(operation)];
+    }
+    std::array<std::array<IoCount, 3>, 4> all;
+};
+
 /// Of this process, since it began.
-inline IoCount& io_count(IoSource source, IoOperation operation) {
-    static std::array<std::array<IoCount, 3>, 4> counts;
-    return counts[static_cast<std::size_t>(source)][static_cast<std::size_t>(operation)];
-}
+IoCount& io_count(IoSource source, IoOperation operation);
+/// A call that the calling thread has made: for the process, and for the statement that it works for.
+void count_io(IoSource source, IoOperation operation, std::uint64_t bytes, std::int64_t nanos);
+
+/// Counts the calls of the statement that the calling thread works for, on all threads, while it lives.
+class StatementIo {
+  public:
+    StatementIo();
+    ~StatementIo();
+    StatementIo(const StatementIo&) = delete;
+    StatementIo& operator=(const StatementIo&) = delete;
+
+    IoCounts counts;
+};
 
 /// Gives what `call` gives.
 auto counted_io(IoSource source, IoOperation operation, std::uint64_t bytes, const auto& call) {
     const std::int64_t begin = system_clock().monotonic_nanos();
     auto result = call();
-    io_count(source, operation).add(bytes, system_clock().monotonic_nanos() - begin);
+    count_io(source, operation, bytes, system_clock().monotonic_nanos() - begin);
     return result;
 }
 

@@ -29,8 +29,8 @@ class RocksIoListener final : public rocksdb::EventListener {
   private:
     static void count(IoOperation operation, const rocksdb::FileOperationInfo& call,
                       std::size_t bytes) {
-        io_count(is_upkeep_ ? IoSource::kUpkeep : IoSource::kRows, operation)
-            .add(bytes, call.duration.count());
+        count_io(is_upkeep_ ? IoSource::kUpkeep : IoSource::kRows, operation, bytes,
+                 call.duration.count());
     }
 
     static inline thread_local bool is_upkeep_ = false;

@@ -19,6 +19,17 @@ std::string measurement(const Measured& measured, bool timing) {
                        per_loop(static_cast<double>(measured.rows), measured), measured.loops);
 }
 
+/// Empty: all are 0.
+std::string buffers_text(const ExplainedBuffers& buffers) {
+    const auto count = [](std::string_view name, std::uint64_t blocks) {
+        return blocks > 0 ? fmt::format(" {}={}", name, blocks) : "";
+    };
+    const std::string shared = count("shared read", buffers.read),
+                      temporary = count("read", buffers.temporary_read) +
+                                  count("written", buffers.temporary_written);
+    return temporary.empty() ? shared : shared + (shared.empty() ? "" : ",") + " temp" + temporary;
+}
+
 void add_lines(const ExplainedNode& node, const ExplainOutput& output, std::size_t margin,
                Lines& lines) {
     std::string head =
@@ -34,6 +45,10 @@ void add_lines(const ExplainedNode& node, const ExplainOutput& output, std::size
         lines.push_back(fmt::format("{}{}: {}", indent, name, text));
     }
     for (const std::string& note : node.notes) lines.push_back(indent + note);
+    if (const std::string buffers =
+            margin == 0 && output.buffers ? buffers_text(*output.buffers) : "";
+        !buffers.empty())
+        lines.push_back(indent + "Buffers:" + buffers);
     for (const ExplainedNode& child : node.children) {
         if (!child.subplan.empty()) lines.push_back(indent + child.subplan);
         add_lines(child, output, margin + (child.subplan.empty() ? 6 : 8), lines);
@@ -58,7 +73,14 @@ void add_note(std::string_view note, JsonTree& object) {
     }
 }
 
-JsonTree tree_of(const ExplainedNode& node, const ExplainOutput& output) {
+void add_buffers(const ExplainedBuffers& buffers, JsonTree& object) {
+    for (const auto& [name, blocks] : {std::pair("Shared Read Blocks", buffers.read),
+                                       std::pair("Temp Read Blocks", buffers.temporary_read),
+                                       std::pair("Temp Written Blocks", buffers.temporary_written)})
+        add_number(object, name, static_cast<double>(blocks), 0);
+}
+
+JsonTree tree_of(const ExplainedNode& node, const ExplainOutput& output, bool is_top = false) {
     JsonTree tree = JsonTree::object();
     tree.members = node.identity;
     if (!node.subplan.empty())
@@ -82,6 +104,7 @@ JsonTree tree_of(const ExplainedNode& node, const ExplainOutput& output) {
     }
     tree.members.insert(tree.members.end(), node.details.begin(), node.details.end());
     for (const std::string& note : node.notes) add_note(note, tree);
+    if (is_top && output.buffers) add_buffers(*output.buffers, tree);
     if (node.children.empty()) return tree;
     JsonTree& plans = tree.members.emplace_back("Plans", JsonTree::array()).second;
     for (const ExplainedNode& child : node.children) plans.items.push_back(tree_of(child, output));
@@ -148,7 +171,7 @@ void write_xml(std::string tag, const JsonTree& value, const std::string& indent
 Lines format_plan(const ExplainedNode& plan, const ExplainOutput& output) {
     JsonTree query = JsonTree::object();
     if (output.format != ExplainFormat::kText)
-        query.members.emplace_back("Plan", tree_of(plan, output));
+        query.members.emplace_back("Plan", tree_of(plan, output, true));
     if (output.planning_time) add_number(query, "Planning Time", *output.planning_time, 3);
     if (output.execution_time) add_number(query, "Execution Time", *output.execution_time, 3);
     if (output.format == ExplainFormat::kText) {

@@ -2,6 +2,7 @@
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
 #include "planner/physical/explain_format.h"
+#include "runtime/io_counts.h"
 #include "session/run/embedded_statements.h"
 #include "session/run/measured_plan.h"
 #include "session/run/prepare.h"
@@ -13,7 +14,7 @@ namespace {
 
 struct ExplainRequest {
     ExplainOutput output;
-    bool analyze = false, verbose = false;
+    bool analyze = false, verbose = false, buffers = false;
     std::optional<bool> summary;
 };
 
@@ -34,6 +35,8 @@ Result<ExplainRequest> read_request(const ast::ExplainStatement& statement) {
             request.analyze = on;
         else if (option.name == "verbose")
             request.verbose = on;
+        else if (option.name == "buffers")
+            request.buffers = on;
         else if (option.name == "costs")
             request.output.costs = on;
         else if (option.name == "timing")
@@ -42,7 +45,7 @@ Result<ExplainRequest> read_request(const ast::ExplainStatement& statement) {
             request.summary = on;
         else if (option.name == "format")
             request.output.format = TRY(read_format(option));
-        else if (option.name != "buffers" && option.name != "wal" && option.name != "settings")
+        else if (option.name != "wal" && option.name != "settings")
             return error(SqlState::kSyntaxError, "unrecognized EXPLAIN option \"{}\"", option.name)
                 .at(option.location);
         else if (on)
@@ -50,6 +53,16 @@ Result<ExplainRequest> read_request(const ast::ExplainStatement& statement) {
                                  option.location);
     }
     return request;
+}
+
+ExplainedBuffers buffers_of(IoCounts& counts) {
+    constexpr std::uint64_t kBlock = 8192;
+    const auto blocks = [&](IoSource source, IoOperation operation) {
+        return (counts.of(source, operation).bytes + kBlock - 1) / kBlock;
+    };
+    return {blocks(IoSource::kRows, IoOperation::kRead),
+            blocks(IoSource::kTemporary, IoOperation::kRead),
+            blocks(IoSource::kTemporary, IoOperation::kWrite)};
 }
 
 /// Rows of an analysed statement go nowhere.
@@ -100,7 +113,10 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
         const ScopedValue names(session.frame().embedding, Embedding{});
         if (!from.values || from.values->empty()) run.allow_workers();
         DiscardTarget nowhere;
+        std::optional<StatementIo> io;
+        if (request.buffers) io.emplace();
         TRY(run.run(nowhere));
+        if (io) request.output.buffers = buffers_of(io->counts);
     }
     std::int64_t ended = system_clock().monotonic_nanos();
     if (request.summary.value_or(request.analyze)) {
