@@ -18,6 +18,12 @@ in_background() { "$@" >>"$work/background.log" 2>&1 & started+=($!); }
 await() { local end=$((SECONDS + 60)); until "$@" >/dev/null 2>&1; do ((SECONDS < end)) && sleep 0.1 || return 1; done; }
 # Installed, these packages would start servers that listen to everybody.
 unpack() { (cd "$work" && apt-get -qq download "$1" && dpkg -x "$1"_*.deb .) 2>/dev/null; }
+# need <program> <its package at conda-forge>: one that Debian 12 does not have.
+need() {
+    command -v "$1" && return
+    command -v micromamba || { echo "Put $1 into PATH, or micromamba, which takes it from conda-forge's $2."; return 1; }
+    micromamba create --quiet --yes --prefix "$work/$2" --override-channels --channel conda-forge "$2" && PATH=$PATH:$work/$2/bin
+}
 
 prometheus() {
     unpack prometheus && unpack prometheus-postgres-exporter || return
@@ -64,7 +70,7 @@ console() {
 }
 
 s3() {
-    command -v weed || { echo "SeaweedFS is the S3 server of this test: put its program weed into PATH"; return 1; }
+    need weed seaweedfs || return
     local port
     port=$(free_port)
     export AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=secret AWS_ENDPOINT_URL=http://127.0.0.1:$port
@@ -153,7 +159,7 @@ pgadmin() {
 }
 
 collector() {
-    command -v otel-tui || { echo "otel-tui has OpenTelemetry's own receiver in it: put it into PATH"; return 1; }
+    need otel-tui otel-tui || return  # it has OpenTelemetry's own receiver in it
     local port
     port=$(free_port)
     TERM=xterm in_background script -qfc "stty cols 170 rows 30; exec otel-tui --host 127.0.0.1 --http $port --grpc $(free_port) --disable-internal-metrics" "$work/spans"
