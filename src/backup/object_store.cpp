@@ -2,14 +2,22 @@
 
 namespace aerolith {
 
-Result<std::unique_ptr<ObjectStore>> open_object_store(std::string_view uri, CancelToken& cancel) {
-    constexpr std::string_view kFile = "file://", kS3 = "s3://";
-    if (uri.starts_with("file:///"))
-        return open_directory_store(std::string(uri.substr(kFile.size())));
-    if (uri.starts_with(kS3) && uri.size() > kS3.size())
-        return open_s3_store(uri.substr(kS3.size()), cancel);
+namespace {
+constexpr std::string_view kFileScheme = "file://", kS3Scheme = "s3://";
+}
+
+Status check_place(std::string_view uri) {
+    if (uri.starts_with("file:///") ||
+        (uri.starts_with(kS3Scheme) && uri.size() > kS3Scheme.size()))
+        return {};
     return error(SqlState::kInvalidParameterValue, "\"{}\" is no place for backups", uri)
         .hint("Write file:///an/absolute/path or s3://bucket/prefix.");
+}
+
+Result<std::unique_ptr<ObjectStore>> open_object_store(std::string_view uri, CancelToken& cancel) {
+    TRY(check_place(uri));
+    if (uri.starts_with(kS3Scheme)) return open_s3_store(uri.substr(kS3Scheme.size()), cancel);
+    return open_directory_store(std::string(uri.substr(kFileScheme.size())));
 }
 
 }  // namespace aerolith

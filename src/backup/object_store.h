@@ -31,5 +31,7 @@ std::unique_ptr<ObjectStore> open_directory_store(std::string path);
 /// `place`: "bucket/prefix". The rest is in the environment, as for Amazon's tools: AWS_ACCESS_KEY_ID,
 /// AWS_SECRET_ACCESS_KEY, and if need be AWS_SESSION_TOKEN, AWS_REGION, AWS_ENDPOINT_URL.
 Result<std::unique_ptr<ObjectStore>> open_s3_store(std::string_view place, CancelToken& cancel);
+/// 22023: it names no place of a kind that there is.
+Status check_place(std::string_view uri);
 
 }  // namespace aerolith

@@ -15,6 +15,7 @@ namespace {
 struct CertificateOptions {
     std::string directory = ".";
     CertificateRequest request;
+    bool renews = false;
 };
 
 struct AuthorityOptions {
@@ -30,12 +31,22 @@ struct NodeCertificateOptions {
     int days = 3650;
 };
 
+/// Those that are there stay until the new ones are whole.
+Status renew_certificate(const CertificatePair& pair, const std::string& certificate,
+                         const std::string& key) {
+    for (const std::string& file : {certificate, key}) (void)system_disk().remove(file + ".new");
+    TRY(write_certificate(pair, certificate + ".new", key + ".new"));
+    for (const std::string& file : {certificate, key})
+        TRY(system_disk().rename(file + ".new", file));
+    return {};
+}
+
 Status make_client_certificate(const CertificateOptions& options) {
     CertificatePair pair = TRY(make_self_signed_certificate(options.request));
     mkdir(options.directory.c_str(), 0755);
     std::string certificate = options.directory + "/server.crt";
     std::string key = options.directory + "/server.key";
-    TRY(write_certificate(pair, certificate, key));
+    TRY((options.renews ? renew_certificate : write_certificate)(pair, certificate, key));
     fmt::print(
         "certificate  {}\nkey          {}\nSHA-256      {}\n\n"
         "  aerolith start --certificate {} --key {}\n"
@@ -134,6 +145,8 @@ void add_certificate_command(CLI::App& app, int& exit_code) {
                      "DNS name or IP address clients connect to; may be given several times")
         ->capture_default_str();
     add_days_option(*command, options->request.days);
+    command->add_flag("--renew", options->renews,
+                      "Replace the files that are there; a reload has the server take them");
     add_authority_command(*command, exit_code);
     add_node_command(*command, exit_code);
     command->require_subcommand(0, 1);

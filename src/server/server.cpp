@@ -115,6 +115,14 @@ InstanceOptions instance_options(const ServerOptions& options) {
         const std::size_t equals = setting.find('=');
         instance.settings[setting.substr(0, equals)] = setting.substr(equals + 1);
     }
+    instance.shown_options = {
+        {"hba_file", hba_file(options)},
+        {"unix_socket_directories", instance.socket_directory},
+        {"shared_buffers", std::to_string(instance.storage.block_cache_bytes / 8192)},
+        {"ssl", options.certificate_file.empty() ? "off" : "on"},
+        {"ssl_cert_file", options.certificate_file},
+        {"ssl_key_file", options.key_file},
+        {"ssl_ca_file", options.client_authority_file}};
     instance.settings_loaded = [directory = options.data_directory](const SettingFiles& settings) {
         configure_log(settings, directory);
     };

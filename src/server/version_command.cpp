@@ -7,9 +7,12 @@
 namespace aerolith {
 
 void add_version_command(CLI::App& app, int&) {
-    CLI::App* command = app.add_subcommand("version", "Print the version and stop");
-    command->callback(
-        [] { fmt::print("AerolithDB " AEROLITH_VERSION ", compatible with PostgreSQL 15\n"); });
+    static constexpr const char* kVersion =
+        "AerolithDB " AEROLITH_VERSION ", compatible with PostgreSQL 15";
+    app.set_version_flag("--version", kVersion);
+    app.add_subcommand("version", "Print the version and stop")->callback([] {
+        fmt::print("{}\n", kVersion);
+    });
 }
 
 }  // namespace aerolith

@@ -1,3 +1,4 @@
+#include "backup/object_store.h"
 #include "planner/rules/rule.h"
 #include "session/settings.h"
 #include "txn/cluster_node.h"
@@ -44,6 +45,7 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
     if (spec.name == "log_destination" && value != "stderr" && value != "jsonlog")
         return not_supported(fmt::format("log_destination = '{}'", value))
             .hint("There are stderr, for text, and jsonlog: one of them at a time.");
+    if (spec.name == "aerolith.backup_to" && !value.empty()) return check_place(value);
     if (spec.name == "aerolith.default_placement") TRY(parse_labels(value));
     if (spec.name == "aerolith.disabled_rules") TRY(parse_rules(value));
     return {};

@@ -37,6 +37,8 @@ struct InstanceOptions {
     std::function<void()> reload;
     /// Name and value; they outrank those of the files.
     std::map<std::string, std::string> settings;
+    /// What SHOW says of the server's other options, by PostgreSQL's names.
+    std::map<std::string, std::string> shown_options;
     /// Hears of the node's settings at its start and after each reload.
     std::function<void(const SettingFiles&)> settings_loaded = [](const SettingFiles&) {};
     /// What sessions have to tell. Thread-safe.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "runtime/clock.h"
 #include "session/setting_values.h"
 #include "session/settings.h"
 
@@ -123,7 +124,9 @@ Status check_may_be_in_files(std::string_view name) {
         return {};
     return error(SqlState::kFeatureNotSupported, "parameter \"{}\" cannot be set in a file yet",
                  spec->name)
-        .hint("See `aerolith start --help` for what can be said of the server itself.");
+        .hint(
+            "Ports, memory and certificates are options of `aerolith start`; the rest has no "
+            "counterpart here.");
 }
 
 Result<std::string> try_file_setting(std::string_view name, std::optional<std::string_view> value) {
@@ -173,7 +176,8 @@ Result<std::vector<FileSetting>> SettingFiles::read() const {
 Status SettingFiles::reload() {
     const std::lock_guard files(files_mutex_);
     Values values;
-    for (const FileSetting& setting : TRY(read())) {
+    std::vector<FileSetting> lines = TRY(read());
+    for (const FileSetting& setting : lines) {
         if (!setting.error.empty()) return wrong_line(setting);
         const SettingSpec* spec = find_setting(setting.name);
         if (setting.applied) values[spec ? std::string(spec->name) : setting.name] = setting.value;
@@ -182,6 +186,8 @@ Status SettingFiles::reload() {
     {
         const std::lock_guard lock(mutex_);
         values_ = std::move(values);
+        lines_ = std::move(lines);
+        loaded_at_.store(system_clock().wall_micros());
         generation_.fetch_add(1, std::memory_order_release);
     }
     if (loaded_) loaded_(*this);
@@ -223,6 +229,14 @@ std::string SettingFiles::value(std::string_view name) const {
     const auto found = values_.find(std::string(name));
     return canonical_setting(spec, found == values_.end() ? spec.default_value : found->second)
         .value();
+}
+
+std::optional<FileSetting> SettingFiles::source_of(std::string_view name) const {
+    if (given_.contains(std::string(name))) return std::nullopt;
+    const std::lock_guard lock(mutex_);
+    for (const FileSetting& line : lines_)
+        if (line.applied && same_setting_word(line.name, name)) return line;
+    return std::nullopt;
 }
 
 SettingFiles::Values SettingFiles::values() const {

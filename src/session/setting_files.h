@@ -52,6 +52,10 @@ class SettingFiles {
     /// Another one with each reload.
     std::uint64_t generation() const { return generation_.load(std::memory_order_acquire); }
     Values values() const;
+    /// The line by which it was last given a value; nothing: by none, or by the command line.
+    std::optional<FileSetting> source_of(std::string_view name) const;
+    /// Of the last reload, in microseconds of Unix.
+    std::int64_t loaded_at() const { return loaded_at_.load(); }
     /// As Settings has them, for what the server does beside its sessions. REQUIRES: it is known.
     std::string value(std::string_view name) const;
     std::int64_t integer(std::string_view name) const { return std::stoll(value(name)); }
@@ -67,6 +71,8 @@ class SettingFiles {
     std::mutex files_mutex_;    // of who writes or reloads; taken first
     mutable std::mutex mutex_;  // of the values
     Values values_;
+    std::vector<FileSetting> lines_;
+    std::atomic<std::int64_t> loaded_at_{0};
     std::atomic<std::uint64_t> generation_{0};
 };
 

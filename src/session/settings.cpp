@@ -81,7 +81,9 @@ bool is_of_session(const SettingSpec& spec) {
 
 bool is_restricted(const SettingSpec& spec) {
     return spec.name == "data_directory" || spec.name == "config_file" || spec.name == "hba_file" ||
-           spec.name == "ident_file";
+           spec.name == "ident_file" || spec.name == "unix_socket_directories" ||
+           spec.name == "aerolith.backup_to" || spec.name == "aerolith.backup_key_file" ||
+           spec.name == "aerolith.backup_passphrase_file";
 }
 
 bool is_listed(const SettingSpec& spec) {
@@ -125,7 +127,10 @@ bool is_custom_name(std::string_view name) {
 
 const SettingSpec* Settings::find_or_declare(std::string_view name) {
     if (const SettingSpec* spec = find(name)) return spec;
-    if (!is_custom_name(name)) return nullptr;
+    // One of ours that is misspelt would do nothing, and nobody would know.
+    constexpr std::string_view kOurs = "aerolith.";
+    if (!is_custom_name(name) || same_setting_word(name.substr(0, kOurs.size()), kOurs))
+        return nullptr;
     auto [entry, added] = custom_.emplace(std::string(name), nullptr);
     entry->second = std::make_unique<SettingSpec>(SettingSpec{
         entry->first, SettingType::kString, "", SettingContext::kUser, "", 0, 0, "", ""});

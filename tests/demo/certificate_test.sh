@@ -24,6 +24,7 @@ refused() { ! "$@"; }
 check "for clients" "$aerolith" cert --out "$scratch" --name db.example.org
 check "its key" mode_is "$scratch/server.key" 600
 check "no second time" refused "$aerolith" cert --out "$scratch"
+check "but to renew it" "$aerolith" cert --out "$scratch" --name db.example.org --renew
 check "an authority" "$aerolith" cert ca --out "$scratch/a/ca" --cluster test
 check "its key" mode_is "$scratch/a/ca/ca.key" 600
 check "an authority for another" refused "$aerolith" cert ca --out "$scratch/a/ca" --cluster other

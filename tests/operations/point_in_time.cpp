@@ -176,6 +176,24 @@ class Rehearsal {
     const std::unique_ptr<Server> source_;
 };
 
+void keys_of_the_schedule(const std::string& binary, const std::string& folder) {
+    const std::string place = "file://" + folder + "/encrypted",
+                      passphrase = folder + "/passphrase";
+    output_of("echo something long >" + passphrase);
+    const auto server =
+        start_server({.binary = binary,
+                      .options = {"-c", "aerolith.backup_to=" + place, "-c",
+                                  "aerolith.backup_passphrase_file=" + passphrase}});
+    Client client(server->conninfo());
+    const std::string show = fmt::format("SHOW BACKUP IN '{}'", place);
+    Answer answer;
+    await_truth([&] { return !(answer = client.connection().execute(show)).rows.empty(); },
+                [&] { return answer.summary(); });
+    expect_part(output_of(fmt::format("! {} backup {}/ --list {}", binary, place,
+                                      client_options(server->conninfo()))),
+                "encrypted");
+}
+
 }  // namespace
 
 void point_in_time(const std::string& binary, const std::string& place) {
@@ -188,6 +206,7 @@ void point_in_time(const std::string& binary, const std::string& place) {
     rehearsal.gap();
     rehearsal.other_cluster();
     rehearsal.schedule();
+    keys_of_the_schedule(binary, scratch.path());
 }
 
 }  // namespace aerolith::testing

@@ -171,7 +171,8 @@ const ast::Statement* TreeBuilder::show(Cursor c) {
     if (c.is_rule()) {
         Cursor name = c.enter();
         show->name = setting_name(name);
-        if (c.is(sql::K_IN) && show->name == "backups") return backup(whole);
+        if (c.is(sql::K_IN) && (show->name == "backups" || show->name == "backup"))
+            return backup(whole);
         if (c.is(sql::K_IN)) syntax_error(c.token());
     }
     return show;

@@ -24,6 +24,7 @@ Status SessionSettings::start(const DatabaseDescriptor& database, const RoleDesc
     set_internal("max_connections", std::to_string(process_.node.options.max_connections));
     process_.slot->set_deadlock_timeout(std::chrono::milliseconds(integer("deadlock_timeout")));
     set_internal("config_file", process_.node.setting_files->main_file());
+    for (const auto& [name, value] : process_.node.options.shown_options) set_internal(name, value);
     follow_files();
     auto take = [&](const std::vector<std::string>& settings, SettingSource source) {
         for (const std::string& setting : settings) {

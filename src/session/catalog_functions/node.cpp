@@ -151,6 +151,11 @@ Result<Value> start_time(Backend& session, const std::vector<Value>&) {
                                    session.parts().start_time - kUnixMicrosAt2000);
 }
 
+Result<Value> load_time(Backend& session, const std::vector<Value>&) {
+    return Value::of<std::int64_t>({type_oid::kTimestamptz},
+                                   session.parts().setting_files->loaded_at() - kUnixMicrosAt2000);
+}
+
 Result<Value> transaction_number(Backend& session, const std::vector<Value>&) {
     return Value::int8(static_cast<std::int64_t>(session.transaction().transaction_id()));
 }
@@ -280,7 +285,7 @@ constexpr CatalogFunction kNodeFunctions[] = {
     {"pg_blocking_pids", blocking_sessions},
     {"pg_isolation_test_session_is_blocked", is_blocked_by},
     {"pg_postmaster_start_time", start_time},
-    {"pg_conf_load_time", start_time},
+    {"pg_conf_load_time", load_time},
     {"pg_is_in_recovery", is_false},
     {"pg_jit_available", is_false},
     {"pg_reload_conf", reload_configuration},

@@ -68,6 +68,15 @@ Result<BackupOptions> read_backup_options(const ast::BackupStatement& statement,
     return options;
 }
 
+/// The place of the schedule is read and written with its keys, unless others are named.
+void take_scheduled_keys(std::string_view place, const SettingFiles& settings,
+                         RepositoryKeys& keys) {
+    if (place != settings.value("aerolith.backup_to")) return;
+    if (keys.passphrase_file.empty())
+        keys.passphrase_file = settings.value("aerolith.backup_passphrase_file");
+    if (keys.key_file.empty()) keys.key_file = settings.value("aerolith.backup_key_file");
+}
+
 Status check_may_run(const ast::BackupStatement& statement, Backend& session) {
     const std::string command = command_of(statement.verb);
     if (!authority_of(session).is_superuser(session.current_role()))
@@ -198,7 +207,8 @@ Result<RestorePoint> read_backup(const ast::BackupStatement& statement,
 
 Result<Summaries> carry_out(const ast::BackupStatement& statement, Backend& session,
                             Client& client) {
-    const BackupOptions options = TRY(read_backup_options(statement, session.format()));
+    BackupOptions options = TRY(read_backup_options(statement, session.format()));
+    take_scheduled_keys(statement.repository, *session.parts().setting_files, options.keys);
     RepositoryWork work(session, std::string(statement.repository), options.keys);
     Summaries summaries;
     std::vector<std::string> warnings;

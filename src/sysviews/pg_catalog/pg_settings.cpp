@@ -68,6 +68,7 @@ std::string choices_array(std::string_view choices) {
 Status produce_pg_settings(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_settings", emit);
     const Settings& settings = context.backend.settings();
+    const bool sees_files = context.backend.roles().may_see(*find_setting("config_file"));
     for (const SettingSpec& spec : all_settings()) {
         if (!is_listed(spec) || !context.backend.roles().may_see(spec)) continue;
         const std::string& value = settings.value(spec.name);
@@ -78,6 +79,9 @@ Status produce_pg_settings(SystemViewContext& context, const VirtualTable::Emit&
         if (!spec.unit.empty()) row.set("unit", spec.unit);
         row.set("context", context_word(spec.context)).set("vartype", type_word(spec.type));
         row.set("source", kSources[static_cast<std::size_t>(settings.source(spec))]);
+        if (settings.source(spec) == SettingSource::kFile && sees_files)
+            if (const auto line = context.backend.parts().setting_files->source_of(spec.name))
+                row.set("sourcefile", line->file).set("sourceline", line->line);
         if (type_word(spec.type) == "integer" || spec.type == SettingType::kReal) {
             row.set("min_val", limit_text(spec, spec.minimum))
                 .set("max_val", limit_text(spec, spec.maximum));
