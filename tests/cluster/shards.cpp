@@ -63,6 +63,22 @@ void split_by_size(Cluster& cluster) {
                 scalar(cluster, 1, "SELECT count(*) FROM aerolith.shards").c_str());
 }
 
+/// The middle of their shard lies in what was dropped between them.
+void split_around_dropped(Cluster& cluster) {
+    const auto load = [](const char* table, int rows) {
+        return fmt::format("INSERT INTO {} SELECT id, {} FROM generate_series(1, {}) id;", table,
+                           kPad, rows);
+    };
+    for (const char* table : {"head", "gone", "tail"})
+        (void)scalar(cluster, 1,
+                     fmt::format("CREATE TABLE {} (id int PRIMARY KEY, pad text)", table));
+    (void)scalar(cluster, 1, load("gone", 600));
+    (void)scalar(cluster, 1, "DROP TABLE gone");
+    (void)scalar(cluster, 1, load("head", 700) + load("tail", 700));
+    await(cluster, 1, "SELECT count(*) > 0 FROM aerolith.jobs WHERE kind = 'shard split'", "t");
+    std::printf("a shard with a dropped table in its middle in two\n");
+}
+
 const std::string kGroups =
     "(SELECT string_agg(consensus_group::text, ' ' ORDER BY start_key) FROM aerolith.shards WHERE "
     "relation = '{}'::regclass)";
@@ -258,6 +274,7 @@ int main(int argc, char** argv) {
         // All that is written to shards with groups of their own goes through these.
         run(binary, {"--shard-size", "2MB", "--commit-record-size", "0"},
             {split_where_told, split_by_size, split_colocated_by_size, stay_merged, survive});
+        run(binary, {"--shard-size", "2MB"}, {split_around_dropped});
         run(binary, {"--commit-record-size", "0"}, {merge, spread_by_hash});
         run(binary, {"--shard-writes", "500"}, {split_by_load});
     } catch (const std::exception& failure) {

@@ -28,6 +28,30 @@ std::set<std::uint32_t> dropped_indexes(MvccStore& store) {
     return dropped;
 }
 
+struct LiveRows {
+    std::uint64_t bytes = 0;
+    KeySpan largest;  // of the spans between dropped indexes
+};
+
+LiveRows live_rows(KeySpan rest, const std::set<std::uint32_t>& dropped, CommittedRows& rows) {
+    LiveRows live;
+    std::uint64_t most = 0;
+    const auto add = [&](const KeySpan& span) {
+        const std::uint64_t bytes = span.start < span.end ? rows.approximate_bytes(span) : 0;
+        live.bytes += bytes;
+        if (bytes > most) most = bytes, live.largest = span;
+    };
+    for (const std::uint32_t index : dropped) {
+        std::string prefix;
+        append_big(prefix, index);
+        const KeySpan gone = KeySpan::of_prefix(prefix);
+        add({rest.start, std::min(rest.end, gone.start)});
+        rest.start = std::max(rest.start, gone.end);
+    }
+    add(rest);
+    return live;
+}
+
 }  // namespace
 
 void LeaderTerm::drop_dead_parts() {
@@ -104,7 +128,9 @@ void LeaderTerm::split_large_shards() {
         if (shard.id == kSystemShard) continue;
         const KeySpan span = rows_of(shard);
         if (rows.approximate_bytes(span) < parts_.shard_bytes) continue;
-        Result<std::vector<KeySpan>> halves = rows.divide(span, 2, never);
+        const LiveRows live = live_rows(span, dropped_indexes(parts_.store), rows);
+        if (live.bytes < parts_.shard_bytes) continue;
+        Result<std::vector<KeySpan>> halves = rows.divide(live.largest, 2, never);
         if (!halves.ok() || halves->size() < 2) continue;
         if (!split_shard(shard, (*halves)[1].start, group_of_half(span), {}).ok()) return;
     }
