@@ -15,6 +15,7 @@
 #include "jobs/job_keeper.h"
 #include "session/instance_parts.h"
 #include "session/jobs/job_session.h"
+#include "session/monitor/disk_reserve.h"
 #include "session/session_impl.h"
 #include "storage/segments/segment_store.h"
 #include "txn/cluster_node.h"
@@ -199,6 +200,7 @@ void Instance::Parts::clear_up_after_crash() {
 }
 
 static void watch_disk(Instance::Parts& parts) {
+    keep_disk_reserve(parts.options.data_directory);
     std::error_code failure;
     const auto disk = std::filesystem::space(parts.options.data_directory, failure);
     if (failure || !parts.options.storage.report) return;
@@ -254,7 +256,9 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     };
     options.storage.sessions = &parts->cluster_sessions;
     options.storage.fragments = &parts->fragments;
+    spend_disk_reserve(options.data_directory);
     parts->storage = TRY(NodeStorage::open(options.data_directory, options.storage));
+    keep_disk_reserve(options.data_directory);
     parts->cluster_sessions.set_node(parts->storage->cluster());
     jobs().set_node(node_of(*parts->storage));
     parts->options = std::move(options);

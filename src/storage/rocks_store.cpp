@@ -197,7 +197,10 @@ class RocksStore final : public OrderedStore {
     }
     Status resume_if_failed() {
         if (!watcher_->failed()) return {};
-        TRY(from_rocks(db_->Resume()));
+        const rocksdb::Status resumed = db_->Resume();
+        // After a full disk RocksDB tries by itself, and meanwhile lets nobody else.
+        if (resumed.IsBusy()) return watcher_->health();
+        TRY(from_rocks(resumed));
         watcher_->recovered();
         return {};
     }

@@ -44,6 +44,27 @@ for size in 20000 200000; do
     await sql CHECKPOINT
     expect_rows
 done
+
+# Commits are under way when the store finds out.
+sql 'CREATE TABLE busy (n int)'
+for round in 1 2 3; do
+    writers=()
+    for _ in 1 2 3; do
+        psql -Xq < <(yes "INSERT INTO busy VALUES ($round);") >/dev/null 2>&1 &
+        writers+=($!)
+    done
+    await sql "SELECT 1 / count(*) FROM busy WHERE n = $round"
+    fill
+    for _ in 1 2 3; do
+        answer=$(sql CHECKPOINT) || [[ $answer == *53100* ]] || { echo "refused with: $answer"; exit 1; }
+    done
+    expect_rows
+    rm "$work/disk/filler"
+    await insert 1
+    kill "${writers[@]}"
+done
+
+fill
 kill -9 $server
 wait 2>/dev/null
 start
