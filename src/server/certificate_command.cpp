@@ -145,8 +145,10 @@ void add_certificate_command(CLI::App& app, int& exit_code) {
                      "DNS name or IP address clients connect to; may be given several times")
         ->capture_default_str();
     add_days_option(*command, options->request.days);
-    command->add_flag("--renew", options->renews,
-                      "Replace the files that are there; a reload has the server take them");
+    command
+        ->add_flag("--renew", options->renews,
+                   "Replace the files that are there; a reload has the server take them")
+        ->needs("--name");
     add_authority_command(*command, exit_code);
     add_node_command(*command, exit_code);
     command->require_subcommand(0, 1);

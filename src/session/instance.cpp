@@ -208,6 +208,14 @@ static void watch_disk(Instance::Parts& parts) {
         parts.options.storage.report(Severity::kWarning, *warning);
 }
 
+static void drop_false_removal_note(Instance::Parts& parts) {
+    const ClusterNode* cluster = parts.storage->cluster();
+    const RemovalNote note(system_disk(), parts.options.data_directory);
+    if (cluster && note.exists() && cluster->replica().leadership().leader != 0 &&
+        parts.check_member().ok())
+        note.remove();
+}
+
 static void send_traces(Instance::Parts& parts) {
     const ClusterNode* cluster = parts.storage->cluster();
     const Status sent = parts.traces.step(parts.setting_files->value("aerolith.otlp_endpoint"),
@@ -305,6 +313,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
         {"sample", {}, std::chrono::seconds(1)}, [parts = parts.get()] {
             parts->history.add(parts->sample_sessions(), system_clock().wall_micros());
             watch_disk(*parts);
+            drop_false_removal_note(*parts);
             send_traces(*parts);
             return false;
         });
@@ -328,7 +337,6 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
 Status Instance::join(const std::function<bool()>& keep_waiting) {
     if (parts_->has_joined.load()) return {};
     TRY(parts_->storage->await_leader(keep_waiting));
-    RemovalNote(system_disk(), parts_->options.data_directory).remove();
     parts_->clear_up_after_crash();
     parts_->has_joined.store(true);
     return {};
