@@ -37,6 +37,9 @@ Cluster::Cluster(std::string binary, int nodes, std::vector<std::string> options
 
 Cluster::~Cluster() {
     for (int node = 1; node <= size(); ++node) signal(node, SIGKILL);
+    if (std::uncaught_exceptions() == 0) return;
+    for (int node = 1; node <= size(); ++node)
+        fmt::print("the log of node {} ends:\n{}\n", node, log_tail(node));
 }
 
 std::string Cluster::data(int node) const {
@@ -125,10 +128,7 @@ void Cluster::wait_until_it_answers(int node) {
         if (Connection::open(conninfo(node), &problem)) return;
         std::this_thread::sleep_for(10ms);
     }
-    std::string logs;
-    for (int each = 1; each <= size(); ++each)
-        logs += fmt::format("\nnode {}:\n{}", each, log_tail(each));
-    throw std::runtime_error(fmt::format("node {} does not answer: {}{}", node, problem, logs));
+    throw std::runtime_error(fmt::format("node {} does not answer: {}", node, problem));
 }
 
 void Cluster::signal(int node, int signal) {

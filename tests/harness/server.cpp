@@ -222,6 +222,10 @@ TemporaryDirectory::TemporaryDirectory() {
 }
 
 TemporaryDirectory::~TemporaryDirectory() {
+    if (std::uncaught_exceptions() > 0 && std::getenv("AEROLITH_KEEP")) {
+        fmt::print("kept: {}\n", path_);
+        return;
+    }
     std::error_code ignored;
     fs::remove_all(path_, ignored);
 }

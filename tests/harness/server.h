@@ -8,7 +8,7 @@
 
 namespace aerolith::testing {
 
-/// A directory below /tmp that is removed with all it holds.
+/// A directory below /tmp that is removed with all it holds; with AEROLITH_KEEP set, not by a test that fails.
 class TemporaryDirectory {
   public:
     TemporaryDirectory();
