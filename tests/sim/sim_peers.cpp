@@ -88,6 +88,7 @@ void SimPeers::watch() {
         if (!links_.is_cut(pair.first, pair.second) && !connection.stalled) {
             connection.silent_since = 0;
             if (!connection.up && random_.below(4) == 0) connection.up = true;
+            if (connection.up) handlers_[pair.second].at(PeerService::kLeader)->heard(pair.first);
         } else if (connection.silent_since == 0) {
             connection.silent_since = now;
         } else if (connection.up && now - connection.silent_since > kSilenceNanos) {

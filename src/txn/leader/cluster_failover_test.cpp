@@ -240,6 +240,31 @@ TEST_CASE("failover: a node that stays away loses its locks, one that comes back
     }
 }
 
+TEST_CASE("failover: the locks of a node go however the leader learns that it is away") {
+    World world(3, hasty());
+    Client a(world[3]), b(world[2]);
+    a.begin();
+    REQUIRE(a.put(1, "a").ok());
+    SUBCASE("its connection has ended, the leader's to it not yet") {
+        world[1].cluster->handler().disconnected(3);
+    }
+    SUBCASE("the other way round") {
+        const std::lock_guard lock(world.mutex);
+        world.cut_off.insert(3);
+    }
+    SUBCASE("while the log takes nothing, as during a handover that comes to nothing") {
+        world.log.swallow();
+        world.cut(3);
+        while (world.log.swallowed == 0) std::this_thread::yield();
+        world.log.stop_swallowing();
+    }
+    b.slot->set_lock_timeout(milliseconds(20'000));
+    b.begin();
+    REQUIRE(b.lock(1).ok());
+    world.mend(3);
+    CHECK(a.commit().error().state() == SqlState::kSerializationFailure);
+}
+
 TEST_CASE("failover: what a serializable transaction read before is no longer watched") {
     World world(3);
     Client a(world[3]);

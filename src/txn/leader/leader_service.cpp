@@ -62,7 +62,7 @@ void LeaderService::upkeep() {
         term = term_;
         began = began_;
     }
-    if (!term) return;
+    if (!term) return absent_since_.clear();
     const std::int64_t waited = parts_.clock.monotonic_nanos() - began;
     if (!term->is_open() &&
         (waited >= std::chrono::nanoseconds(times_.registration).count() || all_registered(*term)))
@@ -71,25 +71,36 @@ void LeaderService::upkeep() {
     drop_absent_nodes(term);
 }
 
+/// By how things are, not by what has happened: a node's two connections end one after the other, and an
+/// entry may not get into the log.
 void LeaderService::drop_absent_nodes(const std::shared_ptr<LeaderTerm>& term) {
-    std::vector<RaftNode> gone;
-    {
-        std::lock_guard lock(mutex_);
-        const std::int64_t now = parts_.clock.monotonic_nanos();
-        for (auto absent = absent_since_.begin(); absent != absent_since_.end();) {
-            const bool back = network_.connected(absent->first);
-            const bool due =
-                now - absent->second >= std::chrono::nanoseconds(times_.disconnection).count();
-            if (due && !back) gone.push_back(absent->first);
-            absent = due || back ? absent_since_.erase(absent) : std::next(absent);
-        }
+    const std::int64_t now = parts_.clock.monotonic_nanos();
+    const std::map<RaftNode, std::int64_t> before = std::exchange(absent_since_, {});
+    for (const RaftNode node : term->nodes_with_sessions()) {
+        if (is_present(node)) continue;
+        const std::int64_t since = before.contains(node) ? before.at(node) : now;
+        if (std::chrono::nanoseconds(now - since) < times_.disconnection)
+            absent_since_[node] = since;
+        else
+            LeaderTerm::let_go_of(term, node);
     }
-    for (RaftNode node : gone) LeaderTerm::let_go_of(term, node);
+}
+
+bool LeaderService::is_present(RaftNode node) {
+    if (node == parts_.source.self()) return true;
+    if (!network_.connected(node)) return false;
+    std::lock_guard lock(mutex_);
+    return !unheard_.contains(node);
+}
+
+void LeaderService::heard(RaftNode from) {
+    std::lock_guard lock(mutex_);
+    unheard_.erase(from);
 }
 
 void LeaderService::disconnected(RaftNode peer) {
     std::lock_guard lock(mutex_);
-    absent_since_.emplace(peer, parts_.clock.monotonic_nanos());
+    unheard_.insert(peer);
 }
 
 void LeaderService::received(RaftNode from, std::string_view message) {

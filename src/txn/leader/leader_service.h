@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <vector>
 
 #include "cluster/rpc/peer_network.h"
@@ -36,6 +37,7 @@ class LeaderService final : public PeerHandler {
     void received(RaftNode from, std::string_view message) override;
     Result<std::string> called(RaftNode from, std::string_view request,
                                CancelToken& cancel) override;
+    void heard(RaftNode from) override;
     void disconnected(RaftNode peer) override;
 
     /// Commits made as leader.
@@ -46,6 +48,7 @@ class LeaderService final : public PeerHandler {
     void replace(std::shared_ptr<LeaderTerm> next);
     bool all_registered(LeaderTerm& term);
     void drop_absent_nodes(const std::shared_ptr<LeaderTerm>& term);
+    bool is_present(RaftNode node);
 
     LeaderParts parts_;
     PeerNetwork& network_;
@@ -57,8 +60,9 @@ class LeaderService final : public PeerHandler {
     std::mutex mutex_;
     std::shared_ptr<LeaderTerm> term_;
     std::int64_t began_ = 0;
-    std::map<RaftNode, std::int64_t> absent_since_;
+    std::set<RaftNode> unheard_;  ///< since their connection to this node has ended
     std::uint64_t earlier_commits_ = 0;
+    std::map<RaftNode, std::int64_t> absent_since_;  ///< of upkeep()
 };
 
 }  // namespace aerolith

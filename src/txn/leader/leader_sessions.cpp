@@ -36,6 +36,13 @@ std::vector<LeaderSessionPtr> LeaderSessions::of_node(RaftNode node) {
     return result;
 }
 
+std::set<RaftNode> LeaderSessions::nodes() {
+    std::lock_guard lock(mutex_);
+    std::set<RaftNode> nodes;
+    for (const auto& [name, session] : sessions_) nodes.insert(name.first);
+    return nodes;
+}
+
 bool LeaderSessions::bring_up_to_date(RaftNode node, LeaderSession& session,
                                       const SessionHead& head) {
     if (head.release_from != 0) release(session, head.release_from, UINT64_MAX);

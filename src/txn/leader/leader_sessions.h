@@ -50,6 +50,7 @@ class LeaderSessions {
     LeaderSessionPtr find_or_create(RaftNode node, const SessionHead& head);
     LeaderSessionPtr find(RaftNode node, std::uint64_t id);
     std::vector<LeaderSessionPtr> of_node(RaftNode node);
+    std::set<RaftNode> nodes();
 
     // --- REQUIRES: session.busy
     /// Gives back what its gateway gave back; false: what is left is not what the gateway thinks it

@@ -155,7 +155,6 @@ bool LeaderTerm::drop_idle_sessions(RaftNode node) {
 }
 
 void LeaderTerm::let_go_of(std::shared_ptr<LeaderTerm> self, RaftNode node) {
-    if (self->sessions_.of_node(node).empty()) return;
     self->replica_.propose(encode_entry(DropLocks{node}), {}, [self, node](const Status& written) {
         std::lock_guard lock(self->mutex_);
         if (written.ok()) self->let_go_of_.push_back(node);

@@ -54,6 +54,7 @@ class LeaderTerm {
     void open() { gate_.open(); }
     bool is_open() const { return gate_.is_open(); }
     bool has_registered(RaftNode node);
+    std::set<RaftNode> nodes_with_sessions() { return sessions_.nodes(); }
     /// The node is gone for good, or has forgotten everything. Waits for its requests at work.
     void drop_node(RaftNode node);
     bool drop_idle_sessions(RaftNode node);

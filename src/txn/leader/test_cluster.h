@@ -34,6 +34,7 @@ class FakeLog {
     /// 0: refused.
     RaftIndex append(RaftNode node, std::string data) {
         std::lock_guard lock(mutex_);
+        swallowed += swallow_;
         if (node != leader_ || swallow_) return 0;
         entries_.push_back({term_, std::move(data)});
         grown_.notify_all();
@@ -72,6 +73,8 @@ class FakeLog {
         std::lock_guard lock(mutex_);
         return entries_.size();
     }
+
+    std::atomic<int> swallowed{0};
 
   private:
     std::mutex mutex_;
@@ -341,6 +344,10 @@ class World {
         }
     }
     void mend(RaftNode node) {
+        for (auto& other : nodes) {
+            other->cluster->handler().heard(node);
+            (*this)[node].cluster->handler().heard(other->id);
+        }
         std::lock_guard lock(mutex);
         cut_off.erase(node);
     }
