@@ -33,13 +33,17 @@ Status Archiver::check_versions() const {
 
 Status Archiver::archive() {
     const Timestamp to = storage_.transactions().visible();
-    if (to <= reach_) return {};
+    if (to > reach_) TRY(archive_up_to(to));
+    storage_.store().watch().forget(reach_);
+    return {};
+}
+
+Status Archiver::archive_up_to(Timestamp to) {
     TRY(check_versions());
     if (TRY(timeline_of(storage_)) != timeline_)
         return Error(SqlState::kSnapshotTooOld, "a backup was restored here");
     TRY(write({timeline_, reach_, to}));
     has_written_ = true;
-    storage_.store().watch().forget(to);
     return hold(to);
 }
 

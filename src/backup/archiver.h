@@ -29,6 +29,7 @@ class Archiver {
              CancelToken& cancel)
         : repository_(repository), storage_(storage), timeline_(timeline), cancel_(cancel) {}
 
+    Status archive_up_to(Timestamp to);
     Status hold(Timestamp moment);
     Status check_versions() const;
     Status write(const ArchiveWindow& window) const;

@@ -89,7 +89,7 @@ void BackupKeeper::step() {
         if (archives(plan_)) archived_at_.store(system_clock().wall_micros());
     }
     if (!place_) attempt("no backups", opening_, [&] { return open_place(); });
-    if (!place_) return;
+    if (!place_) return forget_old_changes();
     if (archives(plan_)) attempt("archive", archiving_, [&] { return archive_if_due(false); });
     if (place_) attempt("backup", backing_up_, [&] { return back_up_if_due(); });
 }
@@ -108,18 +108,23 @@ void BackupKeeper::follow_plan() {
     replacements_ = replacements;
 }
 
-/// It keeps in mind what the leader may not have archived yet. A backup that has begun goes on.
+/// A backup that has begun goes on.
 void BackupKeeper::stand_by() {
     archiver_.reset();
     place_.reset();
     backed_up_at_.store(0);
     archived_at_.store(0);
+    forget_old_changes();
+}
+
+/// Not those that the last leader may have left unarchived.
+void BackupKeeper::forget_old_changes() {
     ChangeWatch& watch = host_.storage.store().watch();
     const Timestamp visible = host_.storage.transactions().visible();
     const std::chrono::microseconds kept = 2 * plan_.archive_interval + std::chrono::seconds(30);
-    watch.forget(watch.is_filling() ? visible
-                                    : Timestamp::start_of_millisecond(std::max<std::int64_t>(
-                                          visible.wall_micros() - kept.count(), 0)));
+    const Timestamp old = Timestamp::start_of_millisecond(
+        std::max<std::int64_t>(system_clock().wall_micros() - kept.count(), 0));
+    watch.forget(watch.is_filling() ? visible : std::min(visible, old));
 }
 
 /// A node that was started to restore these backups must not put its own emptiness on top of them.

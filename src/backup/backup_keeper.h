@@ -54,6 +54,7 @@ class BackupKeeper {
     void step();
     void follow_plan();
     void stand_by();
+    void forget_old_changes();
     Status open_place();
     Status archive_if_due(bool is_last);
     Status begin_archive();

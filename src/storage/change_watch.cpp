@@ -84,6 +84,11 @@ void ChangeWatch::forget(Timestamp last) {
     std::erase_if(ranges_, [&](const auto& each) { return each.second.newest <= last; });
 }
 
+Timestamp ChangeWatch::wanted_from() const {
+    const std::lock_guard lock(mutex_);
+    return is_on_.load() ? forgotten_ : Timestamp{UINT64_MAX};
+}
+
 bool ChangeWatch::is_filling() const {
     const std::lock_guard lock(mutex_);
     return std::max(keys_.size(), states_.size()) >= most_keys_ / 2;

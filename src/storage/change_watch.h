@@ -46,6 +46,8 @@ class ChangeWatch {
     std::vector<StateChange> states(Timestamp from, Timestamp to) const;
     /// The commits at or below it.
     void forget(Timestamp last);
+    /// Commits above it may have yet to be archived, by whichever node; none while it is off.
+    Timestamp wanted_from() const;
     /// Half of its room is taken.
     bool is_filling() const;
 

@@ -2,6 +2,7 @@
 
 #include "cluster/rpc/tls_peer_network.h"
 #include "cluster/shard_map.h"
+#include "storage/change_watch.h"
 #include "txn/removal_note.h"
 #include "txn/transaction_manager.h"
 
@@ -325,6 +326,8 @@ PlacementMembers ClusterNode::placement_members() const {
     std::set<RaftNode> able = groups_->members_of_all();
     std::erase_if(able, [this](RaftNode node) { return !membership_->may_lead(node); });
     PlacementMembers members = rows_->members(std::move(all), std::move(able));
+    // Between the archiver of one leader and that of the next no snapshot speaks for the archive.
+    members.oldest_snapshot = std::min(members.oldest_snapshot, store_.watch().wanted_from());
     if (Result<LabelsOfNodes> labels = membership_->labels(); labels.ok())
         members.labels = std::move(*labels);
     return members;

@@ -2,6 +2,7 @@
 // what the clients' ledger says.
 #include <signal.h>
 
+#include <filesystem>
 #include <random>
 #include <span>
 
@@ -129,6 +130,52 @@ void archive_places(const std::string& binary, const std::string&) {
                       "2");
     client.ask("CREATE TABLE later AS SELECT 1 AS one");
     expect_restored("TABLE later");
+}
+
+void archive_handover(const std::string& binary, const std::string&) {
+    const TemporaryDirectory scratch;
+    const auto lead_to = [&](const std::string& target) {
+        std::filesystem::create_symlink(target, scratch.path() + "/next");
+        std::filesystem::rename(scratch.path() + "/next", scratch.path() + "/link");
+    };
+    lead_to(".");
+    const std::string place = "file://" + scratch.path() + "/link/backups";
+    Cluster cluster(binary, 3,
+                    {"-c", "aerolith.backup_to=" + place, "-c", "aerolith.archive_interval=300"});
+    Client client(cluster.conninfo(1));
+    const auto move = [&](const std::string& table, int node) {
+        client.ask(fmt::format("ALTER TABLE {} SET (placement = 'zone=z{}')", table, node));
+        client.await_rows(fmt::format("SELECT state FROM aerolith.row_places "
+                                      "WHERE relation = '{}'::regclass AND node = {}",
+                                      table, node),
+                          "has them");
+    };
+    await_backup(client, place);
+    for (const int node : {1, 2, 3})
+        client.ask(fmt::format("ALTER NODE {0} SET (zone = 'z{0}')", node));
+    for (const char* table : {"far", "other"})
+        client.ask(fmt::format(
+            "CREATE TABLE {} (id int PRIMARY KEY) WITH (replicas = 1, placement = 'zone=z1')",
+            table));
+
+    lead_to("/dev/null");
+    client.ask("INSERT INTO far VALUES (1), (2)");
+    const std::string moment = client.ask("SELECT date_trunc('milliseconds', now() + '1ms')");
+    move("far", 2);
+    client.ask("DELETE FROM far");
+    client.await_rows(
+        fmt::format("SELECT aerolith.transfer_leadership({})", cluster.await_leader(1) % 3 + 1),
+        "t");
+    // For each the new leader looks at where all rows lie.
+    for (const int node : {2, 3}) move("other", node);
+    lead_to(".");
+
+    await_archived(client, place, moment);
+    client.await_rows("SELECT node FROM aerolith.row_places ORDER BY 1", "2 3");
+    const auto alone = start_server({.binary = binary});
+    Client restored(alone->conninfo());
+    restored.ask(fmt::format("RESTORE CLUSTER FROM '{}' WITH (until = '{}')", place, moment));
+    restored.expect_rows("TABLE far", "1 2");
 }
 
 }  // namespace aerolith::testing

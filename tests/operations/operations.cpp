@@ -93,12 +93,19 @@ void expect_part(const std::string& text, const std::string& part) {
 int main(int argc, char** argv) {
     using namespace aerolith::testing;
     const std::map<std::string, decltype(&monitoring)> tests{
-        {"backup_files", backup_files},     {"backup_faults", backup_faults},
-        {"archive_faults", archive_faults}, {"archive_places", archive_places},
-        {"point_in_time", point_in_time},   {"bad_day", bad_day},
-        {"removed_nodes", removed_nodes},   {"jobs", jobs},
-        {"retention", retention},           {"monitoring", monitoring},
-        {"server_log", server_log},         {"traces", traces}};
+        {"backup_files", backup_files},
+        {"backup_faults", backup_faults},
+        {"archive_faults", archive_faults},
+        {"archive_places", archive_places},
+        {"point_in_time", point_in_time},
+        {"bad_day", bad_day},
+        {"removed_nodes", removed_nodes},
+        {"jobs", jobs},
+        {"retention", retention},
+        {"monitoring", monitoring},
+        {"server_log", server_log},
+        {"traces", traces},
+        {"archive_handover", archive_handover}};
     return run_test([&] {
         expect(argc > 2 && tests.contains(argv[2]), "operations <binary> <test> [argument]");
         tests.at(argv[2])(argv[1], argc > 3 ? argv[3] : "");

@@ -15,6 +15,7 @@ void backup_files(const std::string& binary, const std::string& argument);
 void backup_faults(const std::string& binary, const std::string& argument);
 void archive_faults(const std::string& binary, const std::string& argument);
 void archive_places(const std::string& binary, const std::string& argument);
+void archive_handover(const std::string& binary, const std::string& argument);
 void point_in_time(const std::string& binary, const std::string& argument);
 void bad_day(const std::string& binary, const std::string& argument);
 void removed_nodes(const std::string& binary, const std::string& argument);
