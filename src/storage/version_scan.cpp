@@ -41,8 +41,9 @@ Status scan_changes(MvccStore& store, const std::vector<KeySpan>& spans, Timesta
     // In this order: what has left the rows meanwhile is in the history.
     const auto rows = iterate(Family::kRows), history = iterate(Family::kHistory);
     for (const KeySpan& span : spans) {
-        rows->seek(span.start);
-        history->seek(span.start);
+        for (StoreIterator* each : {rows.get(), history.get()})
+            if (&span == &spans.front() || (each->valid() && each->key() < span.start))
+                each->seek(span.start);
         for (;;) {
             if (!rows->valid()) TRY(rows->status());
             if (!history->valid()) TRY(history->status());
