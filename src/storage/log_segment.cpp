@@ -103,13 +103,19 @@ std::string_view LogSegment::encode_batch(std::span<const LogRecord> records,
     return rest;
 }
 
-Status LogSegment::write(std::string_view batch, std::string_view rest) {
-    std::uint64_t end = end_;
-    for (std::string_view piece : {batch, rest, padding_of(rest)}) {
+Status LogSegment::write(std::string& batch, std::string_view rest) {
+    constexpr std::uint64_t kPageBytes = 4096;
+    std::uint64_t at = end_;
+    const std::uint64_t end = at + batch.size() + padded(rest.size());
+    // A page is begun by writing all of it: else the system first reads it, if it has left the cache.
+    const std::uint64_t last_page = (end - 1) / kPageBytes * kPageBytes;
+    if (rest.empty() && last_page >= at && last_page + kPageBytes <= size_)
+        batch.resize(last_page + kPageBytes - at);
+    for (std::string_view piece : {std::string_view(batch), rest, padding_of(rest)}) {
         if (!piece.empty())
             TRY(counted_io(IoSource::kLog, IoOperation::kWrite, piece.size(),
-                           [&] { return file_->pwrite(piece, end); }));
-        end += piece.size();
+                           [&] { return file_->pwrite(piece, at); }));
+        at += piece.size();
     }
     end_ = end;
     return {};

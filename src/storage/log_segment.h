@@ -50,7 +50,8 @@ class LogSegment {
     /// copied: it is the result, and follows `out`.
     std::string_view encode_batch(std::span<const LogRecord> records, std::uint64_t sequence,
                                   std::uint64_t durable, std::string& out) const;
-    Status write(std::string_view batch, std::string_view rest);
+    /// May append to `batch`.
+    Status write(std::string& batch, std::string_view rest);
 
     struct BatchHead {
         std::uint64_t sequence, durable, body_bytes;

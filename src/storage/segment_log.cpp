@@ -99,7 +99,8 @@ Status SegmentLog::open() {
         segments_.push_back(std::move(segment));
     }
     // A spare of an unfinished fill is only short: it grows when it is used.
-    return {};
+    // What a killed process has written may be in the system's cache alone, and will be taken for durable.
+    return segments_.empty() ? Status() : segments_.back()->file().sync_data();
 }
 
 Status SegmentLog::replay(const std::function<Status(const LogRecord&)>& each) {

@@ -3,6 +3,10 @@ add_executable(sim sim_main.cpp sim_disk.cpp sim_scheduler.cpp workload.cpp hist
 target_include_directories(sim PRIVATE ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(sim PRIVATE aerolith_txn)
 add_test(NAME sim COMMAND sim 1 200)
+add_executable(log_sim log_sim_main.cpp sim_disk.cpp)
+target_include_directories(log_sim PRIVATE ${CMAKE_SOURCE_DIR}/tests)
+target_link_libraries(log_sim PRIVATE aerolith_storage)
+add_test(NAME sim.log COMMAND log_sim)
 # Groups of consensus cores: `raft_sim <first seed> <count>`.
 add_executable(raft_sim raft/raft_sim_main.cpp raft/raft_story.cpp raft/raft_host.cpp
                raft/raft_disk.cpp raft/raft_checker.cpp sim_network.cpp sim_scheduler.cpp)
