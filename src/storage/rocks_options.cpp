@@ -9,6 +9,7 @@
 #include "common/machine.h"
 #include "storage/block_cuts.h"
 #include "storage/newest_stamp.h"
+#include "storage/rocks_memtable.h"
 
 namespace aerolith {
 
@@ -28,6 +29,7 @@ rocksdb::DBOptions rocks_database_options(const RocksStoreOptions& options,
     result.atomic_flush =
         true;  // all families or none: rows and applied index never disagree after a crash
     result.max_background_jobs = 2;
+    result.allow_concurrent_memtable_write = false;
     result.max_open_files = -1;
     result.write_buffer_manager =
         std::make_shared<rocksdb::WriteBufferManager>(options.write_buffer_bytes, cache);
@@ -56,10 +58,10 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
     }
     rocksdb::ColumnFamilyOptions result;
     result.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+    result.memtable_factory = btree_memtables();
     result.write_buffer_size = options.memtable_bytes;
     if (family == Family::kRows) {
-        // Most keys that are asked for are not in the memtable. No hints for inserts: RocksDB 7.8 shares them with
-        // the deletions of ranges.
+        // Most keys that are asked for are not in the memtable.
         result.memtable_prefix_bloom_size_ratio = 0.01;
         result.memtable_whole_key_filtering = true;
         result.table_properties_collector_factories.push_back(note_newest_stamp());
