@@ -19,7 +19,7 @@ class RowCache {
   public:
     /// `most_bytes` 0: it keeps nothing.
     RowCache(OrderedStore& engine, std::size_t most_bytes)
-        : engine_(engine), generation_bytes_(most_bytes / kShards / 2) {}
+        : engine_(engine), shard_bytes_(most_bytes / kShards) {}
 
     /// As OrderedStore::get(). `caching`: whether a row that was not there may be afterwards.
     Result<bool> get(std::string_view key, std::string& value, Caching caching = Caching::kKeep);
@@ -40,6 +40,10 @@ class RowCache {
     /// for than fit, not each costs a copy and another one's place.
     static constexpr std::size_t kMissesPerKept = 8;
 
+    /// While it has room, and each shard has missed so many, a row brings its neighbours on both sides along:
+    /// most are in the block that was just read for it.
+    static constexpr std::size_t kMissesBeforeNeighbours = 16, kBytesOfSide = 8192;
+
     /// Growing a table needs no look at the keys' bytes.
     struct Key {
         explicit Key(std::string_view bytes);
@@ -51,27 +55,37 @@ class RowCache {
     };
     struct Entry {
         std::unique_ptr<char[]> bytes;  // key and value
-        std::size_t value_bytes = 0;
+        std::uint32_t value_bytes = 0;
+        bool was_used = false;  // since the hand has passed
     };
-    using Generation = boost::unordered_flat_map<Key, Entry>;
-    /// When the young generation is full it takes the place of the old one, from which what is asked
-    /// for comes back.
+    using Entries = boost::unordered_flat_map<Key, Entry>;
     struct alignas(64) Shard {
         mutable std::mutex mutex;
-        Generation young, old;
-        std::size_t young_bytes = 0, old_bytes = 0;
+        Entries entries;
+        std::size_t bytes = 0;
+        std::size_t hand = 0;  // 0: it has not been full
         std::uint64_t epoch = 0;
         std::uint64_t misses = 0;
-        std::uint64_t changes = 0;  // what was read while this grew may be outdated
+        std::uint64_t last_write = 0;
+    };
+    /// Taken before the engine is read: what it gives is outdated by any change since.
+    struct Moment {
+        std::uint64_t epoch, writes;
     };
 
     Shard& shard_of(const Key& key) { return shards_[key.hash % kShards]; }
     void catch_up(Shard& shard) const;
-    void keep(Shard& shard, Key key, std::string_view value, std::string_view more) const;
+    void make_room(Shard& shard, std::size_t bytes) const;
+    bool keep(Shard& shard, Key key, std::string_view value, std::string_view more) const;
+    Moment now() const { return {epoch_.load(), writes_.load()}; }
+    /// What was read of the engine; false: it had the row, or one of that size is not kept.
+    bool offer(const Key& key, std::string_view value, Moment read_at);
+    void read_neighbours(std::string_view key);
 
     OrderedStore& engine_;
-    const std::size_t generation_bytes_;
+    const std::size_t shard_bytes_;
     std::atomic<std::uint64_t> epoch_{0};
+    alignas(64) std::atomic<std::uint64_t> writes_{0};
     std::array<Shard, kShards> shards_;
     RegionCache regions_{engine_};
 };

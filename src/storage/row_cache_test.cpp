@@ -70,5 +70,49 @@ TEST_CASE("the row cache never gives what is older than a change that it was tol
     CHECK(cache.bytes() <= kMostBytes);
 }
 
+struct RowsOfOneIndex {
+    static constexpr std::uint64_t kRows = 20'000;
+    static std::string key(std::uint64_t row) { return "rows" + std::to_string(100'000 + row); }
+
+    RowsOfOneIndex() { write_all(0); }
+    void write_all(std::uint64_t number) {
+        for (std::uint64_t row = 0; row < kRows; ++row) write(store, key(row), number);
+    }
+    std::string read(RowCache& cache, std::uint64_t row) {
+        std::string value;
+        cache.get(key(row), value).value();
+        return value;
+    }
+
+    MemoryStore store{std::make_shared<MemoryStoreImage>()};
+};
+
+TEST_CASE_FIXTURE(RowsOfOneIndex, "the row cache takes neighbours along once it has missed many") {
+    RowCache cache(store, 64 << 20);
+    read(cache, 10'000);
+    for (std::uint64_t row = 0; row < 5000; ++row) read(cache, row);
+    for (std::uint64_t row = 15'000; row < 16'000; row += 10) read(cache, row);
+    write_all(1);  // what it has stays 0
+    CHECK(read(cache, 10'001) == "1");
+    CHECK(read(cache, 15'505) == "0");
+    cache.written(key(15'506), "1", {});
+    CHECK(read(cache, 15'506) == "1");
+}
+
+TEST_CASE_FIXTURE(RowsOfOneIndex, "a full row cache uses its room, and keeps what is asked for") {
+    constexpr std::size_t kMostBytes = 512 << 10, kHot = 100;
+    RowCache cache(store, kMostBytes);
+    for (std::uint64_t row = 0; row < kHot; ++row) read(cache, row);
+    write_all(1);
+    int lost = 0;
+    for (std::uint64_t step = 0; step < 5 * kRows; ++step) {
+        read(cache, step * 7919 % kRows);
+        lost += read(cache, step % kHot) != "0";
+    }
+    CHECK(lost == 0);
+    CHECK(cache.bytes() <= kMostBytes);
+    CHECK(cache.bytes() > kMostBytes * 3 / 4);
+}
+
 }  // namespace
 }  // namespace aerolith
