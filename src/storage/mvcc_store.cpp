@@ -5,6 +5,7 @@
 #include "storage/change_watch.h"
 #include "storage/history_reader.h"
 #include "storage/row_cache.h"
+#include "storage/row_load.h"
 #include "storage/segments/segment_store.h"
 #include "storage/segments/watched_store.h"
 
@@ -14,6 +15,14 @@ namespace {
 void raise_to(std::atomic<std::uint64_t>& greatest, Timestamp to) {
     std::uint64_t old = greatest.load();
     while (old < to.value && !greatest.compare_exchange_weak(old, to.value)) {
+    }
+}
+
+void tell_cache(RowCache& cache, std::span<const RowChange> changes) {
+    for (const RowChange& change : changes) {
+        char head[VersionHead::kBytes];
+        VersionHead{change.commit, change.deleted, change.keeps_keys}.store(head);
+        cache.written(change.key, {head, sizeof head}, change.row);
     }
 }
 
@@ -175,14 +184,18 @@ Status MvccStore::collect_garbage(std::string_view prefix, std::atomic<bool>* ca
 ApplyBatch::ApplyBatch(MvccStore& store, bool several)
     : store_(store), batch_(store.engine_->new_batch()), several_(several) {}
 
+ApplyBatch::~ApplyBatch() = default;
+
+void ApplyBatch::load_from(std::size_t bytes) {
+    if (bytes > 0) new_rows_ = std::make_unique<RowLoad>(*store_.engine_, bytes);
+}
+
 Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_view row,
                          Timestamp commit) {
     store_.watch_->note_row(key, commit);
     if (effect != WriteEffect::kInsertNew) {
         TRY(supersede(key, commit));
-    } else if (least_loaded_ > 0 && (new_rows_.empty() || new_rows_.back().key < key)) {
-        new_rows_.push_back({key, row, commit});
-        new_bytes_ += key.size() + row.size();
+    } else if (new_rows_ && new_rows_->add(key, row, commit)) {
         return {};
     }
     VersionHead head{commit, effect == WriteEffect::kDelete || effect == WriteEffect::kMove,
@@ -234,35 +247,27 @@ void ApplyBatch::put(Family family, std::string_view key, const Version& version
 
 /// All that came before is durable first: replayed, it would be laid over these.
 Status ApplyBatch::load_new_rows() {
-    const std::unique_ptr<StoreLoad> load = store_.engine_->new_load();
-    std::string value;
-    for (const RowChange& change : new_rows_) {
-        value.resize(VersionHead::kBytes + change.row.size());
-        VersionHead{change.commit, false, false}.store(value.data());
-        change.row.copy(value.data() + VersionHead::kBytes, change.row.size());
-        TRY(load->put(Family::kRows, change.key, value));
-    }
     if (store_.sync_log_) store_.sync_log_();
     TRY(store_.engine_->flush());
-    Status loaded = load->finish();
-    store_.rows_->forget();
-    TRY(std::move(loaded));
-    constexpr std::ptrdiff_t kNotedAtOnce = 1024;
-    for (auto first = new_rows_.begin(); first != new_rows_.end();) {
-        const auto end = first + std::min(kNotedAtOnce, new_rows_.end() - first);
-        store_.segments_->note(std::vector(std::exchange(first, end), end));
-    }
-    new_rows_.clear();
+    TRY(new_rows_->files()->finish());
+    // To tell the cache of a row costs about as much as to read so much of it again.
+    constexpr std::size_t kBytesPerTelling = 128;
+    const bool keeps_cache = new_rows_->count() * kBytesPerTelling < store_.rows_->bytes();
+    if (!keeps_cache) store_.rows_->forget();
+    std::exchange(new_rows_, {})->for_each([&](std::span<const RowChange> rows) {
+        if (keeps_cache) tell_cache(*store_.rows_, rows);
+        store_.segments_->note(rows);
+    });
     return {};
 }
 
 void ApplyBatch::put_gathered() {
-    for (const RowChange& change : new_rows_) {
-        put(Family::kRows, change.key, {{change.commit, false, false}, change.row});
-        changes_.push_back(change);
-    }
-    new_rows_.clear();
-    new_bytes_ = 0;
+    if (new_rows_)
+        std::exchange(new_rows_, {})->for_each([&](std::span<const RowChange> rows) {
+            for (const RowChange& change : rows)
+                put(Family::kRows, change.key, {{change.commit, false, false}, change.row});
+            changes_.insert(changes_.end(), rows.begin(), rows.end());
+        });
     std::vector<std::pair<std::string_view, Version>> rows(pending_.begin(), pending_.end());
     auto by_key = [](const auto& entry) { return entry.first; };
     std::ranges::sort(rows, {}, by_key);
@@ -300,14 +305,10 @@ void ApplyBatch::erase_span(const KeySpan& span) {
 
 Status ApplyBatch::commit() {
     // Where that fails they are written as all others are, which tells what is wrong with the disk.
-    if (new_bytes_ > 0 && new_bytes_ >= least_loaded_) (void)load_new_rows();
+    if (new_rows_ && new_rows_->files()) (void)load_new_rows();
     put_gathered();
     TRY(store_.engine_->write(*batch_));
-    for (const RowChange& change : changes_) {
-        char head[VersionHead::kBytes];
-        VersionHead{change.commit, change.deleted, change.keeps_keys}.store(head);
-        store_.rows_->written(change.key, {head, sizeof head}, change.row);
-    }
+    tell_cache(*store_.rows_, changes_);
     store_.segments_->note(changes_);
     for (const KeySpan& span : dropped_) store_.forget(span);
     changes_.clear();

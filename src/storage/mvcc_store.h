@@ -48,6 +48,7 @@ enum class WriteEffect : std::uint8_t {
 class ChangeWatch;
 class MvccStore;
 class RowCache;
+class RowLoad;
 class SegmentStore;
 
 /// Effects of log entries, gathered into one atomic write. Keys and rows given to it must stay
@@ -57,10 +58,11 @@ class ApplyBatch {
     /// `several`: more than one transaction goes in, so later ones must see what earlier ones
     /// wrote.
     ApplyBatch(MvccStore& store, bool several);
-    /// New rows go straight into the store's files if they have so many bytes, and are durable ahead
+    ~ApplyBatch();
+    /// New rows go straight into the store's files if they have so many bytes (0: never), and are durable ahead
     /// of the rest. REQUIRES: of one transaction, which is applied again after a crash; nobody else
     /// loads anything into the store.
-    void load_from(std::size_t bytes) { least_loaded_ = bytes; }
+    void load_from(std::size_t bytes);
 
     Status write(WriteEffect effect, std::string_view key, std::string_view row, Timestamp commit);
     void put_state(std::string_view name, std::string_view value) {
@@ -103,9 +105,7 @@ class ApplyBatch {
     std::vector<std::pair<std::string_view, Version>> superseded_;
     std::vector<RowChange> changes_;  // these and the next: for cache and segments
     std::vector<KeySpan> dropped_;
-    std::size_t least_loaded_ = 0;
-    std::deque<RowChange> new_rows_;  // that may be loaded, ascending
-    std::size_t new_bytes_ = 0;
+    std::unique_ptr<RowLoad> new_rows_;
     Arena arena_;
     std::string old_value_;
     std::string history_key_;

@@ -137,7 +137,8 @@ TEST_CASE("rows that are loaded are durable behind the log and all that came bef
     std::filesystem::remove_all(path);
     {
         std::atomic<int> log_syncs = 0;
-        MvccStore store(open_rocks_store(path, {}).value(), [&] { ++log_syncs; });
+        MvccStore store(
+            open_rocks_store(path, {}).value(), [&] { ++log_syncs; }, 1 << 20);
         const std::string long_row(100, 'x');
         auto apply = [&](std::uint64_t commit, std::string_view key, WriteEffect effect,
                          std::string_view row) {
@@ -160,6 +161,8 @@ TEST_CASE("rows that are loaded are durable behind the log and all that came bef
         apply(2, "b", WriteEffect::kInsertNew, "short");
         apply(3, "b", WriteEffect::kDelete, "");
         CHECK(durable() == "nothing");
+        CHECK(row_at("a", 3) == long_row);
+        CHECK(row_at("b", 3) == "none");  // the cache has the deletion now
         apply(4, "b", WriteEffect::kInsertNew, long_row);
         CHECK(durable() == "3");
         apply(4, "b", WriteEffect::kInsertNew, long_row);  // as after a crash

@@ -1,6 +1,7 @@
 #include "storage/rocks_load.h"
 
 #include <rocksdb/sst_file_writer.h>
+#include <rocksdb/table.h>
 
 #include <filesystem>
 
@@ -19,9 +20,21 @@ std::size_t next_file_bytes(std::size_t loaded) {
     return std::clamp<std::size_t>(loaded / 4, 4u << 20, 16u << 20);
 }
 
+/// Values so short are of an index that is not unique: it is scanned, and needs no hash table in its blocks.
+rocksdb::Options options_for(const std::string& entries, rocksdb::Options options) {
+    constexpr std::size_t kShortValue = 16;
+    if (load_little<std::uint32_t>(entries.data() + 4) > kShortValue) return options;
+    auto table = *options.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>();
+    table.data_block_index_type = rocksdb::BlockBasedTableOptions::kDataBlockBinarySearch;
+    table.block_restart_interval = 16;
+    options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
+    return options;
+}
+
 rocksdb::Status write_table_file(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family,
                                  const std::string& path, const std::string& entries) {
-    rocksdb::SstFileWriter writer(rocksdb::EnvOptions(), db->GetOptions(family), family,
+    rocksdb::SstFileWriter writer(rocksdb::EnvOptions(),
+                                  options_for(entries, db->GetOptions(family)), family,
                                   /*invalidate_page_cache=*/false);
     rocksdb::Status status = writer.Open(path);
     for (const char *at = entries.data(), *end = at + entries.size(); at < end && status.ok();) {
@@ -72,7 +85,8 @@ Status RocksLoad::begin_file(std::size_t family) {
     return {};
 }
 
-Status RocksLoad::put(Family family, std::string_view key, std::string_view value) {
+[[gnu::flatten]] Status RocksLoad::put(Family family, std::string_view key,
+                                       std::string_view value) {
     std::string& gathered = files_[number(family)].gathered;
     if (gathered.empty()) {
         gathered.reserve(next_file_bytes(bytes_) * 17 / 16);
