@@ -27,6 +27,9 @@ void MergedCursor::fetch_own(std::size_t most) {
 }
 
 Status MergedCursor::next(KeyValueBatch& batch, std::size_t max_rows) {
+    if (own_at_ == own_rows_.size() && !own_done_ && max_rows > 0) fetch_own(max_rows);
+    if (own_at_ == own_rows_.size() && base_at_ == base_rows_.size() && !base_done_)
+        return base_->next(batch, max_rows);
     batch.clear();
     if (batch.reads_once()) base_rows_.read_once();
     while (!batch.full(max_rows)) {

@@ -97,6 +97,14 @@ void append_key_value(Oid type, Datum value, std::string& out) {
 
 void append_key_column(const KeyColumnFormat& format, Oid type, bool is_null, Datum value,
                        std::string& out) {
+    if (!is_null && !format.descending && (type == type_oid::kInt4 || type == type_oid::kInt8)) {
+        char bytes[1 + sizeof(std::int64_t)];
+        const char* end = type == type_oid::kInt4
+                              ? store_integer_column(value.as<std::int32_t>(), bytes)
+                              : store_integer_column(value.as<std::int64_t>(), bytes);
+        out += std::string_view(bytes + (format.nulls == KeyNulls::kNotNull), end);
+        return;
+    }
     KeyWriter writer(out);
     if (!writer.begin(is_null, format)) return;
     append_key_value(type, value, out);
@@ -212,9 +220,10 @@ TableFormat::Entry TableFormat::index_entry(const IndexDescriptor& index, const 
     return entry;
 }
 
-void TableFormat::index_entry(const IndexDescriptor& index, const Chunk& chunk, std::size_t row,
-                              std::string_view row_key, const std::vector<Value>& computed,
-                              Entry& entry) const {
+[[gnu::flatten]] void TableFormat::index_entry(const IndexDescriptor& index, const Chunk& chunk,
+                                               std::size_t row, std::string_view row_key,
+                                               const std::vector<Value>& computed,
+                                               Entry& entry) const {
     entry.key.clear();
     append_big(entry.key, index.storage);
     bool has_null = false;

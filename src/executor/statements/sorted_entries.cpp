@@ -3,6 +3,7 @@
 #include <boost/sort/pdqsort/pdqsort.hpp>
 
 #include "catalog/descriptors.h"
+#include "common/byte_numbers.h"
 #include "common/short_bytes.h"
 #include "common/stop_point.h"
 
@@ -13,12 +14,16 @@ constexpr std::size_t kEntrySizesBytes = 2 * sizeof(std::uint32_t);
 
 /// The first bytes behind the index's id, by which most keys are told apart.
 [[gnu::always_inline]] inline unsigned __int128 head_of_key(std::string_view key) {
-    char padded[16] = {};
     key.remove_prefix(sizeof(IndexId));
-    const char* head = key.size() < sizeof padded ? padded : key.data();
-    if (head == padded) copy_short(padded, key);
-    return static_cast<unsigned __int128>(load_big<std::uint64_t>(head)) << 64 |
-           load_big<std::uint64_t>(head + 8);
+    std::uint64_t high = 0, low = 0;
+    if (key.size() > 8) {
+        const std::size_t size = std::min<std::size_t>(key.size(), 16);
+        high = load_big<std::uint64_t>(key.data());
+        low = load_big<std::uint64_t>(key.data() + size - 8) << 8 * (16 - size);
+    } else if (!key.empty()) {
+        high = number_of_bytes(key) << 8 * (8 - key.size());
+    }
+    return static_cast<unsigned __int128>(high) << 64 | low;
 }
 
 struct EntryToSort {
