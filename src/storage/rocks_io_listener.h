@@ -2,18 +2,19 @@
 
 #include <rocksdb/listener.h>
 
+#include "runtime/background_work.h"
 #include "runtime/io_counts.h"
 
 namespace aerolith {
 
-/// Counts what RocksDB asks of the kernel.
+/// Counts what RocksDB asks of the kernel, and marks the threads of its upkeep.
 class RocksIoListener final : public rocksdb::EventListener {
   public:
     bool ShouldBeNotifiedOnFileIO() override { return true; }
     // The threads that do these do nothing else.
-    void OnFlushBegin(rocksdb::DB*, const rocksdb::FlushJobInfo&) override { is_upkeep_ = true; }
+    void OnFlushBegin(rocksdb::DB*, const rocksdb::FlushJobInfo&) override { upkeep_.emplace(); }
     void OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override {
-        is_upkeep_ = true;
+        upkeep_.emplace();
     }
 
     void OnFileReadFinish(const rocksdb::FileOperationInfo& call) override {
@@ -29,11 +30,11 @@ class RocksIoListener final : public rocksdb::EventListener {
   private:
     static void count(IoOperation operation, const rocksdb::FileOperationInfo& call,
                       std::size_t bytes) {
-        count_io(is_upkeep_ ? IoSource::kUpkeep : IoSource::kRows, operation, bytes,
+        count_io(upkeep_ ? IoSource::kUpkeep : IoSource::kRows, operation, bytes,
                  call.duration.count());
     }
 
-    static inline thread_local bool is_upkeep_ = false;
+    static inline thread_local std::optional<BackgroundWork> upkeep_;
 };
 
 }  // namespace aerolith

@@ -8,6 +8,7 @@
 #include <atomic>
 #include <mutex>
 
+#include "runtime/background_work.h"
 #include "storage/memtable_sample.h"
 #include "storage/met_damage.h"
 #include "storage/ordered_store.h"
@@ -43,6 +44,7 @@ class GarbageFilter final : public rocksdb::CompactionFilter {
         : family_(family), hooks_(hooks) {}
     bool Filter(int, const rocksdb::Slice& key, const rocksdb::Slice& value, std::string*,
                 bool*) const override {
+        BackgroundWork::give_way();
         const StoreHooks* hooks = hooks_.load(std::memory_order_acquire);
         return hooks && hooks->is_garbage && hooks->is_garbage(family_, view(key), view(value));
     }

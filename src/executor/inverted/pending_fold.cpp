@@ -3,6 +3,7 @@
 #include "executor/inverted/pending_list.h"
 #include "executor/inverted/run_builder.h"
 #include "executor/inverted/run_merge.h"
+#include "runtime/background_work.h"
 
 namespace aerolith {
 namespace {
@@ -59,6 +60,7 @@ Result<std::uint64_t> sort_pending(const PendingPostings& pending, PostingBlockW
     pending.for_each_row(
         [&](std::string_view row, const TermList& terms) { builder.add(terms, row); });
     TRY(builder.read([&](std::string_view term, std::span<const std::string_view> rows) {
+        BackgroundWork::give_way();
         out.add(term, rows);
         return Status();
     }));

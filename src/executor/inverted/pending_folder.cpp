@@ -4,6 +4,7 @@
 #include "common/statement_boundary.h"
 #include "executor/inverted/pending_fold.h"
 #include "executor/parallel/restricted_eval.h"
+#include "runtime/background_work.h"
 #include "txn/session_slot.h"
 
 namespace aerolith {
@@ -101,6 +102,7 @@ Status PendingFolder::run_round(const Index& index, bool stays_open) {
     slot->set_lock_timeout(2 * pace_.every);
     TRY(await_pending_writers(index.table, *node_.transactions.begin(*slot)));
     TRY(in_transaction(index, [&](ExecContext& context) {
+        const BackgroundWork background;
         return fold_pending(index.storage, end_epoch, context);
     }));
     folds_.fetch_add(1, std::memory_order_relaxed);

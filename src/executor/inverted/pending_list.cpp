@@ -4,6 +4,7 @@
 #include "common/short_bytes.h"
 #include "common/stop_point.h"
 #include "executor/inverted/posting_block.h"
+#include "runtime/background_work.h"
 
 namespace aerolith {
 
@@ -69,17 +70,19 @@ Status put_pending(IndexId storage, std::uint64_t epoch, std::string_view row,
 Result<std::shared_ptr<PendingPostings>> PendingPostings::read(KeySpan epochs,
                                                                Transaction& transaction,
                                                                const Snapshot& snapshot) {
+    constexpr std::size_t kEntriesAtOnce = 128;
     auto all = std::make_shared<PendingPostings>();
     for (const auto entries = TRY(transaction.scan(snapshot, std::move(epochs)));;) {
         stop_point();
         KeyValueBatch& batch = all->entries_.emplace_back();
-        TRY(entries->next(batch, kVectorSize));
+        TRY(entries->next(batch, kEntriesAtOnce));
         if (batch.empty()) return all;
         for (std::size_t i = 0; i < batch.size(); ++i) TRY(all->add(batch.value(i)));
     }
 }
 
 Status PendingPostings::add(std::string_view entry) {
+    BackgroundWork::give_way();
     if (entry.size() < sizeof(Timestamp)) return damaged_postings();
     exact_through_ = std::min(exact_through_, {load_little<std::uint64_t>(entry.data())});
     entry.remove_prefix(sizeof(Timestamp));
@@ -104,6 +107,7 @@ void PendingPostings::for_each_row(
     std::ranges::sort(entries, {}, [](const auto& entry) { return entry[0].row; });
     TermList terms;
     for (std::size_t i = 0; i < entries.size(); ++i) {
+        BackgroundWork::give_way();
         for (const Posting& posting : entries[i]) {
             terms.set_column(static_cast<unsigned char>(posting.term[0]));
             terms.add(posting.term.substr(1));

@@ -3,6 +3,7 @@
 #include "executor/inverted/pending_list.h"
 #include "executor/inverted/posting_block.h"
 #include "executor/rows/table_format.h"
+#include "runtime/background_work.h"
 
 namespace aerolith {
 
@@ -79,7 +80,10 @@ Result<bool> erase_postings(KeySpan keys, ExecContext& context, std::size_t most
         TRY(context.eval.check_interrupts());
         TRY(cursor->next(batch, kVectorSize));
         if (batch.empty()) return true;
-        for (std::size_t i = 0; i < batch.size(); ++i) TRY(context.transaction.erase(batch.key(i)));
+        for (std::size_t i = 0; i < batch.size(); ++i) {
+            BackgroundWork::give_way();
+            TRY(context.transaction.erase(batch.key(i)));
+        }
     }
     return false;
 }

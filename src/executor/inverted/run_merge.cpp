@@ -4,6 +4,7 @@
 
 #include "common/arena.h"
 #include "common/short_bytes.h"
+#include "runtime/background_work.h"
 
 namespace aerolith {
 namespace {
@@ -88,6 +89,7 @@ Result<std::uint64_t> merge_blocks(std::vector<BlockSource> sources, PostingBloc
     std::make_heap(heap.begin(), heap.end(), is_behind);
     MergedPostings merged(out);
     while (!heap.empty()) {
+        BackgroundWork::give_way();
         std::pop_heap(heap.begin(), heap.end(), is_behind);
         MergedRun& run = *heap.back();
         const PostingBlockReader &block = run.block, &rival = heap[0]->block;
