@@ -67,13 +67,17 @@ void IoExecutor::run(Runner& runner) {
     Fiber::sit_down(&runner.seat);
     std::uint64_t turn = 0;
     std::int64_t last_work = INT64_MIN / 2;
+    // Longer after a sleep that this would have spared, as one for a sync of the log mostly is.
+    const std::int64_t long_poll = 4 * poll_.count();
+    std::int64_t poll = poll_.count();
     while (!io_.stopped() && !runner.seat.is_taken()) {
         runner.turn.store(++turn, std::memory_order_relaxed);
         if (io_.poll_one() > 0) {
             last_work = clock().monotonic_nanos();
-        } else if (clock().monotonic_nanos() - last_work > poll_.count()) {
+        } else if (clock().monotonic_nanos() - last_work > poll) {
             io_.run_one();
-            last_work = clock().monotonic_nanos();
+            const std::int64_t before = std::exchange(last_work, clock().monotonic_nanos());
+            poll = last_work - before < long_poll ? long_poll : poll_.count();
         } else {
             sched_yield();
         }

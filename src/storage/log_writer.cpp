@@ -1,8 +1,12 @@
 #include "storage/log_writer.h"
 
+#include <thread>
+
 #include "common/unmetered.h"
 
 namespace aerolith {
+
+static constexpr int kPollsPerDelay = 3;
 
 LogWriter::LogWriter(LogStore& log, LogGroup& group, std::uint64_t group_id,
                      std::uint64_t last_index, Runtime& runtime, std::chrono::microseconds poll)
@@ -10,7 +14,8 @@ LogWriter::LogWriter(LogStore& log, LogGroup& group, std::uint64_t group_id,
       group_(group),
       clock_(runtime.clock),
       group_id_(group_id),
-      last_index_(last_index) {
+      last_index_(last_index),
+      delay_(std::chrono::nanoseconds(kPollsPerDelay * poll).count()) {
     service_ = runtime.scheduler.start_service({"log", poll, kAsynchronousDelay},
                                                [this] { return step(); });
 }
@@ -40,7 +45,20 @@ bool LogWriter::step() {
     std::unique_lock lock(mutex_);
     if (is_writing_) return false;
     const bool has_work = !queue_.empty();
+    if (has_work) await_more(lock);
     return write_queued(lock) || has_work;
+}
+
+/// Shorter than any sleep.
+void LogWriter::await_more(std::unique_lock<std::mutex>& lock) {
+    const std::size_t wanted = delay_.wanted(queue_.size());
+    is_writing_ = true;
+    while (queue_.size() < wanted && clock_.monotonic_nanos() < delay_.deadline()) {
+        lock.unlock();
+        std::this_thread::yield();
+        delay_.note_wait(clock_.monotonic_nanos());
+        lock.lock();
+    }
 }
 
 bool LogWriter::write_queued(std::unique_lock<std::mutex>& lock) {
@@ -58,9 +76,11 @@ bool LogWriter::write_queued(std::unique_lock<std::mutex>& lock) {
         rest = rest.subspan(count);
     }
     const bool has_written = !taken_.empty();
+    const auto synced = static_cast<std::size_t>(std::ranges::count(taken_, true, &LogItem::sync));
     taken_.clear();
     sync_if_due();
     const std::chrono::nanoseconds took(clock_.monotonic_nanos() - began);
+    if (has_written) delay_.note_batch(synced, began, began + took.count());
     lock.lock();
     if (has_written) was_quick_ = took < kQuickTime;
     is_writing_ = false;

@@ -9,6 +9,7 @@
 
 #include "common/result.h"
 #include "runtime/scheduler.h"
+#include "storage/commit_delay.h"
 #include "storage/log_store.h"
 
 namespace aerolith {
@@ -38,7 +39,7 @@ class LogGroup {
 /// The log thread: gathers what all sessions have queued, one write and one sync for all of it.
 class LogWriter {
   public:
-    /// `last_index`: of the group's last entry in the log.
+    /// `last_index`: of the group's last entry in the log. `poll` 0: commits never wait for each other, as a simulator needs it.
     LogWriter(LogStore& log, LogGroup& group, std::uint64_t group_id, std::uint64_t last_index,
               Runtime& runtime, std::chrono::microseconds poll);
     ~LogWriter();
@@ -62,6 +63,7 @@ class LogWriter {
     static constexpr std::chrono::milliseconds kQuickTime{1};
 
     bool step();
+    void await_more(std::unique_lock<std::mutex>& lock);
     /// REQUIRES: the lock is held, and nobody writes. Gives whether more has been queued meanwhile.
     bool write_queued(std::unique_lock<std::mutex>& lock);
     void sync_if_due();
@@ -77,6 +79,7 @@ class LogWriter {
     bool is_writing_ = false, was_quick_ = true;
     // Of who writes:
     std::uint64_t last_index_;
+    CommitDelay delay_;
     std::vector<LogItem> taken_;
     std::vector<LogRecord> records_;
     /// When the oldest unsynced item was written; 0: everything is synced.

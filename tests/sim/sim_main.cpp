@@ -51,6 +51,7 @@ class Story {
         NodeStorageOptions options;
         options.log_segment_bytes = 16 << 10;
         options.flush_after_log_bytes = 8 << 10;
+        options.log_poll = {};
         options.maintenance_every = std::chrono::milliseconds(20);
         options.history_retention = std::chrono::milliseconds(random_.below(2) ? 0 : 100);
         options.segment_bytes = options.segment_disk_bytes.emplace(1u << 30);

@@ -69,6 +69,7 @@ class DocumentStory final : RowIdSource {
         NodeStorageOptions options;
         options.log_segment_bytes = 256 << 10;
         options.flush_after_log_bytes = 128 << 10;
+        options.log_poll = {};
         options.maintenance_every = std::chrono::milliseconds(20);
         options.history_retention = std::chrono::milliseconds(0);
         std::unique_ptr<NodeStorage> node;
