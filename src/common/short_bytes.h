@@ -22,12 +22,29 @@ namespace aerolith {
     return left.size() == right.size() ? 0 : left.size() < right.size() ? -1 : 1;
 }
 
+/// As left == right, likewise.
+[[gnu::always_inline]] inline bool equal_short(std::string_view left, std::string_view right) {
+    const auto ends_agree = [&]<class Word>(Word) __attribute__((always_inline)) {
+        return load_little<Word>(left.data()) == load_little<Word>(right.data()) &&
+               load_little<Word>(left.end() - sizeof(Word)) ==
+                   load_little<Word>(right.end() - sizeof(Word));
+    };
+    if (left.size() != right.size()) return false;
+    if (left.size() > 16) return left == right;
+    if (left.size() >= 8) return ends_agree(std::uint64_t());
+    if (left.size() >= 4) return ends_agree(std::uint32_t());
+    return left.size() >= 2 ? ends_agree(std::uint16_t()) : left.empty() || left[0] == right[0];
+}
+
 /// As memcpy, where most are a few bytes: the call costs more than two moves that overlap.
 inline void copy_short(char* to, std::string_view bytes) {
     const char* from = bytes.data();
     const std::size_t size = bytes.size();
-    if (size > 16) {
+    if (size > 32) {
         std::memcpy(to, from, size);
+    } else if (size > 16) {
+        std::memcpy(to, from, 16);
+        std::memcpy(to + size - 16, from + size - 16, 16);
     } else if (size >= 8) {
         std::memcpy(to, from, 8);
         std::memcpy(to + size - 8, from + size - 8, 8);

@@ -75,6 +75,11 @@ Result<bool> ParallelPipeline::divide(std::size_t wanted) {
     const bool joins = scope_.source->kind == PlanKind::kHashJoin;
     if (!joins) {
         const auto& scan = static_cast<const PhysicalScan&>(*scope_.source);
+        // Of a search, each part costs as much as a thousand of its rows.
+        constexpr double kSearchedRowsPerPart = 6000;
+        if (scan.search)
+            wanted = std::clamp(static_cast<std::size_t>(scan.scanned_rows / kSearchedRowsPerPart),
+                                wanted / 4, wanted);
         spans_ = TRY(divide_scan(scan, wanted, context_));
         if (spans_.size() < 2) return false;
     }

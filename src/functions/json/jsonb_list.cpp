@@ -6,6 +6,7 @@
 #include "functions/json/changed_member.h"
 #include "functions/json/prefetch_document.h"
 #include "functions/json/to_json.h"
+#include "functions/json/wanted_members.h"
 #include "functions/numeric/to_float.h"
 #include "functions/spec.h"
 #include "functions/typed_order.h"
@@ -101,11 +102,15 @@ Status contains_jsonb(EvalContext&, std::span<const Vector> arguments, std::size
     const bool has_nulls = detail::propagate_nulls(arguments, count, out);
     const VectorView documents = arguments[outer].view(), parts = arguments[1 - outer].view();
     bool* const answers = out.data<bool>();
+    std::optional<WantedMembers> members;
+    if (count > 1 && arguments[1 - outer].is_constant() && !parts.is_null(0))
+        if (const JsonbView part(parts.get<Bytes>(0)); part.is_object()) members.emplace(part);
     for (std::size_t row = 0; row < count; ++row) {
         if (has_nulls && out.is_null(row)) continue;
         if (!has_nulls) prefetch_document(documents, row, count);
-        answers[row] =
-            jsonb_contains(JsonbView(documents.get<Bytes>(row)), JsonbView(parts.get<Bytes>(row)));
+        const JsonbView document(documents.get<Bytes>(row));
+        answers[row] = members ? members->are_in(document)
+                               : jsonb_contains(document, JsonbView(parts.get<Bytes>(row)));
     }
     return {};
 }

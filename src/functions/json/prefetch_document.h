@@ -9,7 +9,7 @@ namespace aerolith {
 
 /// Long documents lie apart, where the processor does not expect the next one.
 inline void prefetch_document(const VectorView& documents, std::size_t row, std::size_t count) {
-    constexpr std::size_t kRowsAhead = 4, kLine = 64, kMostBytes = 10 * kLine;
+    constexpr std::size_t kRowsAhead = 8, kLine = 64, kMostBytes = 10 * kLine;
     if (row + kRowsAhead >= count) return;
     const auto bytes = documents.get<std::string_view>(row + kRowsAhead);
     for (std::size_t at = 0; at < std::min(bytes.size(), kMostBytes); at += kLine)

@@ -35,9 +35,9 @@ std::size_t SegmentKeys::block_of(std::uint32_t row) const {
                                     ends_.begin());
 }
 
-std::pair<std::uint32_t, bool> SegmentKeys::Block::find(std::string_view key,
-                                                        std::uint32_t from) const {
-    if (compare_short(key.substr(0, prefix_size), {first_key.data(), prefix_size}) != 0)
+[[gnu::flatten]] std::pair<std::uint32_t, bool> SegmentKeys::Block::find(std::string_view key,
+                                                                         std::uint32_t from) const {
+    if (!equal_short(key.substr(0, prefix_size), {first_key.data(), prefix_size}))
         return {rows, false};
     key.remove_prefix(prefix_size);
     if (key_width == 0 || key.size() != key_width) return keys.find(key, from);

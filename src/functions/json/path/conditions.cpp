@@ -36,6 +36,9 @@ PathTruth PathEvaluator::filter(std::uint32_t number, JsonbView item) {
             const JsonbView right(path_.steps[step.right].literal);
             if (left.kind() == JsonKind::kNumber && right.kind() == JsonKind::kNumber)
                 return to_truth(fits(step.kind, compare_json_numbers(left, right)));
+            if (step.kind == Kind::kEqual && left.kind() == JsonKind::kString &&
+                right.kind() == JsonKind::kString)
+                return to_truth(equal_short(left.bytes(), right.bytes()));
             return test(step, left, right);
         }
     } else if (step.kind == Kind::kAnd && path_.steps[step.left].is_test) {

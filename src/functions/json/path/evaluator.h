@@ -1,24 +1,16 @@
 #pragma once
 
 #include <array>
-#include <boost/range/irange.hpp>
 #include <optional>
 
 #include "common/arena.h"
 #include "functions/eval_context.h"
+#include "functions/json/key_place.h"
 #include "functions/json/path/compiled_path.h"
 #include "functions/json/path/item.h"
 #include "parser/stack_guard.h"
 
 namespace aerolith {
-
-inline bool is_same_key(std::string_view left, std::string_view right) {
-    const std::size_t size = left.size();
-    if (size != right.size()) return false;
-    if (size < 4 || size > 8) return compare_jsonb_keys(left, right) == 0;
-    auto word = [](const char* at) { return load_little<std::uint32_t>(at); };
-    return word(left.data()) == word(right.data()) && word(left.end() - 4) == word(right.end() - 4);
-}
 
 /// How following a path ended.
 enum class PathOutcome : std::uint8_t {
@@ -103,22 +95,11 @@ class PathEvaluator {
             item = member(JsonbView(item), at);
         return item;
     }
-    /// What a step that is a key finds; empty: nothing. Documents are much alike: it looks first
-    /// where it has found it last.
-    std::string_view member(JsonbView value, std::uint32_t key) {
-        if (!value.is_object()) return {};
-        const std::string_view wanted = path_.steps[key].text;
-        std::uint32_t& last = last_places_[key % last_places_.size()];
-        if (last >= value.size() || !is_same_key(value.key(last), wanted)) {
-            // Not std::views::iota, which the clang of the fuzz targets cannot compile.
-            const auto places = boost::irange(static_cast<std::uint32_t>(value.size()));
-            const auto place = std::partition_point(
-                places.begin(), places.end(),
-                [&](std::uint32_t at) { return compare_jsonb_keys(value.key(at), wanted) < 0; });
-            if (place == places.end() || !is_same_key(value.key(*place), wanted)) return {};
-            last = *place;
-        }
-        return value.member(last).bytes();
+    /// What a step that is a key finds; empty: nothing.
+    [[gnu::flatten]] std::string_view member(JsonbView value, std::uint32_t key) {
+        std::uint32_t& place = last_places_[key % last_places_.size()];
+        if (!value.is_object() || !find_key_place(value, path_.steps[key].text, place)) return {};
+        return value.member(place).bytes();
     }
     /// As condition(), with the item as the current one.
     PathTruth filter(std::uint32_t number, JsonbView item);

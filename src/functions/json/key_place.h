@@ -1,0 +1,25 @@
+#pragma once
+
+#include <boost/range/irange.hpp>
+
+#include "common/short_bytes.h"
+#include "types/json/jsonb.h"
+
+namespace aerolith {
+
+/// Whether an object has the key; `place` is its number then. Documents are much alike: it looks there first.
+[[gnu::always_inline]] inline bool find_key_place(JsonbView object, std::string_view key,
+                                                  std::uint32_t& place) {
+    if (place < object.size() && equal_short(object.key(place), key)) [[likely]]
+        return true;
+    // Not std::views::iota, which the clang of the fuzz targets cannot compile.
+    const auto places = boost::irange(static_cast<std::uint32_t>(object.size()));
+    const auto found = std::partition_point(places.begin(), places.end(), [&](std::uint32_t at) {
+        return compare_jsonb_keys(object.key(at), key) < 0;
+    });
+    if (found == places.end() || !equal_short(object.key(*found), key)) return false;
+    place = *found;
+    return true;
+}
+
+}  // namespace aerolith

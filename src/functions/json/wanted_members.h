@@ -1,0 +1,38 @@
+#pragma once
+
+#include "functions/json/key_place.h"
+
+namespace aerolith {
+
+/// jsonb_contains() of one object in many documents.
+class WantedMembers {
+  public:
+    /// The object outlives it.
+    explicit WantedMembers(JsonbView object) {
+        for (std::size_t at = 0; at < object.size(); ++at)
+            members_.push_back({object.key(at), object.member(at)});
+    }
+
+    [[gnu::flatten]] bool are_in(JsonbView document) {
+        if (!document.is_object()) return false;
+        for (Member& wanted : members_) {
+            if (!find_key_place(document, wanted.key, wanted.place)) return false;
+            const JsonbView found = document.member(wanted.place);
+            if (found.kind() != wanted.value.kind() ||
+                !(equal_short(found.bytes(), wanted.value.bytes()) ||
+                  jsonb_contains(found, wanted.value)))
+                return false;
+        }
+        return true;
+    }
+
+  private:
+    struct Member {
+        std::string_view key;
+        JsonbView value;
+        std::uint32_t place = 0;
+    };
+    std::vector<Member> members_;
+};
+
+}  // namespace aerolith
