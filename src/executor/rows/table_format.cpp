@@ -97,14 +97,6 @@ void append_key_value(Oid type, Datum value, std::string& out) {
 
 void append_key_column(const KeyColumnFormat& format, Oid type, bool is_null, Datum value,
                        std::string& out) {
-    if (!is_null && !format.descending && (type == type_oid::kInt4 || type == type_oid::kInt8)) {
-        char bytes[1 + sizeof(std::int64_t)];
-        const char* end = type == type_oid::kInt4
-                              ? store_integer_column(value.as<std::int32_t>(), bytes)
-                              : store_integer_column(value.as<std::int64_t>(), bytes);
-        out += std::string_view(bytes + (format.nulls == KeyNulls::kNotNull), end);
-        return;
-    }
     KeyWriter writer(out);
     if (!writer.begin(is_null, format)) return;
     append_key_value(type, value, out);

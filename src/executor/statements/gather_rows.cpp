@@ -1,5 +1,6 @@
 #include "executor/statements/gather_rows.h"
 
+#include "executor/operators/segment_scan.h"
 #include "executor/overflow/overflow_reader.h"
 #include "executor/parallel/run_parts.h"
 #include "executor/parallel/worker_eval.h"
@@ -15,7 +16,9 @@ class IndexedRowReader {
                      const ExecContext& statement, EvalContext& eval)
         : exec_{statement.transaction, statement.snapshot, eval, statement.row_ids, statement.temp},
           format_(table_format(table)),
-          computed_(table, exec_) {
+          computed_(table, exec_),
+          request_(segment_request(table)) {
+        request_.columns = {};
         exec_.catalog = statement.catalog;
         batch_.read_once();
         for (const std::int16_t number : format_->live_columns()) {
@@ -25,6 +28,7 @@ class IndexedRowReader {
                 positions_.push_back(nulls_.size());
                 numbers_.push_back(number);
                 types_.push_back(type);
+                request_.columns.add(ColumnMask::of(static_cast<std::size_t>(number) - 1));
             }
             nulls_.push_back(Vector::constant(Value::null(type)));
         }
@@ -35,38 +39,65 @@ class IndexedRowReader {
         gatherer_ = make({*format_, computed_, exec_}, threads);
     }
 
-    Status read(const KeySpan& span, const std::function<void(std::size_t rows)>& count) {
-        const auto cursor = TRY(exec_.transaction.scan(exec_.snapshot, span));
-        OverflowReader documents(format_->table(), numbers_, exec_.transaction);
-        for (;;) {
-            TRY(exec_.eval.check_interrupts());
-            TRY(cursor->next(batch_, kVectorSize));
-            if (batch_.empty()) break;
-            count(batch_.size());
-            Chunk stored;
-            TRY(format_->decode(batch_.keys(), batch_.values(), batch_.size(), numbers_, types_,
-                                stored));
-            TRY(documents.read(stored, exec_.snapshot, [&](Chunk& some, std::size_t first) {
-                return add(some, batch_.keys() + first);
-            }));
+    using Count = std::function<void(std::size_t rows)>;
+    Status read(KeySpan span, const Count& count) {
+        while (span.start < span.end) {
+            SegmentPiece piece = exec_.transaction.first_piece(exec_.snapshot, request_, span);
+            TRY(piece.cursor ? read_segment(*piece.cursor, count) : read_rows(piece.span, count));
+            span.start = std::move(piece.span.end);
         }
         gatherer_->end_part();
         return {};
     }
 
   private:
+    Status read_rows(const KeySpan& span, const Count& count) {
+        for (const auto cursor = TRY(exec_.transaction.scan(exec_.snapshot, span));;) {
+            TRY(cursor->next(batch_, kVectorSize));
+            if (batch_.empty()) return {};
+            Chunk stored;
+            TRY(format_->decode(batch_.keys(), batch_.values(), batch_.size(), numbers_, types_,
+                                stored));
+            TRY(add_stored(stored, count));
+        }
+    }
+
+    Status read_segment(SegmentCursor& cursor, const Count& count) {
+        for (SegmentBatch rows;;) {
+            TRY(cursor.next(rows));
+            if (rows.size() == 0) return {};
+            rows.keys(batch_);
+            Chunk stored{{}, rows.size()};
+            for (std::size_t i = 0; i < numbers_.size(); ++i)
+                stored.columns.push_back(rows.column(static_cast<std::size_t>(numbers_[i]) - 1,
+                                                     types_[i], nulls_[positions_[i]].physical()));
+            TRY(add_stored(stored, count));
+        }
+    }
+
+    /// Their keys are the batch's.
+    Status add_stored(Chunk& stored, const Count& count) {
+        TRY(exec_.eval.check_interrupts());
+        count(stored.size);
+        OverflowReader documents(format_->table(), numbers_, exec_.transaction);
+        TRY(documents.read(stored, exec_.snapshot, [&](Chunk& some, std::size_t first) {
+            return add(some, batch_.keys() + first);
+        }));
+        return {};
+    }
+
     Result<bool> add(const Chunk& some, const std::string_view* keys) {
         Chunk rows{nulls_, some.size};
         for (std::size_t i = 0; i < positions_.size(); ++i)
             rows.columns[positions_[i]] = some.columns[i];
-        for (std::size_t row = 0; row < rows.size; ++row)
-            TRY(gatherer_->add({rows, row, keys[row]}));
+        TRY(gatherer_->add_all(rows, keys));
         return true;
     }
 
     ExecContext exec_;
     const TableFormatPtr format_;
     IndexKeys computed_;
+    SegmentRequest request_;
     std::vector<Vector> nulls_;  // by live column
     // Of the columns that are read
     std::vector<std::size_t> positions_;
@@ -77,6 +108,11 @@ class IndexedRowReader {
 };
 
 }  // namespace
+
+Status RowGatherer::add_all(const Chunk& rows, const std::string_view* keys) {
+    for (std::size_t row = 0; row < rows.size; ++row) TRY(add({rows, row, keys[row]}));
+    return {};
+}
 
 Crew maintenance_crew(const RelationDescriptor& table, StatementContext& context) {
     if (context.stored_bytes(table) <

@@ -15,6 +15,7 @@ class RowGatherer {
   public:
     virtual ~RowGatherer() = default;
     virtual Status add(const IndexedRow& row) = 0;
+    virtual Status add_all(const Chunk& rows, const std::string_view* keys);
     /// The next rows are of another range of keys.
     virtual void end_part() {}
 };

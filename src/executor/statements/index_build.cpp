@@ -4,6 +4,7 @@
 
 #include "catalog/index_methods.h"
 #include "executor/rows/error_places.h"
+#include "executor/rows/integer_entries.h"
 #include "executor/rows/ordered_writer.h"
 #include "executor/statements/acting_as.h"
 #include "executor/statements/gather_rows.h"
@@ -27,15 +28,28 @@ class EntryGatherer final : public RowGatherer {
         if (!computed.included) return {};
         table_.format.index_entry(index_, row.rows, row.row, row.key, computed.values, entry_);
         entries_.add(entry_.key, entry_.value);
-        return table_.context.transaction.check_room(entries_.bytes() * threads_);
+        return check_room();
+    }
+
+    Status add_all(const Chunk& rows, const std::string_view* keys) override {
+        if (!integers_.encode(table_.format, index_, rows, keys))
+            return RowGatherer::add_all(rows, keys);
+        for (std::size_t row = 0; row < rows.size; ++row)
+            entries_.add(integers_.key(row), integers_.value(row));
+        return check_room();
     }
 
   private:
+    Status check_room() const {
+        return table_.context.transaction.check_room(entries_.bytes() * threads_);
+    }
+
     const IndexedTable table_;
     const IndexDescriptor& index_;
     GatheredEntries& entries_;
     const std::size_t threads_;
     TableFormat::Entry entry_;
+    IntegerEntries integers_;
 };
 
 /// What is said of the row of an entry whose key another one has.

@@ -43,6 +43,24 @@ Vector SegmentBatch::column(std::size_t column, Type type, Physical physical) co
     return values;
 }
 
+void SegmentBatch::keys(KeyValueBatch& out) const {
+    const SegmentKeys::Block& block = segment_->keys->blocks()[block_];
+    std::string key(block.first_key, 0, block.prefix_size);
+    auto patch = patches_.begin();
+    out.clear();
+    for (std::uint32_t at = 0; at < count_; ++at) {
+        if (patch != patches_.end() && patch->at == at) {
+            out.add(patch++->change->key, {});
+            continue;
+        }
+        const std::string_view rest = block.keys.at(rows()[at]);
+        key.resize(block.prefix_size + rest.size());
+        copy_short(key.data() + block.prefix_size, rest);
+        out.add(key, {});
+    }
+    out.finish();
+}
+
 Vector SegmentBatch::coded_column(std::size_t column) const {
     const Dictionary& dictionary = segment_->columns[column]->dictionary();
     auto codes = std::make_shared<Selection>(count_);

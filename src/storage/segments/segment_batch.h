@@ -14,6 +14,8 @@ class SegmentBatch {
     /// The vector keeps what it points to. REQUIRES: the cursor was asked for the column; the type
     /// lies in rows as it does.
     Vector column(std::size_t column, Type type, Physical physical) const;
+    /// Of its rows, without values.
+    void keys(KeyValueBatch& out) const;
     /// Keeps these rows. REQUIRES: they ascend.
     void select(const Selection& rows);
 

@@ -1,0 +1,27 @@
+#pragma once
+
+#include "executor/rows/table_format.h"
+
+namespace aerolith {
+
+/// TableFormat::index_entry() for all rows of a chunk, a column at a time: of indexes that have nothing but integers,
+/// dates and times in ascending order, as most do.
+class IntegerEntries {
+  public:
+    /// `rows`: the live columns. false: the index is of another kind, a value is NULL, or the keys differ in size.
+    bool encode(const TableFormat& format, const IndexDescriptor& index, const Chunk& rows,
+                const std::string_view* row_keys);
+
+    std::string_view key(std::size_t row) const { return {entry(row), key_bytes_}; }
+    std::string_view value(std::size_t row) const {
+        return {entry(row) + key_bytes_, entry_bytes_ - key_bytes_};
+    }
+
+  private:
+    const char* entry(std::size_t row) const { return bytes_.data() + row * entry_bytes_; }
+
+    std::string bytes_;
+    std::size_t key_bytes_ = 0, entry_bytes_ = 0;
+};
+
+}  // namespace aerolith
