@@ -117,7 +117,6 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     batch.put_state(state_names::applied(group_), encode_applied(next));
     if (placement_) placement_->follow(context.take_placed(), next.commit, next.index, batch);
     TRY(batch.commit());
-    store_.await_log();
     applied_ = std::move(next);
     const bool somebody_waits = origins_ && !context.origins().empty();
     if (somebody_waits) origins_->placed(context.origins());

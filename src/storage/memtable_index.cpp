@@ -45,6 +45,11 @@ void MemtableIndex::add(const char* entry) {
     settle();
 }
 
+[[gnu::flatten]] static void insert_sorted(const auto& items, auto& tree) {
+    auto hint = tree.end();
+    for (const auto& item : items) hint = std::next(tree.insert(hint, item));
+}
+
 void MemtableIndex::settle() {
     if (const std::size_t added = added_.load(); settled_.load() >= added) return;
     const Unmetered unmetered;
@@ -54,8 +59,7 @@ void MemtableIndex::settle() {
         taken_.swap(waiting_);
     }
     if (!std::is_sorted(taken_.begin(), taken_.end())) std::sort(taken_.begin(), taken_.end());
-    auto hint = tree_.end();
-    for (const Item& item : taken_) hint = std::next(tree_.insert(hint, item));
+    insert_sorted(taken_, tree_);
     settled_ += taken_.size();
     taken_.clear();
 }

@@ -55,8 +55,7 @@ bool MvccStore::is_garbage(Family family, std::string_view key, std::string_view
 }
 
 std::atomic<std::uint64_t>& MvccStore::collected_of(std::string_view key) {
-    const std::uint32_t index = key.size() < sizeof index ? 0 : load_big<std::uint32_t>(key.data());
-    return collected_[index % collected_.size()];
+    return collected_[index_of_key(key) % collected_.size()];
 }
 
 Result<bool> MvccStore::scan_written(const KeySpan& span, Timestamp since, Timestamp at,
@@ -81,7 +80,7 @@ Result<bool> MvccStore::scan_written(const KeySpan& span, Timestamp since, Times
 }
 
 void MvccStore::forget(const KeySpan& span) {
-    rows_->forget();
+    rows_->forget(span);
     segments_->forget(span);
 }
 
@@ -249,25 +248,30 @@ void ApplyBatch::put(Family family, std::string_view key, const Version& version
 Status ApplyBatch::load_new_rows() {
     if (store_.sync_log_) store_.sync_log_();
     TRY(store_.engine_->flush());
-    TRY(new_rows_->files()->finish());
+    const std::vector<RowLoad::Piece> loaded = TRY(new_rows_->load());
     // To tell the cache of a row costs about as much as to read so much of it again.
     constexpr std::size_t kBytesPerTelling = 128;
     const bool keeps_cache = new_rows_->count() * kBytesPerTelling < store_.rows_->bytes();
-    if (!keeps_cache) store_.rows_->forget();
-    std::exchange(new_rows_, {})->for_each([&](std::span<const RowChange> rows) {
-        if (keeps_cache) tell_cache(*store_.rows_, rows);
-        store_.segments_->note(rows);
-    });
+    for (const RowLoad::Piece& piece : loaded) {
+        const KeySpan span = piece.span();
+        if (keeps_cache && store_.rows_->may_have_index_of(span.start))
+            piece.for_each([&](auto rows) { tell_cache(*store_.rows_, rows); });
+        else
+            store_.rows_->forget(span);
+        if (store_.segments_->watches(span))
+            piece.for_each([&](auto rows) { store_.segments_->note(rows); });
+    }
     return {};
 }
 
 void ApplyBatch::put_gathered() {
-    if (new_rows_)
-        std::exchange(new_rows_, {})->for_each([&](std::span<const RowChange> rows) {
-            for (const RowChange& change : rows)
-                put(Family::kRows, change.key, {{change.commit, false, false}, change.row});
-            changes_.insert(changes_.end(), rows.begin(), rows.end());
-        });
+    if (const auto not_loaded = std::move(new_rows_))
+        for (const RowLoad::Piece& piece : not_loaded->pieces())
+            piece.for_each([&](std::span<const RowChange> rows) {
+                for (const RowChange& change : rows)
+                    put(Family::kRows, change.key, {{change.commit, false, false}, change.row});
+                changes_.insert(changes_.end(), rows.begin(), rows.end());
+            });
     std::vector<std::pair<std::string_view, Version>> rows(pending_.begin(), pending_.end());
     auto by_key = [](const auto& entry) { return entry.first; };
     std::ranges::sort(rows, {}, by_key);
@@ -305,11 +309,13 @@ void ApplyBatch::erase_span(const KeySpan& span) {
 
 Status ApplyBatch::commit() {
     // Where that fails they are written as all others are, which tells what is wrong with the disk.
-    if (new_rows_ && new_rows_->files()) (void)load_new_rows();
+    if (new_rows_ && new_rows_->close()) (void)load_new_rows();
     put_gathered();
     TRY(store_.engine_->write(*batch_));
-    tell_cache(*store_.rows_, changes_);
     store_.segments_->note(changes_);
+    // Until then snapshots want the versions that the cache still has.
+    store_.await_log();
+    tell_cache(*store_.rows_, changes_);
     for (const KeySpan& span : dropped_) store_.forget(span);
     changes_.clear();
     dropped_.clear();

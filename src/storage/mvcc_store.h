@@ -80,7 +80,7 @@ class ApplyBatch {
     void drop_prefix(std::string_view prefix);
     /// The same of rows that live on at other nodes.
     void drop_span(const KeySpan& span);
-    /// Begins anew behind it.
+    /// Ends with MvccStore::await_log(), and begins anew behind it.
     Status commit();
 
   private:
@@ -188,6 +188,7 @@ class MvccStore {
     OrderedStore& engine() { return *watched_; }
     SegmentStore& segments() { return *segments_; }
     ChangeWatch& watch() { return *watch_; }
+    RowCache& row_cache() { return *rows_; }
     std::size_t row_cache_bytes() const;
 
   private:

@@ -132,6 +132,32 @@ void run_model(std::unique_ptr<OrderedStore> engine, std::uint64_t seed) {
     }
 }
 
+TEST_CASE(
+    "a load has files for its large indexes, and loses no row of the small ones between them") {
+    const auto path = std::filesystem::temp_directory_path() / fmt::format("pieces_{}", getpid());
+    {
+        MvccStore store(open_rocks_store(path, {}).value(), {}, 1 << 20);
+        const std::string row(4000, 'x');
+        std::vector<std::string> keys;
+        for (const auto& [index, rows] :
+             {std::pair("aaaa", 1), {"bbbb", 1000}, {"cccc", 2}, {"dddd", 100}})
+            for (int i = 0; i < rows; ++i) keys.push_back(fmt::format("{}{:04}", index, i));
+        const auto is_there = [&](const std::string& key) {
+            RowBuffer found;
+            return store.get(key, {1}, found).value() && found.view() == row;
+        };
+        CHECK(std::ranges::none_of(keys, is_there));
+        ApplyBatch batch(store, false);
+        batch.load_from(1 << 20);
+        for (const std::string& key : keys)
+            batch.write(WriteEffect::kInsertNew, key, row, {1}).value();
+        REQUIRE(batch.commit().ok());
+        CHECK(std::ranges::all_of(keys, is_there));
+        CHECK(store.engine().files().size() == 3);
+    }
+    std::filesystem::remove_all(path);
+}
+
 TEST_CASE("rows that are loaded are durable behind the log and all that came before") {
     const auto path = std::filesystem::temp_directory_path() / fmt::format("loaded_{}", getpid());
     std::filesystem::remove_all(path);

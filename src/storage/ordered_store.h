@@ -38,6 +38,18 @@ class StoreLoad {
     virtual Status put(Family family, std::string_view key, std::string_view value) = 0;
     /// They are there, durably; without it none ever is.
     virtual Status finish() = 0;
+
+    /// Gives keys and values to `put` while that returns true.
+    using Put = std::function<bool(std::string_view key, std::string_view value)>;
+    using Source = std::function<void(const Put& put)>;
+    /// As put() for each, of some megabytes and at least one. Another thread may read the source, up to the end of the load.
+    virtual Status put_all(Family family, Source source) {
+        Status status;
+        source([&](std::string_view key, std::string_view value) {
+            return (status = put(family, key, value)).ok();
+        });
+        return status;
+    }
 };
 
 /// Whether what is read stays in memory for the next reader.

@@ -21,9 +21,9 @@ std::size_t next_file_bytes(std::size_t loaded) {
 }
 
 /// Values so short are of an index that is not unique: it is scanned, and needs no hash table in its blocks.
-rocksdb::Options options_for(const std::string& entries, rocksdb::Options options) {
+rocksdb::Options options_for(std::string_view first_value, rocksdb::Options options) {
     constexpr std::size_t kShortValue = 16;
-    if (load_little<std::uint32_t>(entries.data() + 4) > kShortValue) return options;
+    if (first_value.size() > kShortValue) return options;
     auto table = *options.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>();
     table.data_block_index_type = rocksdb::BlockBasedTableOptions::kDataBlockBinarySearch;
     table.block_restart_interval = 16;
@@ -32,18 +32,30 @@ rocksdb::Options options_for(const std::string& entries, rocksdb::Options option
 }
 
 rocksdb::Status write_table_file(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family,
-                                 const std::string& path, const std::string& entries) {
-    rocksdb::SstFileWriter writer(rocksdb::EnvOptions(),
-                                  options_for(entries, db->GetOptions(family)), family,
-                                  /*invalidate_page_cache=*/false);
-    rocksdb::Status status = writer.Open(path);
-    for (const char *at = entries.data(), *end = at + entries.size(); at < end && status.ok();) {
-        const rocksdb::Slice key(at + kLoadedSizesBytes, load_little<std::uint32_t>(at));
-        const rocksdb::Slice value(key.data() + key.size(), load_little<std::uint32_t>(at + 4));
-        status = writer.Put(key, value);
-        at = value.data() + value.size();
+                                 const std::string& path, const StoreLoad::Source& source) {
+    std::optional<rocksdb::SstFileWriter> writer;
+    rocksdb::Status status;
+    source([&](std::string_view key, std::string_view value) {
+        if (!writer) {
+            writer.emplace(rocksdb::EnvOptions(), options_for(value, db->GetOptions(family)),
+                           family, /*invalidate_page_cache=*/false);
+            status = writer->Open(path);
+        }
+        if (!status.ok()) return false;
+        if (rocksdb::Status put = writer->Put(slice(key), slice(value)); !put.ok())
+            status = std::move(put);
+        return status.ok();
+    });
+    return status.ok() ? writer->Finish() : status;
+}
+
+void read_gathered(std::string_view entries, const StoreLoad::Put& put) {
+    for (const char* at = entries.begin(); at < entries.end();) {
+        const std::string_view key(at + kLoadedSizesBytes, load_little<std::uint32_t>(at));
+        const std::string_view value(key.end(), load_little<std::uint32_t>(at + 4));
+        if (!put(key, value)) return;
+        at = value.end();
     }
-    return status.ok() ? writer.Finish() : status;
 }
 
 }  // namespace
@@ -69,20 +81,27 @@ Status RocksLoad::await_files(std::size_t left) {
     return {};
 }
 
-Status RocksLoad::begin_file(std::size_t family) {
-    Files& files = files_[family];
-    if (files.gathered.empty()) return {};
+Status RocksLoad::begin_file(std::size_t family, Source source) {
     TRY(await_files(kFilesAtOnce - 1));
-    bytes_ += files.gathered.size();
-    files.paths.push_back(fmt::format("{}/{}.sst", directory_, ++count_));
+    const std::string& path =
+        files_[family].paths.emplace_back(fmt::format("{}/{}.sst", directory_, ++count_));
     // Where no thread is to be had, who waits for the file writes it.
-    being_written_.push_back(std::async(
-        std::launch::async | std::launch::deferred,
-        [db = &db_, handle = families_[family], path = files.paths.back(),
-         entries = std::make_shared<const std::string>(std::exchange(files.gathered, {}))] {
-            return write_table_file(db, handle, path, *entries);
-        }));
+    being_written_.push_back(std::async(std::launch::async | std::launch::deferred,
+                                        write_table_file, &db_, families_[family], path, source));
     return {};
+}
+
+Status RocksLoad::write_gathered(std::size_t family) {
+    if (files_[family].gathered.empty()) return {};
+    const auto entries =
+        std::make_shared<const std::string>(std::exchange(files_[family].gathered, {}));
+    bytes_ += entries->size();
+    return begin_file(family, [entries](const Put& put) { read_gathered(*entries, put); });
+}
+
+Status RocksLoad::put_all(Family family, Source source) {
+    TRY(write_gathered(number(family)));
+    return begin_file(number(family), std::move(source));
 }
 
 [[gnu::flatten]] Status RocksLoad::put(Family family, std::string_view key,
@@ -94,13 +113,13 @@ Status RocksLoad::begin_file(std::size_t family) {
     }
     append_little(gathered, std::uint64_t{value.size()} << 32 | key.size());
     (gathered += key) += value;
-    return gathered.size() < next_file_bytes(bytes_) ? Status() : begin_file(number(family));
+    return gathered.size() < next_file_bytes(bytes_) ? Status() : write_gathered(number(family));
 }
 
 Status RocksLoad::finish() {
     std::vector<rocksdb::IngestExternalFileArg> all;
     for (std::size_t family = 0; family < kFamilyCount; ++family) {
-        TRY(begin_file(family));
+        TRY(write_gathered(family));
         if (files_[family].paths.empty()) continue;
         rocksdb::IngestExternalFileArg& files = all.emplace_back();
         files.column_family = families_[family];

@@ -20,6 +20,7 @@ class RocksLoad final : public StoreLoad {
     ~RocksLoad() override;
 
     Status put(Family family, std::string_view key, std::string_view value) override;
+    Status put_all(Family family, Source source) override;
     Status finish() override;
 
   private:
@@ -27,7 +28,8 @@ class RocksLoad final : public StoreLoad {
         std::string gathered;  // for the next one: sizes of key and value (u32), key, value
         std::vector<std::string> paths;
     };
-    Status begin_file(std::size_t family);
+    Status write_gathered(std::size_t family);
+    Status begin_file(std::size_t family, Source source);
     Status await_files(std::size_t left);
 
     rocksdb::DB& db_;

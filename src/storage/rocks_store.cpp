@@ -166,8 +166,7 @@ class RocksStore final : public OrderedStore {
     }
 
   private:
-    /// RocksDB's own estimate goes by the heights of a skip list, which are drawn by lot: now and
-    /// then ten rows are thousands to it. Few are counted here, many are sampled.
+    /// Few are counted, many are sampled.
     std::uint64_t bytes_in_memory(Family family, std::string_view lower, std::string_view upper) {
         constexpr std::size_t kCountedKeys = 64;
         const rocksdb::Slice end = slice(upper);

@@ -1,9 +1,14 @@
 #include "storage/row_cache.h"
 
+#include <span>
+
 #include "common/unmetered.h"
+#include "runtime/background_work.h"
 
 namespace aerolith {
 namespace {
+
+constexpr std::uint64_t kMissesBeforeReadingAhead = 1024;
 
 std::size_t bytes_of_entry(std::string_view key, std::size_t value_bytes) {
     constexpr std::size_t kOfTableAndAllocator = 80;
@@ -15,12 +20,42 @@ std::size_t bytes_of_entry(std::string_view key, std::size_t value_bytes) {
 RowCache::Key::Key(std::string_view bytes)
     : hash(std::hash<std::string_view>()(bytes)), bytes(bytes) {}
 
-void RowCache::catch_up(Shard& shard) const {
-    const std::uint64_t epoch = epoch_.load(std::memory_order_acquire);
-    if (std::exchange(shard.epoch, epoch) == epoch) return;
+void RowCache::drop(Shard& shard, Entries::iterator entry) {
     const Unmetered unmetered;
-    shard.entries = Entries();
-    shard.bytes = shard.hand = shard.misses = 0;
+    shard.bytes -= bytes_of_entry(entry->first.bytes, entry->second.value_bytes);
+    shard.entries.erase(entry);
+}
+
+void RowCache::drop_if(Shard& shard, const auto& goes) {
+    for (auto next = shard.entries.begin(); next != shard.entries.end();)
+        if (const auto entry = next++; goes(entry->first, entry->second)) drop(shard, entry);
+}
+
+RowCache::Entries::iterator RowCache::find(Shard& shard, const Key& key) const {
+    const auto found = shard.entries.find(key);
+    if (found == shard.entries.end() || !is_forgotten(found->second)) return found;
+    drop(shard, found);
+    return shard.entries.end();
+}
+
+void RowCache::forget(const KeySpan& span) {
+    std::span<IndexSummary> concerned = indexes_;
+    if (index_of_key(span.start) != 0 && !span.end.empty() &&
+        span.end <= index_span_of(span.start).end)
+        concerned = concerned.subspan(slot_of(span.start), 1);
+    for (IndexSummary& index : concerned) forgotten_misses_ += index.forget();
+    regions_.forget();
+}
+
+void RowCache::sweep() {
+    if (forgotten_misses_.load() < kMissesBeforeReadingAhead) return;
+    forgotten_misses_.store(0);
+    for (Shard& shard : shards_) {
+        const std::lock_guard lock(shard.mutex);
+        drop_if(shard, [this](const Key&, const Entry& entry) { return is_forgotten(entry); });
+        if (shard.entries.size() < shard.entries.bucket_count() / 8) shard.entries.rehash(0);
+        if (shard.bytes < shard_bytes_ / 2) shard.hand = 0;
+    }
 }
 
 /// CLOCK, whose hand passes an eighth of the hashes at a time.
@@ -28,25 +63,25 @@ void RowCache::make_room(Shard& shard, std::size_t bytes) const {
     constexpr std::size_t kSectors = 8;
     while (shard.bytes > 0 && shard.bytes + bytes > shard_bytes_ - shard_bytes_ / (2 * kSectors)) {
         const std::size_t sector = ++shard.hand % kSectors;
-        boost::unordered::erase_if(shard.entries, [&](Entries::value_type& each) {
-            auto& [key, entry] = each;
-            if (key.hash / kShards % kSectors != sector || std::exchange(entry.was_used, false))
-                return false;
-            shard.bytes -= bytes_of_entry(key.bytes, entry.value_bytes);
-            return true;
+        drop_if(shard, [&](const Key& key, Entry& entry) {
+            if (key.hash / kShards % kSectors != sector) return false;
+            const bool goes = !entry.was_used;
+            entry.was_used = false;
+            return goes;
         });
     }
 }
 
 /// REQUIRES: the shard does not have it.
-bool RowCache::keep(Shard& shard, Key key, std::string_view value, std::string_view more) const {
+bool RowCache::keep(Shard& shard, Key key, std::uint32_t epoch, std::string_view value,
+                    std::string_view more) const {
     const std::size_t value_bytes = value.size() + more.size();
     const std::size_t bytes = bytes_of_entry(key.bytes, value_bytes);
     if (bytes > std::min(kLongestRow, shard_bytes_)) return false;
     const Unmetered unmetered;
     if (shard.bytes + bytes > shard_bytes_) make_room(shard, bytes);
-    Entry entry{std::make_unique_for_overwrite<char[]>(key.bytes.size() + value_bytes),
-                static_cast<std::uint32_t>(value_bytes)};
+    Entry entry{std::make_unique_for_overwrite<char[]>(key.bytes.size() + value_bytes), epoch,
+                slot_of(key.bytes), static_cast<std::uint16_t>(value_bytes), false};
     char* end = entry.bytes.get();
     for (std::string_view part : {key.bytes, value, more}) end += part.copy(end, part.size());
     key.bytes = {entry.bytes.get(), key.bytes.size()};
@@ -58,66 +93,104 @@ bool RowCache::keep(Shard& shard, Key key, std::string_view value, std::string_v
 bool RowCache::offer(const Key& key, std::string_view value, Moment read_at) {
     Shard& shard = shard_of(key);
     const std::lock_guard lock(shard.mutex);
-    catch_up(shard);
-    if (shard.entries.contains(key)) return false;
-    const bool is_outdated = shard.epoch != read_at.epoch || shard.last_write > read_at.writes;
-    return is_outdated || keep(shard, key, value, {});
+    return shard.last_write <= read_at.writes && find(shard, key) == shard.entries.end() &&
+           keep(shard, key, read_at.epoch, value, {});
+}
+
+void RowCache::want_rows_behind(std::string_view key) {
+    constexpr std::size_t kWorthWaking = 16, kMostWaiting = 256;
+    const Unmetered unmetered;
+    std::unique_lock lock(missed_mutex_);
+    if (missed_.size() == kMostWaiting) return;
+    missed_.emplace_back(key);
+    if (missed_.size() != kWorthWaking) return;
+    lock.unlock();
+    wake_();
+}
+
+bool RowCache::read_ahead() {
+    constexpr std::size_t kBytesPerStored = 4;  // files are compressed
+    std::unique_lock lock(missed_mutex_);
+    std::vector<std::string> missed = std::exchange(missed_, {});
+    lock.unlock();
+    std::ranges::sort(missed);
+    const BackgroundWork background;
+    KeySpan index;
+    bool fits = false;
+    for (const std::string& key : missed) {
+        if (!index.contains(key)) {
+            index = index_span_of(key);
+            fits =
+                engine_.approximate_bytes(Family::kRows, index.start, index.end) * kBytesPerStored <
+                shard_bytes_ * kShards;
+        }
+        if (fits) read_rows_behind(key);
+    }
+    return !missed.empty();
 }
 
 /// A failure is for who asks for these rows to meet.
-void RowCache::read_neighbours(std::string_view key) {
-    const Moment moment = now();
-    const KeySpan index = KeySpan::of_prefix(key.substr(0, sizeof(std::uint32_t)));
-    const auto rows = engine_.iterate(Family::kRows, index.start, index.end);
-    for (const auto step : {&StoreIterator::next, &StoreIterator::previous}) {
-        rows->seek(key);
-        for (std::size_t bytes = 0; bytes < kBytesOfSide && rows->valid();) {
-            (*rows.*step)();
-            if (!rows->valid() || !offer(Key(rows->key()), rows->value(), moment)) break;
-            bytes += bytes_of_entry(rows->key(), rows->value().size());
-        }
+void RowCache::read_rows_behind(std::string_view key) {
+    constexpr std::size_t kMostBytes = 128 << 10, kMostRefusedInARow = 8;
+    const Moment moment = now(key);
+    const auto rows = engine_.iterate(Family::kRows, key, index_span_of(key).end, Caching::kSpare);
+    std::size_t bytes = 0, refused = 0;
+    for (rows->seek(key); rows->valid() && bytes < std::min(kMostBytes, shard_bytes_) &&
+                          refused < kMostRefusedInARow;
+         rows->next()) {
+        BackgroundWork::give_way();
+        refused = offer(Key(rows->key()), rows->value(), moment) ? 0 : refused + 1;
+        bytes += bytes_of_entry(rows->key(), rows->value().size());
     }
 }
 
 Result<bool> RowCache::get(std::string_view key_bytes, std::string& value, Caching caching) {
     if (shard_bytes_ == 0) return engine_.get(Family::kRows, key_bytes, value);
+    IndexSummary& index = indexes_[slot_of(key_bytes)];
+    if (index.is_beyond_last(key_bytes)) return false;
     const Key key(key_bytes);
     Shard& shard = shard_of(key);
     std::unique_lock lock(shard.mutex);
-    catch_up(shard);
-    if (const auto found = shard.entries.find(key); found != shard.entries.end()) {
+    if (const auto found = find(shard, key); found != shard.entries.end()) {
         found->second.was_used = true;
         value.assign(found->second.bytes.get() + key.bytes.size(), found->second.value_bytes);
         return true;
     }
     const bool has_room = shard.hand == 0;
-    const std::uint64_t misses = ++shard.misses;
+    const bool keeps =
+        caching != Caching::kSpare && (has_room || ++shard.misses % kMissesPerKept == 0);
     lock.unlock();
-    const Moment moment = now();
-    if (!TRY(engine_.get(Family::kRows, key_bytes, value))) return false;
-    if (caching == Caching::kSpare || (!has_room && misses % kMissesPerKept != 0)) return true;
-    if (offer(key, value, moment) && has_room && misses > kMissesBeforeNeighbours)
-        read_neighbours(key_bytes);
+    const std::uint64_t misses = keeps ? index.note_miss() : 0;
+    const Moment moment = now(key_bytes);
+    if (!TRY(engine_.get(Family::kRows, key_bytes, value))) {
+        index.note_absent(key_bytes, engine_);
+        return false;
+    }
+    if (keeps && offer(key, value, moment) && has_room && misses > kMissesBeforeReadingAhead &&
+        wake_)
+        want_rows_behind(key_bytes);
     return true;
 }
 
 void RowCache::written(std::string_view key_bytes, std::string_view value, std::string_view more) {
     regions_.written(key_bytes);
-    if (shard_bytes_ == 0) return;
+    IndexSummary& index = indexes_[slot_of(key_bytes)];
+    index.note_written(key_bytes);
+    if (!index.was_asked()) return;
     const Key key(key_bytes);
     Shard& shard = shard_of(key);
     const std::lock_guard lock(shard.mutex);
     shard.last_write = ++writes_;
-    const auto found = shard.entries.find(key);
+    const auto found = find(shard, key);
     if (found == shard.entries.end()) return;
     if (found->second.value_bytes == value.size() + more.size()) {
         char* end = found->second.bytes.get() + key.bytes.size();
         for (std::string_view part : {value, more}) end += part.copy(end, part.size());
         return;
     }
-    shard.bytes -= bytes_of_entry(key.bytes, found->second.value_bytes);
-    shard.entries.erase(found);
-    keep(shard, key, value, more);
+    const std::uint32_t epoch = found->second.epoch;
+    drop(shard, found);
+    keep(shard, key, epoch, value, more);
 }
 
 std::size_t RowCache::bytes() const {

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 
+#include "storage/index_summary.h"
 #include "storage/region_cache.h"
 
 namespace aerolith {
@@ -25,24 +26,30 @@ class RowCache {
     Result<bool> get(std::string_view key, std::string& value, Caching caching = Caching::kKeep);
     /// The value is the concatenation of the two parts.
     void written(std::string_view key, std::string_view value, std::string_view more);
-    /// Any rows may be others now.
-    void forget() {
-        epoch_.fetch_add(1, std::memory_order_acq_rel);
-        regions_.forget();
+    /// Any rows of the span may be others now. An empty end is none.
+    void forget(const KeySpan& span);
+    /// false: to forget the key's index would lose nothing.
+    bool may_have_index_of(std::string_view key) const {
+        return indexes_[slot_of(key)].was_asked();
     }
+
+    /// Before any get(). `wake`: read_ahead() has work.
+    void enable_read_ahead(std::function<void()> wake) { wake_ = std::move(wake); }
+    /// Takes in the rows behind those that were missed lately, of indexes that are missed often and seem to fit: a row
+    /// costs a twentieth that way. Whether there were any. For a thread that nobody waits for, as is the next.
+    bool read_ahead();
+    /// Frees what has been forgotten, once that is worth a look at all rows.
+    void sweep();
+
     /// For scans; it hears of the same changes.
     RegionCache& regions() { return regions_; }
     std::size_t bytes() const;
 
   private:
-    static constexpr std::size_t kShards = 64, kLongestRow = 8192;
+    static constexpr std::size_t kShards = 64, kSlots = 1021, kLongestRow = 8192;
     /// Once it is full. A row that is asked for often gets in all the same, and where more rows are asked
     /// for than fit, not each costs a copy and another one's place.
     static constexpr std::size_t kMissesPerKept = 8;
-
-    /// While it has room, and each shard has missed so many, a row brings its neighbours on both sides along:
-    /// most are in the block that was just read for it.
-    static constexpr std::size_t kMissesBeforeNeighbours = 16, kBytesOfSide = 8192;
 
     /// Growing a table needs no look at the keys' bytes.
     struct Key {
@@ -55,8 +62,10 @@ class RowCache {
     };
     struct Entry {
         std::unique_ptr<char[]> bytes;  // key and value
-        std::uint32_t value_bytes = 0;
-        bool was_used = false;  // since the hand has passed
+        std::uint32_t epoch;            // of indexes_[slot]
+        std::uint16_t slot;
+        std::uint16_t value_bytes : 15;
+        bool was_used : 1;  // since the hand has passed
     };
     using Entries = boost::unordered_flat_map<Key, Entry>;
     struct alignas(64) Shard {
@@ -64,27 +73,42 @@ class RowCache {
         Entries entries;
         std::size_t bytes = 0;
         std::size_t hand = 0;  // 0: it has not been full
-        std::uint64_t epoch = 0;
         std::uint64_t misses = 0;
         std::uint64_t last_write = 0;
     };
     /// Taken before the engine is read: what it gives is outdated by any change since.
     struct Moment {
-        std::uint64_t epoch, writes;
+        std::uint32_t epoch;
+        std::uint64_t writes;
     };
 
     Shard& shard_of(const Key& key) { return shards_[key.hash % kShards]; }
-    void catch_up(Shard& shard) const;
+    static std::uint16_t slot_of(std::string_view key) { return index_of_key(key) % kSlots; }
+    bool is_forgotten(const Entry& entry) const {
+        return entry.epoch != indexes_[entry.slot].epoch();
+    }
+    /// Not one that is forgotten: that goes.
+    Entries::iterator find(Shard& shard, const Key& key) const;
+    static void drop(Shard& shard, Entries::iterator entry);
+    static void drop_if(Shard& shard, const auto& goes);
     void make_room(Shard& shard, std::size_t bytes) const;
-    bool keep(Shard& shard, Key key, std::string_view value, std::string_view more) const;
-    Moment now() const { return {epoch_.load(), writes_.load()}; }
-    /// What was read of the engine; false: it had the row, or one of that size is not kept.
+    bool keep(Shard& shard, Key key, std::uint32_t epoch, std::string_view value,
+              std::string_view more) const;
+    Moment now(std::string_view key) const {
+        return {indexes_[slot_of(key)].epoch(), writes_.load()};
+    }
+    /// What was read of the engine; false: it had the row, or does not keep it.
     bool offer(const Key& key, std::string_view value, Moment read_at);
-    void read_neighbours(std::string_view key);
+    void want_rows_behind(std::string_view key);
+    void read_rows_behind(std::string_view key);
 
     OrderedStore& engine_;
     const std::size_t shard_bytes_;
-    std::atomic<std::uint64_t> epoch_{0};
+    std::array<IndexSummary, kSlots> indexes_;
+    std::atomic<std::uint64_t> forgotten_misses_{0};
+    std::function<void()> wake_;
+    std::mutex missed_mutex_;
+    std::vector<std::string> missed_;
     alignas(64) std::atomic<std::uint64_t> writes_{0};
     std::array<Shard, kShards> shards_;
     RegionCache regions_{engine_};

@@ -29,7 +29,7 @@ TEST_CASE("the row cache answers without the engine until it is told of a change
     cache.written("k", "", "2");
     CHECK(read() == "2");
     write(store, "k", 3);
-    cache.forget();
+    cache.forget({});
     CHECK(read() == "3");
 }
 
@@ -59,7 +59,7 @@ TEST_CASE("the row cache never gives what is older than a change that it was tol
             const std::size_t key = choose(random);
             write(store, std::to_string(key), number);
             if (number % 100 == 0)
-                cache.forget();
+                cache.forget({});
             else
                 cache.written(std::to_string(key), std::to_string(number), {});
             told[key] = number;
@@ -87,16 +87,86 @@ struct RowsOfOneIndex {
     MemoryStore store{std::make_shared<MemoryStoreImage>()};
 };
 
-TEST_CASE_FIXTURE(RowsOfOneIndex, "the row cache takes neighbours along once it has missed many") {
+TEST_CASE_FIXTURE(RowsOfOneIndex, "the row cache reads ahead once it has missed many") {
     RowCache cache(store, 64 << 20);
+    bool is_woken = false;
+    cache.enable_read_ahead([&] { is_woken = true; });
     read(cache, 10'000);
-    for (std::uint64_t row = 0; row < 5000; ++row) read(cache, row);
-    for (std::uint64_t row = 15'000; row < 16'000; row += 10) read(cache, row);
+    CHECK(!cache.read_ahead());
+    for (std::uint64_t row = 0; row < 1100; ++row) read(cache, row);
+    read(cache, 15'000);
+    CHECK(is_woken);
+    CHECK(cache.read_ahead());
     write_all(1);  // what it has stays 0
     CHECK(read(cache, 10'001) == "1");
     CHECK(read(cache, 15'505) == "0");
     cache.written(key(15'506), "1", {});
     CHECK(read(cache, 15'506) == "1");
+}
+
+TEST_CASE_FIXTURE(RowsOfOneIndex, "the row cache forgets one index and keeps the others") {
+    RowCache cache(store, 64 << 20);
+    for (std::uint64_t row = 0; row < 2000; ++row) read(cache, row);
+    write_all(1);
+    cache.forget(KeySpan::of_prefix("more"));
+    CHECK(read(cache, 7) == "0");
+    SUBCASE("the index") {
+        cache.forget(KeySpan::of_prefix("rows"));
+    }
+    SUBCASE("a span that begins in another") {
+        cache.forget({"more", "rows2"});
+    }
+    SUBCASE("one without an end") {
+        cache.forget({"more", ""});
+    }
+    CHECK(read(cache, 7) == "1");
+    cache.sweep();
+    CHECK(cache.bytes() < 200);
+}
+
+TEST_CASE_FIXTURE(RowsOfOneIndex, "the row cache learns where an index ends") {
+    RowCache cache(store, 1 << 20);
+    for (std::uint64_t row = kRows; row < kRows + 100; ++row) CHECK(read(cache, row).empty());
+    CHECK(read(cache, kRows - 1) == "0");
+    write(store, key(kRows + 5), 1);
+    CHECK(read(cache, kRows + 5).empty());
+    SUBCASE("told") {
+        cache.written(key(kRows + 5), "1", {});
+    }
+    SUBCASE("forgotten") {
+        cache.forget(KeySpan::of_key(key(kRows + 5)));
+    }
+    CHECK(read(cache, kRows + 5) == "1");
+}
+
+TEST_CASE_FIXTURE(RowsOfOneIndex,
+                  "the row cache misses no change while it reads ahead and the index grows") {
+    RowCache cache(store, 64 << 20);
+    cache.enable_read_ahead([] {});
+    std::atomic<std::uint64_t> told = 0;  // so many rows are changed, and as many added
+    std::atomic<int> wrong = 0;
+    {
+        const std::jthread ahead([&](const std::stop_token& stop) {
+            while (!stop.stop_requested()) cache.read_ahead(), cache.sweep();
+        });
+        const std::jthread reader([&](const std::stop_token& stop) {
+            for (SeededRandom random(1); !stop.stop_requested();) {
+                const std::uint64_t known = told, row = random.below(2 * kRows);
+                wrong += read(cache, row) != "1" && row % kRows < known;
+                wrong += known > 0 && read(cache, kRows + known - 1) != "1";
+            }
+        });
+        for (; told < kRows; ++told) {
+            for (const std::string& each : {key(told), key(kRows + told)}) {
+                write(store, each, 1);
+                if (told % 5000 == 0)
+                    cache.forget(KeySpan::of_key(each));
+                else
+                    cache.written(each, "1", {});
+            }
+        }
+    }
+    CHECK(wrong == 0);
 }
 
 TEST_CASE_FIXTURE(RowsOfOneIndex, "a full row cache uses its room, and keeps what is asked for") {

@@ -1,6 +1,7 @@
 #include "txn/maintenance.h"
 
 #include "cluster/commands/drop_index.h"
+#include "storage/row_cache.h"
 #include "txn/dropped_indexes.h"
 #include "txn/retention.h"
 
@@ -12,6 +13,7 @@ void Maintenance::run() {
     (void)recycle_log();
     (void)log_.prepare();
     (void)remove_dropped_indexes();
+    store_.row_cache().sweep();
     (void)collect_if_due();
 }
 
@@ -62,8 +64,9 @@ Status Maintenance::forget_retention(std::uint32_t index) {
 }
 
 Status Maintenance::collect_if_due() {
-    if (store_.garbage_estimate() < kGarbageEntries) return {};
     if (clock_.monotonic_nanos() - collected_at_ < kGarbageNanos) return {};
+    if (!garbage_.is_due(store_.garbage_estimate(), transactions_.visible(), store_.horizon()))
+        return {};
     collected_at_ = clock_.monotonic_nanos();
     return store_.collect_history();
 }

@@ -9,6 +9,7 @@
 #include "storage/log_store.h"
 #include "storage/mvcc_store.h"
 #include "txn/flush_schedule.h"
+#include "txn/garbage_schedule.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
@@ -40,7 +41,6 @@ class Maintenance {
                   std::atomic<bool>* cancelled);
 
   private:
-    static constexpr std::uint64_t kGarbageEntries = 500'000;
     static constexpr std::int64_t kGarbageNanos = 60'000'000'000;
 
     Status flush_if_due();
@@ -57,6 +57,7 @@ class Maintenance {
     Clock& clock_;
     std::mutex flush_mutex_;
     FlushSchedule schedule_;
+    GarbageSchedule garbage_;
     std::int64_t collected_at_ = 0;
 };
 

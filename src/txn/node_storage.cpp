@@ -9,6 +9,7 @@
 #include "cluster/state_names.h"
 #include "storage/mvcc_store.h"
 #include "storage/rocks_store.h"
+#include "storage/row_cache.h"
 #include "storage/segments/segment_store.h"
 #include "txn/cluster_node.h"
 #include "txn/data_directory.h"
@@ -45,7 +46,7 @@ struct NodeStorage::Parts {
     std::optional<DataDirectory> directory;
     std::unique_ptr<LogStore> log;
     std::unique_ptr<MvccStore> store;
-    std::unique_ptr<Service> segment_builder;
+    std::unique_ptr<Service> segment_builder, row_reader;
     std::unique_ptr<ShardMap> shard_map;
     // Who decides: one of the two.
     std::unique_ptr<LoneNode> alone;
@@ -81,6 +82,9 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
     log = TRY(open_segment_log(directory->log_path(), {options.log_segment_bytes, {}}, runtime));
     store = std::make_unique<MvccStore>(
         std::move(engine), [this] { (void)log->sync(); }, row_cache_bytes(options));
+    row_reader = runtime.scheduler.start_service(
+        {"read-ahead"}, [this] { return !is_closing && store->row_cache().read_ahead(); });
+    store->row_cache().enable_read_ahead([this] { row_reader->wake(); });
     TRY(start_segments(options));
     TRY(load_shard_map());
     if (TRY(NodeIdentity(data_directory).exists(runtime.disk)))

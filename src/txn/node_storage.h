@@ -35,7 +35,7 @@ struct NodeStorageOptions {
     /// Of a hundred rows each, which every scan builds: for tests.
     bool tiny_segments = false;
     /// Flush, and with it bound the replay after a crash, when the log has grown by this much.
-    std::size_t flush_after_log_bytes = 8u << 20;
+    std::size_t flush_after_log_bytes = 16u << 20;
     std::chrono::microseconds log_poll{50};
     std::chrono::milliseconds history_retention{10 * 60 * 1000};
     std::chrono::milliseconds maintenance_every{250};

@@ -87,7 +87,7 @@ class WriteSet {
     /// Calls `each` with the runs' writes, and `visit(kept key)` with the others, all in their order.
     void for_each_in_order(const Final& each, const auto& visit) const;
 
-    Arena arena_, nodes_{2048};
+    Arena arena_{2048}, nodes_{2048};
     Keys& keys_;  // goes with the nodes: nothing in it needs a visit to its end
     std::size_t content_bytes_ = 0, run_bytes_ = 0;
     std::deque<Version**> undo_;                            // grows without copies; null: a run

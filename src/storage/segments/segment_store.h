@@ -33,6 +33,8 @@ class SegmentStore {
 
     // --- Who writes: after the store has it, before any snapshot may see it
     void note(std::span<const RowChange> changes);
+    /// false: it need not be told of what the store has in the span by now.
+    bool watches(const KeySpan& span);
     /// Rows have changed in some other way.
     void forget(const KeySpan& span);
 
