@@ -11,6 +11,11 @@ std::vector<VirtualTable>& installed() {
     return tables;
 }
 
+auto& installed_by_name() {
+    static std::unordered_multimap<std::string_view, const VirtualTable*> tables;
+    return tables;
+}
+
 Catalog& installed_keys() {
     static Catalog keys;
     return keys;
@@ -20,13 +25,15 @@ Catalog& installed_keys() {
 
 void VirtualTables::install(std::vector<VirtualTable> tables, Catalog keys) {
     installed_keys() = std::move(keys);
+    installed_by_name().clear();
     installed() = std::move(tables);
+    for (const VirtualTable& table : installed()) installed_by_name().emplace(table.name, &table);
 }
 
 const VirtualTable* VirtualTables::find(std::string_view schema, std::string_view name) {
     schema = stored_schema_name(schema);
-    for (const VirtualTable& table : installed()) {
-        if (table.name == name && table.schema == schema) return &table;
+    for (auto [each, end] = installed_by_name().equal_range(name); each != end; ++each) {
+        if (each->second->schema == schema) return each->second;
     }
     return nullptr;
 }

@@ -21,7 +21,7 @@ class FunctionNode final : public Evaluator {
                   volatility_of(expr) != Volatility::kVolatile &&
                   std::ranges::any_of(expr.children, makes_bytes)),
           by_entries_(!function_.routine && function_.spec->volatility == Volatility::kImmutable),
-          out_(expr.type),
+          out_(expr.type, kFewRows),
           children_(make_evaluators(expr.children, context)),
           context_(context) {
         arguments_.resize(children_.size());
@@ -47,8 +47,8 @@ class FunctionNode final : public Evaluator {
                                                  out_.type()))
                 return *std::move(values);
         }
-        out_.reset();
         std::size_t count = all_constant ? 1 : chunk.size;
+        if (std::exchange(was_called_, true) || count > 1) out_.reset();
         Status status = call_function(function_, context_.eval, arguments_, count, out_);
         if (!status.ok() && status.error().state() == SqlState::kOutOfMemory && count > 1) {
             context_.needs_slices = context_.takes_slices;
@@ -93,7 +93,11 @@ class FunctionNode final : public Evaluator {
         return {};
     }
 
+    /// Most are called once, for one row, and need no room for a whole vector.
+    static constexpr std::size_t kFewRows = 64;
+
     const ScalarFunction& function_;
+    bool was_called_ = false;
     bool volatile_;
     bool slices_;  // what it makes of long values is short
     bool by_entries_;
