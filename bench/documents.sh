@@ -2,10 +2,10 @@
 # Measures JSON documents against PostgreSQL 15 in the same run: loading documents of 1 kB, path filters and projections over all
 # of them (the median of several runs, in milliseconds), and one path of one document by its key at 8 clients. Then GIN
 # indexes over a log of events: load, build, size, look-ups and inserts; parts of large documents; and as many texts as events, ranked.
-#   bench/documents.sh BINARY [documents, 100000] [runs, 5] [seconds of pgbench, 5] [events, 500000]
+#   bench/documents.sh BINARY [documents, 100000] [runs, 15] [seconds of a round of pgbench, 3] [events, 500000]
 # With PG_BIN, the folder of the programs of a PostgreSQL 17 or later, against that, and JSON_TABLE too.
 set -euo pipefail
-binary=$1 documents=${2:-100000} runs=${3:-5} seconds=${4:-5} events=${5:-500000}
+binary=$1 documents=${2:-100000} runs=${3:-15} seconds=${4:-3} events=${5:-500000}
 work=$(mktemp -d /tmp/aerolith-documents.XXXXXX)
 . "$(dirname "$0")/servers.sh"
 
@@ -33,13 +33,12 @@ done
 report 'COPY FROM' "${rate[ours]}" "${rate[pg]}" rows/s more
 
 median() {
-    # Not in the first second: a table that is read much gets its column segments meanwhile.
-    for _ in 1 2; do sql "$1" -c "$2" > /dev/null; sleep 0.5; done
-    { echo "$2;"; echo '\timing on'; for _ in $(seq "$runs"); do echo "$2;"; done; } | sql "$1" |
-        awk '/^Time: / { print $2 }' | sort -n | awk '{ t[NR] = $1 } END { print t[int((NR + 1) / 2)] }'
+    { echo "$2;"; echo '\timing on'; for _ in $(seq "$runs"); do echo "$2;"; done; } | sql "$1" | awk '/^Time: / { print $2 }' | middle
 }
 measure() {  # name, query
     [ "$(sql ours -c "$2")" = "$(sql pg -c "$2")" ] || { echo "$1: different answers"; exit 1; }
+    # Both warm: a table that is read much gets its column segments meanwhile.
+    for server in ours pg; do run_pgbench $server -n -T 1 -f <(echo "$2") > /dev/null; done
     report "$1" "$(median ours "$2")" "$(median pg "$2")" ms less
 }
 measure 'filter by a member' "SELECT count(*) FROM customer WHERE doc @? '\$ ? (@.score > 900)'"
@@ -53,16 +52,10 @@ if [ "$(sql pg -c 'SHOW server_version_num')" -ge 170000 ]; then
     measure 'JSON_TABLE over an array' "SELECT count(sku), sum(price * count) FROM customer, JSON_TABLE(doc, '\$.items[*]' COLUMNS (sku text, price numeric, count int)) item"
 fi
 
-clients() {  # name, script, how often each client runs it before it is measured
-    local server
-    local -A tps
+clients() {  # name, script
     echo "$2" > "$work/one.sql"
-    for server in pg ours; do
-        local run=(pgbench -h "${host[$server]}" -p "${port[$server]}" -U postgres -n -c 8 -j 1 -M prepared -f "$work/one.sql")
-        [ -z "${3:-}" ] || "${run[@]}" -t "$3" postgres > /dev/null
-        tps[$server]=$("${run[@]}" -T "$seconds" postgres | awk '/^tps/ { print $3 }')
-    done
-    report "$1, 8 clients" "${tps[ours]}" "${tps[pg]}" tps more
+    rates -c 8 -j 1 -M prepared -f "$work/one.sql"
+    echo "$(report "$1, 8 clients" "${tps[ours]}" "${tps[pg]}" tps more)   $rounds"
 }
 clients 'one path by key' "\\set id random(1, $documents)
 SELECT jsonb_path_query_first(doc, '\$.items[2].price') FROM customer WHERE id = :id;"
@@ -89,8 +82,6 @@ for class in jsonb_path_ops jsonb_ops; do
     size "$class: size with the table" "pg_total_relation_size('event')"
     clients "$class: ten rows" "\\set id random(0, 50020)
 SELECT count(*) FROM event WHERE doc @> jsonb_build_object('user', jsonb_build_object('id', :id::int));"
-    # Of jsonb_ops PostgreSQL would take minutes for that.
-    [ $class = jsonb_ops ] || clients "the same, warm" "$(cat "$work/one.sql")" 16000
     measure "$class: three common members" "SELECT count(*) FROM event WHERE doc @> '{\"kind\": \"kind 3\", \"user\": {\"country\": \"c5\", \"plan\": \"paid\"}}'"
     measure "$class: a path, 1 % of the rows" "SELECT count(*) FROM event WHERE doc @? '\$.tags[*] ? (@ == \"t77\")'"
     measure "$class: 10 % of the rows" "SELECT count(*) FROM event WHERE doc @> '{\"kind\": \"kind 3\"}'"

@@ -4,6 +4,21 @@ pg_bin=${PG_BIN:-/usr/lib/postgresql/15/bin}
 as_postgres() { if [ "$(id -u)" = 0 ]; then runuser -u postgres -- "$@"; else "$@"; fi; }
 free_port() { python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0)); print(s.getsockname()[1])'; }
 sql() { psql -h "${host[$1]}" -p "${port[$1]}" -U postgres -XqAt -v ON_ERROR_STOP=1 "${@:2}" postgres; }
+run_pgbench() { pgbench -h "${host[$1]}" -p "${port[$1]}" -U postgres "${@:2}" postgres; }
+middle() { sort -n | awk '{ line[NR] = $0 } END { print line[int((NR + 1) / 2)] }'; }
+# rates <pgbench options>: both servers take turns for $seconds each, as a shared machine's speed drifts. The first round warms
+# them up; sets tps[server] to that of the other rounds whose ratio is the median, and `rounds` to all ratios.
+declare -A tps
+rates() {
+    local server ratios
+    for _ in $(seq 0 "${ROUNDS:-5}"); do
+        for server in ours pg; do run_pgbench $server -n -T "$seconds" "$@" | awk '/^tps/ { printf "%s ", $3 }'; done
+        echo
+    done | awk '{ printf "%.2f %s\n", $1 / $2, $0 }' > "$work/rounds"
+    read -r _ 'tps[ours]' 'tps[pg]' < <(tail -n +2 "$work/rounds" | middle)
+    mapfile -t ratios < <(cut -d ' ' -f 1 "$work/rounds")
+    rounds="first ${ratios[0]}, then ${ratios[*]:1}"
+}
 # DuckDB divides in floating point and does not pad texts.
 rounded() { awk -F '|' -v OFS='|' '{ for (i = 1; i <= NF; i++) { sub(/ +$/, "", $i); if ($i ~ /^-?[0-9.]+$/) $i = sprintf("%.9g", $i) } print }' | sort; }
 
