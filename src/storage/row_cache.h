@@ -36,7 +36,7 @@ class RowCache {
     /// Before any get(). `wake`: read_ahead() has work.
     void enable_read_ahead(std::function<void()> wake) { wake_ = std::move(wake); }
     /// Takes in the rows behind those that were missed lately, of indexes that are missed often and seem to fit: a row
-    /// costs a twentieth that way. Whether there were any. For a thread that nobody waits for, as is the next.
+    /// costs less that way. Whether there were any. For a thread that nobody waits for, as is the next.
     bool read_ahead();
     /// Frees what has been forgotten, once that is worth a look at all rows.
     void sweep();

@@ -75,7 +75,7 @@ Result<bool> ParallelPipeline::divide(std::size_t wanted) {
     const bool joins = scope_.source->kind == PlanKind::kHashJoin;
     if (!joins) {
         const auto& scan = static_cast<const PhysicalScan&>(*scope_.source);
-        // Of a search, each part costs as much as a thousand of its rows.
+        // Of a search, each part costs seeks, however few of its rows are named.
         constexpr double kSearchedRowsPerPart = 6000;
         if (scan.search)
             wanted = std::clamp(static_cast<std::size_t>(scan.scanned_rows / kSearchedRowsPerPart),
