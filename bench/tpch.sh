@@ -26,9 +26,11 @@ once() {  # name, statements
 }
 for server in pg ours; do sql $server -f "$here/tpch/schema.sql"; done
 once 'COPY FROM, with keys' "$(for table in $tables; do echo "\\copy $table FROM '$work/$table.tsv'"; done)"
-once 'CREATE INDEX' 'CREATE INDEX ON lineitem (l_partkey, l_suppkey); CREATE INDEX ON orders (o_custkey); CREATE INDEX ON partsupp (ps_suppkey);'
 once ANALYZE 'ANALYZE;'
+# Else what follows a load by itself shares the cores with whichever server comes next.
 sql pg -c VACUUM
+for server in pg ours; do sql $server -c CHECKPOINT; done
+once 'CREATE INDEX' 'CREATE INDEX ON lineitem (l_partkey, l_suppkey); CREATE INDEX ON orders (o_custkey); CREATE INDEX ON partsupp (ps_suppkey);'
 once 'COPY orders TO' '\copy orders TO /dev/null'
 megabytes() { sql "$1" -c CHECKPOINT -c "SELECT sum(pg_total_relation_size(name::regclass)) / 1e6 FROM string_to_table('$tables', ' ') name"; }
 report 'size on disk' "$(megabytes ours)" "$(megabytes pg)" MB
