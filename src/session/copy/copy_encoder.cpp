@@ -1,5 +1,7 @@
 #include "session/copy/copy_encoder.h"
 
+#include <charconv>
+
 #include "common/bytes.h"
 #include "functions/json/to_json.h"
 #include "planner/logical/comparisons.h"
@@ -26,28 +28,53 @@ bool has_special_byte(std::string_view text, char delimiter) {
     return (found & kEach * 0x80) != 0;
 }
 
+template <class Integer>
+void append_digits(Integer value, ByteBuffer& out) {
+    constexpr std::size_t kMostDigits = 20;
+    char* const to = out.room(kMostDigits);
+    out.end_at(std::to_chars(to, to + kMostDigits, value).ptr);
+}
+
+template <class Integer>
+void append_network_order(Integer value, ByteBuffer& out) {
+    char* const to = out.room(sizeof value);
+    store_little(to, byte_swap(value));
+    out.end_at(to + sizeof value);
+}
+
 }  // namespace
 
 CopyEncoder::CopyEncoder(const CopyOptions& options, const std::vector<CopyColumn>& columns,
                          const FormatSettings& format)
     : options_(options), columns_(columns), format_(format) {
-    for (const CopyColumn& column : columns_) types_.push_back(&type_info(column.type.oid));
     for (std::string_view pair : {"\\\\", "\bb", "\ff", "\nn", "\rr", "\tt", "\vv"})
         text_escapes_[static_cast<unsigned char>(pair[0])] = pair[1];
     char& delimiter = text_escapes_[static_cast<unsigned char>(options_.delimiter)];
     if (delimiter == '\0') delimiter = options_.delimiter;  // a tab has its letter
-    const bool is_usual = options_.format == CopyFormat::kText && options_.delimiter == '\t';
-    for (const TypeInfo* type : types_)
-        are_plain_.push_back(is_usual &&
-                             (is_integer_type(type->oid) || type->oid == type_oid::kNumeric ||
-                              type->oid == type_oid::kDate || type->oid == type_oid::kTimestamp));
+    const bool is_csv = options_.format == CopyFormat::kCsv;
+    for (const CopyColumn& column : columns_) {
+        using enum Field::Form;
+        const Oid type = column.type.oid;
+        const bool is_plain = !is_csv && options_.delimiter == '\t' &&
+                              (is_integer_type(type) || type == type_oid::kNumeric ||
+                               type == type_oid::kDate || type == type_oid::kTimestamp);
+        const bool is_text =
+            type == type_oid::kText || type == type_oid::kVarchar || type == type_oid::kBpchar;
+        fields_.push_back({&type_info(type),
+                           is_plain && type == type_oid::kInt4   ? kInt4
+                           : is_plain && type == type_oid::kInt8 ? kInt8
+                           : is_text                             ? kText
+                                                                 : kPrinted,
+                           is_plain,
+                           options_.force_quote_all || options_.force_quote.contains(column.name)});
+    }
 }
 
 Result<std::string_view> CopyEncoder::header() {
     for (std::size_t i = 0; i < columns_.size(); ++i) {
         if (i) out_ += options_.delimiter;
         if (options_.format == CopyFormat::kCsv)
-            append_csv(columns_[i].name, SIZE_MAX, columns_.size() == 1);
+            append_csv(columns_[i].name, false);
         else
             append_text(columns_[i].name);
     }
@@ -57,9 +84,20 @@ Result<std::string_view> CopyEncoder::header() {
 }
 
 std::string_view CopyEncoder::binary_end(bool is_first) {
-    out_ = is_first ? kBinaryHeader : "";
-    append_big<std::int16_t>(out_, -1);
-    return out_;
+    clear();
+    if (is_first) out_ += kBinaryHeader;
+    append_network_order<std::int16_t>(-1, out_);
+    return rows();
+}
+
+void CopyEncoder::read_from(const Chunk& chunk) {
+    chunk_ = &chunk;
+    for (std::size_t i = 0; i < fields_.size(); ++i) fields_[i].values = chunk.columns[i].view();
+}
+
+inline Datum CopyEncoder::Field::at(std::size_t row) const {
+    return dispatch_physical(type->physical,
+                             [&]<class T>() { return Datum::of(values.get<T>(row)); });
 }
 
 void CopyEncoder::append_text(std::string_view value) {
@@ -68,22 +106,21 @@ void CopyEncoder::append_text(std::string_view value) {
     for (std::size_t at = 0; may_have_some && at < value.size(); ++at) {
         char letter = text_escapes_[static_cast<unsigned char>(value[at])];
         if (letter == '\0') continue;
-        out_.append(value, copied, at - copied);
+        out_ += value.substr(copied, at - copied);
         out_ += '\\';
         out_ += letter;
         copied = at + 1;
     }
-    out_.append(value, copied);
+    out_ += value.substr(copied);
 }
 
-void CopyEncoder::append_csv(std::string_view value, std::size_t column, bool single) {
-    bool forced = column != SIZE_MAX && (options_.force_quote_all ||
-                                         options_.force_quote.contains(columns_[column].name));
-    bool needed = forced || value == options_.null_text || (single && value == "\\.");
+void CopyEncoder::append_csv(std::string_view value, bool is_quoted) {
+    bool needed =
+        is_quoted || value == options_.null_text || (columns_.size() == 1 && value == "\\.");
     for (char c : value)
         needed = needed || c == options_.delimiter || c == options_.quote || c == '\n' || c == '\r';
     if (!needed) {
-        out_.append(value);
+        out_ += value;
         return;
     }
     out_ += options_.quote;
@@ -94,89 +131,92 @@ void CopyEncoder::append_csv(std::string_view value, std::size_t column, bool si
     out_ += options_.quote;
 }
 
-std::string_view CopyEncoder::text_of(std::size_t column, Datum value) {
-    const TypeInfo& type = *types_[column];
-    if (type.oid == type_oid::kText || type.oid == type_oid::kVarchar ||
-        type.oid == type_oid::kBpchar)
-        return value.as<std::string_view>();
-    value_.clear();
-    type.print(value, format_, value_);
-    return value_;
+void CopyEncoder::append_field(const Field& field, std::size_t row) {
+    if (field.values.is_null(row)) return out_ += options_.null_text;
+    std::string_view text;
+    switch (field.form) {
+        case Field::Form::kInt4:
+            return append_digits(field.values.get<std::int32_t>(row), out_);
+        case Field::Form::kInt8:
+            return append_digits(field.values.get<std::int64_t>(row), out_);
+        case Field::Form::kText:
+            text = field.values.get<std::string_view>(row);
+            break;
+        case Field::Form::kPrinted:
+            value_.clear();
+            field.type->print(field.at(row), format_, value_);
+            text = value_;
+            break;
+    }
+    if (field.is_plain)
+        out_ += text;
+    else if (options_.format == CopyFormat::kCsv)
+        append_csv(text, field.is_quoted);
+    else
+        append_text(text);
 }
 
-void CopyEncoder::append_row(const Chunk& chunk, std::size_t row) {
-    for (std::size_t i = 0; i < columns_.size(); ++i) {
-        if (i) out_ += options_.delimiter;
-        const Vector& column = chunk.columns[i];
-        if (column.is_null(row)) {
-            out_ += options_.null_text;
-            continue;
-        }
-        if (are_plain_[i]) {
-            types_[i]->print(column.at(row), format_, out_);
-            continue;
-        }
-        std::string_view text = text_of(i, column.at(row));
-        if (options_.format == CopyFormat::kCsv)
-            append_csv(text, i, columns_.size() == 1);
-        else
-            append_text(text);
+[[gnu::flatten]] void CopyEncoder::append_row(std::size_t row) {
+    for (const Field& field : fields_) {
+        if (&field != fields_.data()) out_ += options_.delimiter;
+        append_field(field, row);
     }
     out_ += '\n';
 }
 
 /// `{"a":1,"b":"x"}`; in an array the next ones begin with a comma.
-Status CopyEncoder::append_json_row(const Chunk& chunk, std::size_t row, bool is_first) {
-    if (options_.force_array) out_ += is_first ? " " : ",";
-    out_ += '{';
+Status CopyEncoder::append_json_row(std::size_t row, bool is_first) {
+    if (options_.force_array) out_ += is_first ? ' ' : ',';
+    value_ = '{';
     for (std::size_t i = 0; i < columns_.size(); ++i) {
-        if (i) out_ += ',';
-        append_json_string(columns_[i].name, out_);
-        out_ += ':';
-        TRY(json_text_of(format_, chunk.columns[i], row, out_));
+        if (i) value_ += ',';
+        append_json_string(columns_[i].name, value_);
+        value_ += ':';
+        TRY(json_text_of(format_, chunk_->columns[i], row, value_));
     }
-    out_ += "}\n";
+    out_ += value_ += "}\n";
     return {};
 }
 
-Status CopyEncoder::append_binary_row(const Chunk& chunk, std::size_t row) {
-    append_big(out_, static_cast<std::int16_t>(columns_.size()));
-    for (std::size_t i = 0; i < columns_.size(); ++i) {
-        const Vector& column = chunk.columns[i];
-        if (column.is_null(row)) {
-            append_big<std::int32_t>(out_, -1);
+Status CopyEncoder::append_binary_row(std::size_t row) {
+    append_network_order(static_cast<std::int16_t>(fields_.size()), out_);
+    for (const Field& field : fields_) {
+        if (field.values.is_null(row)) {
+            append_network_order<std::int32_t>(-1, out_);
             continue;
         }
         value_.clear();
-        types_[i]->send(column.at(row), value_);
+        field.type->send(field.at(row), value_);
         if (!options_.encoding->is_utf8()) {
             const std::string value = std::move(value_);
             value_.clear();
-            TRY(convert_wire_value(encode_text, *options_.encoding, *types_[i], value, value_));
+            TRY(convert_wire_value(encode_text, *options_.encoding, *field.type, value, value_));
         }
-        append_big(out_, static_cast<std::int32_t>(value_.size()));
-        out_.append(value_);
+        append_network_order(static_cast<std::int32_t>(value_.size()), out_);
+        out_ += value_;
     }
     return {};
 }
 
 Status CopyEncoder::convert_from(std::size_t start) {
     if (options_.encoding->is_utf8()) return {};
-    value_.assign(out_, start);
-    out_.resize(start);
-    return encode_text(*options_.encoding, value_, out_);
+    value_.clear();
+    TRY(encode_text(*options_.encoding, rows().substr(start), value_));
+    out_.truncate(start);
+    out_ += value_;
+    return {};
 }
 
-Status CopyEncoder::add(const Chunk& chunk, std::size_t row, bool is_first) {
+Status CopyEncoder::add(std::size_t row, bool is_first) {
     if (options_.format == CopyFormat::kBinary) {
         if (is_first) out_ += kBinaryHeader;
-        return append_binary_row(chunk, row);
+        return append_binary_row(row);
     }
     const std::size_t start = out_.size();
     if (options_.format == CopyFormat::kJson)
-        TRY(append_json_row(chunk, row, is_first));
+        TRY(append_json_row(row, is_first));
     else
-        append_row(chunk, row);
+        append_row(row);
     return convert_from(start);
 }
 

@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "common/byte_buffer.h"
 #include "session/copy/copy_options.h"
 #include "session/copy/copy_reader.h"
 
@@ -17,28 +18,43 @@ class CopyEncoder {
     /// The line with the names, in text and CSV.
     Result<std::string_view> header();
     std::string_view binary_end(bool is_first);
+    /// The chunk that add() takes rows of, for as long as it lives.
+    void read_from(const Chunk& chunk);
     /// Appends it to rows(), in the client's encoding; the first with what a stream begins with.
-    Status add(const Chunk& chunk, std::size_t row, bool is_first);
-    std::string_view rows() const { return out_; }
-    void clear() { out_.clear(); }
+    Status add(std::size_t row, bool is_first);
+    std::string_view rows() const { return out_.view(); }
+    void clear() { out_.truncate(0); }
 
   private:
+    struct Field {
+        enum class Form : std::uint8_t { kInt4, kInt8, kText, kPrinted };
+
+        const TypeInfo* type;
+        Form form;
+        bool is_plain;  // its texts have nothing to escape
+        bool is_quoted;
+        VectorView values = {};
+
+        Datum at(std::size_t row) const;
+    };
+
     void append_text(std::string_view value);
-    void append_csv(std::string_view value, std::size_t column, bool single);
-    std::string_view text_of(std::size_t column, Datum value);
-    void append_row(const Chunk& chunk, std::size_t row);
-    Status append_json_row(const Chunk& chunk, std::size_t row, bool is_first);
-    Status append_binary_row(const Chunk& chunk, std::size_t row);
+    void append_csv(std::string_view value, bool is_quoted);
+    void append_field(const Field& field, std::size_t row);
+    void append_row(std::size_t row);
+    Status append_json_row(std::size_t row, bool is_first);
+    Status append_binary_row(std::size_t row);
     Status convert_from(std::size_t start);
 
     const CopyOptions& options_;
     const std::vector<CopyColumn>& columns_;
     const FormatSettings& format_;
-    std::vector<const TypeInfo*> types_;
-    std::vector<std::uint8_t> are_plain_;  // by column: its texts have nothing to escape
+    const Chunk* chunk_ = nullptr;
+    std::vector<Field> fields_;
     std::array<char, 256>
         text_escapes_{};  // by byte: what follows its backslash, 0 when it stands for itself
-    std::string out_, value_;
+    ByteBuffer out_;
+    std::string value_;
 };
 
 }  // namespace aerolith

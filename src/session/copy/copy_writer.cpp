@@ -30,18 +30,20 @@ Status CopyWriter::begin() {
 }
 
 Status CopyWriter::Batch::encode() {
+    encoder.read_from(chunk);
     for (std::size_t row = 0; row < chunk.size && encoder.rows().size() < kMostBatchBytes; ++row) {
         // The row fails again where it is sent, behind those before it.
-        if (!encoder.add(chunk, row, false).ok()) break;
+        if (!encoder.add(row, false).ok()) break;
         ends.push_back(encoder.rows().size());
     }
     return {};
 }
 
 Status CopyWriter::send_rows(const Chunk& chunk, std::size_t from) {
+    if (from < chunk.size) encoder_.read_from(chunk);
     for (std::size_t row = from; row < chunk.size; ++row) {
         encoder_.clear();
-        TRY(encoder_.add(chunk, row, rows_ == 0 && row == 0));
+        TRY(encoder_.add(row, rows_ == 0 && row == 0));
         TRY(client_.send_copy_data(encoder_.rows()));
     }
     return {};
@@ -56,13 +58,16 @@ Status CopyWriter::send_batches(std::size_t left) {
             start = end;
         }
         TRY(send_rows(batch.chunk, batch.ends.size()));
+        spare_.emplace(std::move(batch.encoder)).clear();
     }
     return {};
 }
 
 Result<bool> CopyWriter::push(Chunk& chunk) {
     if (crew_.pool && rows_ >= kVectorSize && chunk.size >= kLeastBatchRows) {
-        Batch& batch = *batches_.emplace_back(new Batch{chunk, {options_, columns_, format_}});
+        if (!spare_) spare_.emplace(options_, columns_, format_);
+        Batch& batch = *batches_.emplace_back(new Batch{chunk, std::move(*spare_)});
+        spare_.reset();
         batch.task.emplace(*crew_.pool, *crew_.use, [&batch] { return batch.encode(); });
         TRY(send_batches(kBatchesAtOnce - 1));
     } else {

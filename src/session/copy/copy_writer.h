@@ -40,6 +40,7 @@ class CopyWriter final : public RowSink {
     const std::vector<CopyColumn> columns_;
     const FormatSettings format_;  // a copy, as other threads read it
     CopyEncoder encoder_;
+    std::optional<CopyEncoder> spare_;  // of the last batch, with its memory
     Crew crew_;
     std::uint64_t rows_ = 0;
     std::deque<std::unique_ptr<Batch>> batches_;

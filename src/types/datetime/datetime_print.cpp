@@ -23,13 +23,14 @@ void print_calendar_date(const CivilDate& date, const FormatSettings& settings, 
     std::int64_t year = shown_year(date.year);
     bool day_first = settings.date_order == DateOrder::kDmy;
     switch (settings.date_style) {
-        case DateStyle::kIso:
+        case DateStyle::kIso: {
+            const auto digit = [](auto number) { return static_cast<char>('0' + number % 10); };
+            const char rest[] = {'-', digit(date.month / 10), digit(date.month),
+                                 '-', digit(date.day / 10),   digit(date.day)};
             put(out, year, 4);
-            out += '-';
-            put(out, date.month, 2);
-            out += '-';
-            put(out, date.day, 2);
+            out.append(rest, sizeof rest);
             return;
+        }
         case DateStyle::kGerman:
             put(out, date.day, 2);
             out += '.';
