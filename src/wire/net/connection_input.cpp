@@ -27,11 +27,12 @@ void Connection::arm_read() {
         });
 }
 
-/// The fiber comes last: when it returns, the loop may be another thread's.
+/// The fiber comes last: when it returns, the loop may be another thread's. To wait again is a call
+/// of the system, which the answer need not stand behind.
 void Connection::on_readable() {
     if (closed_) return;
     read_paused_ = read_available();
-    arm_read();
+    boost::asio::post(thread_.io(), [self = shared_from_this()] { self->arm_read(); });
     dispatch_input();
 }
 
