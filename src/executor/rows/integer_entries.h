@@ -12,14 +12,12 @@ class IntegerEntries {
     bool encode(const TableFormat& format, const IndexDescriptor& index, const Chunk& rows,
                 const std::string_view* row_keys);
 
-    std::string_view key(std::size_t row) const { return {entry(row), key_bytes_}; }
-    std::string_view value(std::size_t row) const {
-        return {entry(row) + key_bytes_, entry_bytes_ - key_bytes_};
-    }
+    /// Key and value of each, side by side.
+    std::string_view entries() const { return bytes_; }
+    std::size_t key_bytes() const { return key_bytes_; }
+    std::size_t entry_bytes() const { return entry_bytes_; }
 
   private:
-    const char* entry(std::size_t row) const { return bytes_.data() + row * entry_bytes_; }
-
     std::string bytes_;
     std::size_t key_bytes_ = 0, entry_bytes_ = 0;
 };

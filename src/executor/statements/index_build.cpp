@@ -9,6 +9,7 @@
 #include "executor/statements/acting_as.h"
 #include "executor/statements/gather_rows.h"
 #include "executor/statements/inverted_build.h"
+#include "executor/statements/packed_entries.h"
 #include "executor/statements/row_places.h"
 #include "executor/statements/sorted_entries.h"
 #include "executor/statements/table_job.h"
@@ -20,8 +21,8 @@ namespace {
 class EntryGatherer final : public RowGatherer {
   public:
     EntryGatherer(const IndexedTable& table, const IndexDescriptor& index, GatheredEntries& entries,
-                  std::size_t threads)
-        : table_(table), index_(index), entries_(entries), threads_(threads) {}
+                  PackedEntries& packed, std::size_t threads)
+        : table_(table), index_(index), entries_(entries), packed_(packed), threads_(threads) {}
 
     Status add(const IndexedRow& row) override {
         const IndexKeys::Values computed = TRY(table_.computed.compute(index_, row.rows, row.row));
@@ -34,23 +35,38 @@ class EntryGatherer final : public RowGatherer {
     Status add_all(const Chunk& rows, const std::string_view* keys) override {
         if (!integers_.encode(table_.format, index_, rows, keys))
             return RowGatherer::add_all(rows, keys);
-        for (std::size_t row = 0; row < rows.size; ++row)
-            entries_.add(integers_.key(row), integers_.value(row));
+        packed_.add(integers_.entries(), {integers_.key_bytes(), integers_.entry_bytes()});
         return check_room();
     }
 
   private:
     Status check_room() const {
-        return table_.context.transaction.check_room(entries_.bytes() * threads_);
+        return table_.context.transaction.check_room((entries_.bytes() + packed_.bytes()) *
+                                                     threads_);
     }
 
     const IndexedTable table_;
     const IndexDescriptor& index_;
     GatheredEntries& entries_;
+    PackedEntries& packed_;
     const std::size_t threads_;
     TableFormat::Entry entry_;
     IntegerEntries integers_;
 };
+
+/// Each thread has a part of both.
+Result<std::unique_ptr<EntryRun>> sort_entries(std::deque<GatheredEntries> parts,
+                                               std::deque<PackedEntries> packed, const Crew& crew) {
+    if (std::ranges::all_of(parts, [](const GatheredEntries& part) { return part.bytes() == 0; }))
+        if (std::unique_ptr<EntryRun> run = TRY(PackedEntries::sort(packed, crew))) return run;
+    TRY(crew.run(parts.size(), [&](std::size_t part) {
+        packed[part].drain(std::bind_front(&GatheredEntries::add, &parts[part]));
+        return Status();
+    }));
+    auto sorted = std::make_unique<SortedEntries>();
+    TRY(sorted->sort(std::move(parts), crew));
+    return std::unique_ptr<EntryRun>(std::move(sorted));
+}
 
 /// What is said of the row of an entry whose key another one has.
 Status refuse_duplicate(const RelationPtr& table, const IndexDescriptor& index,
@@ -76,24 +92,27 @@ Status fill_index(const RelationPtr& table, const IndexDescriptor& index, Statem
                   Job& job) {
     const NewestRows newest(context);
     std::deque<GatheredEntries> parts;
-    TRY(gather_rows(
-        table, index, KeySpan::of_prefix(index_prefix(table->storage)), newest.snapshot(), context,
-        job, [&](const IndexedTable& indexed, std::size_t threads) {
-            return std::make_unique<EntryGatherer>(indexed, index, parts.emplace_back(), threads);
-        }));
-    auto entries = std::make_unique<SortedEntries>();
-    TRY(entries->sort(std::move(parts), maintenance_crew(*table, context)));
+    std::deque<PackedEntries> packed;
+    TRY(gather_rows(table, index, KeySpan::of_prefix(index_prefix(table->storage)),
+                    newest.snapshot(), context, job,
+                    [&](const IndexedTable& indexed, std::size_t threads) {
+                        return std::make_unique<EntryGatherer>(indexed, index, parts.emplace_back(),
+                                                               packed.emplace_back(), threads);
+                    }));
+    std::unique_ptr<EntryRun> entries =
+        TRY(sort_entries(std::move(parts), std::move(packed), maintenance_crew(*table, context)));
     Transaction& transaction = context.transaction();
     KeySpan span = KeySpan::of_prefix(index_prefix(index.storage));
     const bool is_run = !context.in_transaction_block() && !transaction.has_written_in(span);
-    std::string_view last;
-    std::pair<std::string_view, std::string_view> duplicate;  // the first in the table
+    std::string last;
+    std::pair<std::string, std::string> duplicate;  // the first in the table
     std::size_t seen = 0;
     const auto take = [&](std::string_view key, std::string_view value) -> Status {
         if (++seen % kVectorSize == 0) TRY(context.eval().check_interrupts());
-        if (std::exchange(last, key) == key &&
-            (duplicate.first.empty() || value < duplicate.second))
-            duplicate = {key, value};
+        if (last != key)
+            last = key;
+        else if (duplicate.first.empty() || value < duplicate.second)
+            duplicate = {last, std::string(value)};
         if (is_run || !duplicate.first.empty()) return {};
         return transaction.put(key, value, PutKind::kInsertNew);
     };

@@ -149,8 +149,7 @@ Status SortedEntries::sort(std::deque<GatheredEntries> parts, const Crew& crew) 
     });
 }
 
-Status SortedEntries::read(
-    const std::function<Status(std::string_view, std::string_view)>& visit) const {
+Status SortedEntries::read(const Reader& visit) const {
     for (const GatheredEntries& range : ranges_) {
         for (const GatheredEntries::Block& block : range.blocks_) {
             Status status;

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "executor/parallel/crew.h"
-#include "txn/sorted_run.h"
+#include "executor/statements/entry_run.h"
 
 namespace aerolith {
 
@@ -31,15 +31,14 @@ class GatheredEntries {
     std::size_t count_ = 0, bytes_ = 0;
 };
 
-/// The same in the order of the keys, and of the values of one key. A sample sort: they are dealt into ranges of keys that
-/// are sorted within the processor's cache, and nothing is left to merge. Memory is given back as it goes.
-class SortedEntries final : public SortedRun {
+/// A sample sort of them: they are dealt into ranges of keys that are sorted within the processor's cache, and nothing
+/// is left to merge. Memory is given back as it goes.
+class SortedEntries final : public EntryRun {
   public:
     /// Once. The parts are used up.
     Status sort(std::deque<GatheredEntries> parts, const Crew& crew);
 
-    Status read(
-        const std::function<Status(std::string_view key, std::string_view value)>& visit) const;
+    Status read(const Reader& visit) const override;
     void for_each(const Visitor& visit) const override;
     std::size_t count() const override { return count_; }
     std::size_t bytes() const override { return bytes_; }
