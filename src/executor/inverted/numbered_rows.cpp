@@ -23,6 +23,15 @@ Numbers::iterator first_from(Numbers numbers, std::uint64_t least) {
     return first + (*first < least);
 }
 
+/// Lists that are made of others do no more at once, as few may be wanted.
+Numbers some_of(Numbers numbers) {
+    return numbers.first(std::min<std::size_t>(numbers.size(), 1024));
+}
+
+std::optional<std::uint64_t> number_behind(std::uint64_t number) {
+    return number < UINT64_MAX ? std::optional(number + 1) : std::nullopt;
+}
+
 /// Ascending numbers, some at a time.
 class NumberList {
   public:
@@ -99,52 +108,81 @@ class KnownNumbers final : public NumberList {
     Result<bool> fill(std::uint64_t) override { return false; }
 };
 
-/// AND or OR of two, as far as both are known.
-class MergedNumbers final : public NumberList {
+/// OR of two, as far as both are known.
+class UnitedNumbers final : public NumberList {
   public:
-    MergedNumbers(bool needs_both, NumberListPtr left, NumberListPtr right)
-        : needs_both_(needs_both), left_(std::move(left)), right_(std::move(right)) {}
+    UnitedNumbers(NumberListPtr left, NumberListPtr right)
+        : left_(std::move(left)), right_(std::move(right)) {}
 
   private:
     Result<bool> fill(std::uint64_t least) override {
         if (!next_) return false;
         least = std::max(least, *next_);
-        Numbers left = TRY(left_->from(least));
-        if (needs_both_ && left.empty()) return false;
-        Numbers right = TRY(right_->from(needs_both_ ? left.front() : least));
-        if (right.empty() && (needs_both_ || left.empty())) return false;
-        if (needs_both_ && right.front() > left.back()) {
-            next_ = right.front();
-            return true;
-        }
-        // An OR is asked for no more than is needed.
-        constexpr std::size_t kMostUnited = 1024;
-        for (Numbers* side : {&left, &right})
-            if (!needs_both_) *side = side->first(std::min(side->size(), kMostUnited));
+        Numbers left = some_of(TRY(left_->from(least))), right = some_of(TRY(right_->from(least)));
+        if (left.empty() && right.empty()) return false;
         const std::uint64_t last = std::min(left.empty() ? UINT64_MAX : left.back(),
                                             right.empty() ? UINT64_MAX : right.back());
-        next_ = last < UINT64_MAX ? std::optional(last + 1) : std::nullopt;
+        next_ = number_behind(last);
         for (Numbers* side : {&left, &right})
             *side = {side->begin(), std::ranges::upper_bound(*side, last)};
-        if (left.size() > right.size()) std::swap(left, right);
-        if (needs_both_)
-            intersect(left, right);
-        else if (left.empty())
-            rest_ = right;
+        if (left.empty() || right.empty())
+            rest_ = left.empty() ? right : left;
         else
             std::ranges::set_union(left, right, std::back_inserter(numbers_));
         return true;
     }
 
-    void intersect(Numbers few, Numbers many) {
-        for (const std::uint64_t number : few) {
-            many = {first_from(many, number), many.end()};
-            if (!many.empty() && many.front() == number) numbers_.push_back(number);
-        }
+    const NumberListPtr left_, right_;
+    std::optional<std::uint64_t> next_ = 0;
+};
+
+/// AND: numbers of the list that is sparsest hereabouts are looked for in the next sparsest, those that it has in the
+/// third, and so on ("small versus small", Demaine, Lopez-Ortiz and Munro 2001).
+class CommonNumbers final : public NumberList {
+  public:
+    explicit CommonNumbers(std::vector<NumberListPtr> lists) {
+        for (NumberListPtr& list : lists) parts_.push_back({std::move(list)});
     }
 
-    const bool needs_both_;
-    const NumberListPtr left_, right_;
+  private:
+    struct Part {
+        NumberListPtr list;
+        std::uint64_t spacing = 0;
+    };
+
+    Result<bool> fill(std::uint64_t least) override {
+        if (!next_) return false;
+        least = std::max(least, *next_);
+        for (Part& part : parts_) {
+            const Numbers some = TRY(part.list->from(least));
+            if (some.empty()) return false;
+            part.spacing = (some.back() - least) / some.size();
+            least = some.front();
+        }
+        std::ranges::sort(parts_, std::greater(), &Part::spacing);
+        const Numbers sought = some_of(TRY(parts_[0].list->from(least)));
+        if (sought.empty()) return false;
+        next_ = number_behind(sought.back());
+        numbers_.assign(sought.begin(), sought.end());
+        for (const Part& part : std::span(parts_).subspan(1)) TRY(keep_those_of(*part.list));
+        return true;
+    }
+
+    Status keep_those_of(NumberList& list) {
+        auto kept = numbers_.begin();
+        Numbers many;
+        for (const std::uint64_t number : numbers_) {
+            if (many.empty() || many.back() < number) many = TRY(list.from(number));
+            if (many.empty()) break;
+            many = {first_from(many, number), many.end()};
+            *kept = number;
+            kept += many.front() == number;
+        }
+        numbers_.erase(kept, numbers_.end());
+        return {};
+    }
+
+    std::vector<Part> parts_;
     std::optional<std::uint64_t> next_ = 0;
 };
 
@@ -184,11 +222,11 @@ class NumberedRows final : public RowCursor {
 };
 
 /// A balanced tree of them.
-NumberListPtr merge_numbers(bool needs_all, std::span<NumberListPtr> lists) {
+NumberListPtr unite_numbers(std::span<NumberListPtr> lists) {
     if (lists.size() == 1) return std::move(lists[0]);
     const std::size_t half = lists.size() / 2;
-    return std::make_unique<MergedNumbers>(needs_all, merge_numbers(needs_all, lists.first(half)),
-                                           merge_numbers(needs_all, lists.subspan(half)));
+    return std::make_unique<UnitedNumbers>(unite_numbers(lists.first(half)),
+                                           unite_numbers(lists.subspan(half)));
 }
 
 struct NumberListMaker {
@@ -196,7 +234,7 @@ struct NumberListMaker {
         std::vector<NumberListPtr> lists;
         for (const PostingPart& part : index.parts)
             lists.push_back(std::make_unique<TermNumbers>(part, term, width, context));
-        return merge_numbers(false, lists);
+        return unite_numbers(lists);
     }
 
     /// Nothing: there is no room.
@@ -224,7 +262,8 @@ struct NumberListMaker {
         }
         std::vector<NumberListPtr> lists;
         for (const TermQuery& part : query.parts) lists.push_back(TRY(make(part)));
-        return merge_numbers(query.kind == TermQuery::Kind::kAnd, lists);
+        if (query.kind != TermQuery::Kind::kAnd) return unite_numbers(lists);
+        return NumberListPtr(std::make_unique<CommonNumbers>(std::move(lists)));
     }
 
     const PostingParts& index;

@@ -83,12 +83,26 @@ Status PostingReader::fetch(const std::string& start) {
         return {};
     }
     const std::size_t most = part_.is_tail ? std::clamp<std::size_t>(used_ * 4, 32, 1024)
-                                           : std::clamp<std::size_t>(used_ * 4, 1, 64);
-    // The last block of a term in a run lies under a later one's key.
-    std::string end = prefix_end(part_.is_tail ? part_.prefix + std::string(term_) : part_.prefix);
-    auto cursor = TRY(context_.transaction.scan(context_.snapshot, {start, std::move(end)}));
-    TRY(cursor->next(batch_, most));
+                                           : std::clamp<std::size_t>(used_ * 8, 1, 64);
     at_ = used_ = 0;
+    const std::string behind_term = prefix_end(part_.prefix + std::string(term_));
+    if (part_.is_tail) return read({start, behind_term}, most);
+    // The last block of a term in a run lies under a later one's key: no more than that is read of those.
+    if (most > 1 && start < behind_term && !has_passed_term_) {
+        TRY(read({start, behind_term}, most));
+        has_passed_term_ = std::exchange(is_last_batch_, false);
+        if (!batch_.empty()) return {};
+    }
+    KeySpan rest{has_passed_term_ ? std::max(start, behind_term) : start, prefix_end(part_.prefix)};
+    if (rest.start < rest.end) return read(std::move(rest), 1);
+    batch_.clear();
+    is_last_batch_ = true;
+    return {};
+}
+
+Status PostingReader::read(KeySpan keys, std::size_t most) {
+    auto cursor = TRY(context_.transaction.scan(context_.snapshot, std::move(keys)));
+    TRY(cursor->next(batch_, most));
     is_last_batch_ = batch_.empty();
     if (is_last_batch_ || batch_.size() == most) return {};
     // Only an empty batch says so, and SERIALIZABLE notes by it that the rest was read.

@@ -31,6 +31,7 @@ class PostingReader {
   private:
     Result<bool> open_block(std::string_view row);
     Status fetch(const std::string& start);
+    Status read(KeySpan keys, std::size_t most);
 
     const PostingPart& part_;
     const std::string_view term_;
@@ -39,6 +40,7 @@ class PostingReader {
     std::size_t at_ = 0;    // of the batch: the next to open
     std::size_t used_ = 0;  // of the batch: how many were
     bool is_last_batch_ = false;
+    bool has_passed_term_ = false;  // all keys that begin with it have been fetched
     bool is_in_term_ = false;
     PostingBlockReader block_;
     std::string_view last_row_;  // of the block, if that ends within the term
