@@ -82,10 +82,9 @@ class InvertedWriter final : public IndexWriter {
         if (!context_.folder->admits({context_.database, table_.oid, index_.storage},
                                      new_terms_.size(), most))
             return false;
-        const PendingState state = TRY(PendingState::latest(index_.storage, context_.transaction));
-        if (state.is_open)
-            TRY(put_pending(index_.storage, state.end_epoch - 1, row, new_terms_, context_));
-        return state.is_open;
+        const auto epoch = TRY(PendingState::open_epoch(index_.storage, context_.transaction));
+        if (epoch) TRY(put_pending(index_.storage, *epoch, row, new_terms_, context_));
+        return epoch.has_value();
     }
 
     Status gather(const IndexedRow& row) {

@@ -35,8 +35,8 @@ std::vector<PendingState::Run> runs_to_merge(std::uint64_t postings, PendingStat
     return taken;
 }
 
-/// Between two batches it holds nothing of the store.
-BlockSource stored_blocks(const PostingPart& run, ExecContext& context) {
+/// Erases them as it goes. Between two batches it holds nothing of the store.
+BlockSource take_blocks(const PostingPart& run, ExecContext& context) {
     constexpr std::size_t kBlocksAtOnce = 64;
     return
         [&context, rest = KeySpan::of_prefix(run.prefix), batch = std::make_shared<KeyValueBatch>(),
@@ -50,6 +50,7 @@ BlockSource stored_blocks(const PostingPart& run, ExecContext& context) {
                 at = 0;
             }
             if (batch->value(at).empty()) return damaged_postings();
+            TRY(context.transaction.erase(batch->key(at)));
             return batch->value(at++);
         };
 }
@@ -97,15 +98,13 @@ Status fold_pending(IndexId storage, std::uint64_t end_epoch, ExecContext& conte
 
     PendingState::Run made{static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1))),
                            pending->exact_through()};
-    TRY(erase_postings(epochs, context));
+    TRY(pending->erase_keys(transaction));
     PostingBlockWriter writer;
     made.postings = TRY(sort_pending(*pending, writer));
     std::vector<BlockSource> merged;
     for (const PendingState::Run& run : runs_to_merge(made.postings, state)) {
-        const PostingPart part = PostingPart::run(storage, run.number);
-        merged.push_back(stored_blocks(part, context));
+        merged.push_back(take_blocks(PostingPart::run(storage, run.number), context));
         made.exact_through = std::min(made.exact_through, run.exact_through);
-        TRY(erase_postings(KeySpan::of_prefix(part.prefix), context));
     }
     if (!merged.empty()) {
         merged.push_back(blocks_in_memory(writer.finish()));
@@ -122,10 +121,10 @@ Status merge_runs(IndexId storage, ExecContext& context) {
     if (runs.parts.size() < 2) return {};
     PostingBlockWriter writer;
     std::vector<BlockSource> merged;
-    for (const PostingPart& part : runs.parts) merged.push_back(stored_blocks(part, context));
+    for (const PostingPart& part : runs.parts) merged.push_back(take_blocks(part, context));
     TRY(merge_blocks(std::move(merged), writer));
-    for (const PostingKind kind : {PostingKind::kRunEntry, PostingKind::kRunBlock})
-        TRY(erase_postings(KeySpan::of_prefix(posting_prefix(storage, kind)), context));
+    TRY(erase_postings(KeySpan::of_prefix(posting_prefix(storage, PostingKind::kRunEntry)),
+                       context));
     const auto number = static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1)));
     TRY(put_blocks(PostingPart::run(storage, number), writer.finish(), context));
     return put_run_entry(storage, number, *runs.exact_through, context.transaction);

@@ -12,13 +12,19 @@ std::string PendingState::key(IndexId storage) {
     return posting_prefix(storage, PostingKind::kRunEntry).append(8, '\xFF');
 }
 
-Result<PendingState> PendingState::decode(std::string_view bytes) {
+/// All but its runs.
+static Result<PendingState> take_epochs(std::string_view& bytes) {
     PendingState state;
     std::uint64_t is_open = 0;
     if (!take_varint(bytes, state.first_epoch) || !take_varint(bytes, state.end_epoch) ||
         !take_varint(bytes, is_open))
         return damaged_postings();
     state.is_open = is_open != 0;
+    return state;
+}
+
+Result<PendingState> PendingState::decode(std::string_view bytes) {
+    PendingState state = TRY(take_epochs(bytes));
     while (!bytes.empty()) {
         Run& run = state.runs.emplace_back();
         if (!take_varint(bytes, run.number) || !take_varint(bytes, run.exact_through.value) ||
@@ -32,6 +38,16 @@ Result<PendingState> PendingState::latest(IndexId storage, Transaction& transact
     RowBuffer bytes;
     if (!TRY(transaction.latest(key(storage), bytes)).exists()) return PendingState();
     return decode(bytes.view());
+}
+
+Result<std::optional<std::uint64_t>> PendingState::open_epoch(IndexId storage,
+                                                              Transaction& transaction) {
+    using Epoch = std::optional<std::uint64_t>;
+    RowBuffer stored;
+    if (!TRY(transaction.latest(key(storage), stored)).exists()) return Epoch();
+    std::string_view bytes = stored.view();
+    const PendingState state = TRY(take_epochs(bytes));
+    return state.is_open ? Epoch(state.end_epoch - 1) : Epoch();
 }
 
 Result<LockOutcome> PendingState::lock(IndexId storage, WaitPolicy policy,
@@ -59,8 +75,11 @@ KeySpan pending_span(IndexId storage, std::uint64_t first_epoch, std::uint64_t e
 
 Status put_pending(IndexId storage, std::uint64_t epoch, std::string_view row,
                    const TermList& terms, ExecContext& context) {
-    std::string key = pending_span(storage, epoch, epoch).start, entry;
+    std::string key = posting_prefix(storage, PostingKind::kPending), entry;
+    append_big(key, epoch);
     append_big(key, static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1))));
+    constexpr std::size_t kUsualTermBytes = 16;
+    entry.reserve(sizeof(Timestamp) + row.size() + (terms.size() + 1) * kUsualTermBytes);
     append_little(entry, context.snapshot.timestamp.value);
     append_sized(entry, row);
     for (std::size_t i = 0; i < terms.size(); ++i) append_sized(entry, terms[i]);
@@ -92,6 +111,15 @@ Status PendingPostings::add(std::string_view entry) {
         if (!take_sized(entry, posting.term) || posting.term.empty()) return damaged_postings();
         postings_.push_back(posting);
     }
+    return {};
+}
+
+Status PendingPostings::erase_keys(Transaction& transaction) const {
+    for (const KeyValueBatch& batch : entries_)
+        for (std::size_t i = 0; i < batch.size(); ++i) {
+            BackgroundWork::give_way();
+            TRY(transaction.erase(batch.key(i)));
+        }
     return {};
 }
 

@@ -33,6 +33,9 @@ struct PendingState {
     static Result<PendingState> decode(std::string_view bytes);
     /// As it is now, whatever the snapshot.
     static Result<PendingState> latest(IndexId storage, Transaction& transaction);
+    /// The same of the epoch that takes new entries; nothing: none does.
+    static Result<std::optional<std::uint64_t>> open_epoch(IndexId storage,
+                                                           Transaction& transaction);
     /// Who changes it or its runs has its key locked.
     static Result<LockOutcome> lock(IndexId storage, WaitPolicy policy, Transaction& transaction);
     Status put(IndexId storage, Transaction& transaction) const;
@@ -54,6 +57,8 @@ class PendingPostings {
     Timestamp exact_through() const { return exact_through_; }
     /// Those whose terms begin so, each once and in their order, as the keys and values of a tail without prefix.
     void find(std::string_view beginning, KeyValueBatch& out);
+    /// Of the entries that it was read from.
+    Status erase_keys(Transaction& transaction) const;
     /// Each once, ascending.
     void for_each_row(
         const std::function<void(std::string_view row, const TermList& terms)>& visit) const;
