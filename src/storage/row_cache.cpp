@@ -97,7 +97,7 @@ bool RowCache::offer(const Key& key, std::string_view value, Moment read_at) {
            keep(shard, key, read_at.epoch, value, {});
 }
 
-void RowCache::want_rows_behind(std::string_view key) {
+void RowCache::want_rows_around(std::string_view key) {
     constexpr std::size_t kWorthWaking = 16, kMostWaiting = 256;
     const Unmetered unmetered;
     std::unique_lock lock(missed_mutex_);
@@ -117,6 +117,7 @@ bool RowCache::read_ahead() {
     const BackgroundWork background;
     KeySpan index;
     bool fits = false;
+    std::string reached;
     for (const std::string& key : missed) {
         if (!index.contains(key)) {
             index = index_span_of(key);
@@ -124,24 +125,30 @@ bool RowCache::read_ahead() {
                 engine_.approximate_bytes(Family::kRows, index.start, index.end) * kBytesPerStored <
                 shard_bytes_ * kShards;
         }
-        if (fits) read_rows_behind(key);
+        if (fits && key > reached) reached = read_rows_around(key);
     }
     return !missed.empty();
 }
 
-/// A failure is for who asks for these rows to meet.
-void RowCache::read_rows_behind(std::string_view key) {
+/// On both sides, or each miss would leave a part of its gap for the next. A failure is for who asks for these rows to meet.
+std::string RowCache::read_rows_around(std::string_view key) {
     constexpr std::size_t kMostBytes = 128 << 10, kMostRefusedInARow = 8;
     const Moment moment = now(key);
-    const auto rows = engine_.iterate(Family::kRows, key, index_span_of(key).end, Caching::kSpare);
-    std::size_t bytes = 0, refused = 0;
-    for (rows->seek(key); rows->valid() && bytes < std::min(kMostBytes, shard_bytes_) &&
-                          refused < kMostRefusedInARow;
-         rows->next()) {
-        BackgroundWork::give_way();
-        refused = offer(Key(rows->key()), rows->value(), moment) ? 0 : refused + 1;
-        bytes += bytes_of_entry(rows->key(), rows->value().size());
-    }
+    const KeySpan index = index_span_of(key);
+    const auto rows = engine_.iterate(Family::kRows, index.start, index.end, Caching::kSpare);
+    const auto offer_all = [&](void (StoreIterator::*step)()) {
+        for (std::size_t bytes = 0, refused = 0; rows->valid(); (*rows.*step)()) {
+            BackgroundWork::give_way();
+            refused = offer(Key(rows->key()), rows->value(), moment) ? 0 : refused + 1;
+            bytes += bytes_of_entry(rows->key(), rows->value().size());
+            if (bytes >= std::min(kMostBytes, shard_bytes_) || refused == kMostRefusedInARow) break;
+        }
+    };
+    rows->seek_before(key);
+    offer_all(&StoreIterator::previous);
+    rows->seek(key);
+    offer_all(&StoreIterator::next);
+    return rows->valid() ? std::string(rows->key()) : index.end;
 }
 
 Result<bool> RowCache::get(std::string_view key_bytes, std::string& value, Caching caching) {
@@ -168,7 +175,7 @@ Result<bool> RowCache::get(std::string_view key_bytes, std::string& value, Cachi
     }
     if (keeps && offer(key, value, moment) && has_room && misses > kMissesBeforeReadingAhead &&
         wake_)
-        want_rows_behind(key_bytes);
+        want_rows_around(key_bytes);
     return true;
 }
 

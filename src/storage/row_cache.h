@@ -35,7 +35,7 @@ class RowCache {
 
     /// Before any get(). `wake`: read_ahead() has work.
     void enable_read_ahead(std::function<void()> wake) { wake_ = std::move(wake); }
-    /// Takes in the rows behind those that were missed lately, of indexes that are missed often and seem to fit: a row
+    /// Takes in the rows around those that were missed lately, of indexes that are missed often and seem to fit: a row
     /// costs less that way. Whether there were any. For a thread that nobody waits for, as is the next.
     bool read_ahead();
     /// Frees what has been forgotten, once that is worth a look at all rows.
@@ -99,8 +99,9 @@ class RowCache {
     }
     /// What was read of the engine; false: it had the row, or does not keep it.
     bool offer(const Key& key, std::string_view value, Moment read_at);
-    void want_rows_behind(std::string_view key);
-    void read_rows_behind(std::string_view key);
+    void want_rows_around(std::string_view key);
+    /// Gives the last key that it has read.
+    std::string read_rows_around(std::string_view key);
 
     OrderedStore& engine_;
     const std::size_t shard_bytes_;

@@ -100,6 +100,7 @@ TEST_CASE_FIXTURE(RowsOfOneIndex, "the row cache reads ahead once it has missed 
     write_all(1);  // what it has stays 0
     CHECK(read(cache, 10'001) == "1");
     CHECK(read(cache, 15'505) == "0");
+    CHECK(read(cache, 14'495) == "0");
     cache.written(key(15'506), "1", {});
     CHECK(read(cache, 15'506) == "1");
 }
