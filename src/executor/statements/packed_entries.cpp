@@ -1,7 +1,9 @@
 #include "executor/statements/packed_entries.h"
 
+#include <algorithm>
 #include <bit>
 #include <boost/sort/pdqsort/pdqsort.hpp>
+#include <span>
 
 #include "common/bytes.h"
 #include "common/huge_pages.h"
