@@ -126,7 +126,8 @@ class SystemLock final : public DirectoryLock {
 class SystemDisk final : public Disk {
   public:
     Result<std::unique_ptr<File>> open(const std::string& path, OpenMode mode) override {
-        int flags = O_CLOEXEC | (mode == OpenMode::kRead ? O_RDONLY : O_RDWR);
+        // Else the opening of a named pipe waits for a writer, and cannot be cancelled.
+        int flags = O_CLOEXEC | O_NONBLOCK | (mode == OpenMode::kRead ? O_RDONLY : O_RDWR);
         if (mode == OpenMode::kCreate) flags |= O_CREAT;
         int descriptor = ::open(path.c_str(), flags, 0600);
         if (descriptor < 0) return disk_error("open", path);
