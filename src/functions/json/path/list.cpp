@@ -1,5 +1,6 @@
 #include "functions/families.h"
 #include "functions/json/path/path_calls.h"
+#include "functions/json/path/sought_value.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 
@@ -20,11 +21,25 @@ Status follow_path(EvalContext& context, std::span<const Vector> arguments, std:
     PathCalls calls(context, arguments, with_zones);
     PathSequence found;
     std::string bytes;
+    std::shared_ptr<const CompiledPath> constant;
+    std::optional<SoughtValue> sought;
+    // Of the operators only: the functions check their variables.
+    if (arguments.size() == 2 && arguments[1].is_constant() && !arguments[1].is_null(0)) {
+        using enum SoughtValue::Form;
+        constant = TRY(CompiledPath::of(arguments[1].at(0).as<Bytes>()));
+        sought = SoughtValue::of(*constant, wanted == Wanted::kExists ? kFilter : kCondition);
+    }
     for (std::size_t row = 0; row < count; ++row) {
         prefetch_document(documents, row, count);
         if (has_nulls && out.is_null(row)) continue;
-        PathEvaluator& path = *TRY(calls.of_row(row));
         const JsonbView document(documents.get<Bytes>(row));
+        if constexpr (wanted <= Wanted::kMatch) {
+            using enum SoughtValue::Answer;
+            const SoughtValue::Answer answer = sought ? sought->look_in(document) : kUnsure;
+            results[row] = answer == kThere;
+            if (answer != kUnsure) continue;
+        }
+        PathEvaluator& path = *TRY(calls.of_row(row));
         const PathOutcome outcome =
             TRY(wanted == Wanted::kExists ? path.exists(document) : path.query(document, found));
         auto is_only = [&](JsonKind kind) { return found.size() == 1 && found[0].is(kind); };
