@@ -11,6 +11,25 @@ void clear_null(Vector& values, std::size_t row) {
     if (values.has_nulls()) values.writable_nulls()[row / 64] &= ~(std::uint64_t{1} << row % 64);
 }
 
+/// Of a block whose keys have no gaps: adds the rows of as many of the first keys as it has, and
+/// gives their number. Else 0.
+[[gnu::flatten]] std::size_t pick_run(const SegmentKeys::Block& block,
+                                      std::span<const std::string_view> keys, Selection& out) {
+    const std::size_t size = block.first_key.size(), rows = block.rows;
+    if (block.key_width == 0 || block.greatest_key - block.least_key != rows - 1 || size < 8)
+        return 0;
+    // The last eight bytes have all that tells its keys apart.
+    const std::string_view head(block.first_key.data(), size - 8);
+    const auto first = load_big<std::uint64_t>(head.end());
+    for (const std::string_view key : keys.first(std::min(keys.size(), kVectorSize))) {
+        if (key.size() != size || !equal_short({key.data(), head.size()}, head)) break;
+        const std::uint64_t row = load_big<std::uint64_t>(key.end() - 8) - first;
+        if (row >= rows) break;
+        out.push_back(static_cast<std::uint32_t>(row));
+    }
+    return out.size();
+}
+
 }  // namespace
 
 bool SegmentBatch::each_patch(std::size_t column, const auto& visit) const {
@@ -198,6 +217,11 @@ Status SegmentCursor::pick(std::span<const std::string_view>& keys, SegmentBatch
         ++block_;
     start(batch);
     const SegmentKeys::Block& block = blocks[block_];
+    if (const std::size_t run = changes_.empty() ? pick_run(block, keys, batch.picked_) : 0) {
+        batch.count_ = static_cast<std::uint32_t>(run);
+        keys = keys.subspan(run);
+        return {};
+    }
     for (std::uint32_t row = 0; !keys.empty() && batch.count_ < kVectorSize;
          keys = keys.subspan(1)) {
         const std::string_view key = keys[0];
