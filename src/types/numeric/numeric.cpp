@@ -1,5 +1,6 @@
 #include "types/numeric/numeric.h"
 
+#include <bit>
 #include <charconv>
 #include <cmath>
 
@@ -97,11 +98,24 @@ Numeric change_scale(const Numeric& value, int scale, bool round) {
     return result;
 }
 
-void append_digits(const Numeric& value, std::string& out) {
-    if (value.is_big) {
-        out += value.big.str();
+/// With zeros in front up to `width`. Long ones half by half: str() divides all of it for every 18 digits.
+void append_big_digits(const BigInteger& value, int width, std::string& out) {
+    constexpr std::size_t kShortBits = 1024;
+    if (value.is_zero() || msb(value) < kShortBits) {
+        const std::string digits = value.str();
+        const auto zeros = std::max<std::ptrdiff_t>(width - std::ssize(digits), 0);
+        out.append(static_cast<std::size_t>(zeros), '0') += digits;
         return;
     }
+    const auto low_digits = static_cast<int>(std::bit_floor(msb(value) / 5));
+    BigInteger high, low;
+    divide_qr(value, big_power_of_ten(low_digits), high, low);
+    append_big_digits(high, width - low_digits, out);
+    append_big_digits(low, low_digits, out);
+}
+
+void append_digits(const Numeric& value, std::string& out) {
+    if (value.is_big) return append_big_digits(value.big, 0, out);
     char digits[40];
     if (value.small <= std::numeric_limits<std::uint64_t>::max()) {  // no 128-bit divisions
         auto small = static_cast<std::uint64_t>(value.small);
