@@ -58,7 +58,7 @@ Result<bool> ParallelPipeline::prepare() {
     const std::size_t wanted = nodes.empty() ? kPartsPerWorker * threads
                                              : kPartsPerRemoteWorker * threads * (1 + nodes.size());
     if (threads == 1 && nodes.empty()) return false;
-    if (!TRY(divide(wanted))) return false;
+    if (!TRY(divide(std::max(wanted, divided_.least_parts)))) return false;
     parts_ = std::vector<Part>(spans_.size());
     for (std::size_t i = 0; i < std::min(threads, spans_.size()); ++i)
         workers_.push_back(std::make_unique<Worker>(*this, nullptr));

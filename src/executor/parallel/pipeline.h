@@ -18,7 +18,8 @@ struct Divided {
     const PhysicalNode& fragment;
     std::uint64_t bound = UINT64_MAX;
     std::uint64_t number = new_fragment_number();
-    KeyFiltering filtering{};  ///< of an exchange on top
+    KeyFiltering filtering{};     ///< of an exchange on top
+    std::size_t least_parts = 0;  ///< for who keeps all that a part makes
 };
 
 class PartitionedSides;

@@ -49,6 +49,7 @@ ParallelPipeline::Worker::Worker(ParallelPipeline& pipeline, RemoteFragment* rem
     context.fragments = pipeline.context_.fragments;
     context.counts = pipeline.context_.counts;
     context.database = pipeline.context_.database;
+    context.reads_once = pipeline.context_.reads_once;
     context.scope = &pipeline.scope_;
     if (pipeline.context_.statistics) context.statistics = &statistics;
     if (!remote) tree = make_operator_tree(pipeline.divided_.pipeline, context);

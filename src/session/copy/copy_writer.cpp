@@ -9,6 +9,22 @@ constexpr std::size_t kLeastBatchRows = 512, kMostBatchBytes = 2u << 20, kBatche
 
 }  // namespace
 
+Result<bool> PrintedRows::push(Chunk& chunk) {
+    encoder_.read_from(chunk);
+    for (std::size_t row = 0; row < chunk.size && !has_stopped_; ++row) {
+        // A row fails again where it is sent, behind those before it.
+        has_stopped_ = encoder_.rows().size() >= most_bytes_ || !encoder_.add(row, false).ok();
+        if (!has_stopped_) ends_.push_back(encoder_.rows().size());
+    }
+    return !has_stopped_;
+}
+
+void PrintedRows::clear() {
+    encoder_.clear();
+    ends_.clear();
+    has_stopped_ = false;
+}
+
 CopyWriter::CopyWriter(Client& client, CopyOptions options, std::vector<CopyColumn> columns,
                        const FormatSettings& format)
     : client_(client),
@@ -17,9 +33,17 @@ CopyWriter::CopyWriter(Client& client, CopyOptions options, std::vector<CopyColu
       format_(format),
       encoder_(options_, columns_, format_) {}
 
+bool CopyWriter::prints_anywhere() const {
+    return std::ranges::all_of(
+        columns_, [](const CopyColumn& column) { return parses_anywhere(column.type.oid); });
+}
+
 void CopyWriter::set_crew(const Crew& crew) {
-    const auto is_free = [](const CopyColumn& column) { return parses_anywhere(column.type.oid); };
-    if (crew.threads > 1 && std::ranges::all_of(columns_, is_free)) crew_ = crew;
+    if (crew.threads > 1 && prints_anywhere()) crew_ = crew;
+}
+
+PrintedRows CopyWriter::new_printed_rows(std::size_t most_bytes) const {
+    return {CopyEncoder(options_, columns_, format_), most_bytes};
 }
 
 Status CopyWriter::begin() {
@@ -29,14 +53,22 @@ Status CopyWriter::begin() {
     return {};
 }
 
-Status CopyWriter::Batch::encode() {
-    encoder.read_from(chunk);
-    for (std::size_t row = 0; row < chunk.size && encoder.rows().size() < kMostBatchBytes; ++row) {
-        // The row fails again where it is sent, behind those before it.
-        if (!encoder.add(row, false).ok()) break;
-        ends.push_back(encoder.rows().size());
+Status CopyWriter::send(const PrintedRows& printed) {
+    const std::string_view bytes = printed.encoder_.rows();
+    for (std::size_t start = 0; const std::size_t end : printed.ends_) {
+        TRY(client_.send_copy_data(bytes.substr(start, end - start)));
+        start = end;
     }
     return {};
+}
+
+Result<bool> CopyWriter::send_if_whole(const PrintedRows& printed) {
+    // The first row comes with what a stream begins with.
+    if (printed.has_stopped_ || rows_ == 0) return false;
+    TRY(send_batches(0));
+    TRY(send(printed));
+    rows_ += printed.ends_.size();
+    return true;
 }
 
 Status CopyWriter::send_rows(const Chunk& chunk, std::size_t from) {
@@ -53,22 +85,22 @@ Status CopyWriter::send_batches(std::size_t left) {
     for (; batches_.size() > left; batches_.pop_front()) {
         Batch& batch = *batches_.front();
         TRY(batch.task->finish());
-        for (std::size_t start = 0; const std::size_t end : batch.ends) {
-            TRY(client_.send_copy_data(batch.encoder.rows().substr(start, end - start)));
-            start = end;
-        }
-        TRY(send_rows(batch.chunk, batch.ends.size()));
-        spare_.emplace(std::move(batch.encoder)).clear();
+        TRY(send(batch.printed));
+        TRY(send_rows(batch.chunk, batch.printed.ends_.size()));
+        spare_.emplace(std::move(batch.printed)).clear();
     }
     return {};
 }
 
 Result<bool> CopyWriter::push(Chunk& chunk) {
     if (crew_.pool && rows_ >= kVectorSize && chunk.size >= kLeastBatchRows) {
-        if (!spare_) spare_.emplace(options_, columns_, format_);
+        if (!spare_) spare_.emplace(new_printed_rows(kMostBatchBytes));
         Batch& batch = *batches_.emplace_back(new Batch{chunk, std::move(*spare_)});
         spare_.reset();
-        batch.task.emplace(*crew_.pool, *crew_.use, [&batch] { return batch.encode(); });
+        batch.task.emplace(*crew_.pool, *crew_.use, [&batch]() -> Status {
+            TRY(batch.printed.push(batch.chunk));
+            return {};
+        });
         TRY(send_batches(kBatchesAtOnce - 1));
     } else {
         TRY(send_batches(0));

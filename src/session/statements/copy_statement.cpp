@@ -8,6 +8,7 @@
 #include "planner/deparse/catalog_names.h"
 #include "runtime/jobs.h"
 #include "session/copy/copy_file.h"
+#include "session/copy/copy_parts.h"
 #include "session/copy/copy_reader.h"
 #include "session/copy/copy_writer.h"
 #include "session/run/local_reads.h"
@@ -218,7 +219,8 @@ Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptio
     context.variables = session.frame().embedding.values;
     context.reads_once = !statement.query;
     writer.set_crew(Crew::for_maintenance(session.workers(), context));
-    TRY(run.run(counted));
+    if (statement.query || !TRY(copy_in_parts(*plan->root, session, context, writer, job)))
+        TRY(run.run(counted));
     TRY(writer.end());
     return fmt::format("COPY {}", writer.rows());
 }
