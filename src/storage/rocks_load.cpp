@@ -11,7 +11,8 @@
 namespace aerolith {
 namespace {
 
-constexpr std::size_t kFilesAtOnce = 3;
+/// Being made, and with those that only wait for the disk: behind a large log entry that takes long.
+constexpr std::size_t kFilesAtOnce = 3, kUnfinishedFiles = 12;
 constexpr std::size_t kLoadedSizesBytes = 2 * sizeof(std::uint32_t);
 
 /// Small at first, so that a small load has work for several threads too; and never so large that the
@@ -20,33 +21,43 @@ std::size_t next_file_bytes(std::size_t loaded) {
     return std::clamp<std::size_t>(loaded / 4, 4u << 20, 16u << 20);
 }
 
-/// Values so short are of an index that is not unique: it is scanned, and needs no hash table in its blocks.
-rocksdb::Options options_for(std::string_view first_value, rocksdb::Options options) {
-    constexpr std::size_t kShortValue = 16;
-    if (first_value.size() > kShortValue) return options;
+/// Values so short are of an index, which is scanned, and needs no hash table in its blocks. Where they are
+/// also alike it is not unique: nobody asks it for a key that it does not have.
+rocksdb::Options options_for(const StoreLoad::Source& source, rocksdb::Options options) {
+    constexpr std::size_t kShortValue = 16, kSampled = 64;
+    std::string first;
+    std::size_t alike = 0;
+    source([&](std::string_view, std::string_view value) {
+        if (alike == 0) first = value.substr(0, kShortValue + 1);
+        return value == first && ++alike < kSampled;
+    });
+    if (first.size() > kShortValue) return options;
     auto table = *options.table_factory->GetOptions<rocksdb::BlockBasedTableOptions>();
     table.data_block_index_type = rocksdb::BlockBasedTableOptions::kDataBlockBinarySearch;
     table.block_restart_interval = 16;
+    if (alike == kSampled) table.filter_policy.reset();
     options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
     return options;
 }
 
+/// `made`: only the disk is waited for from there on. A failure breaks the promise.
 rocksdb::Status write_table_file(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family,
-                                 const std::string& path, const StoreLoad::Source& source) {
-    std::optional<rocksdb::SstFileWriter> writer;
+                                 const std::string& path, StoreLoad::Source source,
+                                 std::shared_ptr<std::promise<void>> made) {
+    rocksdb::SstFileWriter writer(rocksdb::EnvOptions(),
+                                  options_for(source, db->GetOptions(family)), family,
+                                  /*invalidate_page_cache=*/false);
+    if (rocksdb::Status opened = writer.Open(path); !opened.ok()) return opened;
     rocksdb::Status status;
     source([&](std::string_view key, std::string_view value) {
-        if (!writer) {
-            writer.emplace(rocksdb::EnvOptions(), options_for(value, db->GetOptions(family)),
-                           family, /*invalidate_page_cache=*/false);
-            status = writer->Open(path);
-        }
-        if (!status.ok()) return false;
-        if (rocksdb::Status put = writer->Put(slice(key), slice(value)); !put.ok())
-            status = std::move(put);
-        return status.ok();
+        rocksdb::Status put = writer.Put(slice(key), slice(value));
+        if (put.ok()) return true;
+        status = std::move(put);
+        return false;
     });
-    return status.ok() ? writer->Finish() : status;
+    source = nullptr;
+    made->set_value();
+    return status.ok() ? writer.Finish() : status;
 }
 
 void read_gathered(std::string_view entries, const StoreLoad::Put& put) {
@@ -74,7 +85,7 @@ RocksLoad::~RocksLoad() {
 
 Status RocksLoad::await_files(std::size_t left) {
     while (being_written_.size() > left) {
-        const rocksdb::Status written = being_written_.front().get();
+        const rocksdb::Status written = being_written_.front().written.get();
         being_written_.pop_front();
         TRY(from_rocks(written));
     }
@@ -82,12 +93,22 @@ Status RocksLoad::await_files(std::size_t left) {
 }
 
 Status RocksLoad::begin_file(std::size_t family, Source source) {
-    TRY(await_files(kFilesAtOnce - 1));
+    TRY(await_files(kUnfinishedFiles - 1));
+    if (being_written_.size() >= kFilesAtOnce) {
+        const Writing& earlier = being_written_[being_written_.size() - kFilesAtOnce];
+        // Where no thread was to be had, who waits for the file writes it.
+        if (earlier.written.wait_for(std::chrono::seconds(0)) == std::future_status::deferred)
+            earlier.written.wait();
+        earlier.made.wait();
+    }
     const std::string& path =
         files_[family].paths.emplace_back(fmt::format("{}/{}.sst", directory_, ++count_));
-    // Where no thread is to be had, who waits for the file writes it.
-    being_written_.push_back(std::async(std::launch::async | std::launch::deferred,
-                                        write_table_file, &db_, families_[family], path, source));
+    const auto made = std::make_shared<std::promise<void>>();
+    // Nothing is moved in: a failed start would use it up (findings/libstdcxx-async-moves-twice.sh).
+    being_written_.push_back(
+        {made->get_future(),
+         std::async(std::launch::async | std::launch::deferred, write_table_file, &db_,
+                    families_[family], path, source, made)});
     return {};
 }
 

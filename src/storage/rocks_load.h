@@ -28,6 +28,10 @@ class RocksLoad final : public StoreLoad {
         std::string gathered;  // for the next one: sizes of key and value (u32), key, value
         std::vector<std::string> paths;
     };
+    struct Writing {
+        std::future<void> made;
+        std::future<rocksdb::Status> written;
+    };
     Status write_gathered(std::size_t family);
     Status begin_file(std::size_t family, Source source);
     Status await_files(std::size_t left);
@@ -36,7 +40,7 @@ class RocksLoad final : public StoreLoad {
     const Handles& families_;
     const std::string directory_;
     std::array<Files, kFamilyCount> files_;
-    std::deque<std::future<rocksdb::Status>> being_written_;
+    std::deque<Writing> being_written_;
     std::size_t count_ = 0;
     std::size_t bytes_ = 0;  // of all files, uncompressed
 };
