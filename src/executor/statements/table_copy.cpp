@@ -13,6 +13,9 @@ namespace {
 
 /// Of one transaction.
 constexpr std::size_t kMostRows = 2'000, kMostBytes = 8u << 20;
+/// While nobody else commits on a node on its own: so much goes straight into the store's files, but keeps
+/// the log busy for longer.
+constexpr std::size_t kMostBytesAlone = 48u << 20;
 /// Then the copy follows the table, lest old versions of its rows pile up.
 constexpr std::int64_t kSliceNanos = 5'000'000'000;
 
@@ -94,7 +97,14 @@ Status TableCopy::copy_next(ScanCursor& rows) {
         const ActingAs owner(to_->owner, context_);
         TableWriter writer(to_, exec);
         KeyValueBatch batch;
-        while (copied < kMostRows && exec.transaction.write_bytes() < kMostBytes) {
+        const auto has_room = [&] {
+            const std::size_t bytes = exec.transaction.write_bytes();
+            if (copied < kMostRows && bytes < kMostBytes) return true;
+            NodeStorage& node = context_.storage();
+            return !node.cluster() && node.transactions().visible() == exec.snapshot.timestamp &&
+                   copied < position_.rows && bytes < kMostBytesAlone;
+        };
+        while (has_room()) {
             TRY(context_.eval().check_interrupts());
             // A short row may stand for a large document.
             TRY(rows.next(batch, from_->overflow != 0 ? 16 : kVectorSize));
