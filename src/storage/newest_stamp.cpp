@@ -2,12 +2,13 @@
 
 #include <algorithm>
 
-#include "common/bytes.h"
+#include "storage/mvcc_format.h"
 
 namespace aerolith {
 namespace {
 
 constexpr const char* kProperty = "aerolith.newest_stamp";
+constexpr const char* kAllLiveProperty = "aerolith.all_live";
 
 class NewestStamp final : public rocksdb::TablePropertiesCollector {
   public:
@@ -16,10 +17,14 @@ class NewestStamp final : public rocksdb::TablePropertiesCollector {
                                std::uint64_t) override {
         if (type == rocksdb::kEntryPut && value.size() >= sizeof newest_)
             newest_ = std::max(newest_, load_little<std::uint64_t>(value.data()));
+        all_live_ = all_live_ && type == rocksdb::kEntryPut &&
+                    value.size() >= VersionHead::kBytes &&
+                    !(value[sizeof newest_] & VersionHead::kDeleted);
         return {};
     }
     rocksdb::Status Finish(rocksdb::UserCollectedProperties* properties) override {
         append_little((*properties)[kProperty], newest_);
+        if (all_live_) (*properties)[kAllLiveProperty] = "1";
         return {};
     }
     rocksdb::UserCollectedProperties GetReadableProperties() const override { return {}; }
@@ -27,6 +32,7 @@ class NewestStamp final : public rocksdb::TablePropertiesCollector {
 
   private:
     std::uint64_t newest_ = 0;
+    bool all_live_ = true;
 };
 
 struct Factory final : rocksdb::TablePropertiesCollectorFactory {
@@ -46,6 +52,10 @@ bool may_have_newer(const rocksdb::TableProperties& file, std::uint64_t stamp) {
     const auto found = file.user_collected_properties.find(kProperty);
     return found == file.user_collected_properties.end() || found->second.size() != sizeof stamp ||
            load_little<std::uint64_t>(found->second.data()) > stamp;
+}
+
+bool may_have_deletions(const rocksdb::TableProperties& file) {
+    return !file.user_collected_properties.contains(kAllLiveProperty);
 }
 
 }  // namespace aerolith

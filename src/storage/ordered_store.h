@@ -42,7 +42,7 @@ class StoreLoad {
     /// Gives keys and values to `put` while that returns true.
     using Put = std::function<bool(std::string_view key, std::string_view value)>;
     using Source = std::function<void(const Put& put)>;
-    /// As put() for each, of some megabytes and at least one. Another thread may read the source, up to the end of the load.
+    /// As put() for each, of some megabytes and at least one. Another thread may read the source, also twice, up to the end of the load.
     virtual Status put_all(Family family, Source source) {
         Status status;
         source([&](std::string_view key, std::string_view value) {

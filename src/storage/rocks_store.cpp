@@ -125,7 +125,9 @@ class RocksStore final : public OrderedStore {
         rocksdb::Slice begin(lower.data(), lower.size()), end(upper.data(), upper.size());
         rocksdb::CompactRangeOptions options;
         options.canceled = cancelled;
-        options.bottommost_level_compaction = rocksdb::BottommostLevelCompaction::kForceOptimized;
+        using enum rocksdb::BottommostLevelCompaction;
+        const bool is_clean = family == Family::kRows && !TRY(has_deletions(lower, upper));
+        options.bottommost_level_compaction = is_clean ? kSkip : kForceOptimized;
         options.exclusive_manual_compaction = false;
         options.allow_write_stall = true;
         rocksdb::Status status =
@@ -166,6 +168,16 @@ class RocksStore final : public OrderedStore {
     }
 
   private:
+    /// Whether files of rows between two keys may have some; empty strings are no bounds.
+    Result<bool> has_deletions(std::string_view lower, std::string_view upper) {
+        rocksdb::ColumnFamilyHandle* rows = families_[number(Family::kRows)];
+        const rocksdb::Range range(slice(lower), slice(upper));
+        rocksdb::TablePropertiesCollection files;
+        TRY(from_rocks(upper.empty() ? db_->GetPropertiesOfAllTables(rows, &files)
+                                     : db_->GetPropertiesOfTablesInRange(rows, &range, 1, &files)));
+        return std::ranges::any_of(
+            files, [](const auto& file) { return may_have_deletions(*file.second); });
+    }
     /// Few are counted, many are sampled.
     std::uint64_t bytes_in_memory(Family family, std::string_view lower, std::string_view upper) {
         constexpr std::size_t kCountedKeys = 64;

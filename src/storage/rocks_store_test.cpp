@@ -4,6 +4,9 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <set>
+
+#include "storage/mvcc_format.h"
 
 namespace aerolith {
 
@@ -35,6 +38,41 @@ TEST_CASE("The size of what lies in memory does not depend on what lies beside i
         CHECK(bytes_of("large") > 47'000 * kEntryBytes);
         CHECK(bytes_of("large") < 53'000 * kEntryBytes);
         CHECK(bytes_of("none") == 0);
+    }
+    std::filesystem::remove_all(directory);
+}
+
+TEST_CASE("Compaction leaves files of rows alone that have no deletions") {
+    char name[] = "/tmp/aerolith-garbage-XXXXXX";
+    const std::string directory = mkdtemp(name);
+    {
+        const auto store = open_rocks_store(directory, {}).value();
+        store->set_hooks({[](Family, std::string_view, std::string_view value) {
+            return read_version_head(value)->deleted;
+        }});
+        const auto load = [&](std::string_view key, bool deleted) {
+            std::string version(VersionHead::kBytes, '\0');
+            VersionHead{{1}, deleted}.store(version.data());
+            const auto rows = store->new_load();
+            REQUIRE(rows->put(Family::kRows, key, version).ok());
+            REQUIRE(rows->finish().ok());
+        };
+        const auto compacted = [&](std::string_view lower, std::string_view upper) {
+            REQUIRE(store->compact(Family::kRows, lower, upper, nullptr).ok());
+            std::set<std::string> paths;
+            for (const StoreFile& file : store->files()) paths.insert(file.path);
+            return paths;
+        };
+        load("a", false);
+        const std::set<std::string> live = compacted({}, {});
+        CHECK(compacted({}, {}) == live);
+        load("m", true);
+        load("z", true);
+        CHECK(compacted("b", "n").size() == 2);
+        CHECK(compacted("a", "n").contains(*live.begin()));
+        compacted({}, {});
+        std::string value;
+        CHECK(!store->get(Family::kRows, "z", value).value());
     }
     std::filesystem::remove_all(directory);
 }
