@@ -2,10 +2,10 @@
 # Measures JSON documents against PostgreSQL 15 in the same run: loading documents of 1 kB, path filters and projections over all
 # of them (the median of several runs, in milliseconds), and one path of one document by its key at 8 clients. Then GIN
 # indexes over a log of events: load, build, size, look-ups and inserts; parts of large documents; and as many texts as events, ranked.
-#   bench/documents.sh BINARY [documents, 100000] [runs, 15] [seconds of a round of pgbench, 3] [events, 500000]
+#   bench/documents.sh BINARY [documents, 100000] [runs of a round, 5] [seconds of a round of pgbench, 3] [events, 500000]
 # With PG_BIN, the folder of the programs of a PostgreSQL 17 or later, against that, and JSON_TABLE too.
 set -euo pipefail
-binary=$1 documents=${2:-100000} runs=${3:-15} seconds=${4:-3} events=${5:-500000}
+binary=$1 documents=${2:-100000} runs=${3:-5} seconds=${4:-3} events=${5:-500000}
 work=$(mktemp -d /tmp/aerolith-documents.XXXXXX)
 . "$(dirname "$0")/servers.sh"
 
@@ -39,7 +39,11 @@ measure() {  # name, query
     [ "$(sql ours -c "$2")" = "$(sql pg -c "$2")" ] || { echo "$1: different answers"; exit 1; }
     # Both warm: a table that is read much gets its column segments meanwhile.
     for server in ours pg; do run_pgbench $server -n -T 1 -f <(echo "$2") > /dev/null; done
-    report "$1" "$(median ours "$2")" "$(median pg "$2")" ms less
+    # In turns, as with pgbench: all runs of one server may take only some milliseconds.
+    for _ in $(seq "${ROUNDS:-5}"); do echo "$(median ours "$2") $(median pg "$2")"; done | awk '{ printf "%.2f %s\n", $2 / $1, $0 }' > "$work/rounds"
+    local ours pg
+    read -r _ ours pg < <(middle < "$work/rounds")
+    echo "$(report "$1" "$ours" "$pg" ms less)   $(cut -d ' ' -f 1 "$work/rounds" | paste -s -d ' ')"
 }
 measure 'filter by a member' "SELECT count(*) FROM customer WHERE doc @? '\$ ? (@.score > 900)'"
 measure 'filter by elements' "SELECT count(*) FROM customer WHERE doc @? '\$.items[*] ? (@.price > 498 && @.count == 3)'"
