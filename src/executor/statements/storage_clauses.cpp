@@ -66,7 +66,7 @@ constexpr Parameter kBtreeParameters[] = {
 };
 constexpr Parameter kHashParameters[] = {{"fillfactor", Parameter::Kind::kInteger, 10, 100, 75}};
 constexpr Parameter kGinParameters[] = {
-    {"fastupdate", Parameter::Kind::kBoolean, 0, 1, 1},
+    {"fastupdate", Parameter::Kind::kBoolean, 0, 1, 1, true},
     {"gin_pending_list_limit", Parameter::Kind::kInteger, 64, INT32_MAX, 0, true},
 };
 constexpr Parameter kGistParameters[] = {
