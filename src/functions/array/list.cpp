@@ -163,6 +163,50 @@ Error null_subscript() {
     return Error(SqlState::kNullValueNotAllowed, "array subscript in assignment must not be null");
 }
 
+constexpr Oid kPointPart = 600;
+
+/// The numbers or points that a shape is stored as, counted from 0.
+template <Oid part>
+void shape_parts(Bytes shape, std::string& out) {
+    constexpr std::size_t kWidth = (part == kPointPart ? 2 : 1) * sizeof(double);
+    ArrayBuilder parts(part);
+    for (; !shape.empty(); shape.remove_prefix(kWidth))
+        parts.add(part == kPointPart ? Datum::of<Bytes>(shape.substr(0, kWidth))
+                                     : Datum::of(load_little<double>(shape.data())));
+    parts.finish({{static_cast<std::int32_t>(parts.size()), 0}}, out);
+}
+
+/// UPDATE t SET shape[i] = v. Where either is NULL the shape stays as it is.
+Status assign_shape_part(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                         Vector& out) {
+    const Vector &shapes = arguments[0], &parts = arguments[1];
+    for (std::size_t row = 0; row < count; ++row) {
+        const ArrayView places(arguments[2].at(row).as<Bytes>());
+        ArrayView::Cursor place = places.elements();
+        std::int64_t index = 0;
+        for (; place.next(); index = place.datum().as<std::int32_t>())
+            if (place.is_null()) return null_subscript();
+        if (shapes.is_null(row)) {
+            out.set_null(row);
+            continue;
+        }
+        std::string shape(shapes.at(row).as<Bytes>()), part;
+        if (!parts.is_null(row)) {
+            if (parts.physical() == Physical::kBytes)
+                part = parts.at(row).as<Bytes>();
+            else
+                append_little(part, parts.at(row).as<double>());
+            if (places.size() != 1)
+                return Error(SqlState::kArraySubscriptError, "wrong number of array subscripts");
+            if (index < 0 || index >= std::ssize(shape) / std::ssize(part))
+                return Error(SqlState::kArraySubscriptError, "array subscript out of range");
+            shape.replace(static_cast<std::size_t>(index) * part.size(), part.size(), part);
+        }
+        out.set(row, Datum::of<Bytes>(shape));
+    }
+    return {};
+}
+
 /// UPDATE t SET a[i] = v. A NULL array is an empty one.
 Status assign_element(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                       Vector& out) {
@@ -329,6 +373,20 @@ constexpr FunctionSpec kArrayFunctions[] = {
                      "aerolith_array_assign_slice(anyarray, anyarray, bigint[], bigint[]) -> "
                      "anyarray",
                      assign_slice)),
+    internal(15907, "aerolith_shape_parts(point) -> double precision[]",
+             vectorise<shape_parts<type_oid::kFloat8>>),
+    on_null(internal(15911, "aerolith_shape_assign(point, double precision, integer[]) -> point",
+                     assign_shape_part)),
+    internal(15908, "aerolith_shape_parts(line) -> double precision[]",
+             vectorise<shape_parts<type_oid::kFloat8>>),
+    on_null(internal(15912, "aerolith_shape_assign(line, double precision, integer[]) -> line",
+                     assign_shape_part)),
+    internal(15909, "aerolith_shape_parts(lseg) -> point[]", vectorise<shape_parts<kPointPart>>),
+    on_null(internal(15913, "aerolith_shape_assign(lseg, point, integer[]) -> lseg",
+                     assign_shape_part)),
+    internal(15910, "aerolith_shape_parts(box) -> point[]", vectorise<shape_parts<kPointPart>>),
+    on_null(
+        internal(15914, "aerolith_shape_assign(box, point, integer[]) -> box", assign_shape_part)),
     internal(744, "array_eq(anyarray, anyarray) -> boolean", order_typed<IsEqual>),
     internal(390, "array_ne(anyarray, anyarray) -> boolean", order_typed<IsNotEqual>),
     internal(391, "array_lt(anyarray, anyarray) -> boolean", order_typed<IsLess>),

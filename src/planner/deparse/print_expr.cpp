@@ -302,7 +302,10 @@ void Deparser::put_any_all(const Expr& expr) {
 }
 
 void Deparser::put_subscript(const Expr& expr) {
-    const Expr& array = *expr.children.front();
+    const Expr& operand = *expr.children.front();
+    const bool is_shape = operand.kind == ExprKind::kFunction &&
+                          operand.call().function->signature.name == "aerolith_shape_parts";
+    const Expr& array = is_shape ? *operand.children.front() : operand;
     bool bare = array.kind == ExprKind::kColumn;
     if (!bare) out_ += '(';
     put(array, true);

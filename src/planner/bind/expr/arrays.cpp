@@ -10,15 +10,16 @@
 namespace aerolith {
 namespace {
 
+Error no_fixed_slices() {
+    return Error(SqlState::kFeatureNotSupported, "slices of fixed-length arrays not implemented");
+}
+
 /// name[i]: a byte of a name, counted from 0.
 Result<ExprPtr> bind_name_byte(BindContext& context, ExprPtr name,
                                ast::List<ast::IndirectionStep> steps, const Scope& scope,
                                ExprPlace place) {
-    if (steps.size() != 1 || steps[0].kind != ast::IndirectionStep::Kind::kIndex) {
-        return Error(SqlState::kFeatureNotSupported,
-                     "slices of fixed-length arrays not implemented")
-            .at(steps[0].location);
-    }
+    if (steps.size() != 1 || steps[0].kind != ast::IndirectionStep::Kind::kIndex)
+        return no_fixed_slices().at(steps[0].location);
     Type int4{type_oid::kInt4}, text{type_oid::kText};
     ExprPtr index = TRY(context.coercer.coerce(
         TRY(bind_expr(context, *steps[0].upper, scope, place)), int4, CastContext::kAssignment));
@@ -115,9 +116,23 @@ Result<ExprPtr> json_subscripts(BindContext& context, ast::List<ast::Indirection
     return make_expr(ExprKind::kArray, path_type, std::move(path), steps[0].location);
 }
 
+Oid shape_part_type(Oid type) {
+    constexpr Oid kPoint = 600, kSegment = 601, kBox = 603, kLine = 628;
+    if (type == kPoint || type == kLine) return type_oid::kFloat8;
+    return type == kSegment || type == kBox ? kPoint : kInvalidOid;
+}
+
 Result<ExprPtr> bind_subscripts(BindContext& context, ExprPtr operand,
                                 ast::List<ast::IndirectionStep> steps, const Scope& scope,
                                 ExprPlace place, int location) {
+    const bool slice = std::ranges::find(steps, ast::IndirectionStep::Kind::kSlice,
+                                         &ast::IndirectionStep::kind) != steps.end();
+    if (shape_part_type(operand->type.oid) != kInvalidOid) {
+        if (slice) return no_fixed_slices();
+        std::vector<ExprPtr> shape;
+        shape.push_back(std::move(operand));
+        operand = TRY(call_builtin(context, "aerolith_shape_parts", std::move(shape), location));
+    }
     const Type array_type = operand->type;
     const TypeInfo& info = type_info(array_type.oid);
     if (array_type.oid == type_oid::kJsonb)
@@ -130,8 +145,6 @@ Result<ExprPtr> bind_subscripts(BindContext& context, ExprPtr operand,
                      format_type({array_type.oid}))
             .at(location);
     }
-    const bool slice = std::ranges::find(steps, ast::IndirectionStep::Kind::kSlice,
-                                         &ast::IndirectionStep::kind) != steps.end();
     if (std::ssize(steps) > kMaxArrayDimensions) return too_many_dimensions(steps.size());
     std::vector<ExprPtr> children;
     children.push_back(std::move(operand));

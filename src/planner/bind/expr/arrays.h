@@ -4,7 +4,7 @@
 #include "planner/bind/expr_place.h"
 #include "planner/logical/expr.h"
 
-/// ARRAY[...], and the subscripts of arrays, jsonb and names.
+/// ARRAY[...], and the subscripts of arrays, jsonb, names and shapes.
 namespace aerolith {
 
 class BindContext;
@@ -17,6 +17,8 @@ Result<ExprPtr> bind_array(BindContext& context, const ast::ArrayExpr& array, co
 /// elements.
 Result<ExprPtr> json_subscripts(BindContext& context, ast::List<ast::IndirectionStep> steps,
                                 const Scope& scope, ExprPlace place);
+/// What a subscript gives of a shape of fixed size, a number or a point; of other types invalid.
+Oid shape_part_type(Oid type);
 Result<ExprPtr> bind_subscripts(BindContext& context, ExprPtr operand,
                                 ast::List<ast::IndirectionStep> steps, const Scope& scope,
                                 ExprPlace place, int location);

@@ -3,6 +3,7 @@
 #include "functions/array/slice_bounds.h"
 #include "functions/json/query_options.h"
 #include "functions/registry.h"
+#include "planner/bind/call/calls.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/arrays.h"
 #include "planner/bind/expr/columns.h"
@@ -59,6 +60,18 @@ Result<ExprPtr> bind_steps(BindContext& context, ExprPtr value,
         steps = steps.subspan(std::max<std::size_t>(count, 1));
     }
     return value;
+}
+
+/// Of what is assigned to.
+Result<Type> subscripted_type(Type type, ast::List<ast::IndirectionStep> subscripts, int location) {
+    if (const Oid part = shape_part_type(type.oid); part != kInvalidOid) {
+        if (!has_slice(subscripts)) return Type{part};
+        return Error(SqlState::kFeatureNotSupported,
+                     "updates on slices of fixed-length arrays not implemented");
+    }
+    const TypeInfo& info = type_info(type.oid);
+    if (info.category != 'A') return no_subscripts({type.oid}, location);
+    return has_slice(subscripts) ? type : Type{info.element, type.typmod};
 }
 
 /// What a column of type jsonb becomes when a part of it is assigned.
@@ -152,9 +165,7 @@ Result<Type> type_of_part(BindContext& context, Type type, ast::List<ast::Indire
                 .at(target.location);
         }
         if (type.oid == type_oid::kJsonb) return type;
-        const TypeInfo& info = type_info(type.oid);
-        if (info.category != 'A') return no_subscripts({type.oid}, target.location);
-        if (!has_slice(steps.first(count))) type = {info.element, type.typmod};
+        type = TRY(subscripted_type(type, steps.first(count), target.location));
         steps = steps.subspan(count);
     }
     return type;
@@ -176,12 +187,10 @@ Result<ExprPtr> assign_part(BindContext& context, ExprPtr whole, Type type,
                             scope);
     if (type.oid == type_oid::kJsonb)
         return assign_json_part(context, std::move(whole), steps, std::move(value), target, scope);
-    const TypeInfo& info = type_info(type.oid);
-    if (info.category != 'A') return no_subscripts({type.oid}, target.location);
     const ast::List<ast::IndirectionStep> subscripts = steps.first(count),
                                           rest = steps.subspan(count);
     const bool slice = has_slice(subscripts);
-    const Type part = slice ? type : Type{info.element, type.typmod};
+    const Type part = TRY(subscripted_type(type, subscripts, target.location));
     if (rest.empty()) {
         value = TRY(convert_part(context, std::move(value), part, target));
     } else {
@@ -214,6 +223,9 @@ Result<ExprPtr> assign_part(BindContext& context, ExprPtr whole, Type type,
     arguments.push_back(std::move(value));
     if (slice) arguments.push_back(TRY(bounds(&ast::IndirectionStep::lower)));
     arguments.push_back(TRY(bounds(&ast::IndirectionStep::upper)));
+    if (shape_part_type(type.oid) != kInvalidOid)
+        return call_builtin(context, "aerolith_shape_assign", std::move(arguments),
+                            target.location);
     ExprPtr changed = make_expr(ExprKind::kFunction, type, std::move(arguments), target.location);
     changed->payload = FunctionCall{
         .function = Registry::instance().scalar(slice ? kArrayAssignSlice : kArrayAssign)};
