@@ -1,3 +1,4 @@
+#include "common/bytes.h"
 #include "common/long_value.h"
 #include "functions/array/slice_bounds.h"
 #include "functions/families.h"
