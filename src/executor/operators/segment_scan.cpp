@@ -33,6 +33,50 @@ std::vector<std::uint32_t> slots_read(const Expr& condition, std::size_t width) 
     return slots;
 }
 
+/// The few rows that a search picks from each of many blocks, as one chunk. Their bytes stay where they are.
+class PickedRows {
+  public:
+    static constexpr std::size_t kFewRows = 128;
+
+    bool empty() const { return chunk_.size == 0; }
+    bool is_full() const { return chunk_.size >= kEnoughRows || bytes_ >= kVectorBytes; }
+    /// `column(slot)` gives their values. REQUIRES: they are few, and it is not full.
+    void add(std::size_t rows, std::size_t slots, const auto& column) {
+        for (std::size_t slot = 0; slot < slots; ++slot) {
+            const Vector some = column(slot);
+            if (empty())
+                chunk_.columns.emplace_back(some.type(), some.physical(), kEnoughRows + kFewRows);
+            append(some, rows, chunk_.columns[slot]);
+        }
+        chunk_.size += rows;
+    }
+    Chunk take() {
+        bytes_ = 0;
+        return std::exchange(chunk_, {});
+    }
+
+  private:
+    static constexpr std::size_t kEnoughRows = 512;
+
+    void append(const Vector& some, std::size_t rows, Vector& all) {
+        const VectorView values = some.view();
+        dispatch_physical(some.physical(), [&]<class T>() {
+            T* const to = all.data<T>() + chunk_.size;
+            for (std::size_t row = 0; row < rows; ++row) {
+                to[row] = values.get<T>(row);
+                if (values.is_null(row))
+                    all.set_null(chunk_.size + row);
+                else if constexpr (std::is_same_v<T, std::string_view>)
+                    bytes_ += to[row].size();
+            }
+        });
+        if (some.physical() == Physical::kBytes) all.keep_alive(some);
+    }
+
+    Chunk chunk_;
+    std::size_t bytes_ = 0;
+};
+
 }  // namespace
 
 SegmentRequest segment_request(const RelationPtr& table) {
@@ -139,14 +183,17 @@ void SegmentScan::keep(const Selection& rows, Chunk& chunk) {
     chunk.size = batch_.size();
 }
 
-Result<bool> SegmentScan::push_batch(PushTarget& target) {
+bool SegmentScan::reads_batch() {
     const bool is_read = may_match();
     if (context_.statistics) {
         ExecContext::NodeStatistics& counted = (*context_.statistics)[&scan_];
         ++(is_read ? counted.blocks_read : counted.blocks_skipped);
     }
-    if (!is_read) return true;
-    counter_.read(batch_.size());
+    if (is_read) counter_.read(batch_.size());
+    return is_read;
+}
+
+Result<bool> SegmentScan::push_batch(PushTarget& target) {
     Chunk chunk{undecoded_, batch_.size()};
     has_roots_ = false;
     TRY(narrow(chunk));
@@ -161,17 +208,33 @@ Result<bool> SegmentScan::run(SegmentCursor& cursor, PushTarget& target) {
         TRY(context_.eval.check_interrupts());
         TRY(cursor.next(batch_));
         if (batch_.size() == 0) return true;
-        if (!TRY(push_batch(target))) return false;
+        if (reads_batch() && !TRY(push_batch(target))) return false;
     }
 }
 
 Result<bool> SegmentScan::run(SegmentCursor& cursor, std::span<const std::string_view> keys,
                               PushTarget& target) {
+    PickedRows picked;
+    const auto push_picked = [&]() -> Result<bool> {
+        if (picked.empty()) return true;
+        Chunk chunk = picked.take();
+        return overflow_.push(chunk, target);
+    };
     while (!keys.empty()) {
         TRY(cursor.pick(keys, batch_));
-        if (batch_.size() > 0 && !TRY(push_batch(target))) return false;
+        if (batch_.size() == 0 || !reads_batch()) continue;
+        if (batch_.size() > PickedRows::kFewRows) {
+            if (!TRY(push_picked()) || !TRY(push_batch(target))) return false;
+            continue;
+        }
+        picked.add(batch_.size(), undecoded_.size(), [this](std::size_t slot) {
+            const Vector& undecoded = undecoded_[slot];
+            return batch_.column(column_of(static_cast<std::uint32_t>(slot)), undecoded.type(),
+                                 undecoded.physical());
+        });
+        if (picked.is_full() && !TRY(push_picked())) return false;
     }
-    return true;
+    return push_picked();
 }
 
 }  // namespace aerolith

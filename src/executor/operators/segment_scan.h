@@ -37,6 +37,8 @@ class SegmentScan {
 
     static std::optional<Bound> bound_of(const Expr& condition);
     bool may_match();
+    /// Counts it, as read or as skipped.
+    bool reads_batch();
     Result<bool> push_batch(PushTarget& target);
     Status narrow(Chunk& chunk);
     void keep(const Selection& rows, Chunk& chunk);
