@@ -408,9 +408,15 @@ Numeric trim_numeric(Numeric value) {
     }
     if (value.is_big && value.scale > 0) {
         BigInteger magnitude = value.big;
-        while (value.scale > 0 && magnitude % 10 == 0) {
-            magnitude /= 10;
-            --value.scale;
+        // Their number bit by bit: each division goes through all of the magnitude.
+        for (int zeros = std::bit_floor(static_cast<unsigned>(value.scale)); zeros > 0;
+             zeros /= 2) {
+            if (zeros > value.scale) continue;
+            BigInteger shorter, rest;
+            divide_qr(magnitude, big_power_of_ten(zeros), shorter, rest);
+            if (!rest.is_zero()) continue;
+            magnitude = std::move(shorter);
+            value.scale -= zeros;
         }
         set_magnitude(value, std::move(magnitude));
     }
