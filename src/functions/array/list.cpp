@@ -177,6 +177,15 @@ void shape_parts(Bytes shape, std::string& out) {
     parts.finish({{static_cast<std::int32_t>(parts.size()), 0}}, out);
 }
 
+/// The 64 bytes that PostgreSQL stores a name in, likewise.
+void name_bytes(Bytes name, std::string& out) {
+    constexpr std::size_t kStoredBytes = 64;
+    ArrayBuilder bytes(type_oid::kChar);
+    for (std::size_t at = 0; at < kStoredBytes; ++at)
+        bytes.add(Datum::of<Bytes>(name.substr(std::min(at, name.size()), 1)));
+    bytes.finish({{kStoredBytes, 0}}, out);
+}
+
 /// UPDATE t SET shape[i] = v. Where either is NULL the shape stays as it is.
 Status assign_shape_part(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                          Vector& out) {
@@ -374,20 +383,21 @@ constexpr FunctionSpec kArrayFunctions[] = {
                      "aerolith_array_assign_slice(anyarray, anyarray, bigint[], bigint[]) -> "
                      "anyarray",
                      assign_slice)),
-    internal(15907, "aerolith_shape_parts(point) -> double precision[]",
+    internal(15907, "aerolith_fixed_array(point) -> double precision[]",
              vectorise<shape_parts<type_oid::kFloat8>>),
     on_null(internal(15911, "aerolith_shape_assign(point, double precision, integer[]) -> point",
                      assign_shape_part)),
-    internal(15908, "aerolith_shape_parts(line) -> double precision[]",
+    internal(15908, "aerolith_fixed_array(line) -> double precision[]",
              vectorise<shape_parts<type_oid::kFloat8>>),
     on_null(internal(15912, "aerolith_shape_assign(line, double precision, integer[]) -> line",
                      assign_shape_part)),
-    internal(15909, "aerolith_shape_parts(lseg) -> point[]", vectorise<shape_parts<kPointPart>>),
+    internal(15909, "aerolith_fixed_array(lseg) -> point[]", vectorise<shape_parts<kPointPart>>),
     on_null(internal(15913, "aerolith_shape_assign(lseg, point, integer[]) -> lseg",
                      assign_shape_part)),
-    internal(15910, "aerolith_shape_parts(box) -> point[]", vectorise<shape_parts<kPointPart>>),
+    internal(15910, "aerolith_fixed_array(box) -> point[]", vectorise<shape_parts<kPointPart>>),
     on_null(
         internal(15914, "aerolith_shape_assign(box, point, integer[]) -> box", assign_shape_part)),
+    internal(15915, "aerolith_fixed_array(name) -> \"char\"[]", vectorise<name_bytes>),
     internal(744, "array_eq(anyarray, anyarray) -> boolean", order_typed<IsEqual>),
     internal(390, "array_ne(anyarray, anyarray) -> boolean", order_typed<IsNotEqual>),
     internal(391, "array_lt(anyarray, anyarray) -> boolean", order_typed<IsLess>),

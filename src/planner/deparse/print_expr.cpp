@@ -303,9 +303,10 @@ void Deparser::put_any_all(const Expr& expr) {
 
 void Deparser::put_subscript(const Expr& expr) {
     const Expr& operand = *expr.children.front();
-    const bool is_shape = operand.kind == ExprKind::kFunction &&
-                          operand.call().function->signature.name == "aerolith_shape_parts";
-    const Expr& array = is_shape ? *operand.children.front() : operand;
+    const bool is_fixed = operand.kind == ExprKind::kFunction &&
+                          !operand.call().function->routine &&
+                          operand.call().function->signature.name == "aerolith_fixed_array";
+    const Expr& array = is_fixed ? *operand.children.front() : operand;
     bool bare = array.kind == ExprKind::kColumn;
     if (!bare) out_ += '(';
     put(array, true);

@@ -10,28 +10,6 @@
 namespace aerolith {
 namespace {
 
-Error no_fixed_slices() {
-    return Error(SqlState::kFeatureNotSupported, "slices of fixed-length arrays not implemented");
-}
-
-/// name[i]: a byte of a name, counted from 0.
-Result<ExprPtr> bind_name_byte(BindContext& context, ExprPtr name,
-                               ast::List<ast::IndirectionStep> steps, const Scope& scope,
-                               ExprPlace place) {
-    if (steps.size() != 1 || steps[0].kind != ast::IndirectionStep::Kind::kIndex)
-        return no_fixed_slices().at(steps[0].location);
-    Type int4{type_oid::kInt4}, text{type_oid::kText};
-    ExprPtr index = TRY(context.coercer.coerce(
-        TRY(bind_expr(context, *steps[0].upper, scope, place)), int4, CastContext::kAssignment));
-    std::vector<ExprPtr> arguments;
-    arguments.push_back(TRY(context.coercer.coerce(std::move(name), text, CastContext::kImplicit)));
-    arguments.push_back(TRY(make_operator("+", std::move(index), make_constant(Value::int4(1)),
-                                          context.coercer, steps[0].location)));
-    arguments.push_back(make_constant(Value::int4(1)));
-    ExprPtr letter = TRY(call_builtin(context, "substr", std::move(arguments), steps[0].location));
-    return context.coercer.coerce(std::move(letter), {type_oid::kChar}, CastContext::kExplicit);
-}
-
 Result<ExprPtr> bind_json_path(BindContext& context, ExprPtr json,
                                ast::List<ast::IndirectionStep> steps, const Scope& scope,
                                ExprPlace place) {
@@ -127,18 +105,18 @@ Result<ExprPtr> bind_subscripts(BindContext& context, ExprPtr operand,
                                 ExprPlace place, int location) {
     const bool slice = std::ranges::find(steps, ast::IndirectionStep::Kind::kSlice,
                                          &ast::IndirectionStep::kind) != steps.end();
-    if (shape_part_type(operand->type.oid) != kInvalidOid) {
-        if (slice) return no_fixed_slices();
-        std::vector<ExprPtr> shape;
-        shape.push_back(std::move(operand));
-        operand = TRY(call_builtin(context, "aerolith_shape_parts", std::move(shape), location));
+    if (operand->type.oid == type_oid::kName || shape_part_type(operand->type.oid) != kInvalidOid) {
+        if (slice)
+            return Error(SqlState::kFeatureNotSupported,
+                         "slices of fixed-length arrays not implemented");
+        std::vector<ExprPtr> whole;
+        whole.push_back(std::move(operand));
+        operand = TRY(call_builtin(context, "aerolith_fixed_array", std::move(whole), location));
     }
     const Type array_type = operand->type;
     const TypeInfo& info = type_info(array_type.oid);
     if (array_type.oid == type_oid::kJsonb)
         return bind_json_path(context, std::move(operand), steps, scope, place);
-    if (array_type.oid == type_oid::kName)
-        return bind_name_byte(context, std::move(operand), steps, scope, place);
     if (info.category != 'A') {
         return error(SqlState::kDatatypeMismatch,
                      "cannot subscript type {} because it does not support subscripting",
