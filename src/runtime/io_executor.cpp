@@ -8,6 +8,7 @@
 
 #include "runtime/fiber.h"
 #include "runtime/loop_watch.h"
+#include "runtime/poll_pause.h"
 
 namespace aerolith {
 
@@ -70,16 +71,19 @@ void IoExecutor::run(Runner& runner) {
     // Longer after a sleep that this would have spared, as one for a sync of the log mostly is.
     const std::int64_t long_poll = 4 * poll_.count();
     std::int64_t poll = poll_.count();
+    PollPause pause;
     while (!io_.stopped() && !runner.seat.is_taken()) {
         runner.turn.store(++turn, std::memory_order_relaxed);
         if (io_.poll_one() > 0) {
             last_work = clock().monotonic_nanos();
-        } else if (clock().monotonic_nanos() - last_work > poll) {
+        } else if (const std::int64_t now = clock().monotonic_nanos();
+                   now - last_work > poll || pause.holds(now)) {
             io_.run_one();
             const std::int64_t before = std::exchange(last_work, clock().monotonic_nanos());
             poll = last_work - before < long_poll ? long_poll : poll_.count();
         } else {
             sched_yield();
+            pause.note_yield(now, clock().monotonic_nanos());
         }
     }
     runner.ended.store(true, std::memory_order_release);

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "runtime/disk.h"
+#include "runtime/poll_pause.h"
 #include "runtime/random.h"
 
 namespace aerolith {
@@ -43,6 +44,7 @@ class ThreadService final : public Service {
         const std::int64_t every_nanos = std::chrono::nanoseconds(options_.every).count();
         std::int64_t last_work = INT64_MIN / 2;
         std::int64_t last_step = system_clock().monotonic_nanos();
+        PollPause pause;
         while (!stopping_.load(std::memory_order_relaxed)) {
             std::int64_t now = system_clock().monotonic_nanos();
             bool due = every_nanos > 0 && now - last_step >= every_nanos;
@@ -51,8 +53,9 @@ class ThreadService final : public Service {
                 while (step_()) last_work = system_clock().monotonic_nanos();
                 continue;
             }
-            if (now - last_work < poll_nanos) {
+            if (now - last_work < poll_nanos && !pause.holds(now)) {
                 sched_yield();
+                pause.note_yield(now, system_clock().monotonic_nanos());
                 continue;
             }
             sleep(every_nanos > 0 ? last_step + every_nanos - now : -1);
