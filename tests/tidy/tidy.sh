@@ -89,6 +89,11 @@ rule "No two classes have one name: the linker would keep the inline functions o
         first[space, $2] = FILENAME
     }' $(printf '%s\n' "${code[@]}" | grep '^src/'))"
 
+rule "What a thread has of its own is in a function that is not inlined: a fiber may change its thread, and the address would be kept" "$(awk '
+    /^[A-Za-z[]/ { is_apart = /gnu::noinline/ }
+    /thread_local/ && !is_apart { print FILENAME ":" FNR ": " $0 }
+    ' $(printf '%s\n' "${code[@]}" | grep '^src/' | grep -vE '^src/(common|runtime|storage)/'))"
+
 rule "Headers begin with #pragma once" "$(printf '%s\n' "${code[@]}" | grep '\.h$' \
     | xargs grep -L '^#pragma once')"
 

@@ -131,7 +131,7 @@ TableFormat::TableFormat(RelationPtr table) : table_(std::move(table)) {
     shape_ = std::make_shared<const RowShape>(std::move(columns));
 }
 
-TableFormatPtr table_format(const RelationPtr& table) {
+[[gnu::noinline]] TableFormatPtr table_format(const RelationPtr& table) {
     // A format keeps its descriptor alive, so that its address names it for as long as the entry
     // stands.
     thread_local std::unordered_map<const RelationDescriptor*, TableFormatPtr> formats;

@@ -76,7 +76,7 @@ constexpr FieldName kFieldNames[] = {
 
 }  // namespace
 
-std::optional<DateField> find_date_field(std::string_view name) {
+[[gnu::noinline]] std::optional<DateField> find_date_field(std::string_view name) {
     // Row after row asks for the same.
     static thread_local const FieldName* last = kFieldNames;
     if (name == last->name) return last->field;

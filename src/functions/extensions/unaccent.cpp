@@ -12,7 +12,7 @@ namespace aerolith {
 namespace {
 
 /// By CLDR's transliteration, which PostgreSQL's rules are made from.
-Status without_accents(std::string_view text, std::string& out) {
+[[gnu::noinline]] Status without_accents(std::string_view text, std::string& out) {
     static thread_local const std::unique_ptr<icu::Transliterator> to_ascii = [] {
         UErrorCode status = U_ZERO_ERROR;
         return std::unique_ptr<icu::Transliterator>(

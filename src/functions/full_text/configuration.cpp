@@ -60,14 +60,14 @@ DictionarySource source_of(const Language& language) {
 
 // Each thread has its own, so that none waits for another.
 
-Result<DictionaryPtr> built_in_dictionary(Oid oid, EvalContext& context) {
+[[gnu::noinline]] Result<DictionaryPtr> built_in_dictionary(Oid oid, EvalContext& context) {
     thread_local std::map<Oid, DictionaryPtr> made;
     if (const auto known = made.find(oid); known != made.end()) return known->second;
     const DictionarySource source = source_of(*TRY(find_language(oid, true)));
     return made.emplace(oid, TRY(make_dictionary({source, nullptr, context}))).first->second;
 }
 
-Result<ConfigurationPtr> built_in_configuration(Oid oid, EvalContext& context) {
+[[gnu::noinline]] Result<ConfigurationPtr> built_in_configuration(Oid oid, EvalContext& context) {
     thread_local std::map<Oid, ConfigurationPtr> made;
     if (const auto known = made.find(oid); known != made.end()) return known->second;
     auto find = [&](Oid dictionary) { return built_in_dictionary(dictionary, context); };

@@ -76,7 +76,7 @@ Fixed ln_fixed(const Fixed& x) {
 }
 
 /// ln(10), kept with the most digits asked for so far.
-const Fixed& ln_of_ten(int digits) {
+[[gnu::noinline]] const Fixed& ln_of_ten(int digits) {
     thread_local Fixed known{0, 0};
     if (known.digits < digits) known = ln_fixed(to_fixed(Numeric::of(10), digits));
     return known;

@@ -199,7 +199,7 @@ UInt128 power_of_ten(int exponent) {
     return kPowers.small[exponent];
 }
 
-const BigInteger& big_power_of_ten(int exponent) {
+[[gnu::noinline]] const BigInteger& big_power_of_ten(int exponent) {
     // Twice the digits that a numeric can have; more would be a fault in a calculation of precision.
     constexpr int kMost = 2 * (kNumericMaxWeightDigits + kNumericMaxScale);
     ASSERT(exponent >= 0 && exponent <= kMost);

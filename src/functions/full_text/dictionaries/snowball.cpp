@@ -9,7 +9,7 @@ namespace aerolith::fts {
 namespace {
 
 /// This thread's; null: there is no such language.
-sb_stemmer* stemmer_of(const std::string& language) {
+[[gnu::noinline]] sb_stemmer* stemmer_of(const std::string& language) {
     using Stemmer = std::unique_ptr<sb_stemmer, decltype(&sb_stemmer_delete)>;
     thread_local std::map<std::string, Stemmer> stemmers;
     if (const auto known = stemmers.find(language); known != stemmers.end())
