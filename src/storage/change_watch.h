@@ -27,6 +27,7 @@ class ChangeWatch {
   public:
     explicit ChangeWatch(std::size_t most_keys = 256 << 10) : most_keys_(most_keys) {}
 
+    /// `key`: or what the keys of many rows begin with.
     void note_row(std::string_view key, Timestamp commit) {
         if (is_on_.load(std::memory_order_relaxed))
             add(key, commit);

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <array>
 
 namespace aerolith {
 namespace {
@@ -11,6 +12,16 @@ bool tells_of(const ChangeWatch& watch, std::uint64_t from, std::uint64_t to,
               std::string_view key) {
     return std::ranges::any_of(watch.spans({"A", "Z"}, {from}, {to}),
                                [&](const KeySpan& span) { return span.contains(key); });
+}
+
+TEST_CASE("change watch: what keys begin with stands for all of them, before and after others") {
+    for (const auto& keys : {std::array{"BBBB", "BBBBc"}, {"BBBBc", "BBBB"}}) {
+        ChangeWatch watch(0);
+        watch.turn(true);
+        for (const char* key : keys) watch.note_row(key, {10});
+        for (const char* key : {"BBBBa", "BBBBc", "BBBBz"}) CHECK(tells_of(watch, 0, 10, key));
+        CHECK_FALSE(tells_of(watch, 0, 10, "BBBCa"));
+    }
 }
 
 TEST_CASE("change watch: it tells of all keys, also when it has no room for them") {

@@ -191,6 +191,8 @@ void ApplyBatch::load_from(std::size_t bytes) {
 
 Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_view row,
                          Timestamp commit) {
+    if (effect == WriteEffect::kInsertPacked) [[unlikely]]
+        return write_packed({TRY(RowPacking::decode(key)), row}, commit);
     store_.watch_->note_row(key, commit);
     if (effect != WriteEffect::kInsertNew) {
         TRY(supersede(key, commit));
@@ -206,6 +208,19 @@ Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_v
     else
         put(Family::kRows, key, {head, row});
     return {};
+}
+
+Status ApplyBatch::write_packed(const PackedRows& rows, Timestamp commit) {
+    if (new_rows_ && new_rows_->add(rows, commit)) {
+        store_.watch_->note_row(rows.packing.encode().substr(0, sizeof(std::uint32_t)), commit);
+        return {};
+    }
+    Status status;
+    rows.packing.read(rows.numbers, [&](std::string_view key, std::string_view row) {
+        return (status = write(WriteEffect::kInsertNew, arena_.copy(key), arena_.copy(row), commit))
+            .ok();
+    });
+    return status;
 }
 
 Status ApplyBatch::supersede(std::string_view key, Timestamp commit) {
@@ -255,11 +270,11 @@ Status ApplyBatch::load_new_rows() {
     for (const RowLoad::Piece& piece : loaded) {
         const KeySpan span = piece.span();
         if (keeps_cache && store_.rows_->may_have_index_of(span.start))
-            piece.for_each([&](auto rows) { tell_cache(*store_.rows_, rows); });
+            piece.for_each(arena_, [&](auto rows) { tell_cache(*store_.rows_, rows); });
         else
             store_.rows_->forget(span);
         if (store_.segments_->watches(span))
-            piece.for_each([&](auto rows) { store_.segments_->note(rows); });
+            piece.for_each(arena_, [&](auto rows) { store_.segments_->note(rows); });
     }
     return {};
 }
@@ -267,7 +282,7 @@ Status ApplyBatch::load_new_rows() {
 void ApplyBatch::put_gathered() {
     if (const auto not_loaded = std::move(new_rows_))
         for (const RowLoad::Piece& piece : not_loaded->pieces())
-            piece.for_each([&](std::span<const RowChange> rows) {
+            piece.for_each(arena_, [&](std::span<const RowChange> rows) {
                 for (const RowChange& change : rows)
                     put(Family::kRows, change.key, {{change.commit, false, false}, change.row});
                 changes_.insert(changes_.end(), rows.begin(), rows.end());

@@ -37,18 +37,22 @@ namespace aerolith {
 /// kInsertNew: the key has no live row (the entry says so, so that applying needs no read).
 /// kMove: a deletion that leaves the row's new key behind, for those who waited for the row.
 /// kReplaceKeepingKeys: by who held no lock against those that share the row's keys.
+/// kInsertPacked: kInsertNew of many rows (packed_rows.h); the key is their packing, the row their numbers.
+/// Only on a node on its own: the log of a cluster is cut and proven key by key.
 enum class WriteEffect : std::uint8_t {
     kInsertNew = 0,
     kReplace = 1,
     kDelete = 2,
     kMove = 3,
-    kReplaceKeepingKeys = 4
+    kReplaceKeepingKeys = 4,
+    kInsertPacked = 5
 };
 
 class ChangeWatch;
 class MvccStore;
 class RowCache;
 class RowLoad;
+struct PackedRows;
 class SegmentStore;
 
 /// Effects of log entries, gathered into one atomic write. Keys and rows given to it must stay
@@ -89,6 +93,7 @@ class ApplyBatch {
         std::string_view row;
     };
 
+    Status write_packed(const PackedRows& rows, Timestamp commit);
     Status supersede(std::string_view key, Timestamp commit);
     void move_to_history(std::string_view key, const Version& old, Timestamp superseded);
     void put(Family family, std::string_view key, const Version& version);

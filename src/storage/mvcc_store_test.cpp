@@ -7,7 +7,9 @@
 #include <map>
 
 #include "runtime/random.h"
+#include "storage/change_watch.h"
 #include "storage/memory_store.h"
+#include "storage/packed_rows.h"
 #include "storage/rocks_store.h"
 
 namespace aerolith {
@@ -154,6 +156,66 @@ TEST_CASE(
         REQUIRE(batch.commit().ok());
         CHECK(std::ranges::all_of(keys, is_there));
         CHECK(store.engine().files().size() == 3);
+    }
+    std::filesystem::remove_all(path);
+}
+
+TEST_CASE("a packing has its bytes for good") {
+    using namespace std::literals;
+    const std::string_view stored =
+        "ix\x10\x40"
+        "\0\0\x0F\x03"
+        "\3\0\0\0"sv;
+    CHECK(RowPacking("ix\x1A\x43", "\0\0\x09\x02"sv, 3).encode() == stored);
+    std::string read;
+    RowPacking::decode(stored).value().read("\x06\0\0\0\0\0\0\0"sv, [&](auto key, auto row) {
+        read = fmt::format("{}={}", key, row);
+        return true;
+    });
+    CHECK(read == "ix\x11=B");
+    for (std::size_t size = 0; size < stored.size(); ++size)
+        CHECK_FALSE(RowPacking::decode(stored.substr(0, size)).ok());
+}
+
+TEST_CASE("packed rows are all there, by files or not, also when they are applied again") {
+    constexpr std::uint64_t kRows = 150'000;
+    const std::string row(40, 'x');
+    const auto key_of = [](std::uint64_t number) {
+        std::string key = "bbbb";
+        append_big(key, number);
+        return key;
+    };
+    const RowPacking packing(key_of(0) + row,
+                             key_of(0xFFFFFF).replace(0, 4, 4, '\0').append(row.size(), '\0'), 12);
+    std::string numbers;
+    for (std::uint64_t i = 0; i < kRows; ++i) append_little(numbers, 3 * i);
+    const auto path = std::filesystem::temp_directory_path() / fmt::format("packed_{}", getpid());
+    // Never loaded, loaded, too few for that; and behind a greater key.
+    for (const auto& [least, before] :
+         {std::pair(0, "aaaa"), {1 << 20, "aaaa"}, {1 << 30, "aaaa"}, {1 << 20, "cccc"}}) {
+        std::filesystem::remove_all(path);
+        MvccStore store(open_rocks_store(path, {}).value(), {}, 1 << 20);
+        store.watch().turn(true);
+        const std::string behind = key_of(3 * kRows);
+        for (int again = 0; again < 2; ++again) {
+            ApplyBatch batch(store, false);
+            batch.load_from(least);
+            batch.write(WriteEffect::kInsertNew, before, row, {1}).value();
+            batch.write(WriteEffect::kInsertPacked, packing.encode(), numbers, {1}).value();
+            batch.write(WriteEffect::kInsertNew, behind, row, {1}).value();
+            REQUIRE(batch.commit().ok());
+        }
+        if (least == 1 << 20 && before[0] == 'a') CHECK(store.engine().files().size() > 1);
+        std::uint64_t right = 0, seen = 0;
+        KeyValueBatch rows;
+        const auto cursor = store.scan(KeySpan::of_prefix("bbbb"), {1}, Direction::kForward);
+        while (cursor->next(rows, 1000).ok() && !rows.empty())
+            for (std::size_t i = 0; i < rows.size(); ++i, ++seen)
+                right += rows.keys()[i] == key_of(3 * seen) && rows.values()[i] == row;
+        CHECK(seen == kRows + 1);
+        CHECK(right == seen);
+        CHECK(std::ranges::any_of(store.watch().spans({"a", "z"}, {0}, {1}),
+                                  [&](const KeySpan& span) { return span.contains(key_of(300)); }));
     }
     std::filesystem::remove_all(path);
 }

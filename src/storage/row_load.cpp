@@ -20,6 +20,7 @@ void RowLoad::Piece::add(std::string_view key, std::string_view row) {
 }
 
 void RowLoad::Piece::read(const auto& visit) const {
+    if (packed_) return packed_->packing.read(packed_->numbers, visit);
     std::string_view rest = places_;
     std::uintptr_t place = 0;
     const auto next = [&]() __attribute__((always_inline)) {
@@ -43,35 +44,74 @@ void RowLoad::Piece::write(const StoreLoad::Put& put) const {
     });
 }
 
-void RowLoad::Piece::for_each(const std::function<void(std::span<const RowChange>)>& visit) const {
+void RowLoad::Piece::for_each(Arena& unpacked,
+                              const std::function<void(std::span<const RowChange>)>& visit) const {
     constexpr std::size_t kAtOnce = 512;
     std::vector<RowChange> rows;
     read([&](std::string_view key, std::string_view row) {
         if (rows.size() == kAtOnce) visit(rows), rows.clear();
+        if (packed_) key = unpacked.copy(key), row = unpacked.copy(row);
         rows.push_back({key, row, commit_});
         return true;
     });
     visit(rows);
 }
 
+/// Small at first, so that a small load has work for several threads too.
+std::size_t RowLoad::next_piece_bytes() const {
+    return std::clamp<std::size_t>(bytes_ / 16, 3u << 20, 16u << 20);
+}
+
+[[gnu::noinline]] RowLoad::Piece& RowLoad::begin_piece(std::string_view first_key,
+                                                       Timestamp commit) {
+    begin_files();
+    Piece& piece = pieces_.emplace_back();
+    piece.commit_ = commit;
+    piece.first_key_ = first_key;
+    return piece;
+}
+
+bool RowLoad::add(const PackedRows& rows, Timestamp commit) {
+    const RowPacking& packing = rows.packing;
+    const std::size_t width = packing.number_bytes();
+    const auto key_of = [&](std::string_view number) {
+        std::string_view kept;
+        packing.read(number, [&](std::string_view key, std::string_view) {
+            kept = bounds_.copy(key);
+            return false;
+        });
+        return kept;
+    };
+    if (!pieces_.empty() && key_of(rows.numbers.substr(0, width)) <= pieces_.back().last_key_)
+        return false;
+    for (std::string_view rest = rows.numbers; rest.size() >= width;) {
+        const std::size_t count =
+            std::min(rest.size() / width, next_piece_bytes() / packing.entry_bytes() + 1);
+        const std::string_view numbers = rest.substr(0, count * width);
+        Piece& piece = begin_piece(key_of(numbers.substr(0, width)), commit);
+        piece.last_key_ = key_of(numbers.substr(numbers.size() - width));
+        piece.packed_ = {packing, numbers};
+        piece.bytes_ = count * packing.entry_bytes();
+        count_ += count;
+        bytes_ += piece.bytes_;
+        rest.remove_prefix(numbers.size());
+    }
+    return true;
+}
+
 [[gnu::flatten]] bool RowLoad::add(std::string_view key, std::string_view row, Timestamp commit) {
-    // Small at first, so that a small load has work for several threads too.
-    const auto most_bytes = std::clamp<std::size_t>(bytes_ / 16, 3u << 20, 16u << 20);
     Piece* last = pieces_.empty() ? nullptr : &pieces_.back();
     if (last && compare_short(key, last->last_key_) <= 0) return false;
-    if (!last || last->bytes_ >= most_bytes || index_of_key(key) != index_of_key(last->last_key_)) {
-        begin_files();
-        last = &pieces_.emplace_back();
-        last->commit_ = commit;
-        last->first_key_ = key;
-    }
+    if (!last || last->packed_ || last->bytes_ >= next_piece_bytes() ||
+        index_of_key(key) != index_of_key(last->last_key_))
+        last = &begin_piece(key, commit);
     last->add(key, row);
     ++count_;
     bytes_ += key.size() + row.size();
     return true;
 }
 
-[[gnu::noinline]] void RowLoad::begin_files() {
+void RowLoad::begin_files() {
     for (; bytes_ >= least_bytes_ && !has_failed_ && settled_ < pieces_.size(); ++settled_) {
         Piece& piece = pieces_[settled_];
         const bool continues = settled_ > 0 && index_of_key(pieces_[settled_ - 1].last_key_) ==

@@ -1,9 +1,12 @@
 #pragma once
 
 #include <deque>
+#include <optional>
 #include <span>
 
+#include "common/arena.h"
 #include "storage/ordered_store.h"
+#include "storage/packed_rows.h"
 #include "storage/segments/row_change.h"
 
 namespace aerolith {
@@ -16,8 +19,9 @@ class RowLoad {
     class Piece {
       public:
         KeySpan span() const { return {std::string(first_key_), KeySpan::of_key(last_key_).end}; }
-        /// In their order, some at a time.
-        void for_each(const std::function<void(std::span<const RowChange>)>& visit) const;
+        /// In their order, some at a time. `unpacked`: takes those that are packed.
+        void for_each(Arena& unpacked,
+                      const std::function<void(std::span<const RowChange>)>& visit) const;
 
       private:
         friend class RowLoad;
@@ -34,6 +38,7 @@ class RowLoad {
         /// memory than the entries of an index themselves.
         std::string places_;
         std::uintptr_t last_place_ = 0;
+        std::optional<PackedRows> packed_;  // instead of the places
     };
 
     /// `least_bytes`: of keys and rows, that are worth files.
@@ -42,6 +47,7 @@ class RowLoad {
 
     /// false: it does not take one whose key is not above the last.
     bool add(std::string_view key, std::string_view row, Timestamp commit);
+    bool add(const PackedRows& rows, Timestamp commit);
     std::size_t count() const { return count_; }
     /// No more come. Whether there are files to load.
     bool close();
@@ -51,11 +57,14 @@ class RowLoad {
     const std::deque<Piece>& pieces() const { return pieces_; }
 
   private:
+    std::size_t next_piece_bytes() const;
+    Piece& begin_piece(std::string_view first_key, Timestamp commit);
     void begin_files();
 
     OrderedStore& engine_;
     const std::size_t least_bytes_;
     std::size_t count_ = 0, bytes_ = 0;
+    Arena bounds_;  // the first and last keys of packed pieces
     std::deque<Piece> pieces_;
     std::size_t settled_ = 0;  // of so many it is known whether they get a file
     bool has_failed_ = false;

@@ -1,7 +1,10 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string_view>
+
+#include "storage/packed_rows.h"
 
 namespace aerolith {
 
@@ -15,6 +18,8 @@ class SortedRun {
     virtual std::size_t count() const = 0;
     /// Of memory: more than its keys and rows.
     virtual std::size_t bytes() const = 0;
+    /// The same rows, if it has them so.
+    virtual std::optional<PackedRows> packed() const { return std::nullopt; }
 };
 
 }  // namespace aerolith

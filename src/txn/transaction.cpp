@@ -337,7 +337,8 @@ Status Transaction::put(std::string_view key, std::string_view row, PutKind kind
 Status Transaction::put_run(KeySpan span, std::unique_ptr<SortedRun> rows) {
     TRY(check_room(rows->bytes()));
     TRY(ensure_writable());
-    write_set_->put_run(std::move(span), std::move(rows), command_);
+    const bool is_on_its_own = manager_.options_.node == 0;
+    write_set_->put_run(std::move(span), std::move(rows), command_, is_on_its_own);
     return check_memory();
 }
 

@@ -124,12 +124,14 @@ struct WriteSet::Keys {
 /// Becomes a write set of its own when somebody looks into it, which several readers may do at once.
 class WriteSet::Run {
   public:
-    Run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command, std::size_t position)
+    Run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command, std::size_t position,
+        bool may_pack)
         : span(std::move(span)),
           position(position),
           count(rows->count()),
           rows_(std::move(rows)),
-          command_(command) {}
+          command_(command),
+          may_pack_(may_pack) {}
 
     WriteSet& open() {
         std::call_once(is_opened_, [&] {
@@ -146,6 +148,12 @@ class WriteSet::Run {
             each(WriteEffect::kInsertNew, key, row);
         });
     }
+    void drain(const Final& each) const {
+        const std::optional<PackedRows> packed =
+            rows_ && may_pack_ ? rows_->packed() : std::nullopt;
+        if (!packed) return for_each_final(each);
+        each(WriteEffect::kInsertPacked, packed->packing.encode(), packed->numbers);
+    }
 
     const KeySpan span;
     const std::size_t position, count;
@@ -153,6 +161,7 @@ class WriteSet::Run {
   private:
     std::unique_ptr<SortedRun> rows_;  // until it is opened
     const CommandId command_;
+    const bool may_pack_;
     std::once_flag is_opened_;
     WriteSet opened_;
 };
@@ -161,13 +170,14 @@ WriteSet::WriteSet() : keys_(*new (nodes_.allocate(sizeof(Keys), alignof(Keys)))
 
 WriteSet::~WriteSet() = default;
 
-void WriteSet::put_run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command) {
+void WriteSet::put_run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command,
+                       bool may_pack) {
     content_bytes_ += rows->bytes();
     run_bytes_ += rows->bytes();
     const auto place =
         std::ranges::find_if(runs_, [&](const auto& run) { return run->span.start > span.start; });
-    runs_.insert(place,
-                 std::make_unique<Run>(std::move(span), std::move(rows), command, position()));
+    runs_.insert(place, std::make_unique<Run>(std::move(span), std::move(rows), command, position(),
+                                              may_pack));
     undo_.push_back(nullptr);
 }
 
@@ -257,24 +267,25 @@ void WriteSet::undo_after(std::size_t position) {
     std::erase(runs_, nullptr);
 }
 
-void WriteSet::for_each_in_order(const Final& each, const auto& visit) const {
+void WriteSet::for_each_in_order(const auto& visit_run, const auto& visit) const {
     auto run = runs_.begin();
     for (const KeptKey& kept : keys_.tree) {
-        for (; run != runs_.end() && (*run)->span.start < kept.key(); ++run)
-            (*run)->for_each_final(each);
+        for (; run != runs_.end() && (*run)->span.start < kept.key(); ++run) visit_run(**run);
         visit(kept);
     }
-    for (; run != runs_.end(); ++run) (*run)->for_each_final(each);
+    for (; run != runs_.end(); ++run) visit_run(**run);
 }
 
 void WriteSet::for_each_final(const Final& each) const {
-    for_each_in_order(each, [&](const KeptKey& kept) { visit_final(kept, each); });
+    for_each_in_order([&](const Run& run) { run.for_each_final(each); },
+                      [&](const KeptKey& kept) { visit_final(kept, each); });
 }
 
 void WriteSet::drain(const Final& each) {
     if (content_bytes_ < 4 * SpentPages::kPageBytes) return for_each_final(each);
     SpentPages spent;
-    for_each_in_order(each, [&](const KeptKey& kept) {
+    const auto drain_run = [&](const Run& run) { run.drain(each); };
+    for_each_in_order(drain_run, [&](const KeptKey& kept) {
         visit_final(kept, each);
         for (Version* version = kept.chain->newest; version;) {
             Version* passed = std::exchange(version, version->older);

@@ -44,8 +44,9 @@ class WriteSet {
         add(key, moved_to, WriteKind::kErase, command);
     }
 
-    /// See Transaction::put_run().
-    void put_run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command);
+    /// See Transaction::put_run(). `may_pack`: drain() may give the rows as one kInsertPacked.
+    void put_run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command,
+                 bool may_pack = false);
 
     /// The newest version by a command below the bound; nullptr when there is none.
     const Version* find(std::string_view key, CommandId visible_before) const;
@@ -84,8 +85,8 @@ class WriteSet {
     /// Leaves the runs out. false: `visit` has said so.
     bool scan_tree(const KeySpan& span, Direction direction, CommandId visible_before,
                    const Visitor& visit) const;
-    /// Calls `each` with the runs' writes, and `visit(kept key)` with the others, all in their order.
-    void for_each_in_order(const Final& each, const auto& visit) const;
+    /// Calls `visit_run(run)` with the runs, and `visit(kept key)` with the other writes, all in their order.
+    void for_each_in_order(const auto& visit_run, const auto& visit) const;
 
     Arena arena_{2048}, nodes_{2048};
     Keys& keys_;  // goes with the nodes: nothing in it needs a visit to its end

@@ -42,7 +42,7 @@ Result<std::optional<FirstWrite>> first_write(std::string_view writes) {
     ByteReader reader(writes);
     const Result<WriteEffect> effect = reader.get<WriteEffect>();
     if (!effect.ok()) return std::optional<FirstWrite>();
-    if (*effect > WriteEffect::kReplaceKeepingKeys)
+    if (*effect > WriteEffect::kInsertPacked)
         return Error(SqlState::kDataCorrupted, "log entry has an unknown effect");
     const Result<std::string_view> key = reader.get_string();
     if (!key.ok()) return std::optional<FirstWrite>();

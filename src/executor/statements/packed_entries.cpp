@@ -1,13 +1,13 @@
 #include "executor/statements/packed_entries.h"
 
 #include <algorithm>
-#include <bit>
 #include <boost/sort/pdqsort/pdqsort.hpp>
 #include <span>
 
 #include "common/bytes.h"
 #include "common/huge_pages.h"
 #include "common/stop_point.h"
+#include "storage/packed_rows.h"
 
 namespace aerolith {
 namespace {
@@ -15,82 +15,13 @@ namespace {
 /// Of an entry in a commit, beside key and value.
 constexpr std::size_t kBytesOfWrite = 9;
 
-/// So many copies of it, side by side.
-void repeat_entry(std::string_view entry, std::size_t count, std::string& out) {
-    out = entry;
-    while (out.size() < count * entry.size()) out.append(out, 0, count * entry.size() - out.size());
-}
-
 }  // namespace
-
-/// Which bits of an entry are which of its number. The others are the same in all entries, so numbers have their order.
-class PackedEntries::Packing {
-  public:
-    /// `differing`: as of a block, for all of them.
-    Packing(const Block& any, std::string_view differing)
-        : shape(any.shape), constant_(any.first), fields_(differing.size()) {
-        for (std::size_t at = fields_.size(); at-- > 0;) {
-            const auto width = std::bit_width(static_cast<unsigned char>(differing[at]));
-            fields_[at] = {bits, static_cast<std::uint8_t>((1u << width) - 1)};
-            constant_[at] &= static_cast<char>(~fields_[at].mask);
-            bits += width;
-        }
-    }
-
-    template <class Number>
-    void pack(const Block& block, Number* __restrict out) const {
-        Number shared = 0;
-        for (std::size_t at = 0; at < fields_.size(); ++at)
-            if (fields_[at].mask && !block.differing[at])
-                shared |= fields_[at].of<Number>(block.first[at]);
-        std::fill_n(out, block.count, shared);
-        const char* plane = block.planes.data();
-        for (std::size_t at = 0; at < fields_.size(); ++at) {
-            if (!block.differing[at]) continue;
-            const Field field = fields_[at];
-            for (std::size_t i = 0, count = block.count; i < count; ++i)
-                out[i] |= field.of<Number>(plane[i]);
-            plane += block.count;
-        }
-    }
-
-    /// `out`: empty, or of an earlier call.
-    template <class Number>
-    void unpack(std::span<const Number> numbers, std::string& out) const {
-        const std::size_t stride = shape.entry_bytes;
-        if (out.size() < numbers.size() * stride) repeat_entry(constant_, numbers.size(), out);
-        for (std::size_t at = 0; at < stride; ++at) {
-            const auto [shift, mask] = fields_[at];
-            if (!mask) continue;
-            const char constant = constant_[at];
-            char* const to = out.data() + at;
-            for (std::size_t i = 0; i < numbers.size(); ++i)
-                to[i * stride] = static_cast<char>(constant | (numbers[i] >> shift & mask));
-        }
-    }
-
-    const Shape shape;
-    unsigned bits = 0;
-
-  private:
-    struct Field {
-        unsigned shift;
-        std::uint8_t mask;
-
-        template <class Number>
-        Number of(char byte) const {
-            return static_cast<Number>(byte & mask) << shift;
-        }
-    };
-    std::string constant_;
-    std::vector<Field> fields_;  // by byte of an entry
-};
 
 /// Numbers are dealt into buckets by their highest bits, and each of these is sorted within the processor's cache.
 template <class Number>
 class PackedEntries::Run final : public EntryRun {
   public:
-    explicit Run(Packing packing) : packing_(std::move(packing)) {}
+    explicit Run(RowPacking packing) : packing_(std::move(packing)) {}
 
     Status sort(std::deque<PackedEntries>& parts, const Crew& crew) {
         std::vector<Counts> places(parts.size(), Counts(kBuckets));
@@ -122,34 +53,52 @@ class PackedEntries::Run final : public EntryRun {
 
     Status read(const Reader& visit) const override {
         Status status;
-        read_while([&](std::string_view key, std::string_view value) {
+        packing_.read(number_bytes(), [&](std::string_view key, std::string_view value) {
             return (status = visit(key, value)).ok();
         });
         return status;
     }
     void for_each(const Visitor& visit) const override {
-        read_while([&](std::string_view key, std::string_view value) {
+        packing_.read(number_bytes(), [&](std::string_view key, std::string_view value) {
             visit(key, value);
             return true;
         });
     }
-    std::size_t count() const override { return count_; }
-    std::size_t bytes() const override {
-        return count_ * (kBytesOfWrite + packing_.shape.entry_bytes);
+    std::optional<PackedRows> packed() const override {
+        return PackedRows{packing_, number_bytes()};
     }
+    std::size_t count() const override { return count_; }
+    std::size_t bytes() const override { return count_ * (kBytesOfWrite + packing_.entry_bytes()); }
 
   private:
     using Counts = std::vector<std::size_t>;
     static constexpr unsigned kBucketBits = 10;
     static constexpr std::size_t kBuckets = 1 << kBucketBits;
 
+    void pack(const Block& block, Number* __restrict out) const {
+        const std::vector<RowPacking::Field>& fields = packing_.fields();
+        Number shared = 0;
+        for (std::size_t at = 0; at < fields.size(); ++at)
+            if (fields[at].mask && !block.differing[at])
+                shared |= fields[at].of<Number>(block.first[at]);
+        std::fill_n(out, block.count, shared);
+        const char* plane = block.planes.data();
+        for (std::size_t at = 0; at < fields.size(); ++at) {
+            if (!block.differing[at]) continue;
+            const RowPacking::Field field = fields[at];
+            for (std::size_t i = 0, count = block.count; i < count; ++i)
+                out[i] |= field.of<Number>(plane[i]);
+            plane += block.count;
+        }
+    }
+
     void for_each_number(const PackedEntries& part, const auto& visit) const {
-        const unsigned shift = std::max(packing_.bits, kBucketBits) - kBucketBits;
+        const unsigned shift = std::max(packing_.bits(), kBucketBits) - kBucketBits;
         std::vector<Number> numbers;
         for (const Block& block : part.blocks_) {
             stop_point();
             numbers.resize(block.count);
-            packing_.pack(block, numbers.data());
+            pack(block, numbers.data());
             for (const Number number : numbers)
                 visit(number, static_cast<std::size_t>(number >> shift));
         }
@@ -167,23 +116,11 @@ class PackedEntries::Run final : public EntryRun {
         sort_bucket(numbers.subspan(half));
     }
 
-    void read_while(const auto& visit) const {
-        constexpr std::size_t kAtOnce = 256;
-        const auto [key_bytes, entry_bytes] = packing_.shape;
-        std::string entries;
-        for (std::size_t first = 0; first < count_; first += kAtOnce) {
-            const std::size_t count = std::min(kAtOnce, count_ - first);
-            packing_.unpack(std::span<const Number>(&numbers_[first], count), entries);
-            for (std::size_t i = 0; i < count; ++i) {
-                const char* entry = entries.data() + i * entry_bytes;
-                if (!visit(std::string_view(entry, key_bytes),
-                           std::string_view(entry + key_bytes, entry_bytes - key_bytes)))
-                    return;
-            }
-        }
+    std::string_view number_bytes() const {
+        return {reinterpret_cast<const char*>(numbers_.get()), count_ * sizeof(Number)};
     }
 
-    const Packing packing_;
+    const RowPacking packing_;
     std::unique_ptr<Number[]> numbers_;
     std::size_t count_ = 0;
 };
@@ -241,14 +178,14 @@ Result<std::unique_ptr<EntryRun>> PackedEntries::sort(std::deque<PackedEntries>&
                 differing[at] |= block.differing[at] | (block.first[at] ^ any->first[at]);
         }
     if (!any) return Sorted();
-    const Packing packing(*any, differing);
+    const RowPacking packing(any->first, differing, any->shape.key_bytes);
     const auto sort_as = [&]<class Number>(Number) -> Result<Sorted> {
         auto run = std::make_unique<Run<Number>>(packing);
         TRY(run->sort(parts, crew));
         return Sorted(std::move(run));
     };
-    if (packing.bits <= 64) return sort_as(std::uint64_t());
-    if (packing.bits <= 128) return sort_as(static_cast<unsigned __int128>(0));
+    if (packing.bits() <= 64) return sort_as(std::uint64_t());
+    if (packing.bits() <= 128) return sort_as(static_cast<unsigned __int128>(0));
     return Sorted();
 }
 

@@ -36,7 +36,6 @@ class PackedEntries {
         std::string differing;  // for each byte of an entry: the bits in which any is not the first
         std::string planes;     // for each byte that has some: that byte of all entries
     };
-    class Packing;
     template <class Number>
     class Run;
 
