@@ -8,7 +8,6 @@
 
 #include "runtime/fiber.h"
 #include "runtime/loop_watch.h"
-#include "runtime/poll_pause.h"
 
 namespace aerolith {
 
@@ -71,22 +70,35 @@ void IoExecutor::run(Runner& runner) {
     // Longer after a sleep that this would have spared, as one for a sync of the log mostly is.
     const std::int64_t long_poll = 4 * poll_.count();
     std::int64_t poll = poll_.count();
-    PollPause pause;
     while (!io_.stopped() && !runner.seat.is_taken()) {
         runner.turn.store(++turn, std::memory_order_relaxed);
         if (io_.poll_one() > 0) {
             last_work = clock().monotonic_nanos();
         } else if (const std::int64_t now = clock().monotonic_nanos();
-                   now - last_work > poll || pause.holds(now)) {
+                   now - last_work > poll || pause_.holds(now)) {
             io_.run_one();
             const std::int64_t before = std::exchange(last_work, clock().monotonic_nanos());
             poll = last_work - before < long_poll ? long_poll : poll_.count();
         } else {
-            sched_yield();
-            pause.note_yield(now, clock().monotonic_nanos());
+            offer_core(now);
         }
     }
     runner.ended.store(true, std::memory_order_release);
+}
+
+void IoExecutor::offer_core(std::int64_t now) {
+    sched_yield();
+    pause_.note_yield(now, clock().monotonic_nanos());
+}
+
+bool IoExecutor::poll_for(const std::function<bool()>& has_come) {
+    std::int64_t now = clock().monotonic_nanos();
+    for (const std::int64_t end = now + poll_.count(); now < end && !pause_.holds(now);
+         now = clock().monotonic_nanos()) {
+        if (has_come()) return true;
+        offer_core(now);
+    }
+    return false;
 }
 
 void IoExecutor::post(std::function<void()> task) {

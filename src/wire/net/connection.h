@@ -57,6 +57,8 @@ class Connection final : public Channel,
     // Reading, on the io thread.
     void arm_read();
     void on_readable();
+    void take_input();
+    void await_input();
     bool read_available();
     void dispatch_input();
     void notice_closed();

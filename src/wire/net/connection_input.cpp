@@ -27,13 +27,31 @@ void Connection::arm_read() {
         });
 }
 
-/// The fiber comes last: when it returns, the loop may be another thread's. To wait again is a call
-/// of the system, which the answer need not stand behind.
 void Connection::on_readable() {
     if (closed_) return;
     read_paused_ = read_available();
-    boost::asio::post(thread_.io(), [self = shared_from_this()] { self->arm_read(); });
+    take_input();
+}
+
+/// The fiber comes last: when it returns, the loop may be another thread's. To wait again is a call
+/// of the system, which the answer need not stand behind.
+void Connection::take_input() {
+    boost::asio::post(thread_.io(), [self = shared_from_this()] { self->await_input(); });
     dispatch_input();
+}
+
+/// Who has the thread to itself is soon to send more, which is had earlier from the socket than by way of the loop.
+void Connection::await_input() {
+    const bool is_expected =
+        thread_.has_one_client() && !fiber_running_ && !reading_ && !closed_ && incoming_.empty();
+    const auto has_come = [this] {
+        read_paused_ = read_available();
+        return !incoming_.empty() || closed_;
+    };
+    if (is_expected && thread_.poll_for(has_come))
+        take_input();
+    else
+        arm_read();
 }
 
 /// What came may lie in the TLS session rather than in the socket, so reading goes on without
