@@ -1,5 +1,6 @@
 #include "types/number_loops.h"
 
+#include <algorithm>
 #include <array>
 #include <bit>
 
@@ -64,6 +65,18 @@ VECTORISED void scale_and_add(std::span<const std::int64_t> lefts, std::int64_t 
 VECTORISED void multiply_pairs(std::span<const std::int64_t> lefts, const std::int64_t* rights,
                                std::int64_t* out) {
     for (std::size_t i = 0; i < lefts.size(); ++i) out[i] = wrapped_product(lefts[i], rights[i]);
+}
+
+VECTORISED void widen(std::span<const std::int16_t> values, std::int64_t* out) {
+    std::copy(values.begin(), values.end(), out);
+}
+
+VECTORISED void widen(std::span<const std::int32_t> values, std::int64_t* out) {
+    std::copy(values.begin(), values.end(), out);
+}
+
+void widen(std::span<const std::int64_t> values, std::int64_t* out) {
+    std::copy(values.begin(), values.end(), out);
 }
 
 VECTORISED std::int64_t sum_of(std::span<const std::int16_t> values) {

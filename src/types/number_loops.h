@@ -18,6 +18,10 @@ void scale_and_add(std::span<const std::int64_t> lefts, std::int64_t left_factor
 void multiply_pairs(std::span<const std::int64_t> lefts, const std::int64_t* rights,
                     std::int64_t* out);
 
+void widen(std::span<const std::int16_t> values, std::int64_t* out);
+void widen(std::span<const std::int32_t> values, std::int64_t* out);
+void widen(std::span<const std::int64_t> values, std::int64_t* out);
+
 std::int64_t sum_of(std::span<const std::int16_t> values);
 std::int64_t sum_of(std::span<const std::int32_t> values);
 std::int64_t sum_of(std::span<const std::int64_t> values);

@@ -127,17 +127,22 @@ bool multiply_decimals(std::span<const Vector> operands, std::size_t count, Vect
 
 bool widen_to_decimals(const Vector& integers, std::size_t count, Vector& out) {
     if (count < kLeastDecimals) return false;
-    const VectorView view = integers.view();
-    std::vector<std::int64_t> wide(count);
+    bool fits = false;
     dispatch_physical(integers.physical(), [&]<class T>() {
-        if constexpr (std::is_integral_v<T>)
-            for (std::size_t row = 0; row < count; ++row) wide[row] = view.get<T>(row);
+        if constexpr (std::is_integral_v<T> && sizeof(T) > 1) {
+            const VectorView view = integers.view();
+            std::vector<T> gathered(view.selection ? count : 0);
+            for (std::size_t row = 0; row < gathered.size(); ++row)
+                gathered[row] = view.get<T>(row);
+            const std::span<const T> values(gathered.empty() ? &view.get<T>(0) : gathered.data(),
+                                            count);
+            const auto [least, greatest] = range_of(values);
+            const int bits = std::max(magnitude_bits(least), magnitude_bits(greatest));
+            fits = bits <= kMostDecimalBits;
+            if (fits) widen(values, out.make_decimals(count, {0, bits}));
+        }
     });
-    const auto [least, greatest] = range_of(wide);
-    const int bits = std::max(magnitude_bits(least), magnitude_bits(greatest));
-    if (bits > kMostDecimalBits) return false;
-    std::ranges::copy(wide, out.make_decimals(count, {0, bits}));
-    return true;
+    return fits;
 }
 
 }  // namespace aerolith
