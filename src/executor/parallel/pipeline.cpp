@@ -63,7 +63,10 @@ Result<bool> ParallelPipeline::prepare() {
     for (std::size_t i = 0; i < std::min(threads, spans_.size()); ++i)
         workers_.push_back(std::make_unique<Worker>(*this, nullptr));
     order_remotely(nodes);
-    for (std::size_t i = 0; i < std::max<std::size_t>(threads, 2); ++i) {
+    // Each thread of theirs has its next part at hand, instead of waiting for the way here and back. Not so with
+    // partitions, each of which takes a hash table.
+    const std::size_t asked_at_once = sides_ ? std::max<std::size_t>(threads, 2) : 2 * threads;
+    for (std::size_t i = 0; i < asked_at_once; ++i) {
         for (const std::unique_ptr<RemoteFragment>& remote : remotes_)
             workers_.push_back(std::make_unique<Worker>(*this, remote.get()));
     }
