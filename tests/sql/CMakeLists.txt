@@ -46,7 +46,7 @@ if(TARGET aerolith)
     "PGOPTIONS=-c aerolith.disabled_rules=all")
   # And on three nodes, but for what only a node on its own says.
   file(GLOB_RECURSE replicated CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.slt)
-  list(FILTER replicated EXCLUDE REGEX "/(administration|alter_system|cluster_functions|digests|segments|counts|io_counts|statement_counts).slt$")
+  list(FILTER replicated EXCLUDE REGEX "/(administration|alter_system|cluster_functions|digests|packed_indexes|segments|counts|io_counts|statement_counts).slt$")
   add_test(NAME cluster.sql COMMAND sql_runner --server cluster --binary $<TARGET_FILE:aerolith> ${replicated})
   # And with tables cut into many shards, whose rows lie at one node each and are written to logs of their own.
   add_test(NAME cluster.sql.tiny_shards COMMAND sql_runner --option=--shard-size --option=64KB --option=--commit-record-size --option=0
