@@ -8,7 +8,6 @@ duckdb() { (cd "$work" && node "$here/duckdb.mjs" duckdb.db "$@"); }
 
 least_time() { awk '/^Time: / && (least == "" || $2 < least) { least = $2 } END { print least }'; }
 timed() { { echo "$2"; echo '\timing on'; for _ in $(seq "$runs"); do echo "$2"; done; } | sql "$1" | least_time; }
-our_cpu_millis() { awk -v hz="$(getconf CLK_TCK)" '{ print ($14 + $15) * 1000 / hz }' "/proc/$our_pid/stat"; }
 
 begin_comparison() {
     printf '\n%-34s %9s %9s %11s %8s %9s %8s\n' milliseconds aerolith 'its CPU' postgresql '' duckdb ''
@@ -19,6 +18,7 @@ print_times() {
 }
 compare_three() {  # name, query with its semicolon
     local answer ours before cpu
+    queries[$1]=$2
     answer=$(sql pg -c "$2" | sort)
     [ "$(sql ours -c "$2" | sort)" = "$answer" ] || { echo "$1: not PostgreSQL's rows"; exit 1; }
     [ "$(duckdb <<<"$2" | rounded)" = "$(rounded <<<"$answer")" ] || { echo "$1: DuckDB has other rows"; exit 1; }
@@ -29,4 +29,5 @@ end_comparison() {
     awk -F '\t' -v OFS='\t' '{ for (i = 2; i <= 5; i++) { sum[i] += $i; logs[i] += log($i > 0 ? $i : 1) } }
         END { print "total", sum[2], sum[3], sum[4], sum[5]
               print "geometric mean", exp(logs[2] / NR), exp(logs[3] / NR), exp(logs[4] / NR), exp(logs[5] / NR) }' "$work/times" | print_times
+    profile_worst 5
 }

@@ -19,6 +19,20 @@ rates() {
     mapfile -t ratios < <(cut -d ' ' -f 1 "$work/rounds")
     rounds="first ${ratios[0]}, then ${ratios[*]:1}"
 }
+our_cpu_millis() { awk -v hz="$(getconf CLK_TCK)" '{ print ($14 + $15) * 1000 / hz }' "/proc/$our_pid/stat"; }
+# profile_worst <column>: the functions that take most time in the three queries whose time, the second column of $work/times, is
+# the greatest multiple of that other one's. Their texts are in `queries`, by name.
+declare -A queries
+profile_worst() {
+    local name millis
+    awk -F '\t' -v other="$1" '{ print $2 / $other "\t" $1 "\t" $2 }' "$work/times" | sort -gr | sed -n 1,3p | while IFS=$'\t' read -r _ name millis; do
+        printf '\nwhere the time of %s goes\n' "$name"
+        for _ in $(seq $((1000 / (${millis%.*} + 1) + 1))); do echo "${queries[$name]}"; done > "$work/repeated.sql"
+        perf record -q -p "$our_pid" -o "$work/profile" -- psql -h "${host[ours]}" -p "${port[ours]}" -U postgres -Xq -o /dev/null -f "$work/repeated.sql" postgres ||
+            { echo 'perf may not watch the server: see kernel.perf_event_paranoid'; continue; }
+        perf report -q -i "$work/profile" --stdio --sort symbol 2> /dev/null | sed -nE 's/aerolith::|\(anonymous namespace\):://g; 1,6p' | cut -c 1-140
+    done
+}
 # DuckDB divides in floating point and does not pad texts.
 rounded() { awk -F '|' -v OFS='|' '{ for (i = 1; i <= NF; i++) { sub(/ +$/, "", $i); if ($i ~ /^-?[0-9.]+$/) $i = sprintf("%.9g", $i) } print }' | sort; }
 

@@ -32,7 +32,9 @@ least_time() { awk '/^Time: / && (least == "" || $2 < least) { least = $2 } END 
 printf '%-28s %10s %10s\n' "TPC-DS, scale $scale, ms" aerolith postgresql
 printf 'load and ANALYZE\t%s\t%s\n' "${took[ours]}" "${took[pg]}" | print_times
 for number in $(seq 99); do
+    queries[Q$number]=$(< "$work/$number.sql") before=$(our_cpu_millis)
     run ours "$work/$number.sql" || { echo "Q$number: $(cat "$work/ours.out")"; exit 1; }
+    cpu=$((($(our_cpu_millis) - before) / 2))
     if run pg "$work/$number.sql"; then
         theirs=$(least_time pg) remark=
         cmp -s <(sort "$work/ours.rows") <(sort "$work/pg.rows") || remark="NOT POSTGRESQL'S ROWS"
@@ -40,8 +42,9 @@ for number in $(seq 99); do
         theirs=$((limit * 1000)) remark=cancelled
         cmp -s <(rounded < "$work/ours.rows") <(cat "$work/$number.rows"{,} | rounded) || remark="cancelled; NOT DUCKDB'S ROWS"
     fi
-    printf 'Q%s\t%s\t%s\t%s\n' "$number" "$(least_time ours)" "$theirs" "$remark" | tee -a "$work/times" | print_times
+    printf 'Q%s\t%s\t%s\tour CPU %s %s\n' "$number" "$(least_time ours)" "$theirs" "$cpu" "$remark" | tee -a "$work/times" | print_times
 done
 awk -F '\t' -v OFS='\t' '{ ours += $2; pg += $3 } $4 !~ /cancelled/ { ours_ended += $2; pg_ended += $3; ++ended }
     END { print "total", ours, pg; print "the " ended " that PostgreSQL ends", ours_ended, pg_ended }' "$work/times" | print_times
+profile_worst 3
 ! grep -q ROWS "$work/times"

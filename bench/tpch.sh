@@ -25,6 +25,12 @@ once() {  # name, statements
     report "$1" "${took[ours]}" "${took[pg]}" ms
 }
 for server in pg ours; do sql $server -f "$here/tpch/schema.sql"; done
+head -n 1000000 "$work/lineitem.tsv" > "$work/some.tsv"
+for key in '' ', PRIMARY KEY (l_orderkey, l_linenumber)'; do
+    once "COPY 1M lineitems${key:+, with key}" "CREATE TABLE some_items (LIKE lineitem$key);
+\\copy some_items FROM '$work/some.tsv'"
+    for server in pg ours; do sql $server -c 'DROP TABLE some_items'; done
+done
 once 'COPY FROM, with keys' "$(for table in $tables; do echo "\\copy $table FROM '$work/$table.tsv'"; done)"
 once ANALYZE 'ANALYZE;'
 # Else what follows a load by itself shares the cores with whichever server comes next.
