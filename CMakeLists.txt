@@ -24,3 +24,4 @@ foreach(folder common runtime security types parser functions catalog storage cl
   endif()
 endforeach()
 add_subdirectory(tests)
+include(cmake/Profile.cmake)

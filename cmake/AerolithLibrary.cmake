@@ -30,5 +30,7 @@ endfunction()
 # own, by which it is known on the stack. Inline functions and templates are not in it: the linker keeps one copy of them for all folders.
 function(aerolith_vital folder)
   add_custom_command(TARGET aerolith_${folder} POST_BUILD VERBATIM COMMAND
-    ${CMAKE_OBJCOPY} --rename-section .text=vital_text --rename-section .text.unlikely=vital_text $<TARGET_FILE:aerolith_${folder}>)
+    ${CMAKE_OBJCOPY} --rename-section .text=vital_text --rename-section .text.unlikely=vital_text
+                     --rename-section .text.hot=vital_text $<TARGET_FILE:aerolith_${folder}>)
+  set_property(TARGET aerolith_${folder} PROPERTY AEROLITH_VITAL ON)
 endfunction()

@@ -22,13 +22,10 @@ function(aerolith_package name)  # an interface target from plain library and he
 endfunction()
 
 # Debian builds RocksDB with assertions, and its shared library with thread-local indirection too: the archive is a third faster.
-# A program names another one by its property ROCKSDB_ARCHIVE.
 find_library(AEROLITH_LIB_rocksdb librocksdb.a REQUIRED)
-set(own_rocksdb $<TARGET_PROPERTY:ROCKSDB_ARCHIVE>)
 aerolith_package(rocksdb HEADER rocksdb/db.h)
 aerolith_package(rocksdb_compression LIBRARIES snappy lz4 zstd z bz2)
-target_link_libraries(pkg_rocksdb INTERFACE $<IF:$<BOOL:${own_rocksdb}>,${own_rocksdb},${AEROLITH_LIB_rocksdb}>
-                      pkg_rocksdb_compression Threads::Threads ${CMAKE_DL_LIBS})
+target_link_libraries(pkg_rocksdb INTERFACE ${AEROLITH_LIB_rocksdb} pkg_rocksdb_compression Threads::Threads ${CMAKE_DL_LIBS})
 aerolith_package(simdjson HEADER simdjson.h LIBRARIES simdjson)
 aerolith_package(stemmer HEADER libstemmer.h LIBRARIES stemmer)
 aerolith_package(crypt HEADER crypt.h LIBRARIES crypt)

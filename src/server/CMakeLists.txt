@@ -13,21 +13,7 @@ target_include_directories(aerolith_server PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/g
 
 add_executable(aerolith main.cpp)
 set_target_properties(aerolith PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
-
-# What is packaged and measured: the same objects, with a RocksDB that does not check its assertions. Tests are better off with them.
-set(packaged ${CMAKE_BINARY_DIR}/packaged)
-add_custom_command(OUTPUT ${packaged}/librocksdb.a COMMAND ${CMAKE_SOURCE_DIR}/packaging/rocksdb.sh ${packaged}/librocksdb.a
-                   DEPENDS ${CMAKE_SOURCE_DIR}/packaging/rocksdb.sh ${AEROLITH_LIB_rocksdb} USES_TERMINAL
-                   COMMENT "Building RocksDB from Debian's source, once: some minutes")
-add_custom_target(packaged_rocksdb DEPENDS ${packaged}/librocksdb.a)
-add_executable(packaged_aerolith EXCLUDE_FROM_ALL main.cpp)
-add_dependencies(packaged_aerolith packaged_rocksdb)
-set_target_properties(packaged_aerolith PROPERTIES OUTPUT_NAME aerolith RUNTIME_OUTPUT_DIRECTORY ${packaged}
-                      ROCKSDB_ARCHIVE ${packaged}/librocksdb.a)
-
-foreach(program aerolith packaged_aerolith)
-  target_link_libraries(${program} PRIVATE aerolith_server)
-  if(NOT AEROLITH_SANITIZE)  # sanitizers bring an allocator of their own
-    target_link_libraries(${program} PRIVATE pkg_jemalloc)
-  endif()
-endforeach()
+target_link_libraries(aerolith PRIVATE aerolith_server)
+if(NOT AEROLITH_SANITIZE)  # sanitizers bring an allocator of their own
+  target_link_libraries(aerolith PRIVATE pkg_jemalloc)
+endif()

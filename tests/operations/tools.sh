@@ -170,7 +170,7 @@ collector() {
     await shown && ! grep 'traces are lost' "$work/log"
 }
 
-package() { tests/operations/package.sh "$build/packaged/aerolith" "$(free_port)"; }
+package() { tests/operations/package.sh "$build/aerolith" "$(free_port)"; }
 
 http=$(free_port)
 PGPORT=$(free_port)
