@@ -83,7 +83,7 @@ Status StateMachine::apply(std::span<const LogRecord> entries, const HeadOf& hea
 
 Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Digest& head) {
     ApplyBatch batch(store_, entries.size() > 1);
-    constexpr std::size_t kUnpackedPerByte = 8;
+    constexpr std::size_t kUnpackedPerByte = 8;  // at most, about, of kInsertPacked
     if (entries.size() == 1 && entries[0].data.size() * kUnpackedPerByte >= least_loaded_)
         batch.load_from(least_loaded_);
     ApplyContext context(group_, batch, placement_);

@@ -36,9 +36,14 @@ Result<std::size_t> inner_at(std::string_view entry) {
 std::shared_ptr<const WrittenKeys> written_by(const CommitRequest& request, std::size_t inner) {
     if (request.written) return request.written;
     auto keys = std::make_shared<WrittenKeys>();
-    (void)for_each_key(
-        request.effects.empty() ? std::string_view(request.entry).substr(inner) : request.effects,
-        [&](std::string_view key) { keys->add(key); });
+    const Result<std::string_view> writes = writes_of(
+        request.effects.empty() ? std::string_view(request.entry).substr(inner) : request.effects);
+    if (!writes.ok()) return keys;
+    // Packed rows are of a new index, which nobody has read.
+    (void)for_each_write(*writes, [&](WriteEffect effect, std::string_view key, std::string_view) {
+        if (effect != WriteEffect::kInsertPacked) keys->add(key);
+        return Status();
+    });
     return keys;
 }
 

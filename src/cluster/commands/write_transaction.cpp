@@ -42,7 +42,8 @@ Result<std::optional<FirstWrite>> first_write(std::string_view writes) {
     ByteReader reader(writes);
     const Result<WriteEffect> effect = reader.get<WriteEffect>();
     if (!effect.ok()) return std::optional<FirstWrite>();
-    if (*effect > WriteEffect::kInsertPacked)
+    // Nor kInsertPacked, which would hide its keys from those who place and prove them.
+    if (*effect > WriteEffect::kReplaceKeepingKeys)
         return Error(SqlState::kDataCorrupted, "log entry has an unknown effect");
     const Result<std::string_view> key = reader.get_string();
     if (!key.ok()) return std::optional<FirstWrite>();
