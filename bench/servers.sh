@@ -30,7 +30,7 @@ profile_worst() {
         for _ in $(seq $((1000 / (${millis%.*} + 1) + 1))); do echo "${queries[$name]}"; done > "$work/repeated.sql"
         perf record -q -p "$our_pid" -o "$work/profile" -- psql -h "${host[ours]}" -p "${port[ours]}" -U postgres -Xq -o /dev/null -f "$work/repeated.sql" postgres ||
             { echo 'perf may not watch the server: see kernel.perf_event_paranoid'; continue; }
-        perf report -q -i "$work/profile" --stdio --sort symbol 2> /dev/null | sed -nE 's/aerolith::|\(anonymous namespace\):://g; 1,6p' | cut -c 1-140
+        perf report -q -i "$work/profile" --stdio --sort symbol 2> /dev/null | sed -nE 's/aerolith::|\(anonymous namespace\):://g; 1,6p' | cut -c 1-140 | sed 's/ *$//'
     done
 }
 # DuckDB divides in floating point and does not pad texts.
