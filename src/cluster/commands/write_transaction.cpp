@@ -23,6 +23,11 @@ Result<WriteTransaction> WriteTransaction::decode(ByteReader& reader) {
     return command;
 }
 
+Error unknown_effect() {
+    return Error(SqlState::kDataCorrupted, "log entry has an unknown effect")
+        .hint("It may have been written by a newer version.");
+}
+
 Status WriteTransaction::apply(ApplyContext& context) const {
     TRY(for_each_write(writes, [&](WriteEffect effect, std::string_view key, std::string_view row) {
         return context.write(effect, key, row, commit);
@@ -43,8 +48,7 @@ Result<std::optional<FirstWrite>> first_write(std::string_view writes) {
     const Result<WriteEffect> effect = reader.get<WriteEffect>();
     if (!effect.ok()) return std::optional<FirstWrite>();
     // Nor kInsertPacked, which would hide its keys from those who place and prove them.
-    if (*effect > WriteEffect::kReplaceKeepingKeys)
-        return Error(SqlState::kDataCorrupted, "log entry has an unknown effect");
+    if (*effect > WriteEffect::kReplaceKeepingKeys) return unknown_effect();
     const Result<std::string_view> key = reader.get_string();
     if (!key.ok()) return std::optional<FirstWrite>();
     std::size_t row_bytes = 0;
@@ -68,7 +72,7 @@ Result<std::string_view> whole_writes(std::string_view writes) {
 
 Result<std::string_view> writes_of(std::string_view entry) {
     ByteReader reader(TRY(Notify::transaction_of(entry)));
-    if (TRY(reader.get<CommandKind>()) != WriteTransaction::kId)
+    if (!is_transaction(TRY(reader.get<CommandKind>())))
         return Error(SqlState::kDataCorrupted, "log entry is not a transaction's");
     return TRY(WriteTransaction::decode(reader)).writes;
 }
@@ -94,6 +98,7 @@ WriteTransactionBuilder::WriteTransactionBuilder(
 }
 
 void WriteTransactionBuilder::add(WriteEffect effect, std::string_view key, std::string_view row) {
+    if (effect == WriteEffect::kInsertPacked) store_little(entry_.data(), PackedTransaction::kId);
     const bool has_row = effect != WriteEffect::kDelete;
     // Short ones, as an index has millions of, are appended in one go.
     char head[128];

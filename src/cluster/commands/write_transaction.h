@@ -25,11 +25,27 @@ struct WriteTransaction {
     Status apply(ApplyContext& context) const;
 };
 
+/// One that has WriteEffect::kInsertPacked. Programs from before that effect would take it for a row; at this id they stop.
+struct PackedTransaction : WriteTransaction {
+    static constexpr CommandKind kId = CommandKind::kPackedTransaction;
+
+    static Result<PackedTransaction> decode(ByteReader& reader) {
+        return PackedTransaction{TRY(WriteTransaction::decode(reader))};
+    }
+};
+
+constexpr bool is_transaction(CommandKind id) {
+    return id == WriteTransaction::kId || id == PackedTransaction::kId;
+}
+
+Error unknown_effect();
+
 /// Calls `then(effect, key, row)` with each of the writes; it may fail.
 Status for_each_write(std::string_view writes, const auto& then) {
     ByteReader reader(writes);
     while (!reader.at_end()) {
         const auto effect = static_cast<WriteEffect>(TRY(reader.get<std::uint8_t>()));
+        if (effect > WriteEffect::kInsertPacked) return unknown_effect();
         const std::string_view key = TRY(reader.get_string());
         std::string_view row;
         if (effect != WriteEffect::kDelete) row = TRY(reader.get_string());

@@ -3,6 +3,7 @@
 #include "catalog/index_cover.h"
 #include "common/short_bytes.h"
 #include "planner/logical/comparisons.h"
+#include "storage/packed_rows.h"
 
 namespace aerolith {
 
@@ -28,9 +29,7 @@ bool IntegerEntries::encode(const TableFormat& format, const IndexDescriptor& in
     const TableFormat::Entry first = format.index_entry(index, rows, 0, keys[0], {});
     key_bytes_ = first.key.size();
     const std::size_t stride = entry_bytes_ = key_bytes_ + first.value.size();
-    (bytes_ = first.key) += first.value;
-    while (bytes_.size() < keys.size() * stride)
-        bytes_.append(bytes_, 0, keys.size() * stride - bytes_.size());
+    repeat_entry(first.key + first.value, keys.size(), bytes_);
     char* place = bytes_.data() + sizeof(IndexId);
     for (const Vector* column : columns)
         dispatch_physical(column->physical(), [&, values = column->view()]<class T>() {
