@@ -16,6 +16,8 @@ namespace aerolith {
 /// it may have faster ways, which return false where they do not apply:
 ///   bool add_all(const Vector&, std::size_t count, Arena&)                  it is flat, without NULLs
 ///   static bool add_each(const Vector&, std::size_t count, Arena&, auto state_of_row)
+/// If it does not look at its arguments:
+///   void add_count(std::size_t count)                                       so many rows without NULLs
 struct AggregateCode {
     std::uint32_t state_size;
     void (*initialise)(std::byte*);
@@ -86,6 +88,12 @@ struct AggregateFunctions {
             if (count <= kVectorSize && arguments[0].is_flat() && !arguments[0].has_nulls() &&
                 at(state).add_all(arguments[0], count, arena))
                 return {};
+        }
+        if constexpr (requires { at(state).add_count(count); }) {
+            if (std::ranges::none_of(arguments, &Vector::has_nulls)) {
+                at(state).add_count(count);
+                return {};
+            }
         }
         State local = at(state);  // may live in registers
         TRY(add_rows(arguments, count, arena, [&](std::size_t) -> State& { return local; }));

@@ -26,6 +26,7 @@ Error sum_of_money() {
 struct CountRows {
     std::int64_t count = 0;
     void add(const VectorView*, std::size_t, Arena&) { ++count; }
+    void add_count(std::size_t rows) { count += static_cast<std::int64_t>(rows); }
     void merge(const CountRows& other, Arena&) { count += other.count; }
     void finish(Vector& out, std::size_t row) const { out.data<std::int64_t>()[row] = count; }
     void fields(auto& archive) { archive(count); }
