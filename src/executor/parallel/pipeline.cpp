@@ -14,8 +14,18 @@ namespace {
 
 /// So many that the workers end at about the same time.
 constexpr std::size_t kPartsPerWorker = 16;
-/// Fewer where each part is a request.
-constexpr std::size_t kPartsPerRemoteWorker = 6;
+
+/// Fewer where each part is a request, which takes about half a millisecond of both nodes. An aggregation has
+/// no rows that pile up or are wanted early, so its parts are made worth several times that.
+std::size_t shared_parts(const PhysicalNode& fragment, std::size_t threads) {
+    constexpr std::size_t kLeastPerThread = 2, kMostPerThread = 6;
+    constexpr double kCostPerPart = 20'000;
+    if (fragment.kind != PlanKind::kAggregate) return kMostPerThread * threads;
+    const double worthwhile = fragment.cost / kCostPerPart / static_cast<double>(threads);
+    return static_cast<std::size_t>(
+               std::clamp<double>(worthwhile, kLeastPerThread, kMostPerThread)) *
+           threads;
+}
 
 /// Rows of a hash table as they travel.
 std::string shipped_rows(const RowStore& rows) {
@@ -55,8 +65,9 @@ Result<bool> ParallelPipeline::prepare() {
     if (!context_.workers || context_.scope) return false;
     const std::vector<RaftNode> nodes = helping_nodes();
     const auto threads = static_cast<std::size_t>(divided_.division.workers) + 1;
-    const std::size_t wanted = nodes.empty() ? kPartsPerWorker * threads
-                                             : kPartsPerRemoteWorker * threads * (1 + nodes.size());
+    const std::size_t wanted = nodes.empty()
+                                   ? kPartsPerWorker * threads
+                                   : shared_parts(divided_.fragment, threads * (1 + nodes.size()));
     if (threads == 1 && nodes.empty()) return false;
     if (!TRY(divide(std::max(wanted, divided_.least_parts)))) return false;
     parts_ = std::vector<Part>(spans_.size());
