@@ -93,7 +93,8 @@ void IoExecutor::offer_core(std::int64_t now) {
 
 bool IoExecutor::poll_for(const std::function<bool()>& has_come) {
     std::int64_t now = clock().monotonic_nanos();
-    for (const std::int64_t end = now + poll_.count(); now < end && !pause_.holds(now);
+    // A client that has slept through a sync of the log takes longer to wake.
+    for (const std::int64_t end = now + 2 * poll_.count(); now < end && !pause_.holds(now);
          now = clock().monotonic_nanos()) {
         if (has_come()) return true;
         offer_core(now);

@@ -34,7 +34,7 @@ class IoExecutor : public FiberExecutor {
 
     boost::asio::io_context& io() { return io_; }
 
-    /// Asks again and again, for as long as the loop would look for work, which stands still meanwhile. Gives the last answer;
+    /// Asks again and again, twice as long as the loop would look for work, which stands still meanwhile. Gives the last answer;
     /// false without asking where cores are short.
     bool poll_for(const std::function<bool()>& has_come);
 

@@ -9,17 +9,21 @@ bool is_query_kind(ast::StatementKind kind) {
 }
 
 std::string query_tag(ast::StatementKind kind, std::uint64_t rows) {
+    const fmt::format_int digits(rows);
+    const auto counted = [&](std::string_view words) {
+        return std::string(words).append(digits.data(), digits.size());
+    };
     switch (kind) {
         case ast::StatementKind::kInsert:
-            return fmt::format("INSERT 0 {}", rows);
+            return counted("INSERT 0 ");
         case ast::StatementKind::kUpdate:
-            return fmt::format("UPDATE {}", rows);
+            return counted("UPDATE ");
         case ast::StatementKind::kDelete:
-            return fmt::format("DELETE {}", rows);
+            return counted("DELETE ");
         case ast::StatementKind::kMerge:
-            return fmt::format("MERGE {}", rows);
+            return counted("MERGE ");
         default:
-            return fmt::format("SELECT {}", rows);
+            return counted("SELECT ");
     }
 }
 
