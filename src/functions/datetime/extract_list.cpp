@@ -251,12 +251,30 @@ Result<std::optional<double>> as_float(EvalContext& context, std::string_view un
     return std::optional<double>();
 }
 
+/// In microseconds, of the units up to a day.
+std::optional<std::int64_t> length_of(DateField field) {
+    switch (field) {
+        case kMicrosecond:
+            return 1;
+        case kMillisecond:
+            return 1000;
+        case kSecond:
+            return kMicrosPerSecond;
+        case kMinute:
+            return kMicrosPerMinute;
+        case kHour:
+            return kMicrosPerHour;
+        case kDay:
+            return kMicrosPerDay;
+        default:
+            return std::nullopt;
+    }
+}
+
 /// Start of the unit a local timestamp lies in; empty for a field that has none.
 std::optional<std::int64_t> truncate_local(DateField field, std::int64_t timestamp) {
+    if (const auto length = length_of(field)) return floor_div(timestamp, *length) * *length;
     TimestampFields fields = split_timestamp(timestamp);
-    auto cut = [&](std::int64_t unit) {
-        return fields.days * kMicrosPerDay + fields.time_of_day / unit * unit;
-    };
     auto date = [](std::int64_t year, int month) {
         return days_from_civil(year, month, 1) * kMicrosPerDay;
     };
@@ -267,18 +285,6 @@ std::optional<std::int64_t> truncate_local(DateField field, std::int64_t timesta
                         : -((size - 1 - year) / size) * size + 1;
     };
     switch (field) {
-        case kMicrosecond:
-            return timestamp;
-        case kMillisecond:
-            return cut(1000);
-        case kSecond:
-            return cut(kMicrosPerSecond);
-        case kMinute:
-            return cut(kMicrosPerMinute);
-        case kHour:
-            return cut(kMicrosPerHour);
-        case kDay:
-            return fields.days * kMicrosPerDay;
         case kWeek:
             return (fields.days - (day_of_week(fields.days) + 6) % 7) * kMicrosPerDay;
         case kMonth:
@@ -308,6 +314,37 @@ Result<std::int64_t> truncate_in(std::string_view unit, std::int64_t local, std:
 }
 Result<std::int64_t> truncate_timestamp(std::string_view unit, std::int64_t value) {
     return truncate_in(unit, value, "timestamp without time zone");
+}
+/// Rows mostly come in the order of their time, so most lie in the unit of the one before.
+Status truncate_timestamps(EvalContext& context, std::span<const Vector> arguments,
+                           std::size_t count, Vector& out) {
+    const Vector& unit = arguments[0];
+    const auto field = unit.is_constant() && !unit.is_null(0)
+                           ? find_date_field(unit.view().get<std::string_view>(0))
+                           : std::nullopt;
+    if (!field || !truncate_local(*field, 0))
+        return vectorise<truncate_timestamp>(context, arguments, count, out);
+    const bool has_nulls = detail::propagate_nulls(arguments, count, out);
+    const VectorView values = arguments[1].view();
+    std::int64_t* starts = out.data<std::int64_t>();
+    // A longer unit has all of a day or nothing of it.
+    const std::int64_t step = length_of(*field).value_or(kMicrosPerDay);
+    std::int64_t from = 0, to = 0, start = 0;
+    for (std::size_t row = 0; row < count; ++row) {
+        if (has_nulls && values.is_null(row)) continue;
+        const std::int64_t value = values.get<std::int64_t>(row);
+        if (is_infinite_timestamp(value)) {
+            starts[row] = value;
+            continue;
+        }
+        if (value < from || value >= to) {
+            from = floor_div(value, step) * step;
+            to = from + step;
+            start = length_of(*field) ? from : *truncate_local(*field, value);
+        }
+        starts[row] = start;
+    }
+    return {};
 }
 Result<std::int64_t> truncate_in_zone(std::string_view unit, std::int64_t value, const Zone& zone) {
     if (is_infinite_timestamp(value)) return truncate_in(unit, value, "timestamp with time zone");
@@ -403,7 +440,7 @@ constexpr FunctionSpec kExtractFunctions[] = {
              vectorise<as_float<Interval, extract_interval>>, "One field of an interval.",
              {"SELECT date_part('month', interval '2 years 3 months')", "3"}),
     function(2020, "date_trunc(text, timestamp without time zone) -> timestamp without time zone",
-             vectorise<truncate_timestamp>, "Start of the unit a timestamp lies in.",
+             truncate_timestamps, "Start of the unit a timestamp lies in.",
              {"SELECT date_trunc('hour', timestamp '2001-02-16 20:38:40')", "2001-02-16 20:00:00"}),
     by_format(
         function(1217, "date_trunc(text, timestamp with time zone) -> timestamp with time zone",

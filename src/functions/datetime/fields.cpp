@@ -79,7 +79,7 @@ constexpr FieldName kFieldNames[] = {
 [[gnu::noinline]] std::optional<DateField> find_date_field(std::string_view name) {
     // Row after row asks for the same.
     static thread_local const FieldName* last = kFieldNames;
-    if (name == last->name) return last->field;
+    if (equals_ignoring_case(name, last->name)) return last->field;
     for (const FieldName& entry : kFieldNames)
         if (equals_ignoring_case(name, entry.name)) return (last = &entry)->field;
     return std::nullopt;
