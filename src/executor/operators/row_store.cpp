@@ -16,8 +16,13 @@ void RowStore::add(const Chunk& chunk) {
 }
 
 void RowStore::seal() {
-    make_room(rows_ + 1);
-    for (Vector& column : columns_) column.set_null(rows_);
+    // A function of a dictionary is computed for all its entries at once.
+    constexpr std::size_t kMostBytes = 512u << 10;
+    if (rows_ > kVectorSize) return;
+    for (Vector& column : columns_) {
+        if (column.physical() == Physical::kBytes && column.bytes_reserved() <= kMostBytes)
+            column.seal_as_dictionary(rows_);
+    }
 }
 
 std::size_t RowStore::bytes() const {

@@ -4,17 +4,16 @@
 
 namespace aerolith {
 
-/// Rows copied from many chunks into one growing flat vector per column, with a row of NULLs behind
-/// the last for outer joins. Emitting rows by selection copies nothing.
+/// Rows copied from many chunks into one growing flat vector per column. Emitting rows by selection
+/// copies nothing.
 class RowStore {
   public:
     explicit RowStore(std::vector<Type> types) : types_(std::move(types)) { clear(); }
 
     void add(const Chunk& chunk);
-    /// Once all rows are in.
+    /// Once all rows are in. If they are few, their texts are dictionaries from now on, and the numbers of rows the codes.
     void seal();
     std::size_t size() const { return rows_; }
-    std::uint32_t null_row() const { return static_cast<std::uint32_t>(rows_); }
     /// Memory held.
     std::size_t bytes() const;
     const std::vector<Type>& types() const { return types_; }
