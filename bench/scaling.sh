@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Shows how three nodes share aggregations over one table. They share this machine's cores too, so it goes by processor time: what
 # one node takes alone, against what the busiest of the three takes, which is what counts where each has cores of its own.
-#   bench/scaling.sh BINARY [millions of rows, 6] [runs, 20]
+#   bench/scaling.sh BINARY [millions of rows, 6] [runs in a turn, 5] [turns, 8]
 set -euo pipefail
-binary=$1 millions=${2:-6} runs=${3:-20} port=$((20000 + RANDOM % 10000))
+binary=$1 millions=${2:-6} runs=${3:-5} turns=${4:-8} port=$((20000 + RANDOM % 10000))
 work=$(mktemp -d /tmp/aerolith-scaling.XXXXXX)
 "$binary" demo --data-dir "$work" --port $port > "$work.log" 2>&1 &
 demo=$!
@@ -30,9 +30,12 @@ millis_by_node() {  # on or off, query
     paste <(echo "$before") <(ticks) | awk -v per=$(($(getconf CLK_TCK) * runs)) '{ printf "%.1f ", ($2 - $1) * 1000 / per }'
 }
 measure() {  # name, query
-    echo "$(millis_by_node off "$2") $(millis_by_node on "$2")" | awk -v name="$1" '
+    # In turns, as a shared machine's speed drifts.
+    for _ in $(seq "$turns"); do echo "$(millis_by_node off "$2") $(millis_by_node on "$2")"; done | awk -v name="$1" '
         function most(a, b, c) { return a > b && a > c ? a : b > c ? b : c }
-        { printf "%-24s %8.1f %8.1f %8.1f %8.1f   x %.2f\n", name, most($1, $2, $3), $4, $5, $6, most($1, $2, $3) / most($4, $5, $6) }'
+        { for (i = 1; i <= NF; i++) sum[i] += $i }
+        END { for (i = 1; i <= 6; i++) $i = sum[i] / NR
+              printf "%-24s %8.1f %8.1f %8.1f %8.1f   x %.2f\n", name, most($1, $2, $3), $4, $5, $6, most($1, $2, $3) / most($4, $5, $6) }'
     cmp -s "$work"/rows.{on,off} || { echo "$1: other rows"; exit 1; }
 }
 printf '%-24s %8s %8s %8s %8s\n' 'ms of CPU' alone 'node 1' 'node 2' 'node 3'
