@@ -2,6 +2,7 @@
 
 #include "SqlLexer.h"
 #include "SqlParser.h"
+#include "parser/antlr/bare_labels.h"
 #include "parser/antlr/lexer_tables.h"
 #include "parser/antlr/prediction_tables.h"
 #include "parser/antlr/tokenizer.h"
@@ -81,6 +82,7 @@ class Parser::Impl {
         StackGuard guard = StackGuard::here();
         try {
             tokenizer_.run(sql, escapes);
+            antlr_glue::name_bare_labels(stream_.tokens);
             return f(guard);
         } catch (ParseFailure& failure) {
             return std::move(failure.error);
