@@ -164,6 +164,23 @@ auto period_at(const Zone& zone, std::int64_t micros) {
     return zone.named ? zone.named->get_info(moment) : zone.summer->rules.get_info(moment);
 }
 
+/// Moments that follow each other are mostly of one period, which the library takes long to find.
+std::int32_t named_offset_at(const date::time_zone& zone, std::int64_t micros) {
+    struct Period {
+        const date::time_zone* zone = nullptr;
+        date::sys_seconds begin, end;
+        std::int32_t offset = 0;
+    };
+    constinit thread_local Period last{};
+    const std::int64_t seconds = utc_seconds(micros);
+    const date::sys_seconds moment(Seconds(seconds - beyond_files(seconds)));
+    if (last.zone != &zone || moment < last.begin || moment >= last.end) {
+        const date::sys_info info = zone.get_info(moment);
+        last = {&zone, info.begin, info.end, static_cast<std::int32_t>(info.offset.count())};
+    }
+    return last.offset;
+}
+
 }  // namespace
 
 std::int32_t Zone::offset_at(std::int64_t utc, std::string* abbreviation_out) const {
@@ -171,6 +188,7 @@ std::int32_t Zone::offset_at(std::int64_t utc, std::string* abbreviation_out) co
         if (abbreviation_out) *abbreviation_out = abbreviation;
         return fixed_seconds;
     }
+    if (named && abbreviation.empty() && !abbreviation_out) return named_offset_at(*named, utc);
     const date::sys_info info = period_at<date::sys_seconds>(*this, utc);
     if (named && !abbreviation.empty()) {
         if (abbreviation_out) *abbreviation_out = abbreviation;
