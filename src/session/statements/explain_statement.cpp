@@ -86,12 +86,14 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
                                     Backend& session, Client& client) {
     const auto& statement = syntax.as<ast::ExplainStatement>();
     ExplainRequest request = TRY(read_request(statement));
-    const std::span<const Value> parameters = session.frame().parameters;
-    const Embedding from = session.frame().embedding;
+    std::vector<Value> parameters(session.frame().parameters.begin(),
+                                  session.frame().parameters.end());
+    Embedding from = session.frame().embedding;
     PreparedPtr prepared;
     if (const auto* execute = statement.statement->try_as<ast::ExecuteStatement>()) {
         prepared = TRY(session.prepared_statements().find(execute->name));
-        if (request.analyze) return not_supported("EXPLAIN ANALYZE EXECUTE");
+        if (request.analyze) parameters = TRY(arguments_of(*execute, *prepared, session));
+        from = {};  // it knows no variables of a function
     } else {
         RawStatement raw;
         raw.statement =
@@ -106,7 +108,7 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
     PlanStatistics statistics;
     std::int64_t started = system_clock().monotonic_nanos();
     if (request.analyze) {
-        ExecContext* context = TRY(run.open({parameters.begin(), parameters.end()}));
+        ExecContext* context = TRY(run.open(std::move(parameters)));
         context->statistics = &statistics;
         context->variables = from.values;
         // What it calls does not see them.

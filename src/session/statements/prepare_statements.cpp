@@ -60,6 +60,35 @@ Result<std::string> execute_prepare(const ast::Statement& syntax, std::string_vi
     return std::string("PREPARE");
 }
 
+Result<std::vector<Value>> arguments_of(const ast::ExecuteStatement& statement,
+                                        const Prepared& prepared, Backend& session) {
+    if (statement.arguments.size() != prepared.parameters.size()) {
+        return error(SqlState::kSyntaxError,
+                     "wrong number of parameters for prepared statement \"{}\"", statement.name)
+            .detail(fmt::format("Expected {} parameters but got {}.", prepared.parameters.size(),
+                                statement.arguments.size()));
+    }
+    std::vector<Value> arguments;
+    BindEnvironment environment = session.bind_environment();
+    std::unique_ptr<ExecContext> context = session.make_exec_context();
+    for (std::size_t i = 0; i < statement.arguments.size(); ++i) {
+        ParameterTypes none({}, false);
+        Binder binder(environment, none);
+        ExprPtr bound = TRY(binder.bind_table_expression(*statement.arguments[i], nullptr, {},
+                                                         ExprPlace::kParameterValue));
+        Oid wanted = prepared.parameters[i];
+        if (!binder.coercer().can_coerce(bound->type.oid, wanted, CastContext::kAssignment)) {
+            return error(SqlState::kDatatypeMismatch,
+                         "parameter ${} of type {} cannot be coerced to the expected type {}",
+                         i + 1, format_type({bound->type.oid}), format_type({wanted}))
+                .hint("You will need to rewrite or cast the expression.");
+        }
+        bound = TRY(binder.coercer().coerce(std::move(bound), {wanted}, CastContext::kAssignment));
+        arguments.push_back(TRY(evaluate_scalar(*bound, *context)));
+    }
+    return arguments;
+}
+
 Result<std::string> execute_execute(const ast::Statement& syntax, std::string_view text,
                                     Backend& session, Client& client) {
     const auto& statement = syntax.as<ast::ExecuteStatement>();
@@ -68,32 +97,10 @@ Result<std::string> execute_execute(const ast::Statement& syntax, std::string_vi
         TRY(client.empty_query());
         return std::string();
     }
-    if (statement.arguments.size() != prepared->parameters.size()) {
-        return error(SqlState::kSyntaxError,
-                     "wrong number of parameters for prepared statement \"{}\"", statement.name)
-            .detail(fmt::format("Expected {} parameters but got {}.", prepared->parameters.size(),
-                                statement.arguments.size()));
-    }
-    if (!prepared->is_query) return run_utility(*prepared->raw, text, client, session);
     Portal portal;
+    portal.parameters = TRY(arguments_of(statement, *prepared, session));
+    if (!prepared->is_query) return run_utility(*prepared->raw, text, client, session);
     portal.statement = prepared;
-    BindEnvironment environment = session.bind_environment();
-    std::unique_ptr<ExecContext> context = session.make_exec_context();
-    for (std::size_t i = 0; i < statement.arguments.size(); ++i) {
-        ParameterTypes none({}, false);
-        Binder binder(environment, none);
-        ExprPtr bound = TRY(binder.bind_table_expression(*statement.arguments[i], nullptr, {},
-                                                         ExprPlace::kParameterValue));
-        Oid wanted = prepared->parameters[i];
-        if (!binder.coercer().can_coerce(bound->type.oid, wanted, CastContext::kAssignment)) {
-            return error(SqlState::kDatatypeMismatch,
-                         "parameter ${} of type {} cannot be coerced to the expected type {}",
-                         i + 1, format_type({bound->type.oid}), format_type({wanted}))
-                .hint("You will need to rewrite or cast the expression.");
-        }
-        bound = TRY(binder.coercer().coerce(std::move(bound), {wanted}, CastContext::kAssignment));
-        portal.parameters.push_back(TRY(evaluate_scalar(*bound, *context)));
-    }
     TRY(run_query(portal, true, client, session));
     return std::string();
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "parser/ast/prepare.h"
 #include "session/backend/backend.h"
 
 namespace aerolith {
@@ -21,6 +22,9 @@ void describe_session_statement(const ast::Statement& statement, Backend& sessio
 
 /// For the parameters of a query inside another statement.
 std::vector<Oid> types_of(std::span<const Value> values);
+/// What EXECUTE gives its statement, in the types that this wants.
+Result<std::vector<Value>> arguments_of(const ast::ExecuteStatement& statement,
+                                        const Prepared& prepared, Backend& session);
 
 Result<std::string> execute_set(const ast::Statement& statement, std::string_view text,
                                 Backend& session, Client& client);
