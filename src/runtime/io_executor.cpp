@@ -67,8 +67,6 @@ void IoExecutor::run(Runner& runner) {
     Fiber::sit_down(&runner.seat);
     std::uint64_t turn = 0;
     std::int64_t last_work = INT64_MIN / 2;
-    // Longer after a sleep that this would have spared, as one for a sync of the log mostly is.
-    const std::int64_t long_poll = 4 * poll_.count();
     std::int64_t poll = poll_.count();
     while (!io_.stopped() && !runner.seat.is_taken()) {
         runner.turn.store(++turn, std::memory_order_relaxed);
@@ -78,6 +76,9 @@ void IoExecutor::run(Runner& runner) {
                    now - last_work > poll || pause_.holds(now)) {
             io_.run_one();
             const std::int64_t before = std::exchange(last_work, clock().monotonic_nanos());
+            // Longer after a sleep that this would have spared, as one for a sync of the log mostly is. On a busy
+            // host a virtual core takes hundreds of microseconds to wake: an only client is not to wait for two.
+            const std::int64_t long_poll = (has_one_client() ? 12 : 4) * poll_.count();
             poll = last_work - before < long_poll ? long_poll : poll_.count();
         } else {
             offer_core(now);

@@ -36,7 +36,7 @@ void LogWriter::write_here() {
     const Unmetered unmetered;
     std::unique_lock lock(mutex_);
     if (is_writing_) return;  // who does looks at the queue afterwards
-    if (was_quick_ && queued_bytes_ <= kQuickBytes && !write_queued(lock)) return;
+    if (slow_writes_ < kSlowWrites && queued_bytes_ <= kQuickBytes && !write_queued(lock)) return;
     lock.unlock();
     wake();
 }
@@ -82,7 +82,7 @@ bool LogWriter::write_queued(std::unique_lock<std::mutex>& lock) {
     const std::chrono::nanoseconds took(clock_.monotonic_nanos() - began);
     if (has_written) delay_.note_batch(synced, began, began + took.count());
     lock.lock();
-    if (has_written) was_quick_ = took < kQuickTime;
+    if (has_written) slow_writes_ = took < kQuickTime ? 0 : std::min(slow_writes_ + 1, kSlowWrites);
     is_writing_ = false;
     return !queue_.empty();
 }

@@ -47,8 +47,8 @@ class LogWriter {
     /// Thread-safe; items are written in the order of the calls, after wake() or write_here().
     void enqueue(LogItem item);
     void wake() { service_->wake(); }
-    /// Spares the way to the log thread and back, where that is at rest, little is queued and the last
-    /// write was quick; else it is wake().
+    /// Spares the way to the log thread and back, where that is at rest, little is queued and one
+    /// of the last writes was quick; else it is wake().
     void write_here();
     std::uint64_t batches() const { return batches_.load(std::memory_order_relaxed); }
 
@@ -61,6 +61,8 @@ class LogWriter {
     /// What write_here() takes on: about a fiber's slice.
     static constexpr std::size_t kQuickBytes = 32u << 10;
     static constexpr std::chrono::milliseconds kQuickTime{1};
+    /// A quick disk stalls now and then, too.
+    static constexpr int kSlowWrites = 3;
 
     bool step();
     void await_more(std::unique_lock<std::mutex>& lock);
@@ -76,7 +78,8 @@ class LogWriter {
     std::mutex mutex_;
     std::vector<LogItem> queue_;
     std::size_t queued_bytes_ = 0;
-    bool is_writing_ = false, was_quick_ = true;
+    bool is_writing_ = false;
+    int slow_writes_ = 0;  // in a row, up to kSlowWrites
     // Of who writes:
     std::uint64_t last_index_;
     CommitDelay delay_;
