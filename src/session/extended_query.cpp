@@ -185,6 +185,7 @@ Status SessionImpl::parse(std::string_view name, std::string_view sql,
 
 Status SessionImpl::decode_parameters(std::span<const ParameterValue> parameters, Portal& portal) {
     const SessionEval::Away away = backend_.away();
+    portal.parameters.reserve(parameters.size());
     for (std::size_t i = 0; i < parameters.size(); ++i) {
         portal.parameters.push_back(TRY(decode_parameter(
             parameters[i], portal.statement->parameters[i], i + 1, format(), client_encoding())));

@@ -13,6 +13,8 @@
 
 namespace aerolith {
 
+class PlanInstance;
+
 /// A parsed statement with, for queries, its result shape and a plan for the catalog it was made
 /// for.
 struct Prepared {
@@ -33,6 +35,7 @@ struct Prepared {
     std::vector<Oid> positioned;  // see BoundStatement
     ast::StatementKind kind = ast::StatementKind::kSelect;
     PhysicalPlanPtr plan;
+    std::shared_ptr<PlanInstance> instance;  // of its last run
     std::vector<TableUse> tables;
     std::vector<RelationAccess> accesses;
     PastReads past_reads = PastReads::kStatement;

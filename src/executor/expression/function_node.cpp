@@ -21,7 +21,7 @@ class FunctionNode final : public Evaluator {
                   volatility_of(expr) != Volatility::kVolatile &&
                   std::ranges::any_of(expr.children, makes_bytes)),
           by_entries_(!function_.routine && function_.spec->volatility == Volatility::kImmutable),
-          out_(expr.type, kFewRows),
+          type_(expr.type),
           children_(make_evaluators(expr.children, context)),
           context_(context) {
         arguments_.resize(children_.size());
@@ -42,13 +42,18 @@ class FunctionNode final : public Evaluator {
             arguments_[i] = TRY(children_[i]->evaluate(chunk));
             all_constant = all_constant && arguments_[i].is_constant();
         }
-        if (by_entries_) {
-            if (auto values = dictionary_.values(function_, context_.eval, arguments_, chunk.size,
-                                                 out_.type()))
+        if (chunk.size == 1 && (context_.running.plan || !std::exchange(was_called_, true)))
+            return call_for_one();
+        if (by_entries_ && chunk.size > 1) {
+            if (auto values =
+                    dictionary_.values(function_, context_.eval, arguments_, chunk.size, type_))
                 return *std::move(values);
         }
         std::size_t count = all_constant ? 1 : chunk.size;
-        if (std::exchange(was_called_, true) || count > 1) out_.reset();
+        if (out_.capacity() == 0)
+            out_ = Vector(type_);
+        else
+            out_.reset();
         Status status = call_function(function_, context_.eval, arguments_, count, out_);
         if (!status.ok() && status.error().state() == SqlState::kOutOfMemory && count > 1) {
             context_.needs_slices = context_.takes_slices;
@@ -60,9 +65,19 @@ class FunctionNode final : public Evaluator {
         return out_;
     }
 
+    /// Without room for a whole vector, and nothing is kept: in a plan, whose operators may outlive the
+    /// statement (operators/renewable.h), and the first time, which mostly is the only one.
+    Result<Vector> call_for_one() {
+        Vector value(type_, kFewRows);
+        Status status = call_function(function_, context_.eval, arguments_, 1, value);
+        for (Vector& argument : arguments_) argument = Vector();
+        if (!status.ok()) return status.take_error();
+        return value;
+    }
+
     /// The values are smaller than what they come from: half the rows at a time.
     Result<Vector> evaluate_halves(const Chunk& chunk) {
-        Vector all(out_.type(), chunk.size);
+        Vector all(type_, chunk.size);
         std::size_t half = chunk.size / 2;
         for (auto [from, to] : {std::pair<std::size_t, std::size_t>{0, half}, {half, chunk.size}}) {
             TRY(context_.eval.check_interrupts());
@@ -75,7 +90,7 @@ class FunctionNode final : public Evaluator {
     /// Nobody wants fewer rows: all of them, as long as the machine has the memory.
     Status call_in_pieces(std::size_t count) {
         static const std::size_t kMost = machine_memory_bytes() / 8;
-        Vector all(out_.type(), count);
+        Vector all(type_, count);
         for (std::size_t row = 0; row < count; ++row) {
             TRY(context_.eval.check_interrupts());
             auto one = std::make_shared<Selection>(Selection{static_cast<std::uint32_t>(row)});
@@ -93,7 +108,6 @@ class FunctionNode final : public Evaluator {
         return {};
     }
 
-    /// Most are called once, for one row, and need no room for a whole vector.
     static constexpr std::size_t kFewRows = 64;
 
     const ScalarFunction& function_;
@@ -101,6 +115,7 @@ class FunctionNode final : public Evaluator {
     bool volatile_;
     bool slices_;  // what it makes of long values is short
     bool by_entries_;
+    Type type_;
     DictionaryCall dictionary_;
     Vector out_;
     std::vector<EvaluatorPtr> children_;

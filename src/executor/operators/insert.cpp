@@ -4,7 +4,7 @@
 namespace aerolith {
 namespace {
 
-class InsertOperator final : public Operator, RowInserter {
+class InsertOperator final : public RenewableOperator, RowInserter {
   public:
     InsertOperator(const PhysicalInsert& node, ExecContext& context)
         : RowInserter(node, context),
@@ -13,6 +13,7 @@ class InsertOperator final : public Operator, RowInserter {
           values_(make_evaluators(node.values, context)) {}
 
     Status run(PushTarget& target) override {
+        begin_statement();
         Sink sink(*this, target);
         const bool updates = node_.conflict == ConflictClause::Action::kUpdate;
         TRY(triggers_.before_statement(Change::kInsert));
@@ -20,11 +21,21 @@ class InsertOperator final : public Operator, RowInserter {
         // Functions and triggers that may read the table meanwhile make rows pass in turn.
         const bool is_alone = !context_.in_turn && context_.ctes.empty() && !node_.has_returning &&
                               !triggers_.fires_before(Change::kInsert);
-        if (is_alone && !updates) writer_.begin_load();
+        if (is_alone && !updates) writer_->begin_load();
         TRY(child_->run(sink));
-        TRY(writer_.end_load());
+        TRY(writer_->end_load());
         if (updates) TRY(triggers_.after_statement(Change::kUpdate));
         return triggers_.after_statement(Change::kInsert);
+    }
+
+    bool is_renewable() const override {
+        return can_renew_table() && can_renew(*child_) && can_renew(node_.values) &&
+               can_renew(node_.conflict_assignments) &&
+               (!node_.conflict_where || can_renew(*node_.conflict_where));
+    }
+    void end_statement() override {
+        end_statement_of(*child_);
+        RowInserter::end_statement();
     }
 
   private:
@@ -37,6 +48,7 @@ class InsertOperator final : public Operator, RowInserter {
             TRY(op.context_.eval.check_interrupts());
             Chunk rows;
             rows.size = chunk.size;
+            rows.columns.reserve(op.values_.size());
             for (const EvaluatorPtr& value : op.values_)
                 rows.columns.push_back(TRY(value->evaluate(chunk)));
             TRY(op.insert(std::move(rows), target));

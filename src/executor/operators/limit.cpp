@@ -1,11 +1,12 @@
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_columns.h"
 #include "executor/operators/operators.h"
+#include "executor/operators/renewable.h"
 
 namespace aerolith {
 namespace {
 
-class LimitOperator final : public Operator {
+class LimitOperator final : public RenewableOperator {
   public:
     LimitOperator(const PhysicalLimit& node, ExecContext& context)
         : node_(node),
@@ -31,6 +32,9 @@ class LimitOperator final : public Operator {
         if (window.left == 0) return {};
         return child_->run(window);
     }
+
+    bool is_renewable() const override { return can_renew(*child_) && ties_.empty(); }
+    void end_statement() override { end_statement_of(*child_); }
 
   private:
     struct Window final : PushTarget {

@@ -228,9 +228,9 @@ class MergeOperator final : public Operator, ModifyBase {
         const std::size_t from = std::exchange(clause.written, clause.written + count);
         if (goes_row_by_row(clause.kind)) return write_one_by_one(clause, from, seen);
         if (clause.kind == Kind::kInsert)
-            return writer_.insert(count == clause.rows.size()
-                                      ? clause.after
-                                      : rows_between(clause.after, from, clause.written));
+            return writer_->insert(count == clause.rows.size()
+                                       ? clause.after
+                                       : rows_between(clause.after, from, clause.written));
         for (std::size_t at = from; at < clause.written; ++at) {
             if (!changed_.insert(seen.at(clause.rows[at]).as<std::string_view>()).inserted)
                 return merged_twice();
@@ -241,7 +241,7 @@ class MergeOperator final : public Operator, ModifyBase {
             } else {
                 // Chosen anew it is locked for an update only.
                 TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
-                TRY(writer_.erase(key, clause.before, at));
+                TRY(writer_->erase(key, clause.before, at));
             }
         }
         return {};
@@ -270,7 +270,7 @@ class MergeOperator final : public Operator, ModifyBase {
     Status insert_one(Chunk& row) {
         if (router_) return router_->insert(row, unreturned_);
         if (!TRY(admit(Change::kInsert, nullptr, &row))) return {};
-        TRY(writer_.insert(row));
+        TRY(writer_->insert(row));
         ++context_.rows_affected;
         return note(Change::kInsert, nullptr, &row);
     }
@@ -281,7 +281,7 @@ class MergeOperator final : public Operator, ModifyBase {
                          : admit_change(Change::kDelete, key, command_, before, nullptr)))
             return {};
         TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
-        TRY(updates ? writer_.update(key, before, after, 0) : writer_.erase(key, before, 0));
+        TRY(updates ? writer_->update(key, before, after, 0) : writer_->erase(key, before, 0));
         ++context_.rows_affected;
         return note(operation_of(kind), &before, updates ? &after : nullptr);
     }

@@ -9,21 +9,40 @@ namespace aerolith {
 ModifyBase::ModifyBase(const PhysicalModify& node, ExecContext& context, RowOrigin* origin)
     : modify_(node),
       context_(context),
-      writer_(node.table, context),
       foreign_keys_(node, context),
       triggers_(node.table, node.row, context, node.root),
       checks_(node, context, origin ? &origin->change.checks_ : nullptr),
       origin_(origin),
       returning_(make_evaluators(node.returning, context)) {
+    begin_statement();
     if (origin) as_origin_.emplace(*node.table, *origin->change.modify_.table);
     if (node.route) router_ = std::make_unique<Router>(*node.route, *this, *node.table, context);
-    writer_.count_in(context.changes);
-    if (!node.system.empty()) writer_.record(written_);
     for (const auto& [position, value] : node.generated)
         generated_.push_back(make_evaluator(*value, context));
 }
 
 ModifyBase::~ModifyBase() = default;
+
+bool ModifyBase::can_renew_table() const {
+    return !modify_.route && !modify_.root && modify_.table->triggers.empty() &&
+           can_renew(modify_.generated) && can_renew(modify_.returning) &&
+           std::ranges::all_of(modify_.checks,
+                               [](const RowCheck& check) { return can_renew(*check.condition); });
+}
+
+void ModifyBase::begin_statement() {
+    if (writer_) return;
+    command_ = context_.snapshot.visible_before;
+    writer_.emplace(modify_.table, context_);
+    writer_->count_in(context_.changes);
+    if (!modify_.system.empty()) writer_->record(written_);
+}
+
+void ModifyBase::end_statement() {
+    writer_.reset();
+    written_.clear();
+    std::exchange(latest_, {});
+}
 
 Status ModifyBase::check_as_named(RowCheck::Kind kind, Triggers::Operation operation,
                                   const Chunk& rows) const {
@@ -66,7 +85,7 @@ Status ModifyBase::move_row(std::string_view key, const Chunk& before, const Chu
         return {};
     TRY(check_untouched(key, command_, "deleted"));
     TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
-    TRY(writer_.erase(key, before, 0, kToOtherPartition));
+    TRY(writer_->erase(key, before, 0, kToOtherPartition));
     TRY(triggers_.after_rows(Change::kDelete, &before, nullptr, Change::kUpdate));
     const std::optional<Chunk> arrived = TRY(router_->move(after, extra, target));
     foreign_keys_.moved(before, arrived ? &*arrived : nullptr);
@@ -135,14 +154,14 @@ void ModifyBase::lock_entries_ahead(const Chunk& new_rows, const Vector& keys) {
     std::vector<std::string_view> row_keys;
     for (std::size_t row = 0; row < new_rows.size; ++row)
         row_keys.push_back(view.get<std::string_view>(row));
-    writer_.lock_entries_ahead(new_rows, row_keys);
+    writer_->lock_entries_ahead(new_rows, row_keys);
 }
 
 Status ModifyBase::update_row(std::string_view key, const Chunk& old_rows, const Chunk& new_rows,
                               std::size_t row, const KeyColumns& written) {
     if (written.differ(old_rows, new_rows, row))  // as it turned out under the lock
         TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
-    return writer_.update(key, old_rows, new_rows, row);
+    return writer_->update(key, old_rows, new_rows, row);
 }
 
 std::vector<Vector> ModifyBase::system_columns() {
@@ -150,8 +169,8 @@ std::vector<Vector> ModifyBase::system_columns() {
     for (std::int16_t number : modify_.system) {
         Vector& column = columns.emplace_back(Type{system_column(number).type});
         for (std::size_t row = 0; row < written_.size(); ++row) {
-            writer_.format().set_system_column(number, written_[row].key, written_[row].bytes,
-                                               deleter_, column, row);
+            writer_->format().set_system_column(number, written_[row].key, written_[row].bytes,
+                                                deleter_, column, row);
         }
     }
     written_.clear();
@@ -192,6 +211,7 @@ Chunk old_rows_of(const Chunk& chunk, const PhysicalRowMark& mark,
                   const std::vector<std::int16_t>& row) {
     Chunk old;
     old.size = chunk.size;
+    old.columns.reserve(row.size());
     for (std::int16_t number : row) {
         for (const auto& [slot, column] : mark.slots) {
             if (column == number) old.columns.push_back(chunk.columns[slot]);

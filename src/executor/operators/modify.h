@@ -2,7 +2,7 @@
 
 #include "executor/expression/evaluator.h"
 #include "executor/foreign_keys/foreign_key_events.h"
-#include "executor/operators/operator.h"
+#include "executor/operators/renewable.h"
 #include "executor/operators/row_checks.h"
 #include "executor/rows/column_order.h"
 #include "executor/rows/key_columns.h"
@@ -33,6 +33,11 @@ class ModifyBase {
 
   protected:
     using Change = TriggerDescriptor;  // kInsert, kUpdate, kDelete
+    /// See RenewableOperator. begin_statement() does nothing within one.
+    bool can_renew_table() const;
+    void begin_statement();
+    void end_statement();
+
     /// Before a row is written: BEFORE triggers, which may change it (then `after` has one row), then
     /// check_rows(). False: the row is left out.
     Result<bool> admit(Triggers::Operation operation, const Chunk* before, Chunk* after);
@@ -64,11 +69,11 @@ class ModifyBase {
 
     const PhysicalModify& modify_;
     ExecContext& context_;
-    TableWriter writer_;
+    std::optional<TableWriter> writer_;  // within a statement
     ForeignKeyWatch foreign_keys_;
     Triggers triggers_;
     const RowChecks checks_;
-    const CommandId command_ = context_.snapshot.visible_before;
+    CommandId command_{};
     std::int32_t deleter_ = 0;  // what xmax of a written row is
     const RowPace pace_{true, context_};
     std::unique_ptr<Router> router_;  // if the node has a route

@@ -21,6 +21,12 @@ RowInserter::RowInserter(const PhysicalInsert& node, ExecContext& context, RowOr
     if (node.conflict_where) conflict_where_ = make_evaluator(*node.conflict_where, context);
 }
 
+void RowInserter::end_statement() {
+    ModifyBase::end_statement();
+    std::exchange(buffer_, {});
+    touched_.clear();
+}
+
 Status RowInserter::insert(Chunk rows, PushTarget& target) {
     if (router_) return router_->insert(rows, target);
     if (node_.conflict != ConflictClause::Action::kNone) {
@@ -52,7 +58,7 @@ Result<std::size_t> RowInserter::insert_quietly(const Chunk& proposed, PushTarge
 }
 
 Result<bool> RowInserter::write(const Chunk& rows, PushTarget& target) {
-    TRY(writer_.insert(rows));
+    TRY(writer_->insert(rows));
     TRY(note(Change::kInsert, nullptr, &rows));
     return push_returning(rows, nullptr, target);
 }
@@ -61,8 +67,8 @@ Result<bool> RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
     const bool by_row = triggers_.fires_before(Change::kInsert);
     if (!by_row) TRY(check_rows(Change::kInsert, rows));
     const bool locks_others = node_.conflict == ConflictClause::Action::kUpdate;
-    writer_.lock_conflicts_ahead(rows, node_.arbiters,
-                                 locks_others ? std::optional(conflict_lock_) : std::nullopt);
+    writer_->lock_conflicts_ahead(rows, node_.arbiters,
+                                  locks_others ? std::optional(conflict_lock_) : std::nullopt);
     for (std::size_t row = 0; row < rows.size; ++row) {
         TRY(context_.eval.check_interrupts());
         Chunk one = row_at(rows, row);
@@ -74,7 +80,7 @@ Result<bool> RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
                 TRY(update_existing(*conflict, one, target));
             continue;
         }
-        TRY(writer_.insert(one));
+        TRY(writer_->insert(one));
         TRY(note(Change::kInsert, nullptr, &one));
         remember(one);
         TRY(push_returning(one, nullptr, target));
@@ -84,18 +90,18 @@ Result<bool> RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
 
 Result<std::optional<TableWriter::Conflict>> RowInserter::find_and_lock(const Chunk& one) {
     for (;;) {
-        auto conflict = TRY(writer_.find_conflict(one, 0, node_.arbiters));
+        auto conflict = TRY(writer_->find_conflict(one, 0, node_.arbiters));
         if (!conflict || node_.conflict == ConflictClause::Action::kNothing) return conflict;
         TRY(context_.transaction.lock_row(conflict->row_key, conflict_lock_));
-        if (TRY(writer_.persists(*conflict))) return conflict;
+        if (TRY(writer_->persists(*conflict))) return conflict;
         TRY(context_.eval.check_interrupts());
     }
 }
 
 void RowInserter::remember(const Chunk& one) {
-    if (writer_.format().has_hidden_key()) return;
+    if (writer_->format().has_hidden_key()) return;
     std::string key;
-    writer_.format().encode_key(one, 0, 0, key);
+    writer_->format().encode_key(one, 0, 0, key);
     touched_.insert(key);
 }
 
@@ -127,7 +133,7 @@ Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const
     for (std::int16_t number : node_.row) types.push_back(node_.table->column(number).type);
     std::string_view keys[] = {conflict.row_key}, rows[] = {buffer_.view()};
     Chunk existing;
-    TRY(writer_.format().decode(keys, rows, 1, node_.row, types, existing));
+    TRY(writer_->format().decode(keys, rows, 1, node_.row, types, existing));
     TRY(OverflowReader(*node_.table, node_.row, context_.transaction)
             .read_latest(existing, {&latest, 1}));
     Chunk both = existing;

@@ -14,6 +14,9 @@ class RowInserter : protected ModifyBase {
     /// `rows`: the table's live columns. RETURNING goes to `target`.
     Status insert(Chunk rows, PushTarget& target);
 
+  protected:
+    void end_statement();
+
   private:
     Result<bool> admit_and_write(Chunk& rows, PushTarget& target);
     /// The first rows, as far as their triggers are quiet; gives how many these are.

@@ -2,6 +2,7 @@
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_range.h"
 #include "executor/operators/operators.h"
+#include "executor/operators/renewable.h"
 #include "executor/operators/segment_scan.h"
 #include "executor/rows/entry_columns.h"
 #include "executor/rows/entry_rows.h"
@@ -10,21 +11,18 @@
 namespace aerolith {
 namespace {
 
-class ScanOperator final : public Operator {
+class ScanOperator final : public RenewableOperator {
   public:
     ScanOperator(const PhysicalScan& node, ExecContext& context)
         : node_(node),
           format_(table_format(node.table)),
           filter_(node.filter, context),
           runtime_filters_(node, context),
-          overflow_(node, node.filter, filter_, context),
-          context_(context),
-          counter_(node, context) {
-        if (context.reads_once) batch_.read_once();
-    }
+          context_(context) {}
 
     Status run(PushTarget& target) override {
-        counter_.begin_run();
+        if (!counter_) begin_statement();
+        counter_->begin_run();
         if (node_.unique_lookup) return run_lookup(target);
         runtime_filters_.renew();
         if (!request_) request_ = segment_request(node_, context_);
@@ -40,7 +38,23 @@ class ScanOperator final : public Operator {
         return {};
     }
 
+    bool is_renewable() const override { return node_.unique_lookup && can_renew(node_.filter); }
+    void end_statement() override {
+        overflow_.reset();
+        counter_.reset();
+        std::exchange(batch_, {});
+        std::exchange(row_, {});
+        chunk_ = Chunk();
+        entry_columns_.reset();
+    }
+
   private:
+    void begin_statement() {
+        overflow_.emplace(node_, node_.filter, filter_, context_);
+        counter_.emplace(node_, context_);
+        if (context_.reads_once) batch_.read_once();
+    }
+
     Status run_lookup(PushTarget& target) {
         std::string key = TRY(lookup_key(node_, context_));
         if (key.empty()) return {};
@@ -71,7 +85,8 @@ class ScanOperator final : public Operator {
         while (span.start < span.end) {
             SegmentPiece piece = transaction.first_piece(context_.snapshot, *request_, span);
             if (piece.cursor) {
-                if (!segments_) segments_.emplace(node_, node_.filter, filter_, counter_, context_);
+                if (!segments_)
+                    segments_.emplace(node_, node_.filter, filter_, *counter_, context_);
                 if (!TRY(segments_->run(*piece.cursor, target))) return false;
             } else {
                 rows_read_ = 0;
@@ -166,11 +181,11 @@ class ScanOperator final : public Operator {
     }
 
     Result<bool> push_decoded(PushTarget& target) {
-        counter_.read(chunk_.size);
+        counter_->read(chunk_.size);
         Chunk chunk = std::move(chunk_);
         chunk_ = Chunk();
-        if (filter_.is_volatile() || overflow_.reader().has_roots(chunk))
-            return overflow_.push(chunk, target);
+        if (filter_.is_volatile() || overflow_->reader().has_roots(chunk))
+            return overflow_->push(chunk, target);
         TRY(filter_.filter(chunk));
         runtime_filters_.filter(chunk);
         if (chunk.size == 0) {
@@ -191,9 +206,9 @@ class ScanOperator final : public Operator {
     TableFormatPtr format_;
     Predicate filter_;
     ScanFilters runtime_filters_;
-    OverflowScan overflow_;
     ExecContext& context_;
-    ScanCounter counter_;
+    std::optional<OverflowScan> overflow_;
+    std::optional<ScanCounter> counter_;
     KeyValueBatch batch_;
     RowBuffer row_;
     Chunk chunk_;

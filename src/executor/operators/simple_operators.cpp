@@ -1,20 +1,24 @@
 #include "executor/expression/evaluator.h"
 #include "executor/expression/slices.h"
 #include "executor/operators/operators.h"
+#include "executor/operators/renewable.h"
 
 namespace aerolith {
 namespace {
 
-class EmptyOperator final : public Operator {
+class EmptyOperator final : public RenewableOperator {
   public:
     Status run(PushTarget& target) override {
         Chunk row{{}, 1};
         TRY(target.push(row));
         return {};
     }
+
+    bool is_renewable() const override { return true; }
+    void end_statement() override {}
 };
 
-class ValuesOperator final : public Operator {
+class ValuesOperator final : public RenewableOperator {
   public:
     ValuesOperator(const PhysicalValues& node, ExecContext& context)
         : node_(node), context_(context) {}
@@ -25,6 +29,7 @@ class ValuesOperator final : public Operator {
         for (std::size_t begin = 0; begin < node_.tuples.size(); begin += most) {
             std::size_t end = std::min(node_.tuples.size(), begin + most);
             Chunk chunk;
+            chunk.columns.reserve(node_.types.size());
             for (const Type& type : node_.types)
                 chunk.columns.emplace_back(type, std::max(end - begin, std::size_t{1}));
             for (std::size_t row = begin; row < end; ++row) {
@@ -39,6 +44,9 @@ class ValuesOperator final : public Operator {
         }
         return {};
     }
+
+    bool is_renewable() const override { return !node_.from_copy && node_.tuples.size() == 1; }
+    void end_statement() override {}
 
   private:
     Status run_copy(PushTarget& target) {
@@ -55,10 +63,11 @@ class ValuesOperator final : public Operator {
     ExecContext& context_;
 };
 
-class ProjectOperator final : public Operator {
+class ProjectOperator final : public RenewableOperator {
   public:
     ProjectOperator(const PhysicalProject& node, ExecContext& context)
-        : child_(make_operator_tree(node.child(), context)),
+        : node_(node),
+          child_(make_operator_tree(node.child(), context)),
           evaluators_(make_evaluators(node.exprs, context)),
           pace_(node.exprs, context),
           context_(context) {}
@@ -73,6 +82,9 @@ class ProjectOperator final : public Operator {
         } transform(*this, target);
         return child_->run(transform);
     }
+
+    bool is_renewable() const override { return can_renew(*child_) && can_renew(node_.exprs); }
+    void end_statement() override { end_statement_of(*child_); }
 
   private:
     /// Long values are worked out and passed on for fewer rows at a time.
@@ -113,6 +125,7 @@ class ProjectOperator final : public Operator {
 
     static constexpr std::size_t kSlicesBeforeMore = 8;
 
+    const PhysicalProject& node_;
     OperatorPtr child_;
     std::vector<EvaluatorPtr> evaluators_;
     RowPace pace_;
@@ -121,10 +134,12 @@ class ProjectOperator final : public Operator {
     std::size_t narrow_ = 0;  // slices since it last had to shrink
 };
 
-class FilterOperator final : public Operator {
+class FilterOperator final : public RenewableOperator {
   public:
     FilterOperator(const PhysicalFilter& node, ExecContext& context)
-        : child_(make_operator_tree(node.child(), context)), predicate_(node.conditions, context) {}
+        : node_(node),
+          child_(make_operator_tree(node.child(), context)),
+          predicate_(node.conditions, context) {}
 
     Status run(PushTarget& target) override {
         struct Transform final : PushTarget {
@@ -137,7 +152,11 @@ class FilterOperator final : public Operator {
         return child_->run(transform);
     }
 
+    bool is_renewable() const override { return can_renew(*child_) && can_renew(node_.conditions); }
+    void end_statement() override { end_statement_of(*child_); }
+
   private:
+    const PhysicalFilter& node_;
     OperatorPtr child_;
     Predicate predicate_;
 };

@@ -7,13 +7,12 @@
 namespace aerolith {
 namespace {
 
-class UpdateOperator final : public Operator, ModifyBase {
+class UpdateOperator final : public RenewableOperator, ModifyBase {
   public:
     UpdateOperator(const PhysicalUpdate& node, ExecContext& context)
         : ModifyBase(node, context),
           node_(node),
           child_(make_operator_tree(node.child(), context)),
-          locker_(node.mark, node.recheck, RowLocker::For::kChange, context),
           keys_(*node.table, node.row) {
         for (const auto& [position, value] : node.assignments) {
             if (keys_.add(position) && volatility_of(*value) != Volatility::kVolatile)
@@ -38,7 +37,7 @@ class UpdateOperator final : public Operator, ModifyBase {
                                           [this](Chunk& part) { return update(part); });
             }
             Result<bool> update(Chunk& chunk) {
-                TRY(op.locker_.lock(chunk, true, op.strengths_for(chunk)));
+                TRY(op.locker_->lock(chunk, true, op.strengths_for(chunk)));
                 if (!op.triggers_.fires_before(Change::kUpdate)) return op.update(chunk, target);
                 for (std::size_t row = TRY(op.update_quietly(chunk, target)); row < chunk.size;
                      ++row) {
@@ -50,7 +49,18 @@ class UpdateOperator final : public Operator, ModifyBase {
             UpdateOperator& op;
             PushTarget& target;
         } sink(*this, target);
+        begin_statement();
+        if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kChange, context_);
         return run_between(Change::kUpdate, *child_, sink);
+    }
+
+    bool is_renewable() const override {
+        return can_renew_table() && can_renew(*child_) && can_renew(node_.assignments);
+    }
+    void end_statement() override {
+        end_statement_of(*child_);
+        locker_.reset();
+        ModifyBase::end_statement();
     }
 
   private:
@@ -139,7 +149,7 @@ class UpdateOperator final : public Operator, ModifyBase {
 
     const PhysicalUpdate& node_;
     OperatorPtr child_;
-    RowLocker locker_;
+    std::optional<RowLocker> locker_;
     std::vector<EvaluatorPtr> assignments_;
     KeyColumns keys_;
     std::vector<std::size_t>
@@ -147,19 +157,18 @@ class UpdateOperator final : public Operator, ModifyBase {
     std::vector<RowLockStrength> strengths_;
 };
 
-class DeleteOperator final : public Operator, ModifyBase {
+class DeleteOperator final : public RenewableOperator, ModifyBase {
   public:
     DeleteOperator(const PhysicalDelete& node, ExecContext& context)
         : ModifyBase(node, context),
           node_(node),
-          child_(make_operator_tree(node.child(), context)),
-          locker_(node.mark, node.recheck, RowLocker::For::kChange, context) {}
+          child_(make_operator_tree(node.child(), context)) {}
 
     Status run(PushTarget& target) override {
         struct Sink final : RowSink {
             Sink(DeleteOperator& op, PushTarget& to) : op(op), target(to) {}
             Result<bool> push(Chunk& chunk) override {
-                TRY(op.locker_.lock(chunk, true));
+                TRY(op.locker_->lock(chunk, true));
                 if (!op.triggers_.fires_before(Change::kDelete)) return op.erase(chunk, target);
                 for (std::size_t row = 0; row < chunk.size; ++row) {
                     Chunk one = row_at(chunk, row);
@@ -170,7 +179,16 @@ class DeleteOperator final : public Operator, ModifyBase {
             DeleteOperator& op;
             PushTarget& target;
         } sink(*this, target);
+        begin_statement();
+        if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kChange, context_);
         return run_between(Change::kDelete, *child_, sink);
+    }
+
+    bool is_renewable() const override { return can_renew_table() && can_renew(*child_); }
+    void end_statement() override {
+        end_statement_of(*child_);
+        locker_.reset();
+        ModifyBase::end_statement();
     }
 
   private:
@@ -183,7 +201,7 @@ class DeleteOperator final : public Operator, ModifyBase {
         if (!TRY(admit_change(Change::kDelete, key(0), command_, old_rows, nullptr))) return true;
         for (std::size_t row = 0; row < chunk.size; ++row) {
             if (row > 0) TRY(check_untouched(key(row), command_, "deleted"));
-            TRY(writer_.erase(key(row), old_rows, row));
+            TRY(writer_->erase(key(row), old_rows, row));
         }
         TRY(note(Change::kDelete, &old_rows, nullptr));
         return push_returning(old_rows, &chunk, target);
@@ -191,17 +209,13 @@ class DeleteOperator final : public Operator, ModifyBase {
 
     const PhysicalDelete& node_;
     OperatorPtr child_;
-    RowLocker locker_;
+    std::optional<RowLocker> locker_;
 };
 
-class LockRowsOperator final : public Operator {
+class LockRowsOperator final : public RenewableOperator {
   public:
     LockRowsOperator(const PhysicalLockRows& node, ExecContext& context)
-        : child_(make_operator_tree(node.child(), context)) {
-        for (const PhysicalRowMark& mark : node.marks)
-            lockers_.push_back(
-                std::make_unique<RowLocker>(mark, node.recheck, RowLocker::For::kSelect, context));
-    }
+        : node_(node), context_(context), child_(make_operator_tree(node.child(), context)) {}
 
     Status run(PushTarget& target) override {
         struct Transform final : PushTarget {
@@ -223,10 +237,23 @@ class LockRowsOperator final : public Operator {
             LockRowsOperator& op;
             PushTarget& target;
         } transform(*this, target);
+        if (lockers_.empty()) {
+            for (const PhysicalRowMark& mark : node_.marks)
+                lockers_.push_back(std::make_unique<RowLocker>(mark, node_.recheck,
+                                                               RowLocker::For::kSelect, context_));
+        }
         return child_->run(transform);
     }
 
+    bool is_renewable() const override { return can_renew(*child_); }
+    void end_statement() override {
+        end_statement_of(*child_);
+        lockers_.clear();
+    }
+
   private:
+    const PhysicalLockRows& node_;
+    ExecContext& context_;
     OperatorPtr child_;
     std::vector<std::unique_ptr<RowLocker>> lockers_;
 };

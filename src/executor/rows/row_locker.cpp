@@ -178,7 +178,8 @@ Status RowLocker::refresh(Chunk& chunk, const std::vector<Fresh>& changed,
     }
     Chunk candidates = chunk;
     candidates.select(selection);
-    SelectionPtr passed = TRY(recheck_.matching(candidates));
+    if (!recheck_) recheck_.emplace(conditions_, context_);
+    SelectionPtr passed = TRY(recheck_->matching(candidates));
     for (const Fresh& fresh : changed) fates[fresh.row] = Fate::kGone;
     for (std::uint32_t i : *passed) fates[changed[i].row] = Fate::kChanged;
     return {};

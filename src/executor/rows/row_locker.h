@@ -23,7 +23,7 @@ class RowLocker {
         : mark_(mark),
           purpose_(purpose),
           format_(table_format(mark.table)),
-          recheck_(recheck, context),
+          conditions_(recheck),
           context_(context) {}
 
     /// Drops rows that are gone, skipped, no longer wanted, or came before in this statement when
@@ -60,7 +60,8 @@ class RowLocker {
     std::size_t ahead_ =
         kMostAhead;  // rows to ask for together: few where many wait for each other
     TableFormatPtr format_;
-    Predicate recheck_;
+    const std::vector<ExprPtr>& conditions_;
+    std::optional<Predicate> recheck_;  // once a row has turned out to be another
     ExecContext& context_;
     KeyTable seen_;
     RowBuffer buffer_;

@@ -100,33 +100,32 @@ Result<std::uint64_t> Backend::run_plan(const PhysicalPlanPtr& plan, PushTarget&
     return context.rows_affected;
 }
 
-std::unique_ptr<ExecContext> Backend::make_exec_context(const Snapshot& snapshot) {
-    auto context = std::make_unique<ExecContext>(
-        ExecContext{transaction(), snapshot, eval_, *process_.node.row_ids, temp_});
-    context->catalog = catalog_.current();
-    context->views = &view_context_;
-    context->work_mem_bytes = settings_.hot().work_mem_bytes;
-    context->hash_mem_bytes = static_cast<std::size_t>(
+ExecContext Backend::exec_context(const Snapshot& snapshot) {
+    ExecContext context{transaction(), snapshot, eval_, *process_.node.row_ids, temp_};
+    context.catalog = catalog_.current();
+    context.views = &view_context_;
+    context.work_mem_bytes = settings_.hot().work_mem_bytes;
+    context.hash_mem_bytes = static_cast<std::size_t>(
         static_cast<double>(settings_.hot().work_mem_bytes) * settings_.hot().hash_mem_multiplier);
-    context->pending_list_bytes = settings_.hot().pending_list_bytes;
-    context->internal = &constraints_;
-    context->use = &process_.use;
-    context->keeps_foreign_keys = settings_.hot().keeps_foreign_keys;
-    context->cluster = process_.node.storage->cluster();
-    context->fragments = &process_.node.fragments;
-    context->folder = process_.node.folder.get();
-    context->database = process_.database;
-    context->trace = process_.trace();
+    context.pending_list_bytes = settings_.hot().pending_list_bytes;
+    context.internal = &constraints_;
+    context.use = &process_.use;
+    context.keeps_foreign_keys = settings_.hot().keeps_foreign_keys;
+    context.cluster = process_.node.storage->cluster();
+    context.fragments = &process_.node.fragments;
+    context.folder = process_.node.folder.get();
+    context.database = process_.database;
+    context.trace = process_.trace();
     if (settings_.hot().counts_tables) {
-        context->counts = &process_.node.counts;
-        context->changes = &statistics_.counts();
+        context.counts = &process_.node.counts;
+        context.changes = &statistics_.counts();
     }
     return context;
 }
 
 std::unique_ptr<ExecContext> Backend::make_exec_context() {
     transaction().advance_command();
-    return make_exec_context(transaction().snapshot());
+    return std::make_unique<ExecContext>(exec_context(transaction().snapshot()));
 }
 
 Result<Oid> Backend::new_oid() {

@@ -48,7 +48,7 @@ class Backend final : public StatementContext {
     SequenceCache& sequence_cache() { return sequence_cache_; }
 
     SessionEval::Away away() { return {eval_, *process_.node.workers}; }
-    std::unique_ptr<ExecContext> make_exec_context(const Snapshot& snapshot);
+    ExecContext exec_context(const Snapshot& snapshot);
     std::unique_ptr<CursorRows> new_cursor_rows() {
         return std::make_unique<CursorRows>(temp_, settings_.hot().work_mem_bytes);
     }

@@ -115,7 +115,7 @@ std::shared_ptr<const Expr> FunctionSql::lone_expression(const Prepared& prepare
 }
 
 std::unique_ptr<ExecContext> FunctionSql::expression_context() {
-    return session_.make_exec_context(session_.transaction().snapshot());
+    return std::make_unique<ExecContext>(session_.exec_context(session_.transaction().snapshot()));
 }
 
 Result<std::uint64_t> FunctionSql::run(Prepared& prepared, const std::vector<Value>& variables,

@@ -6,6 +6,7 @@
 #include "executor/statements/inner_query.h"
 #include "runtime/fiber.h"
 #include "session/backend/backend.h"
+#include "session/run/plan_instance.h"
 #include "session/run/prepare.h"
 #include "session/system_time.h"
 #include "types/type_info.h"
@@ -34,10 +35,9 @@ Result<Timestamp> system_time(const Prepared& prepared, const std::vector<Value>
     if (!prepared.plan->read_only)
         return Error(SqlState::kFeatureNotSupported,
                      "AS OF SYSTEM TIME can only be used in a query that reads");
-    const std::unique_ptr<ExecContext> context =
-        backend.make_exec_context(backend.transaction().snapshot());
-    context->variables = &parameters;
-    const Value value = TRY(evaluate_scalar(*prepared.as_of, *context));
+    ExecContext context = backend.exec_context(backend.transaction().snapshot());
+    context.variables = &parameters;
+    const Value value = TRY(evaluate_scalar(*prepared.as_of, context));
     if (value.is_null())
         return Error(SqlState::kInvalidParameterValue, "AS OF SYSTEM TIME must not be NULL");
     std::string text;
@@ -63,6 +63,10 @@ Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend) {
                      "cannot execute {} in a read-only transaction", command_name(prepared.kind));
     }
     return run;
+}
+
+StatementRun::~StatementRun() {
+    if (instance_) instance_->close();
 }
 
 Status StatementRun::plan_and_hold_tables() {
@@ -132,7 +136,7 @@ Result<ExecContext*> StatementRun::open(std::vector<Value> parameters) {
         TRY(plan_for_past(*prepared_, snapshot.timestamp, *backend_));
     TRY(check_readable(prepared_->tables));
     open_at(snapshot).parameters = std::move(parameters);
-    return context_.get();
+    return &instance_->context();
 }
 
 Status StatementRun::run_within(const ExecContext& outer, PushTarget& target) {
@@ -150,32 +154,38 @@ Status StatementRun::run_within(const ExecContext& outer, PushTarget& target) {
 ExecContext& StatementRun::open_at(const Snapshot& snapshot) {
     // What runs within may plan the same statement anew.
     if (prepared_) plan_ = prepared_->plan;
-    context_ = backend_->make_exec_context(snapshot);
-    context_->correlations.resize(plan_->correlation_count);
-    context_->in_turn = plan_->in_turn;
-    backend_->tables_in_use().add(*context_, plan_);
-    return *context_;
+    if (prepared_ && prepared_->instance && prepared_->instance->is_free_for(plan_)) {
+        instance_ = prepared_->instance;
+    } else {
+        instance_ = std::make_shared<PlanInstance>(plan_);
+        if (prepared_) prepared_->instance = instance_;
+    }
+    ExecContext& context = instance_->open(backend_->exec_context(snapshot));
+    context.correlations.resize(plan_->correlation_count);
+    context.in_turn = plan_->in_turn;
+    backend_->tables_in_use().add(context, plan_);
+    return context;
 }
 
 void StatementRun::allow_workers() {
     // A function may write while it is called, and nobody may read then but who calls it.
     if (prepared_->routines.empty() &&
         (backend_->settings().hot().parallel || backend_->storage().cluster()))
-        context_->workers = backend_->parts().workers.get();
+        instance_->context().workers = backend_->parts().workers.get();
 }
 
 Status StatementRun::run(PushTarget& target) {
     const ScopedValue<std::optional<Snapshot>> innermost(backend_->frame().snapshot,
-                                                         context_->snapshot);
-    TRY(make_operator_tree(*plan_->root, *context_)->run(target));
-    return settle_foreign_keys(*context_);
+                                                         instance_->context().snapshot);
+    TRY(instance_->run(target));
+    return settle_foreign_keys(instance_->context());
 }
 
 Result<std::vector<ForeignKeyEvent>> StatementRun::run_operators(PushTarget& target) {
     const ScopedValue<std::optional<Snapshot>> innermost(backend_->frame().snapshot,
-                                                         context_->snapshot);
-    TRY(make_operator_tree(*plan_->root, *context_)->run(target));
-    return std::move(context_->foreign_key_events);
+                                                         instance_->context().snapshot);
+    TRY(instance_->run(target));
+    return std::move(instance_->context().foreign_key_events);
 }
 
 }  // namespace aerolith

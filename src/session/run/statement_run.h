@@ -26,6 +26,8 @@ class StatementRun {
     /// REQUIRES: its tables are locked, its privileges checked. For open_at() only.
     StatementRun(PhysicalPlanPtr plan, Backend& backend)
         : backend_(&backend), plan_(std::move(plan)) {}
+    StatementRun(StatementRun&&) = default;
+    ~StatementRun();
 
     /// Takes the statement's snapshot. The context lives as long as the run.
     Result<ExecContext*> open(std::vector<Value> parameters);
@@ -55,7 +57,7 @@ class StatementRun {
     std::optional<Snapshot> follower_snapshot_;
     /// What had been committed when it had its locks.
     std::optional<Timestamp> newest_;
-    std::unique_ptr<ExecContext> context_;
+    std::shared_ptr<PlanInstance> instance_;  // once it is open
 };
 
 }  // namespace aerolith

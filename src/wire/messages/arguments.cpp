@@ -37,6 +37,7 @@ Result<std::vector<Session::ParameterValue>> read_arguments(MessageReader& body,
                                                             const std::vector<ValueFormat>& formats,
                                                             const Encoding& encoding) {
     std::vector<Session::ParameterValue> arguments;
+    arguments.reserve(count);
     for (std::size_t i = 0; i < count; ++i)
         arguments.push_back(TRY(read_argument(body, format_of_column(formats, i), encoding)));
     return arguments;

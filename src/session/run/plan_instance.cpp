@@ -1,0 +1,22 @@
+#include "session/run/plan_instance.h"
+
+#include "executor/operators/renewable.h"
+
+namespace aerolith {
+
+Status PlanInstance::run(PushTarget& target) {
+    // Operators that are measured are others.
+    if (context_->statistics || !std::exchange(has_run_, true))
+        return make_operator_tree(*plan_->root, *context_)->run(target);
+    // A failure takes them along, in whatever state it leaves them.
+    OperatorPtr tree = kept_ ? std::move(kept_) : make_operator_tree(*plan_->root, *context_);
+    TRY(tree->run(target));
+    if (!is_renewable_) is_renewable_ = can_renew(*tree);
+    if (*is_renewable_) {
+        end_statement_of(*tree);
+        kept_ = std::move(tree);
+    }
+    return {};
+}
+
+}  // namespace aerolith
