@@ -1,19 +1,17 @@
 #include <bit>
 
 #include "planner/rules/join_graph.h"
+#include "planner/rules/join_pairs.h"
 #include "planner/rules/rule.h"
 
 /// Inner joins are put into the order that makes the smallest intermediate results: all bushy
-/// orders of connected parts up to kExhaustive relations (DPsub of Moerkotte and Neumann, "Analysis of
-/// two existing and one new dynamic programming algorithm", 2006), greedily above. Parts without a
-/// condition between them are joined only among up to kWithProducts relations, or greedily. Outer, semi
+/// orders of connected parts up to kExhaustive relations (DPhyp, join_pairs.h), greedily above. Parts
+/// without a condition between them are joined only among up to kWithProducts relations, or greedily. Outer, semi
 /// and lateral joins stay where they are: their sides are relations of their own.
 namespace aerolith {
 namespace {
 
 constexpr std::size_t kExhaustive = 12, kWithProducts = 10;
-
-using JoinSet = std::uint64_t;
 
 void flatten(LogicalPtr op, JoinGraph& graph) {
     if (op->kind == LogicalKind::kJoin) {
@@ -51,7 +49,14 @@ class JoinOrder {
 
     /// Null: the relations are not connected, and too many.
     LogicalPtr best() {
-        exhaustive(graph_.relations.size());
+        const std::size_t count = base_rows_.size();
+        table_.resize(JoinSet{1} << count);
+        for (std::size_t i = 0; i < count; ++i)
+            table_[JoinSet{1} << i] = {base_rows_[i], 0, 0, 0, true};
+        each_join_pair(count, edges(), [this](JoinSet one, JoinSet other) {
+            consider(one, other);
+            consider(other, one);
+        });
         return table_.back().valid ? build(table_.size() - 1) : nullptr;
     }
 
@@ -67,41 +72,27 @@ class JoinOrder {
         }
         return std::max(1.0, rows);
     }
-    bool connected(JoinSet left, JoinSet right) const {
-        for (JoinSet needs : condition_sets_) {
-            if ((needs & left) && (needs & right) && !(needs & ~(left | right))) return true;
+    /// Where products are allowed, all may be joined with all.
+    std::vector<JoinSet> edges() const {
+        if (base_rows_.size() > kWithProducts) return condition_sets_;
+        std::vector<JoinSet> pairs;
+        for (std::size_t i = 0; i < base_rows_.size(); ++i) {
+            for (std::size_t j = 0; j < i; ++j) pairs.push_back(JoinSet{1} << i | JoinSet{1} << j);
         }
-        return false;
+        return pairs;
     }
-    void consider(JoinSet left, JoinSet right, double rows) {
+    void consider(JoinSet left, JoinSet right) {
         const Partial& a = table_[left];
         const Partial& b = table_[right];
-        if (!a.valid || !b.valid) return;
+        Partial& best = table_[left | right];
+        const double rows = best.valid ? best.rows : rows_of(left | right);
         double cost = a.cost + b.cost + rows + a.rows +
                       1.5 * b.rows;  // the right side is built into a hash table
-        Partial& best = table_[left | right];
-        if (best.valid && cost >= best.cost) return;
-        if (!connected(left, right)) {
-            if (base_rows_.size() > kWithProducts) return;
-            cost += a.rows * b.rows * 10;
-        }
-        if (!best.valid || cost < best.cost) best = {rows, cost, left, right, true};
-    }
-    void add_base(std::size_t count) {
-        for (std::size_t i = 0; i < count; ++i)
-            table_[JoinSet{1} << i] = {base_rows_[i], 0, 0, 0, true};
-    }
-    void exhaustive(std::size_t count) {
-        table_.resize(JoinSet{1} << count);
-        add_base(count);
-        JoinSet all = (JoinSet{1} << count) - 1;
-        for (JoinSet set = 1; set <= all; ++set) {
-            if (std::popcount(set) < 2) continue;
-            const double rows = rows_of(set);
-            // Of equal costs the first stays: the order in which they were written.
-            for (JoinSet right = (set - 1) & set; right; right = (right - 1) & set)
-                consider(set & ~right, right, rows);
-        }
+        if (best.valid && cost > best.cost) return;
+        if (!are_joined(condition_sets_, left, right)) cost += a.rows * b.rows * 10;
+        // Of equal costs: the order in which they were written.
+        if (!best.valid || cost < best.cost || (cost == best.cost && right > best.right))
+            best = {rows, cost, left, right, true};
     }
     LogicalPtr build(JoinSet set) {
         if (std::popcount(set) == 1)
