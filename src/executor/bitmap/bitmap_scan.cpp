@@ -129,7 +129,8 @@ class BitmapScan final : public Operator {
         }
         Conditions& asked = is_sure ? sure_ : unsure_;
         if (!asked.segments)
-            asked.segments.emplace(node_, asked.exprs, asked.filter, counter_, context_);
+            asked.segments.emplace(
+                ScanRequest{node_, asked.exprs, asked.filter, counter_, context_});
         return asked.segments->run(*piece.cursor, keys, target);
     }
 

@@ -105,18 +105,17 @@ std::optional<SegmentRequest> segment_request(const PhysicalScan& scan,
     return request;
 }
 
-SegmentScan::SegmentScan(const PhysicalScan& scan, const std::vector<ExprPtr>& conditions,
-                         const Predicate& filter, ScanCounter& counter, ExecContext& context)
-    : scan_(scan),
-      filter_(filter),
-      counter_(counter),
-      context_(context),
-      runtime_filters_(scan, context),
-      overflow_(scan, conditions, filter, context) {
-    for (const Type& type : scan.types) undecoded_.push_back(Vector::constant(Value::null(type)));
-    if (filter.is_volatile()) return;
-    for (const ExprPtr& condition : conditions) {
-        slots_.push_back(slots_read(*condition, scan.output.size()));
+SegmentScan::SegmentScan(const ScanRequest& request)
+    : BatchSource(request),
+      scan_(request.scan),
+      filter_(request.filter),
+      counter_(request.counter),
+      context_(request.context),
+      runtime_filters_(scan_, context_) {
+    for (const Type& type : scan_.types) undecoded_.push_back(Vector::constant(Value::null(type)));
+    if (filter_.is_volatile()) return;
+    for (const ExprPtr& condition : request.conditions) {
+        slots_.push_back(slots_read(*condition, scan_.output.size()));
         if (const std::optional<Bound> bound = bound_of(*condition)) bounds_.push_back(*bound);
     }
 }
@@ -193,23 +192,30 @@ bool SegmentScan::reads_batch() {
     return is_read;
 }
 
-Result<bool> SegmentScan::push_batch(PushTarget& target) {
-    Chunk chunk{undecoded_, batch_.size()};
+Result<BatchSource::Batch> SegmentScan::decode_batch(Chunk& chunk) {
+    chunk = {undecoded_, batch_.size()};
     has_roots_ = false;
     TRY(narrow(chunk));
-    if (chunk.size == 0) return true;
-    for (std::uint32_t slot = 0; slot < undecoded_.size(); ++slot) decode(slot, chunk);
-    return filter_.is_volatile() || has_roots_ ? overflow_.push(chunk, target) : target.push(chunk);
+    for (std::uint32_t slot = 0; slot < undecoded_.size() && chunk.size > 0; ++slot)
+        decode(slot, chunk);
+    return filter_.is_volatile() || has_roots_ ? Batch::kUnchecked : Batch::kMatching;
+}
+
+Result<BatchSource::Batch> SegmentScan::next(Chunk& chunk) {
+    for (;;) {
+        TRY(context_.eval.check_interrupts());
+        TRY(cursor_->next(batch_));
+        if (batch_.size() == 0) return Batch::kEnd;
+        if (!reads_batch()) continue;
+        const Batch batch = TRY(decode_batch(chunk));
+        if (chunk.size > 0) return batch;
+    }
 }
 
 Result<bool> SegmentScan::run(SegmentCursor& cursor, PushTarget& target) {
     if (!filter_.is_volatile()) runtime_filters_.renew();
-    for (;;) {
-        TRY(context_.eval.check_interrupts());
-        TRY(cursor.next(batch_));
-        if (batch_.size() == 0) return true;
-        if (reads_batch() && !TRY(push_batch(target))) return false;
-    }
+    cursor_ = &cursor;
+    return push_all(target);
 }
 
 Result<bool> SegmentScan::run(SegmentCursor& cursor, std::span<const std::string_view> keys,
@@ -224,7 +230,10 @@ Result<bool> SegmentScan::run(SegmentCursor& cursor, std::span<const std::string
         TRY(cursor.pick(keys, batch_));
         if (batch_.size() == 0 || !reads_batch()) continue;
         if (batch_.size() > PickedRows::kFewRows) {
-            if (!TRY(push_picked()) || !TRY(push_batch(target))) return false;
+            if (!TRY(push_picked())) return false;
+            Chunk chunk;
+            const Batch batch = TRY(decode_batch(chunk));
+            if (!TRY(push(batch, chunk, target))) return false;
             continue;
         }
         picked.add(batch_.size(), undecoded_.size(), [this](std::size_t slot) {

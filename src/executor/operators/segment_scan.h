@@ -1,10 +1,7 @@
 #pragma once
 
-#include "executor/counts/scan_counter.h"
-#include "executor/expression/evaluator.h"
 #include "executor/joins/join_filters.h"
-#include "executor/operators/operator.h"
-#include "executor/overflow/overflow_scan.h"
+#include "executor/operators/batch_source.h"
 #include "storage/segments/segment_store.h"
 
 namespace aerolith {
@@ -16,16 +13,15 @@ std::optional<SegmentRequest> segment_request(const PhysicalScan& scan, const Ex
 
 /// Reads segments for a scan. Blocks whose zone maps rule them out are skipped; the others have a
 /// column decoded when a condition or the output needs it, for the rows that are left by then.
-class SegmentScan {
+class SegmentScan final : public BatchSource {
   public:
-    /// `filter`: of these conditions over the scan's slots.
-    SegmentScan(const PhysicalScan& scan, const std::vector<ExprPtr>& conditions,
-                const Predicate& filter, ScanCounter& counter, ExecContext& context);
+    explicit SegmentScan(const ScanRequest& request);
     /// false: the target wants no more.
     Result<bool> run(SegmentCursor& cursor, PushTarget& target);
     /// The same for the rows of some keys; see SegmentCursor::pick().
     Result<bool> run(SegmentCursor& cursor, std::span<const std::string_view> keys,
                      PushTarget& target);
+    Result<Batch> next(Chunk& chunk) override;
 
   private:
     /// A column that a condition compares with an integer that is the same for all rows.
@@ -39,7 +35,8 @@ class SegmentScan {
     bool may_match();
     /// Counts it, as read or as skipped.
     bool reads_batch();
-    Result<bool> push_batch(PushTarget& target);
+    /// It may be left without rows.
+    Result<Batch> decode_batch(Chunk& chunk);
     Status narrow(Chunk& chunk);
     void keep(const Selection& rows, Chunk& chunk);
     void decode(std::uint32_t slot, Chunk& chunk);
@@ -56,8 +53,8 @@ class SegmentScan {
     ScanFilters runtime_filters_;
     std::vector<Vector> undecoded_;  // by slot: a constant NULL
     SegmentBatch batch_;
-    OverflowScan overflow_;
-    bool has_roots_ = false;  // in what was decoded of the batch
+    SegmentCursor* cursor_ = nullptr;  // of a run()
+    bool has_roots_ = false;           // in what was decoded of the batch
 };
 
 }  // namespace aerolith

@@ -1,0 +1,194 @@
+#pragma once
+
+#include "executor/joins/join_filters.h"
+#include "executor/operators/batch_source.h"
+#include "executor/rows/entry_columns.h"
+#include "executor/rows/entry_rows.h"
+#include "executor/rows/table_format.h"
+
+namespace aerolith {
+
+/// Reads the row store for a scan: the table's rows, or the entries of an index and, unless these
+/// have all columns, the rows behind them.
+class RowScan final : public BatchSource {
+  public:
+    /// `format`: of the scan's table; outlives it.
+    RowScan(const ScanRequest& request, const TableFormat& format)
+        : BatchSource(request),
+          scan_(request.scan),
+          filter_(request.filter),
+          counter_(request.counter),
+          context_(request.context),
+          format_(format),
+          runtime_filters_(request.scan, request.context) {
+        if (context_.reads_once) batch_.read_once();
+    }
+
+    /// false: the target wants no more.
+    Result<bool> run(KeySpan span, PushTarget& target) {
+        if (!scan_.unique_lookup) runtime_filters_.renew();
+        span_ = std::move(span);
+        rows_read_ = 0;
+        TRY(open());
+        Result<bool> more = push_all(target);
+        cursor_.reset();
+        behind_.reset();
+        return more;
+    }
+    /// Rows or entries, by the last run().
+    std::size_t rows_read() const { return rows_read_; }
+
+    /// The row of a unique key, without an iterator.
+    Result<bool> look_up(std::string key, PushTarget& target) {
+        if (!TRY(context_.transaction.get(context_.snapshot, key, row_, context_.ahead)))
+            return true;
+        if (scan_.index && may_have_reused_keys(*scan_.table, context_))
+            return run(KeySpan::of_key(key), target);
+        Chunk chunk;
+        if (const std::string_view entry = key, value = row_.view();
+            !TRY(decode_entries(&entry, &value, 1, chunk))) {
+            if (scan_.index) {
+                key = TRY(format_.row_key_of(key, row_.view()));
+                if (!TRY(context_.transaction.get(context_.snapshot, key, row_, context_.ahead)))
+                    return missing_row();
+            }
+            const std::string_view row_key = key, row = row_.view();
+            TRY(decode_rows(&row_key, &row, 1, chunk));
+        }
+        const Batch batch = TRY(narrow(chunk));
+        return push(batch, chunk, target);
+    }
+
+    Result<Batch> next(Chunk& chunk) override {
+        for (;;) {
+            TRY(context_.eval.check_interrupts());
+            if (behind_ && behind_->fetched < behind_->keys.size()) {
+                TRY(fetch_rows(chunk));
+            } else if (!TRY(read_batch())) {
+                return Batch::kEnd;
+            } else if (!scan_.index) {
+                TRY(decode_rows(batch_.keys(), batch_.values(), batch_.size(), chunk));
+            } else if (!TRY(decode_entries(batch_.keys(), batch_.values(), batch_.size(), chunk))) {
+                TRY(find_rows());
+                continue;
+            }
+            const Batch batch = TRY(narrow(chunk));
+            if (chunk.size > 0) return batch;
+        }
+    }
+
+  private:
+    /// The rows behind a batch of index entries.
+    struct RowsBehind {
+        std::vector<std::string> keys;
+        std::size_t fetched = 0;
+        RowsAhead ahead;
+        std::vector<RowBuffer> buffers;  // of those that were fetched last
+    };
+    /// Most scans that stop early stop there.
+    static constexpr std::size_t kFirstBatch = 64;
+
+    Status open() {
+        cursor_ = TRY(context_.transaction.scan(
+            context_.snapshot, span_, scan_.reverse ? Direction::kReverse : Direction::kForward));
+        wanted_ = kFirstBatch;
+        was_full_ = false;
+        return {};
+    }
+
+    /// false: at the end.
+    Result<bool> read_batch() {
+        if (was_full_ && starts_to_borrow()) {
+            span_.start = KeySpan::of_key(batch_.key(batch_.size() - 1)).end;
+            TRY(open());
+        }
+        TRY(cursor_->next(batch_, wanted_));
+        rows_read_ += batch_.size();
+        was_full_ = batch_.size() == wanted_;
+        wanted_ = std::min(kVectorSize, wanted_ * 8);
+        return !batch_.empty();
+    }
+
+    /// Rows that turn out to be long are not worth copying.
+    bool starts_to_borrow() {
+        constexpr std::size_t kLongRow = 256;
+        if (batch_.takes_loans() || batch_.reads_once() || scan_.index || scan_.reverse ||
+            batch_.value(0).size() < kLongRow)
+            return false;
+        batch_.take_loans();
+        return true;
+    }
+
+    Status find_rows() {
+        RowsBehind& behind = behind_.emplace(RowsBehind());
+        behind.keys.reserve(batch_.size());
+        EntryRows entries(format_, context_);
+        for (std::size_t i = 0; i < batch_.size(); ++i)
+            TRY(entries.append(batch_.key(i), batch_.value(i), behind.keys));
+        if (!may_be_away(*scan_.table)) return {};
+        behind.ahead.clear(context_.snapshot.timestamp);
+        return context_.transaction.get_ahead(context_.snapshot, behind.keys, behind.ahead);
+    }
+
+    /// Long rows are passed on before all are read.
+    Status fetch_rows(Chunk& chunk) {
+        RowsBehind& behind = *behind_;
+        behind.buffers.clear();
+        behind.buffers.reserve(behind.keys.size() - behind.fetched);  // views point into them
+        std::vector<std::string_view> keys, rows;
+        for (std::size_t bytes = 0; bytes < kVectorBytes && behind.fetched < behind.keys.size();) {
+            keys.push_back(behind.keys[behind.fetched++]);
+            RowBuffer& row = behind.buffers.emplace_back();
+            if (!TRY(context_.transaction.get(context_.snapshot, keys.back(), row, &behind.ahead)))
+                return missing_row();
+            rows.push_back(row.view());
+            bytes += row.view().size();
+        }
+        return decode_rows(keys.data(), rows.data(), keys.size(), chunk);
+    }
+
+    /// false: their rows are needed.
+    Result<bool> decode_entries(const std::string_view* keys, const std::string_view* values,
+                                std::size_t count, Chunk& chunk) {
+        if (!scan_.index_only || may_have_reused_keys(*scan_.table, context_)) return false;
+        if (!entry_columns_) entry_columns_.emplace(format_, *scan_.index, scan_.output);
+        return entry_columns_->decode(keys, values, count, scan_.types, chunk);
+    }
+
+    Status decode_rows(const std::string_view* keys, const std::string_view* rows,
+                       std::size_t count, Chunk& chunk) {
+        return format_.decode(keys, rows, count, scan_.output, scan_.types, chunk, batch_.loan());
+    }
+
+    Result<Batch> narrow(Chunk& chunk) {
+        counter_.read(chunk.size);
+        if (filter_.is_volatile() || overflow_.reader().has_roots(chunk)) return Batch::kUnchecked;
+        TRY(filter_.filter(chunk));
+        runtime_filters_.filter(chunk);
+        return Batch::kMatching;
+    }
+
+    Error missing_row() const {
+        return error(SqlState::kIndexCorrupted,
+                     "index \"{}\" of table \"{}\" points to a missing row", scan_.index->name,
+                     scan_.table->name);
+    }
+
+    const PhysicalScan& scan_;
+    const Predicate& filter_;
+    ScanCounter& counter_;
+    ExecContext& context_;
+    const TableFormat& format_;
+    ScanFilters runtime_filters_;
+    KeyValueBatch batch_;
+    RowBuffer row_;
+    std::optional<EntryColumns> entry_columns_;
+    // Of a run():
+    KeySpan span_;
+    std::unique_ptr<ScanCursor> cursor_;
+    std::optional<RowsBehind> behind_;
+    std::size_t wanted_ = 0, rows_read_ = 0;
+    bool was_full_ = false;
+};
+
+}  // namespace aerolith
