@@ -165,7 +165,7 @@ auto period_at(const Zone& zone, std::int64_t micros) {
 }
 
 /// Moments that follow each other are mostly of one period, which the library takes long to find.
-std::int32_t named_offset_at(const date::time_zone& zone, std::int64_t micros) {
+[[gnu::noinline]] std::int32_t named_offset_at(const date::time_zone& zone, std::int64_t micros) {
     struct Period {
         const date::time_zone* zone = nullptr;
         date::sys_seconds begin, end;
