@@ -5,6 +5,7 @@
 #include "catalog/inheritance.h"
 #include "executor/catalog/catalog_store.h"
 #include "executor/rows/table_format.h"
+#include "runtime/failpoint.h"
 #include "security/secure_random.h"
 #include "txn/prepared/prepared_transaction.h"
 
@@ -47,9 +48,12 @@ class BackupTaker {
         const std::string newest = names.empty() ? "" : names.back();
         for (std::string& file : TRY(run_.repository.layers())) files_.insert(std::move(file));
         if (!newest.empty()) TRY(read_previous(newest, task_.is_full));
+        TRY(failpoint("backup.started", run_.cancel));
         if (!TRY(can_go_on(newest))) TRY(begin(newest));
         manifest_.source = transactions_.rows().has_all(manifest_.snapshot) ? source_ : 0;
+        TRY(failpoint("backup.snapshot_taken", run_.cancel));
         TRY(write_parts());
+        TRY(failpoint("backup.data_written", run_.cancel));
         // A node that takes over another's state ends its sessions: rows may have been missed.
         TRY(run_.cancel.check());
         TRY(run_.repository.write_manifest(manifest_));

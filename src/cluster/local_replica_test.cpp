@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "cluster/commands/write_transaction.h"
+#include "common/timing_for_test.h"
 #include "runtime/disk.h"
 #include "runtime/random.h"
 #include "storage/memory_store.h"
@@ -47,7 +48,7 @@ class HeldLog final : public LogStore {
     }
     bool await_syncs(int count) {
         std::unique_lock lock(mutex_);
-        return changed_.wait_for(lock, std::chrono::minutes(1), [&] { return waiting_ == count; });
+        return changed_.wait_for(lock, testing::kHangTimeout, [&] { return waiting_ == count; });
     }
     std::size_t durable() {
         const std::lock_guard lock(mutex_);

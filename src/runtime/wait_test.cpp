@@ -6,6 +6,7 @@
 
 #include <thread>
 
+#include "common/timing_for_test.h"
 #include "runtime/fiber.h"
 #include "runtime/worker_pool.h"
 
@@ -31,15 +32,14 @@ TEST_CASE("a wait ends by event, deadline or cancellation, on a fiber and off it
               WaitResult::kTimeout);
         CHECK(current_clock().monotonic_nanos() - before >= 5'000'000);
         std::thread setter([&] {
-            std::this_thread::sleep_for(std::chrono::milliseconds(5));
+            testing::inject_delay(std::chrono::milliseconds(5));
             event.set();
         });
-        CHECK(wait(event, Deadline::after(std::chrono::seconds(60)), &cancel) ==
-              WaitResult::kReady);
+        CHECK(wait(event, Deadline::after(testing::kHangTimeout), &cancel) == WaitResult::kReady);
         setter.join();
         Event never;
         std::thread canceller([&] {
-            std::this_thread::sleep_for(std::chrono::milliseconds(5));
+            testing::inject_delay(std::chrono::milliseconds(5));
             cancel.cancel(CancelReason::kUserRequest);
         });
         CHECK(wait(never, Deadline::never(), &cancel) == WaitResult::kCancelled);
@@ -73,7 +73,7 @@ TEST_CASE("many fibers wait for events set on other threads") {
                     event.set();
                 });
                 Deadline deadline =
-                    round % 2 ? Deadline::never() : Deadline::after(std::chrono::minutes(1));
+                    round % 2 ? Deadline::never() : Deadline::after(testing::kHangTimeout);
                 if (wait(event, deadline, &cancel) == WaitResult::kReady) total += answer;
             }
             if (--left == 0) all_done.set();

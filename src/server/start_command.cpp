@@ -1,6 +1,8 @@
 #include <CLI/CLI.hpp>
 #include <filesystem>
 
+#include "runtime/failpoint.h"
+#include "runtime/timeout_scale.h"
 #include "server/commands.h"
 #include "server/report.h"
 #include "server/server.h"
@@ -120,6 +122,11 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
                     "was stored; 0: never by itself (default: 604800, a week)")
         ->check(CLI::Range(0, 365 * 24 * 3600));
     // For tests; not in the help.
+    command.add_flag("--failpoints")->group("");
+    command.add_option("--timeout-scale", failure_timeout_scale)
+        ->envname("AEROLITH_TIMEOUT_SCALE")
+        ->check(CLI::Range(1, 1000))
+        ->group("");
     command.add_flag("--tiny-storage", options.tiny_storage)->group("");
     command.add_flag("--no-history", options.no_history)->group("");
     command.add_flag("--tiny-segments", options.tiny_segments)->group("");
@@ -152,9 +159,11 @@ void add_start_command(CLI::App& app, int& exit_code) {
                      "Of what the server says of itself: debug, info, warning or error")
         ->check(CLI::IsMember({"debug", "info", "warning", "error"}))
         ->capture_default_str();
-    command->callback([options, &exit_code] {
+    command->callback([command, options, &exit_code] {
         options->data_directory = absolute(options->data_directory);
         options->socket_directory = absolute(options->socket_directory);
+        if (command->count("--failpoints") > 0)
+            set_failpoint_directory(options->data_directory + "/failpoints");
         Status ran = run_server(*options);
         if (ran.ok()) return;
         report_failure(ran.error());

@@ -2,6 +2,7 @@
 
 #include "cluster/rpc/tls_peer_network.h"
 #include "cluster/shard_map.h"
+#include "runtime/timeout_scale.h"
 #include "storage/change_watch.h"
 #include "txn/removal_note.h"
 #include "txn/transaction_manager.h"
@@ -38,6 +39,7 @@ PeerNetworkOptions network_options(const ClusterNodeOptions& options,
     network.key_file = identity.key_file();
     network.report = options.report;
     network.replication = configuration.replication;
+    network.silence *= failure_timeout_scale;
     return network;
 }
 
@@ -131,7 +133,7 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
     ReplicaGroupsOptions groups;
     RaftReplicaOptions& replica = groups.replica;
     replica.raft.self = configuration_.node;
-    replica.raft.election_timeout = kElectionTimeout;
+    replica.raft.election_timeout = kElectionTimeout * failure_timeout_scale;
     replica.raft.heartbeat = kHeartbeat;
     replica.rest_after = kRestAfter;
     replica.founder = configuration_.founder;
@@ -240,6 +242,10 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
         std::make_unique<PartService>([this](std::uint64_t group) { return groups_->find(group); },
                                       store, *network_, configuration_.node, runtime.random.next());
     ClusterTransactionsOptions transactions;
+    for (auto* timeout : {&transactions.times.registration, &transactions.times.disconnection,
+                          &transactions.patience.next_leader, &transactions.patience.answer,
+                          &transactions.patience.release})
+        *timeout *= failure_timeout_scale;
     transactions.map = options_.map;
     transactions.parts = parts_.get();
     transactions.shard_bytes = options_.shard_bytes;

@@ -4,6 +4,7 @@
 
 #include <thread>
 
+#include "common/timing_for_test.h"
 #include "runtime/random.h"
 
 namespace aerolith {
@@ -154,7 +155,7 @@ TEST_CASE("waits end by timeout and cancellation") {
     CHECK(timed_out.error().message() == "canceling statement due to lock timeout");
     b.owner.lock_timeout = milliseconds(0);
     std::thread canceller([&] {
-        std::this_thread::sleep_for(milliseconds(10));
+        CHECK(testing::eventually([&] { return !table.blockers(2).empty(); }));
         b.cancel.cancel(CancelReason::kUserRequest);
     });
     CHECK(b.row("k", RowLockMode::kShare).error().state() == SqlState::kQueryCanceled);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/rpc/peer_network.h"
+#include "runtime/timeout_scale.h"
 #include "txn/cluster_node.h"
 
 namespace aerolith {
@@ -22,7 +23,7 @@ class SessionRequests : public PeerHandler {
                                    CancelToken& cancel) {
         constexpr std::chrono::seconds kAnswer{2};
         return from.network().call(whom, PeerService::kSessions, std::move(request),
-                                   Deadline::after(kAnswer), &cancel);
+                                   Deadline::after(kAnswer * failure_timeout_scale), &cancel);
     }
 };
 

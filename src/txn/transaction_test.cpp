@@ -4,9 +4,9 @@
 #include <unistd.h>
 
 #include <filesystem>
-#include <thread>
 
 #include "common/bytes.h"
+#include "common/timing_for_test.h"
 #include "runtime/fiber.h"
 #include "runtime/random.h"
 #include "runtime/worker_pool.h"
@@ -228,10 +228,11 @@ TEST_CASE("the past is readable until it is collected") {
         CHECK(transaction->get(snapshot, row_key(1), row).value());
         CHECK(row.view() == "old");
         Timestamp now{node.manager().visible().value + 5};
-        std::this_thread::sleep_for(milliseconds(2));
+        REQUIRE(testing::eventually(
+            [&] { return Timestamp::start_of_millisecond(system_clock().wall_micros()) > now; }));
         CHECK(transaction->snapshot_as_of(now).ok());
         Timestamp future =
-            Timestamp::start_of_millisecond(system_clock().wall_micros() + 10'000'000);
+            Timestamp::start_of_millisecond(system_clock().wall_micros() + 3'600'000'000);
         CHECK_FALSE(transaction->snapshot_as_of(future).ok());
     }
     REQUIRE(node.storage->vacuum().ok());

@@ -5,10 +5,10 @@
 #include <filesystem>
 #include <map>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "cluster/rpc/tls_peer_network.h"
+#include "common/timing_for_test.h"
 #include "runtime/disk.h"
 #include "security/cluster_certificate.h"
 
@@ -35,8 +35,14 @@ class PeerClusterForTest {
         options.certificate_file = fmt::format("{}/{}.crt", directory_, node);
         options.key_file = fmt::format("{}/{}.key", directory_, node);
         options.ping = std::chrono::milliseconds(50);
-        options.silence = std::chrono::milliseconds(1000);
+        options.silence = 2 * testing::kHangTimeout;
         return options;
+    }
+    /// Returns options with which the node disconnects a silent peer after one second.
+    PeerNetworkOptions options_with_timeout(RaftNode node) const {
+        PeerNetworkOptions result = options(node);
+        result.silence = std::chrono::seconds(1);
+        return result;
     }
     void certify(RaftNode node, const CertificatePair& authority) {
         CertificatePair pair = make_node_certificate(authority, node, 10).value();
@@ -112,7 +118,7 @@ struct PeerForTest {
     ~PeerForTest() { network.stop(); }
 
     Result<std::string> call(RaftNode to, std::string request,
-                             Deadline deadline = Deadline::after(std::chrono::seconds(20)),
+                             Deadline deadline = Deadline::after(testing::kHangTimeout),
                              CancelToken* cancel = nullptr) {
         return network.call(to, PeerService::kLeader, std::move(request), deadline, cancel);
     }
@@ -121,14 +127,6 @@ struct PeerForTest {
     TlsPeerNetwork network;
 };
 
-/// Whether it comes true within a few seconds.
-template <class Condition>
-bool soon(Condition condition) {
-    for (int i = 0; i < 5000; ++i) {
-        if (condition()) return true;
-        std::this_thread::sleep_for(std::chrono::milliseconds(1));
-    }
-    return false;
-}
+using testing::eventually;
 
 }  // namespace aerolith

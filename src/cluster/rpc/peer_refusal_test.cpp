@@ -21,7 +21,7 @@ struct RefusalReports {
         return options;
     }
     bool mentions(const std::string& words) {
-        return soon([&] {
+        return eventually([&] {
             std::lock_guard lock(mutex);
             return text.find(words) != std::string::npos;
         });
@@ -129,12 +129,12 @@ TEST_SUITE("peer network refuses") {
         PeerForTest one(at_one.watch(cluster.options(1)), cluster.book());
         PeerForTest two(at_two.watch(cluster.options(2)), cluster.book());
         PeerForTest three(cluster, 3);
-        CHECK(soon([&] { return two.network.connected(1) && three.network.connected(1); }));
+        CHECK(eventually([&] { return two.network.connected(1) && three.network.connected(1); }));
         std::thread caller([&] { CHECK(!two.call(1, "wait").ok()); });
-        CHECK(soon([&] { return one.handler.waiting.load() == 1; }));
+        CHECK(eventually([&] { return one.handler.waiting.load() == 1; }));
         one.network.refuse({{2, PeerRefusal::kQuarantined}});
         caller.join();
-        CHECK(soon([&] { return one.handler.cancelled.load() == 1; }));
+        CHECK(eventually([&] { return one.handler.cancelled.load() == 1; }));
         CHECK(at_one.mentions("refused a connection from 127.0.0.1"));
         CHECK(at_one.mentions("node 2 is in quarantine"));
         CHECK(at_two.mentions("it says that this node is in quarantine"));
@@ -142,7 +142,7 @@ TEST_SUITE("peer network refuses") {
         CHECK(!two.call(1, "again").ok());
         CHECK(three.call(1, "another").ok());
         one.network.refuse({});
-        CHECK(soon([&] { return two.call(1, "again").ok(); }));
+        CHECK(eventually([&] { return two.call(1, "again").ok(); }));
     }
 
     TEST_CASE("a node that says it is another") {
@@ -189,13 +189,13 @@ TEST_SUITE("peer network refuses") {
             std::string("\x0a") + static_cast<char>(hello_body.size()) + hello_body;
         std::string frame{'\0', '\0', '\0', static_cast<char>(bytes.size())};
         raw.send(frame + bytes);
-        CHECK(soon([&] { return !one.network.introduced().empty(); }));
+        CHECK(eventually([&] { return !one.network.introduced().empty(); }));
     }
 
     TEST_CASE("what is no TLS, and who is silent") {
         PeerClusterForTest cluster(2);
         RefusalReports reports;
-        PeerForTest one(reports.watch(cluster.options(1)), cluster.book());
+        PeerForTest one(reports.watch(cluster.options_with_timeout(1)), cluster.book());
         boost::asio::io_context io;
         Tcp::socket garbage = dial(io, one.network.port());
         boost::asio::write(garbage, boost::asio::buffer(std::string(2000, 'x')));
@@ -203,7 +203,7 @@ TEST_SUITE("peer network refuses") {
         Tcp::socket silent = dial(io, one.network.port());
         CHECK(reports.mentions("it says nothing"));
         PeerForTest two(cluster, 2);
-        CHECK(soon([&] { return one.network.connected(2); }));
+        CHECK(eventually([&] { return one.network.connected(2); }));
     }
 
     TEST_CASE("frames that are none, too long, out of order") {
@@ -243,20 +243,20 @@ TEST_SUITE("peer network refuses") {
             if (round % 2) raw.send(encode_frame(answer));
         }
         PeerForTest three(cluster, 3);
-        REQUIRE(soon([&] { return three.network.connected(1); }));
+        REQUIRE(eventually([&] { return three.network.connected(1); }));
         CHECK(three.call(1, "a").value() == "3>a");
     }
 
     TEST_CASE("who falls silent") {
         PeerClusterForTest cluster(2);
-        PeerForTest one(cluster, 1);
+        PeerForTest one(cluster.options_with_timeout(1), cluster.book());
         RawPeer raw(cluster.options(2), one.network.port());
         raw.send(encode_frame(hello_of(cluster.options(2))));
-        CHECK(soon([&] { return one.handler.messages().size() == 1; }));
+        CHECK(eventually([&] { return one.handler.messages().size() == 1; }));
         CHECK(one.handler.messages().at(0) == "2:disconnected");
 
         MutePeer mute(cluster.options(2));
-        REQUIRE(soon([&] { return one.network.connected(2); }));
+        REQUIRE(eventually([&] { return one.network.connected(2); }));
         auto answer = one.call(2, "a", Deadline::never());
         REQUIRE(!answer.ok());
         CHECK(answer.error().state() == SqlState::kConnectionFailure);

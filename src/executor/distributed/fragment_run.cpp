@@ -6,6 +6,7 @@
 #include "executor/parallel/restricted_eval.h"
 #include "planner/fragment/fragment.h"
 #include "planner/physical/parallel.h"
+#include "runtime/failpoint.h"
 #include "runtime/fiber.h"
 #include "types/datetime/epoch.h"
 #include "types/datetime/zone.h"
@@ -216,6 +217,7 @@ Result<std::shared_ptr<FragmentRun::Part>> FragmentRun::run_part(const RunPart& 
 }
 
 Result<PartRows> FragmentRun::run(const RunPart& request, CancelToken& cancel) {
+    TRY(failpoint(partitions_ ? "fragment.join_started" : "fragment.scan_started", cancel));
     const std::int64_t start = system_clock().monotonic_nanos();
     Eval eval(*this, cancel, closing_);
     KeySpan span{request.start, request.end};

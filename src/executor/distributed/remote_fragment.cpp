@@ -4,6 +4,7 @@
 #include "executor/distributed/rows_codec.h"
 #include "planner/fragment/fragment.h"
 #include "runtime/random.h"
+#include "runtime/timeout_scale.h"
 #include "txn/session_slot.h"
 
 namespace aerolith {
@@ -79,7 +80,7 @@ Status RemoteFragment::open() {
     if (opened_.load(std::memory_order_relaxed)) return {};
     if (lost()) return Error(SqlState::kConnectionFailure, "node is lost");
     asked_.store(true, std::memory_order_relaxed);
-    TRY(call(order_.request, Deadline::after(kOpening)));
+    TRY(call(order_.request, Deadline::after(kOpening * failure_timeout_scale)));
     if (context_.trace)
         context_.cluster->network().send(
             node_, PeerService::kFragments,

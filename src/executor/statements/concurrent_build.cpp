@@ -15,6 +15,7 @@
 #include "executor/statements/table_job.h"
 #include "executor/statements/table_rewrite.h"
 #include "jobs/lasting_job.h"
+#include "runtime/failpoint.h"
 #include "txn/cluster_node.h"
 
 namespace aerolith {
@@ -114,6 +115,7 @@ class ConcurrentBuild {
             progress_.position = added.back() + '\0';
             job_.shown().advance(added.size());
             TRY(job_.checkpoint(progress_));
+            TRY(failpoint("index_build.batch_written", context_.cancel_token()));
         }
         for (const std::string& key : std::exchange(progress_.busy, {})) {
             TRY(in_transaction([&]() -> Status {

@@ -6,6 +6,7 @@
 #include "executor/statements/table_job.h"
 #include "executor/statements/table_rewrite.h"
 #include "runtime/clock.h"
+#include "runtime/failpoint.h"
 #include "txn/rows/rows_ahead.h"
 
 namespace aerolith {
@@ -85,6 +86,7 @@ Status TableCopy::copy_for_a_while(const std::function<Status(const Position&)>&
     while (!has_all_rows_ && system_clock().monotonic_nanos() - begin < kSliceNanos) {
         TRY(copy_next(*rows));
         TRY(reached(position_));
+        TRY(failpoint("table_copy.batch_written", context_.cancel_token()));
     }
     return {};
 }

@@ -132,10 +132,12 @@ TEST_CASE("failover: a leader under whom nothing was committed costs nobody his 
     Client a(world[3]), b(world[2]);
     a.begin();
     REQUIRE(a.put(1, "a").ok());
+    world.clock.pause();
     world.cut(3);
     world.elect(2);
     world.mend(3);
     world.elect(1);
+    world.clock.resume();
     CHECK(a.commit().ok());
     CHECK(b.read(1) == "a");
 }
@@ -148,7 +150,7 @@ TEST_CASE(
     REQUIRE(a.put(1, "a").ok());
     world.log.swallow();
     Background commit([&] { return a.commit(); });
-    std::this_thread::sleep_for(milliseconds(50));
+    REQUIRE(testing::eventually([&] { return world.log.swallowed > 0; }));
     world.log.stop_swallowing();
     CHECK(commit.result().ok());
     CHECK(b.read(1) == "a");
@@ -187,7 +189,7 @@ TEST_CASE("failover: a commit that did not get into the log is made by the next 
     world.log.swallow();
     Background committing([&] { return a.commit(); });
     Background leaders([&] { return own.commit(); });
-    std::this_thread::sleep_for(milliseconds(50));
+    REQUIRE(testing::eventually([&] { return world.log.swallowed >= 2; }));
     world.elect(2);
     CHECK(committing.result().ok());
     CHECK(leaders.result().ok());
@@ -196,7 +198,9 @@ TEST_CASE("failover: a commit that did not get into the log is made by the next 
 }
 
 TEST_CASE("failover: without a leader statements end after a while") {
-    World world(3, hasty());
+    ClusterTransactionsOptions options = hasty();
+    options.patience.next_leader = milliseconds(2000);
+    World world(3, options);
     Client a(world[3]), b(world[2]);
     a.begin();
     b.begin();
@@ -219,8 +223,10 @@ TEST_CASE("failover: a node that stays away loses its locks, one that comes back
     Client a(world[3]), b(world[2]);
     a.begin();
     REQUIRE(a.put(1, "a").ok());
+    world.clock.pause();
     world.cut(3);
     SUBCASE("away") {
+        world.clock.resume();
         b.begin();
         CHECK(b.lock(1).ok());
         world.mend(3);
@@ -230,8 +236,15 @@ TEST_CASE("failover: a node that stays away loses its locks, one that comes back
         CHECK(b.read(1) == "a2");
     }
     SUBCASE("back") {
+        const auto await_presence_check = [&] {
+            const int before = world[1].network.presence_checks;
+            REQUIRE(testing::eventually(
+                [&] { return world[1].network.presence_checks >= before + 2; }));
+        };
+        await_presence_check();
         world.mend(3);
-        std::this_thread::sleep_for(milliseconds(250));
+        world.clock.advance(2 * world.options.times.disconnection);
+        await_presence_check();
         b.begin();
         CHECK(b.lock(1, RowLockMode::kShare, kNoWait).value() == LockOutcome::kNotAvailable);
         CHECK(a.commit().ok());
@@ -258,7 +271,7 @@ TEST_CASE("failover: the locks of a node go however the leader learns that it is
         while (world.log.swallowed == 0) std::this_thread::yield();
         world.log.stop_swallowing();
     }
-    b.slot->set_lock_timeout(milliseconds(20'000));
+    b.slot->set_lock_timeout(testing::kHangTimeout);
     b.begin();
     REQUIRE(b.lock(1).ok());
     world.mend(3);
@@ -281,9 +294,7 @@ TEST_CASE("failover: what a serializable transaction read before is no longer wa
 }
 
 TEST_CASE("failover: counters stay right while the lead goes around") {
-    ClusterTransactionsOptions options = hasty();
-    options.patience.next_leader = milliseconds(10000);
-    World world(3, options);
+    World world(3, hasty());
     Client(world[1]).write(1, "0");
     std::atomic<int> done{0}, added{0};
     std::vector<std::thread> workers;
@@ -302,10 +313,11 @@ TEST_CASE("failover: counters stay right while the lead goes around") {
         }
     }
     for (; done < 12; ++done) {
-        std::this_thread::sleep_for(milliseconds(20));
+        const int before = added;
+        CHECK(testing::eventually([&] { return added >= before + 20; }));
         if (done % 3 == 1) world.log.swallow();
         if (done % 4 == 2) world.lose_commit_answers = static_cast<RaftNode>(done % 3 + 1);
-        std::this_thread::sleep_for(milliseconds(5));
+        testing::inject_delay(milliseconds(5));
         world.lose_commit_answers = 0;
         world.elect(static_cast<RaftNode>(done % 3 + 1));
     }

@@ -53,6 +53,8 @@ class ClusterTransactions {
     LockManager& locks() { return locks_; }
     CommitManager& commits() { return commits_; }
     SequenceSource& sequences() { return sequences_; }
+    /// Returns the leader with which this node has registered its locks; node 0 if there is none.
+    Leadership registered_leader() { return client_.current(); }
     /// Begins shards and waits until that is in force; fails as aerolith::place_shards().
     Status place_shards(std::span<const ShardStart> starts, CancelToken& cancel);
     /// Changes who has which rows and waits until this node knows of it.

@@ -42,14 +42,15 @@ TEST_CASE("cluster: without a lease reads wait until a quorum follows the leader
     Client a(world[1]), b(world[2]);
     a.write(1, "one");
     world[1].source.lose_lease();
-    world[1].source.follow_at(system_clock().monotonic_nanos());  // before the read
+    world[1].source.follow_at(world.clock.monotonic_nanos());  // before the read
+    world[1].source.quorum_checks = 0;
     std::atomic<bool> confirmed{false};
     Background reader([&] {
         std::string row = b.read(1);
         CHECK(confirmed.load());
         return row;
     });
-    std::this_thread::sleep_for(milliseconds(20));
+    REQUIRE(testing::eventually([&] { return world[1].source.quorum_checks >= 2; }));
     confirmed.store(true);
     world[1].source.follow_at(INT64_MAX);
     CHECK(reader.result() == "one");
@@ -169,7 +170,7 @@ TEST_CASE("cluster: deadlocks between nodes are found, waits are cancelled") {
     World world(3);
     Client a(world[2]), b(world[3]);
     a.slot->set_deadlock_timeout(milliseconds(30));
-    b.slot->set_deadlock_timeout(milliseconds(2000));
+    b.slot->set_deadlock_timeout(testing::kHangTimeout);
     a.begin();
     b.begin();
     REQUIRE(a.lock(1).ok());

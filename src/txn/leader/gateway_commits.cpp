@@ -1,6 +1,7 @@
 #include "txn/leader/gateway_commits.h"
 
 #include "cluster/commands/write_transaction.h"
+#include "runtime/failpoint.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/read_spans.h"
 
@@ -77,6 +78,7 @@ Result<RaftTerm> GatewayCommits::stage(GatewaySession& session, const CommitRequ
     RaftTerm term = 0;
     std::uint64_t staged = 0;
     while (staged < writes.size()) {
+        if (staged >= writes.size() / 2) TRY(failpoint("commit.half_staged", *request.cancel));
         TRY(locks_.ask(
             session, *request.cancel,
             [&](const RequestHead& head, const SessionHead& of_session,

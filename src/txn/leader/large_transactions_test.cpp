@@ -7,21 +7,14 @@
 namespace aerolith {
 namespace {
 
-using std::chrono::milliseconds;
 using test_cluster::Background;
 using test_cluster::Client;
+using test_cluster::hasty;
 using test_cluster::Node;
 using test_cluster::World;
 
 constexpr std::size_t kPartBytes = 100;
 constexpr std::uint32_t kRows = 40;
-
-ClusterTransactionsOptions hasty() {
-    ClusterTransactionsOptions options;
-    options.times.registration = milliseconds(100);
-    options.times.disconnection = milliseconds(100);
-    return options;
-}
 
 /// Some are longer than a part, and than a piece.
 std::string row(std::uint32_t number) {
@@ -50,7 +43,7 @@ std::size_t parts_at(Node& node) {
 
 void await_no_parts(World& world) {
     for (auto& node : world.nodes) {
-        while (parts_at(*node) > 0) std::this_thread::sleep_for(milliseconds(1));
+        REQUIRE(testing::eventually([&] { return parts_at(*node) == 0; }));
     }
 }
 

@@ -12,6 +12,8 @@
 
 #include "cluster/cluster_version.h"
 #include "cluster/state_machine.h"
+#include "common/timing_for_test.h"
+#include "runtime/pausable_clock_for_test.h"
 #include "runtime/scheduler.h"
 #include "storage/memory_store.h"
 #include "storage/mvcc_store.h"
@@ -216,6 +218,7 @@ class FakeSource final : public LeadershipSource {
     }
     bool is_followed_since(RaftTerm term, std::int64_t instant) const override {
         std::lock_guard lock(mutex_);
+        ++quorum_checks;
         return followed_at_ >= instant && now_.leader == self_ && now_.term == term;
     }
     void lose_lease() {
@@ -237,6 +240,8 @@ class FakeSource final : public LeadershipSource {
         if (listener_) listener_(leadership);
     }
 
+    mutable std::atomic<int> quorum_checks{0};  ///< calls of is_followed_since()
+
   private:
     const RaftNode self_;
     mutable std::mutex mutex_;
@@ -257,6 +262,8 @@ class FakeNetwork final : public PeerNetwork {
     std::uint32_t version_of(RaftNode peer) const override {
         return connected(peer) ? kNewestClusterVersion : 0;
     }
+
+    mutable std::atomic<int> presence_checks{0};  ///< calls of connected()
 
   private:
     World& world_;
@@ -306,7 +313,9 @@ class World {
     Node& operator[](RaftNode node) { return *nodes[node - 1]; }
 
     /// The node leads a new term; it and all others that are not cut off learn it, the leader last.
+    /// Those nodes always register before the registration timeout.
     void elect(RaftNode leader, bool tell_followers = true) {
+        clock.pause();
         const RaftTerm term = log.elect(leader);
         for (auto& node : nodes) {
             if (node->id != leader && !is_cut(node->id)) node->source.set({term, 0});
@@ -315,10 +324,16 @@ class World {
             if (node->id != leader) node->replica.lose_leadership();
         }
         tell(leader, {term, leader});
-        if (!tell_followers) return;
         for (auto& node : nodes) {
-            if (node->id != leader && !is_cut(node->id)) tell(node->id, {term, leader});
+            if (tell_followers && node->id != leader && !is_cut(node->id))
+                tell(node->id, {term, leader});
         }
+        for (auto& node : nodes) {
+            if (node->source.leadership() != Leadership{term, leader}) continue;
+            testing::wait_until([&] { return node->cluster->registered_leader().term == term; },
+                                "a node does not register with the new leader");
+        }
+        clock.resume();
     }
     void tell(RaftNode node, const Leadership& leadership) {
         const RaftIndex last = log.last();
@@ -378,6 +393,8 @@ class World {
 
     ClusterTransactionsOptions options;
     const bool has_parts;
+    testing::PausableClock clock;  ///< for the timeouts of leaders
+    Runtime runtime{clock, system_runtime().random, system_runtime().disk, thread_scheduler()};
     FakeLog log;
     std::mutex mutex;
     std::set<RaftNode> cut_off;
@@ -402,8 +419,8 @@ inline Node::Node(World& world, RaftNode id)
       network(world, id) {
     ClusterTransactionsOptions mine = world.options;
     if (world.has_parts) mine.parts = &parts;
-    cluster = std::make_unique<ClusterTransactions>(source, network, replica, store,
-                                                    system_runtime(), std::move(mine));
+    cluster = std::make_unique<ClusterTransactions>(source, network, replica, store, world.runtime,
+                                                    std::move(mine));
     replica.start();
     cluster->start();
     TransactionManagerOptions options;
@@ -454,6 +471,7 @@ inline Result<std::string> FakeNetwork::call(RaftNode to, PeerService, std::stri
 }
 
 inline bool FakeNetwork::connected(RaftNode peer) const {
+    ++presence_checks;
     return !world_.is_cut(self_) && !world_.is_cut(peer);
 }
 
@@ -463,7 +481,7 @@ inline ClusterTransactionsOptions hasty() {
     ClusterTransactionsOptions options;
     options.times.registration = milliseconds(100);
     options.times.disconnection = milliseconds(100);
-    options.patience.next_leader = milliseconds(2000);
+    options.patience.next_leader = testing::kHangTimeout;
     return options;
 }
 
@@ -547,7 +565,7 @@ inline std::size_t waiting(Node& node) {
 }
 
 inline void await_waiters(Node& node, std::size_t count) {
-    while (waiting(node) != count) std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    testing::wait_until([&] { return waiting(node) == count; }, "wrong number of lock waiters");
 }
 
 }  // namespace aerolith::test_cluster

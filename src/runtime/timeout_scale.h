@@ -1,0 +1,10 @@
+#pragma once
+
+namespace aerolith {
+
+/// Factor for the timeouts after which a node considers another node failed. It is 1 except in
+/// tests, where an overloaded machine must not cause a failover. Set once, before the server
+/// starts. Leader leases are safe only if all nodes of a cluster use the same factor.
+inline unsigned failure_timeout_scale = 1;
+
+}  // namespace aerolith
