@@ -9,7 +9,6 @@
 #include "harness/connection.h"
 
 using namespace aerolith::testing;
-using namespace std::chrono_literals;
 
 namespace {
 
@@ -17,7 +16,7 @@ Answer ask(Cluster& cluster, int node, const std::string& query) {
     std::string problem;
     auto connection = Connection::open(cluster.conninfo(node), &problem);
     expect(connection != nullptr, fmt::format("node {}: {}", node, problem));
-    return connection->execute(query, {}, 30s);
+    return connection->execute(query);
 }
 
 void refused(Cluster& cluster, int node, const std::string& query, const std::string& sqlstate,
@@ -154,8 +153,12 @@ void quarantine(Cluster& cluster) {
         await_state(cluster, node, 3, "quarantined");
         await(cluster, node, "SELECT connected FROM aerolith.nodes WHERE node = 3", "f");
     }
-    expect(cluster.log_tail(3).find("it says that this node is in quarantine") != std::string::npos,
-           "it is not told:\n" + cluster.log_tail(3));
+    wait_until(
+        [&] {
+            return cluster.log_tail(3).find("it says that this node is in quarantine") !=
+                   std::string::npos;
+        },
+        [&] { return "it is not told:\n" + cluster.log_tail(3); });
     expect(!Connection::open(cluster.conninfo(3)), "it takes clients without the others");
     std::printf("a node was kept out\n");
     (void)scalar(cluster, 1, "ALTER NODE 3 END QUARANTINE");
@@ -167,16 +170,14 @@ void quarantine(Cluster& cluster) {
 
 /// Who was away meanwhile does not listen to the node that leads now, until others say otherwise.
 void quarantine_ends_unheard(const std::string& binary) {
-    Cluster cluster(binary, 5);
+    Cluster cluster(binary, 5, {kStableLeader});
     (void)scalar(cluster, 1, "CREATE TABLE t (id int PRIMARY KEY)");
     (void)scalar(cluster, 1, "ALTER NODE 5 QUARANTINE");
     await_state(cluster, 2, 5, "quarantined");
     cluster.signal(2, SIGKILL);
     (void)scalar(cluster, 1, "ALTER NODE 5 END QUARANTINE");
     cluster.wait_until_it_answers(5);
-    const auto deadline = std::chrono::steady_clock::now() + 20s;
-    while (scalar(cluster, 1, "SELECT aerolith.transfer_leadership(5)") != "t")
-        expect(std::chrono::steady_clock::now() < deadline, "node 5 does not lead");
+    await(cluster, 1, "SELECT aerolith.transfer_leadership(5)", "t");
     (void)scalar(cluster, 3, "INSERT INTO t VALUES (1)");
     cluster.start(2);
     cluster.wait_until_it_answers(2);

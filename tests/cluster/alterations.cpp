@@ -8,6 +8,7 @@
 #include "harness/busy_client.h"
 #include "harness/cluster_queries.h"
 #include "harness/connection.h"
+#include "harness/failpoint.h"
 #include "harness/seed.h"
 
 using namespace aerolith::testing;
@@ -130,12 +131,17 @@ std::unique_ptr<Connection> open(Cluster& cluster, int node) {
 /// The table is either as it was, or altered; both go on.
 bool alter(Cluster& cluster, int node, const std::string& sql, int killed) {
     auto connection = open(cluster, node);
-    connection->send(sql);
+    std::optional<Answer> answer;
     if (killed != 0) {
-        (void)connection->receive(std::chrono::milliseconds(50));
+        const Failpoint pause(cluster.data(node), "table_copy.batch_written");
+        connection->send(sql);
+        answer = pause.wait_until_reached_or_finished(*connection);  // a deadlock may abort it
+        expect(!answer || !answer->ok(), sql + " did not copy the table online");
         cluster.signal(killed, SIGKILL);
+    } else {
+        connection->send(sql);
     }
-    const auto answer = connection->receive(std::chrono::seconds(60));
+    if (!answer) answer = connection->receive();
     if (killed != 0) {
         cluster.start(killed);
         cluster.wait_until_it_answers(killed);
@@ -149,7 +155,7 @@ bool alter(Cluster& cluster, int node, const std::string& sql, int killed) {
 }
 
 void run(const std::string& binary, int rounds, unsigned seed) {
-    Cluster cluster(binary, kNodes);
+    Cluster cluster(binary, kNodes, {"--failpoints"});
     for (const char* table : {"mirror", "t"})
         (void)scalar(cluster, 1,
                      fmt::format("CREATE TABLE {0} (id int PRIMARY KEY, u int UNIQUE, n int); "

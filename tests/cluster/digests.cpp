@@ -112,13 +112,13 @@ void damage(Cluster& cluster, int node, std::uint32_t table) {
 
 /// While others write.
 void expect_mended(Cluster& cluster, int node, const std::string& why) {
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(60);
-    while (!std::filesystem::exists(cluster.data(node) + "/store.damaged")) {
-        expect(std::chrono::steady_clock::now() < deadline,
-               "the damaged node goes on:\n" + cluster.log_tail(node));
-        (void)Connection::open(cluster.conninfo(1))
-            ->execute("UPDATE account SET balance = balance + 1 WHERE id = 1");
-    }
+    wait_until(
+        [&] {
+            (void)Connection::open(cluster.conninfo(1))
+                ->execute("UPDATE account SET balance = balance + 1 WHERE id = 1");
+            return std::filesystem::exists(cluster.data(node) + "/store.damaged");
+        },
+        [&] { return "the damaged node goes on:\n" + cluster.log_tail(node); });
     cluster.wait_until_it_answers(node);
     std::stringstream log;
     log << std::ifstream(cluster.data(node) + ".log").rdbuf();

@@ -5,10 +5,10 @@
 #include <csignal>
 #include <cstdio>
 #include <stdexcept>
-#include <thread>
 
 #include "harness/cluster.h"
 #include "harness/connection.h"
+#include "harness/failpoint.h"
 
 using namespace aerolith::testing;
 using namespace std::chrono_literals;
@@ -118,7 +118,7 @@ void answers_are_those_of_one_node(Cluster& cluster) {
 /// What EXPLAIN ANALYZE says of other nodes.
 struct Shares {
     int nodes = 0;
-    long long rows = 0, bytes = 0, retries = 0;
+    long long rows = 0, bytes = 0, retries = 0, parts = 0, own_parts = 0;
     double milliseconds = 0, own_milliseconds = 0;
 };
 
@@ -131,10 +131,13 @@ Shares shares_in(const Answer& plan) {
     Shares shares;
     for (const Answer::Row& row : plan.rows) {
         const std::string line = row[0].value_or("");
-        if (line.find("This Node: ") != std::string::npos)
+        if (line.find("This Node: ") != std::string::npos) {
             shares.own_milliseconds += number_after(line, "time=");
+            shares.own_parts += static_cast<long long>(number_after(line, "parts="));
+        }
         if (line.find(" bytes=") == std::string::npos) continue;
         ++shares.nodes;
+        shares.parts += static_cast<long long>(number_after(line, "parts="));
         shares.rows += static_cast<long long>(number_after(line, "rows="));
         shares.bytes += static_cast<long long>(number_after(line, "bytes="));
         shares.retries += static_cast<long long>(number_after(line, "retries="));
@@ -165,7 +168,7 @@ void work_is_shared(Cluster& cluster) {
     for (const std::string& query : kLargeJoins) {
         const Shares shares = explain(*connection, query);
         // Of both sides and of what comes of them.
-        expect(shares.nodes >= 6 && shares.milliseconds > shares.own_milliseconds / 10,
+        expect(shares.nodes >= 6 && shares.parts > shares.own_parts / 10,
                "others do not help to join: " + query);
         expect(shares.retries == 0, "parts are run again for no reason: " + query);
     }
@@ -251,7 +254,7 @@ void commits_are_seen(Cluster& cluster) {
                "a new column is not everywhere");
 }
 
-/// So slow that there is time to interfere.
+/// Keeps the nodes that are not paused computing.
 const std::string kSlow =
     "SELECT grp, count(*), sum(length(repeat(md5(name || a.amount), 600))) FROM facts a GROUP BY "
     "grp "
@@ -259,53 +262,54 @@ const std::string kSlow =
 
 void cancels_reach(Cluster& cluster) {
     ConnectionPtr connection = connect_forced(cluster, 1);
+    const Failpoint pause(cluster.data(2), "fragment.scan_started");
     connection->send(kSlow);
-    std::this_thread::sleep_for(300ms);
-    const auto before = std::chrono::steady_clock::now();
+    pause.wait_until_reached(*connection);
+    const Stopwatch cancelling;
     connection->cancel();
-    auto cancelled = connection->receive(10s);
+    auto cancelled = connection->receive();
     expect(cancelled && cancelled->sqlstate == "57014",
            "a query of several nodes goes on: " + (cancelled ? cancelled->summary() : "no answer"));
-    expect(std::chrono::steady_clock::now() - before < 2s, "a cancel takes long");
+    report_latency("cancelling a distributed query", cancelling.elapsed(), 2s);
     answer_of(*connection, "SET statement_timeout = '200ms'");
     expect(connection->execute(kSlow).message == "canceling statement due to statement timeout",
            "statement_timeout does not reach");
 }
 
-const std::string kSlowJoin =
-    "SELECT a.grp, count(*), sum(length(repeat(md5(a.name || b.amount), 600))) FROM facts a JOIN "
-    "facts b ON b.id = a.id + 7 GROUP BY a.grp ORDER BY a.grp";
-
-void a_killed_node_changes_nothing(Cluster& cluster, const std::string& slow) {
+/// Runs the query on node 1 and sends `signal` to another node that has reached `failpoint`.
+Answer run_with_fault(Cluster& cluster, const std::string& query, const char* failpoint,
+                      int signal) {
     ConnectionPtr connection = connect_forced(cluster, 1);
+    wait_until([&] { return explain(*connection, kQueries[0]).nodes >= 2; },
+               "a node takes no part in queries");
     answer_of(*connection, kLittleMemory);
-    const auto begin = std::chrono::steady_clock::now();
-    const Answer expected = answer_of(*connection, slow);
-    expect(std::chrono::steady_clock::now() - begin > 500ms, "the slow query is not slow");
-    for (int victim : {2, 3}) {
-        while (explain(*connection, kQueries[0]).nodes < 2) std::this_thread::sleep_for(100ms);
-        connection->send(slow);
-        std::this_thread::sleep_for(300ms);
-        cluster.signal(victim, victim == 2 ? SIGKILL : SIGSTOP);
-        auto answer = connection->receive(60s);
-        expect(answer && answer->ok(), "a query fails with a node that it used: " +
-                                           (answer ? answer->summary() : "no answer"));
-        expect(answer->rows == expected.rows, "a query answers otherwise without a node");
-        if (victim == 2)
-            cluster.start(victim);
-        else
-            cluster.signal(victim, SIGCONT);
-        cluster.wait_until_it_answers(victim);
-    }
-    while (explain(*connection, kQueries[0]).nodes < 2) std::this_thread::sleep_for(100ms);
-    connection->send("EXPLAIN ANALYZE " + slow);
-    std::this_thread::sleep_for(300ms);
-    cluster.signal(2, SIGKILL);
-    auto plan = connection->receive(60s);
-    expect(plan && plan->ok() && shares_in(*plan).retries > 0, "no part is run again");
-    fmt::print("{} parts were run again without the node that was killed\n",
-               shares_in(*plan).retries);
-    cluster.start(2);
+    const int victim = signal == SIGKILL ? 2 : 3;
+    Failpoint pause(cluster.data(victim), failpoint);
+    connection->send(query);
+    pause.wait_until_reached(*connection);
+    cluster.signal(victim, signal);
+    const auto answer = connection->receive();
+    expect(answer && answer->ok(),
+           "a query fails with a node that it used: " + (answer ? answer->summary() : "no answer"));
+    pause.release();
+    if (signal == SIGKILL)
+        cluster.start(victim);
+    else
+        cluster.signal(victim, SIGCONT);
+    cluster.wait_until_it_answers(victim);
+    return *answer;
+}
+
+void a_killed_node_changes_nothing(Cluster& cluster, const std::string& query,
+                                   const char* failpoint) {
+    const Answer expected = answer_of(*connect(cluster, 1), query);
+    for (int signal : {SIGKILL, SIGSTOP})
+        expect(run_with_fault(cluster, query, failpoint, signal).rows == expected.rows,
+               "a query answers otherwise without a node");
+    const Shares shares =
+        shares_in(run_with_fault(cluster, "EXPLAIN ANALYZE " + query, failpoint, SIGKILL));
+    expect(shares.retries > 0, "no part is run again");
+    fmt::print("{} parts were run again after a kill at {}\n", shares.retries, failpoint);
 }
 
 }  // namespace
@@ -316,7 +320,7 @@ int main(int argc, char** argv) {
         return 2;
     }
     try {
-        Cluster cluster(argv[1], 3);
+        Cluster cluster(argv[1], 3, {"--failpoints", "--timeout-scale=2"});
         fill(cluster);
         answers_are_those_of_one_node(cluster);
         work_is_shared(cluster);
@@ -325,8 +329,9 @@ int main(int argc, char** argv) {
         own_writes_are_seen(cluster);
         commits_are_seen(cluster);
         cancels_reach(cluster);
-        a_killed_node_changes_nothing(cluster, kSlow);
-        a_killed_node_changes_nothing(cluster, kSlowJoin);
+        a_killed_node_changes_nothing(cluster, kQueries[1], "fragment.scan_started");
+        a_killed_node_changes_nothing(cluster, kLargeJoins[0], "fragment.scan_started");
+        a_killed_node_changes_nothing(cluster, kLargeJoins[0], "fragment.join_started");
     } catch (const std::exception& problem) {
         fmt::print(stderr, "FAILED {}\n", problem.what());
         return 1;

@@ -137,9 +137,10 @@ void run_client(Load& load, int node, unsigned seed, bool in_two_phases) {
     std::unique_ptr<Connection> connection;
     InDoubt doubt;
     while (!load.stop || (doubt.id != 0 && !load.is_over)) {
+        pace_client();
         if (!connection) {
             connection = Connection::open(load.cluster.conninfo(node));
-            if (!connection) std::this_thread::sleep_for(20ms);
+            if (!connection) inject_delay(20ms);
             continue;
         }
         if (doubt.id != 0) {
@@ -178,12 +179,9 @@ void run_client(Load& load, int node, unsigned seed, bool in_two_phases) {
 /// Until so many more transfers have come through: the cluster works.
 void await_progress(Load& load, long more) {
     const long target = load.ledger.acknowledged() + more;
-    const auto deadline = Clock::now() + 30s;
-    while (load.ledger.acknowledged() < target) {
-        expect(load.failed().empty(), load.failed());
-        expect(Clock::now() < deadline, "nothing is committed for 30 s");
-        std::this_thread::sleep_for(1ms);
-    }
+    wait_until([&] { return load.ledger.acknowledged() >= target || !load.failed().empty(); },
+               "no transfers are committed");
+    expect(load.failed().empty(), load.failed());
 }
 
 int node_besides(int node) {

@@ -17,7 +17,6 @@ using namespace std::chrono_literals;
 namespace {
 
 using ConnectionPtr = std::unique_ptr<Connection>;
-using Clock = std::chrono::steady_clock;
 
 void expect(bool holds, const std::string& what) {
     if (!holds) throw std::runtime_error(what);
@@ -46,17 +45,20 @@ void reads_what_it_has(Cluster& cluster) {
     ConnectionPtr writer = connect(cluster, leader, false);
     ConnectionPtr reader = connect(cluster, follower, true);
     answer_of(*writer, "CREATE TABLE t (id int PRIMARY KEY, v int)");
-    // Its own writes at once, others' within a second.
+    // Its own writes at once, others' eventually.
+    Stopwatch::Seconds longest_lag{0};
     for (int n = 1; n <= 50; ++n) {
         answer_of(*reader, fmt::format("INSERT INTO t VALUES ({}, 0)", n));
         expect(answer_of(*reader, "SELECT count(*) FROM t").rows[0][0] == std::to_string(n),
                "a session does not see what it has committed");
         answer_of(*writer, fmt::format("UPDATE t SET v = {0} WHERE id = {0}", n));
-        const auto patience = Clock::now() + 1s;
+        const Stopwatch lag;
         const std::string look = fmt::format("SELECT v FROM t WHERE id = {}", n);
-        while (answer_of(*reader, look).rows[0][0] != std::to_string(n))
-            expect(Clock::now() < patience, "a follower's reads stay behind");
+        wait_until([&] { return answer_of(*reader, look).rows[0][0] == std::to_string(n); },
+                   "a follower's reads stay behind");
+        longest_lag = std::max(longest_lag, lag.elapsed());
     }
+    report_latency("lag of follower reads", longest_lag, 1s);
     answer_of(*reader, "BEGIN");
     answer_of(*reader, "UPDATE t SET v = -1 WHERE id = 1");
     expect(answer_of(*reader, "SELECT v FROM t WHERE id = 1").rows[0][0] == "-1",
@@ -65,7 +67,9 @@ void reads_what_it_has(Cluster& cluster) {
     answer_of(*reader, "BEGIN ISOLATION LEVEL REPEATABLE READ");
     const Answer before = answer_of(*reader, "SELECT sum(v) FROM t");
     answer_of(*writer, "UPDATE t SET v = v + 1");
-    std::this_thread::sleep_for(300ms);
+    ConnectionPtr observer = connect(cluster, follower, true);
+    wait_until([&] { return answer_of(*observer, "SELECT sum(v) FROM t").rows != before.rows; },
+               "the follower does not apply an update");
     expect(answer_of(*reader, "SELECT sum(v) FROM t").rows == before.rows,
            "a snapshot changes within a transaction");
     answer_of(*reader, "COMMIT");
@@ -104,7 +108,7 @@ void tables_may_change_meanwhile(Cluster& cluster) {
     expect(wrong.empty(), "reading a table that changes: " + wrong);
 }
 
-/// The leader stands still: nobody can ask it, and nobody has to.
+/// Both other nodes are stopped, so a statement that needs any leader cannot succeed.
 void needs_no_leader(Cluster& cluster) {
     const int leader = cluster.await_leader(1), follower = other_than(leader);
     ConnectionPtr reader = connect(cluster, follower, true);
@@ -112,22 +116,20 @@ void needs_no_leader(Cluster& cluster) {
     const Answer before = answer_of(*connect(cluster, follower, false), "SELECT sum(v) FROM t");
     const Answer moment = answer_of(*reader, "SELECT clock_timestamp(), pg_sleep(0.002)");
     answer_of(*reader, "UPDATE t SET v = v + 1000");
-    cluster.signal(leader, SIGSTOP);
+    for (int node = 1; node <= cluster.size(); ++node)
+        if (node != follower) cluster.signal(node, SIGSTOP);
     // A moment that the node has seen pass needs no leader either.
     const Answer then = reader->execute(
         fmt::format("SELECT sum(v) FROM t AS OF SYSTEM TIME '{}'", *moment.rows[0][0]));
-    const auto begin = Clock::now();
+    const Stopwatch reads;
     for (int i = 0; i < 20; ++i) answer_of(*reader, "SELECT count(*) FROM t");
     // Nor does what is about the session alone.
-    for (const char* sql : {"SET statement_timeout = '9s'", "SHOW statement_timeout",
+    for (const char* sql : {"SET statement_timeout = '1h'", "SHOW statement_timeout",
                             "RESET statement_timeout", "LISTEN c", "UNLISTEN c"})
         answer_of(*reader, sql);
-    const auto took = Clock::now() - begin;
-    cluster.signal(leader, SIGCONT);
+    report_latency("20 follower reads without a leader", reads.elapsed(), 250ms);
+    for (int node = 1; node <= cluster.size(); ++node) cluster.signal(node, SIGCONT);
     expect(then.rows == before.rows, "AS OF SYSTEM TIME at a follower: " + then.summary());
-    expect(took < 250ms, "a follower's reads wait for the leader");
-    fmt::print("20 reads in {} ms while the leader stood still\n",
-               std::chrono::duration_cast<std::chrono::milliseconds>(took).count());
     cluster.wait_until_it_answers(leader);
 }
 
@@ -139,7 +141,8 @@ int main(int argc, char** argv) {
         return 2;
     }
     try {
-        Cluster cluster(argv[1], 3);
+        // A follower serves reads only until its election timeout expires.
+        Cluster cluster(argv[1], 3, {"--timeout-scale=100"});
         reads_what_it_has(cluster);
         tables_may_change_meanwhile(cluster);
         needs_no_leader(cluster);

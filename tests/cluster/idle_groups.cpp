@@ -1,14 +1,15 @@
-// idle_groups [groups, 512] [seconds, 10]: what many groups in which nothing happens cost three
-// nodes, which are here one process without a network. Fails at 5 % of a core per node.
+// idle_groups [groups, 512] [seconds, 10]: many idle groups on three nodes, here one process without
+// a network, elect leaders and quiesce. In bench/latency.sh their CPU time is also measured, for
+// the given number of seconds, and must stay below 5 % of a core per node.
 #include <sys/resource.h>
 #include <unistd.h>
 
 #include <cstdio>
 #include <filesystem>
-#include <thread>
 
 #include "cluster/groups/replica_groups.h"
 #include "cluster/state_names.h"
+#include "common/timing_for_test.h"
 #include "runtime/disk.h"
 #include "storage/memory_store.h"
 
@@ -30,7 +31,7 @@ class Node {
         write_state(map);
         ReplicaGroupsOptions options;
         options.replica.raft.self = id;
-        options.replica.raft.election_timeout = 400;
+        options.replica.raft.election_timeout = testing::is_latency_benchmark() ? 400 : 2000;
         options.replica.raft.heartbeat = 50;
         options.replica.rest_after = rest_after;
         groups_ = std::make_unique<ReplicaGroups>(
@@ -91,11 +92,15 @@ double cpu_seconds() {
            static_cast<double>(used.ru_utime.tv_usec + used.ru_stime.tv_usec) / 1e6;
 }
 
-void pause(int seconds) {
-    std::this_thread::sleep_for(std::chrono::seconds(seconds));
+/// Returns the percentage of a core that each node uses.
+double sample_cpu(int seconds) {
+    testing::inject_delay(std::chrono::seconds(2));  // warm-up
+    const double before = cpu_seconds();
+    testing::inject_delay(std::chrono::seconds(seconds));
+    return (cpu_seconds() - before) / seconds / kNodes * 100;
 }
 
-/// Percent of a core per node; negative: some group has no leader.
+/// Returns sample_cpu(), 0 if `seconds` is 0, or -1 if the groups do not settle.
 double measure(std::uint64_t groups, int seconds, RaftMillis rest_after) {
     const std::string directory =
         (std::filesystem::temp_directory_path() / fmt::format("idle_groups_{}", getpid())).string();
@@ -115,14 +120,10 @@ double measure(std::uint64_t groups, int seconds, RaftMillis rest_after) {
         return node->is_led() &&
                (rest_after == 0 || node->resting() + 1 >= node->groups().list().size());
     };
-    for (int waited = 0; waited < 8 && !std::ranges::all_of(nodes, is_settled); ++waited) pause(1);
-    pause(2);  // what is left to do after the elections
-    const double before = cpu_seconds();
-    pause(seconds);
-    const double used = (cpu_seconds() - before) / seconds / kNodes * 100;
-    bool led = true;
+    bool led = testing::eventually([&] { return std::ranges::all_of(nodes, is_settled); });
+    const double used = seconds > 0 ? sample_cpu(seconds) : 0;
     for (auto& node : nodes) {
-        led = led && node->is_led();
+        if (seconds > 0) led = led && node->is_led();
         std::printf("node: %zu of %zu replicas rest\n", node->resting(),
                     node->groups().list().size());
     }
@@ -137,6 +138,7 @@ double measure(std::uint64_t groups, int seconds, RaftMillis rest_after) {
 int main(int argc, char** argv) {
     const std::uint64_t groups = argc > 1 ? std::strtoull(argv[1], nullptr, 10) : 512;
     const int seconds = argc > 2 ? std::atoi(argv[2]) : 10;
+    if (!testing::is_latency_benchmark()) return measure(groups, 0, 1000) < 0 ? 1 : 0;
     const double awake = measure(groups, seconds, 0);
     const double resting = measure(groups, seconds, 1000);
     std::printf("%llu groups, percent of a core per node: %.2f awake, %.2f resting\n",

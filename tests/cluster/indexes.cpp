@@ -7,6 +7,7 @@
 #include "harness/busy_client.h"
 #include "harness/cluster_queries.h"
 #include "harness/connection.h"
+#include "harness/failpoint.h"
 #include "harness/seed.h"
 
 using namespace aerolith::testing;
@@ -107,10 +108,13 @@ void build_while_leader_ends(Cluster& cluster) {
     const int leader = cluster.await_leader(1), node = leader % kNodes + 1;
     auto connection = Connection::open(cluster.conninfo(node));
     expect(connection != nullptr, "a node does not answer");
+    Failpoint pause(cluster.data(node), "index_build.batch_written");
     connection->send("CREATE UNIQUE INDEX CONCURRENTLY t_u ON t (u)");
-    (void)connection->receive(std::chrono::milliseconds(20));
+    auto answer = pause.wait_until_reached_or_finished(*connection);  // a deadlock may abort it
+    expect(!answer || !answer->ok(), "the index was not built in batches");
     cluster.signal(leader, SIGKILL);
-    const auto answer = connection->receive(std::chrono::seconds(60));
+    pause.release();
+    if (!answer) answer = connection->receive();
     cluster.start(leader);
     cluster.wait_until_it_answers(leader);
     expect(answer.has_value(), "the index is never built");
@@ -133,7 +137,7 @@ void build_while_leader_ends(Cluster& cluster) {
 }
 
 void run(const std::string& binary, int rounds, unsigned seed) {
-    Cluster cluster(binary, kNodes);
+    Cluster cluster(binary, kNodes, {"--failpoints"});
     (void)scalar(cluster, 1,
                  "CREATE TABLE t (id int PRIMARY KEY, n int, u int, more int DEFAULT 0)");
     (void)scalar(cluster, 1,

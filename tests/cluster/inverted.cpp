@@ -164,7 +164,7 @@ void run(const std::string& binary, unsigned seed) {
     expect(vacuum != nullptr, "a node does not answer");
     vacuum->send("VACUUM t");
     cluster.signal(leader, SIGKILL);
-    const auto ended = vacuum->receive(std::chrono::seconds(60));
+    const auto ended = vacuum->receive();
     expect(ended && (ended->ok() || is_of_failover(*ended)), "VACUUM does not end as it should");
     cluster.start(leader);
     cluster.wait_until_it_answers(leader);
@@ -179,6 +179,8 @@ void run(const std::string& binary, unsigned seed) {
     std::printf("a scrub agrees\n");
     fold_pending_list(cluster, 3);
     compare_everywhere(cluster, "a fold of what lies at two nodes");
+    (void)scalar(cluster, 2, "SELECT aerolith.scrub()");
+    std::printf("a scrub agrees after the last pending-list merge\n");
     int made = 0;
     for (auto& client : clients) {
         made += client->stop();

@@ -10,19 +10,18 @@
 
 #include "harness/cluster_queries.h"
 #include "harness/connection.h"
+#include "harness/failpoint.h"
 
 using namespace aerolith::testing;
-using namespace std::chrono_literals;
 
 namespace {
 
 using Clock = std::chrono::steady_clock;
 
 constexpr int kNodes = 3;
-constexpr auto kPatience = 300s;
 
 void execute(Connection& connection, const std::string& sql) {
-    const Answer answer = connection.execute(sql, {}, kPatience);
+    const Answer answer = connection.execute(sql);
     expect(answer.ok(), sql + ": " + answer.summary());
 }
 
@@ -35,19 +34,21 @@ std::unique_ptr<Connection> begin(Cluster& cluster, int node, const std::string&
     return connection;
 }
 
-/// Sends COMMIT, and returns when some of the transaction has reached the logs.
-void begin_commit(Cluster& cluster, int node, Connection& connection) {
+/// Sends COMMIT and pauses it after some of the transaction has reached the logs.
+std::unique_ptr<Failpoint> begin_commit(Cluster& cluster, int node, Connection& connection) {
+    auto pause = std::make_unique<Failpoint>(cluster.data(node), "commit.half_staged");
     const std::string query =
         "SELECT last_index FROM aerolith.raft_groups WHERE consensus_group = 1";
     const long before = std::stol(scalar(cluster, node, query));
     expect(connection.send("COMMIT"), "COMMIT cannot be sent");
-    const auto deadline = Clock::now() + 30s;
-    while (std::stol(scalar(cluster, node, query)) < before + 8)
-        expect(Clock::now() < deadline, "nothing reaches the log");
+    pause->wait_until_reached(connection);
+    wait_until([&] { return std::stol(scalar(cluster, node, query)) >= before + 8; },
+               "nothing reaches the log");
+    return pause;
 }
 
 Answer end(Connection& connection) {
-    const std::optional<Answer> answer = connection.receive(kPatience);
+    const std::optional<Answer> answer = connection.receive();
     expect(answer.has_value(), "COMMIT does not end");
     return *answer;
 }
@@ -63,6 +64,7 @@ class SmallTransactions {
                   const Answer answer = connection->execute("UPDATE small SET n = n + 1");
                   if (!answer.ok()) problem_ = answer.summary();
                   longest_ = std::max(longest_, Clock::now() - begun);
+                  pace_client();
               }
           }) {}
     double longest_seconds() {
@@ -80,7 +82,10 @@ class SmallTransactions {
 };
 
 void run(const std::string& binary, int megabytes) {
-    Cluster cluster(binary, kNodes);
+    // The benchmark checks that a large commit causes no election even with the default timeouts.
+    Cluster cluster(
+        binary, kNodes,
+        {"--failpoints", is_latency_benchmark() ? "--timeout-scale=1" : "--timeout-scale=10"});
     (void)scalar(cluster, 1, "CREATE TABLE small (n int)");
     (void)scalar(cluster, 1, "INSERT INTO small VALUES (0)");
     (void)scalar(cluster, 1, "CREATE TABLE large (id int PRIMARY KEY, pad text)");
@@ -92,9 +97,13 @@ void run(const std::string& binary, int megabytes) {
     const int gateway = leader % kNodes + 1, other = gateway % kNodes + 1;
 
     auto connection = begin(cluster, gateway, fill);
-    begin_commit(cluster, gateway, *connection);
+    auto pause = begin_commit(cluster, gateway, *connection);
+    // Small transactions commit while the large commit is in progress.
+    for (int node = 1; node <= kNodes; ++node)
+        (void)scalar(cluster, node, "UPDATE small SET n = n + 1");
     connection->cancel();
     Answer answer = end(*connection);
+    pause.reset();
     expect(answer.sqlstate == "57014", "cancelled: " + answer.summary());
     expect_everywhere(cluster, "SELECT count(*) FROM large", "0");
     std::printf("a commit was cancelled on its way\n");
@@ -114,8 +123,9 @@ void run(const std::string& binary, int megabytes) {
     expect(cluster.await_leader(gateway) == leader, "another node leads");
 
     connection = begin(cluster, gateway, "UPDATE large SET pad = pad || 'x'");
-    begin_commit(cluster, gateway, *connection);
+    pause = begin_commit(cluster, gateway, *connection);
     cluster.signal(leader, SIGKILL);
+    pause.reset();
     answer = end(*connection);
     expect(answer.ok() && answer.tag == "COMMIT", "with another leader: " + answer.summary());
     cluster.start(leader);

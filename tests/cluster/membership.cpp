@@ -4,27 +4,13 @@
 
 #include <chrono>
 #include <cstdio>
-#include <thread>
 
 #include "harness/cluster_queries.h"
 #include "harness/connection.h"
 
 using namespace aerolith::testing;
-using namespace std::chrono_literals;
 
 namespace {
-
-/// Until it is done: the group may be busy with another change.
-void retry(Cluster& cluster, int node, const std::string& statement) {
-    const auto deadline = std::chrono::steady_clock::now() + 30s;
-    for (;; std::this_thread::sleep_for(50ms)) {
-        auto connection = Connection::open(cluster.conninfo(node));
-        const Answer answer = connection ? connection->execute(statement) : Answer{};
-        if (connection && answer.ok()) return;
-        expect(std::chrono::steady_clock::now() < deadline,
-               fmt::format("node {}: {}: {}", node, statement, answer.summary()));
-    }
-}
 
 int replace(Cluster& cluster, int gone, int asked) {
     const int added = cluster.add_node();

@@ -6,7 +6,6 @@
 #include <memory>
 #include <set>
 #include <stdexcept>
-#include <thread>
 
 #include "harness/cluster.h"
 #include "harness/connection.h"
@@ -16,12 +15,11 @@ using namespace std::chrono_literals;
 
 namespace {
 
-using Clock = std::chrono::steady_clock;
 using ConnectionPtr = std::unique_ptr<Connection>;
 
 constexpr int kNodes = 3;
 constexpr int kSkipped = 77;  // as CMakeLists.txt has it
-constexpr auto kCutFor = 4s;
+constexpr std::size_t kMinWrites = 100;
 
 void expect(bool truth, const std::string& what) {
     if (!truth) throw std::runtime_error(what);
@@ -74,19 +72,28 @@ class Rows {
     std::set<int> acknowledged_;
 };
 
-/// How long the others were without a commit.
+/// Writes until the majority has dropped its connections to `cut_off`. Returns the longest commit.
 std::chrono::duration<double> write_at_the_others(const Cluster& cluster, int cut_off, Rows& rows) {
     std::vector<ConnectionPtr> others;
     for (int node = 1; node <= kNodes; ++node) {
         if (node != cut_off) others.push_back(connect(cluster, node));
     }
     std::chrono::duration<double> longest{0};
-    const auto end = Clock::now() + kCutFor;
-    for (std::size_t turn = 0; Clock::now() < end; ++turn) {
-        const auto begin = Clock::now();
-        rows.insert(*others[turn % others.size()]);
-        longest = std::max<std::chrono::duration<double>>(longest, Clock::now() - begin);
-    }
+    const auto insert = [&] {
+        const Stopwatch commit;
+        rows.insert(*others[rows.acknowledged() % others.size()]);
+        longest = std::max(longest, commit.elapsed());
+    };
+    for (std::size_t i = 0; i < kMinWrites; ++i) insert();
+    const std::string disconnected =
+        fmt::format("SELECT 1 FROM aerolith.nodes WHERE node = {} AND NOT connected", cut_off);
+    for (const ConnectionPtr& other : others)
+        wait_until(
+            [&] {
+                insert();
+                return !other->execute(disconnected).rows.empty();
+            },
+            "an isolated node stays connected");
     return longest;
 }
 
@@ -107,10 +114,10 @@ void cut_off(Cluster& cluster, NodeNetwork& network, int node, Rows& rows) {
     expect(!inserted || !inserted->ok(), "a node that is cut off acknowledges a write");
 
     network.heal();
-    if (!inserted) inserted = writer->receive(30s);
+    if (!inserted) inserted = writer->receive();
     expect(inserted.has_value(), "a write is not answered after the cut");
     rows.note(doubtful, *inserted);
-    if (!seen) seen = reader->receive(30s);
+    if (!seen) seen = reader->receive();
     expect(seen.has_value(), "a query is not answered after the cut");
     expect(!seen->ok() || std::stoul(*seen->rows[0][0]) >= before + written,
            "a node that was cut off shows old rows");

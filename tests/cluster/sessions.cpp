@@ -4,13 +4,11 @@
 #include <chrono>
 #include <cstdio>
 #include <stdexcept>
-#include <thread>
 
 #include "harness/cluster.h"
 #include "harness/connection.h"
 
 using namespace aerolith::testing;
-using namespace std::chrono_literals;
 
 namespace {
 
@@ -52,23 +50,23 @@ void activity_shows_every_node(Cluster& cluster) {
 
 /// Waits until the session at another node does what `state` says.
 void await_state(Connection& observer, int process_id, const std::string& state) {
-    for (int i = 0; i < 500; ++i) {
-        Answer answer = observer.execute(
-            fmt::format("SELECT state FROM pg_stat_activity WHERE pid = {}", process_id));
-        if (answer.ok() && !answer.rows.empty() && answer.rows[0][0] == state) return;
-        std::this_thread::sleep_for(10ms);
-    }
-    throw std::runtime_error("a session at another node never becomes " + state);
+    wait_until(
+        [&] {
+            Answer answer = observer.execute(
+                fmt::format("SELECT state FROM pg_stat_activity WHERE pid = {}", process_id));
+            return answer.ok() && !answer.rows.empty() && answer.rows[0][0] == state;
+        },
+        "a session at another node never becomes " + state);
 }
 
 void sessions_are_stopped_from_elsewhere(Cluster& cluster) {
     ConnectionPtr here = connect(cluster, 1);
     ConnectionPtr there = connect(cluster, 2);
     const int process_id = there->process_id();
-    there->send("SELECT pg_sleep(30)");
+    there->send("SELECT pg_sleep(3600)");
     await_state(*here, process_id, "active");
     expect_answer(*here, fmt::format("SELECT pg_cancel_backend({})", process_id), "t");
-    auto cancelled = there->receive(5s);
+    auto cancelled = there->receive();
     expect(cancelled && cancelled->sqlstate == "57014", "a query at another node is not cancelled");
     expect_answer(*there, "SELECT 1", "1");
 
@@ -80,21 +78,23 @@ void sessions_are_stopped_from_elsewhere(Cluster& cluster) {
         expect(refused.sqlstate == "42501", "anybody may stop a superuser's session");
     }
     expect_answer(*here, fmt::format("SELECT pg_terminate_backend({})", process_id), "t");
-    auto ended = there->receive(5s);
+    const std::string listed =
+        fmt::format("SELECT count(*) FROM pg_stat_activity WHERE pid = {}", process_id);
+    wait_until([&] { return run(*here, listed) == "0"; }, "a terminated session stays listed");
     expect(!there->execute("SELECT 1").ok(), "a session at another node goes on");
     expect_answer(*here, "SELECT pg_cancel_backend(1)", "f");
     expect_answer(*here, fmt::format("SELECT pg_terminate_backend({})", process_id), "f");
 }
 
-/// What has come within the time, until there are as many as asked for.
-std::vector<std::string> notifications(Connection& connection, std::size_t count) {
+/// Returns the payloads that the listener receives before a marker, which it sends to itself.
+std::vector<std::string> notifications(Connection& listener) {
+    run(listener, "LISTEN marker");
+    run(listener, "NOTIFY marker, 'marker'");
     std::vector<std::string> payloads;
-    const auto deadline = std::chrono::steady_clock::now() + 10s;
-    while (payloads.size() < count && std::chrono::steady_clock::now() < deadline) {
-        std::optional<std::string> payload = connection.notification(100ms);
-        if (payload) payloads.push_back(*payload);
+    for (std::optional<std::string> payload; (payload = listener.notification()) != "marker";) {
+        expect(payload.has_value(), "a notification is missing");
+        payloads.push_back(*payload);
     }
-    while (auto more = connection.notification(50ms)) payloads.push_back(*more);
     return payloads;
 }
 
@@ -123,12 +123,11 @@ void listeners_at_every_node_hear_once(Cluster& cluster) {
         }
     }
     for (ConnectionPtr& listener : listeners) {
-        expect(notifications(*listener, said.size()) == said,
-               "a listener heard something else than was said");
+        expect(notifications(*listener) == said, "a listener heard something else than was said");
         run(*listener, "UNLISTEN *");
     }
     run(*senders[0], "NOTIFY news");
-    expect(notifications(*listeners[1], 0).empty(), "UNLISTEN does not end it");
+    expect(notifications(*listeners[1]).empty(), "UNLISTEN does not end it");
 }
 
 /// Who is told can see what was committed, wherever it is.
@@ -140,7 +139,7 @@ void told_is_visible(Cluster& cluster) {
         run(*listener, "LISTEN rows");
         for (int n = 0; n < 50; ++n) {
             run(*sender, fmt::format("INSERT INTO news VALUES ({0}); NOTIFY rows, '{0}'", n));
-            expect(listener->notification(5s) == std::to_string(n), "a notification is missing");
+            expect(listener->notification() == std::to_string(n), "a notification is missing");
             expect_answer(*listener, fmt::format("SELECT count(*) FROM news WHERE n = {}", n),
                           std::to_string(node));
         }
@@ -170,7 +169,7 @@ int main(int argc, char** argv) {
         return 2;
     }
     try {
-        Cluster cluster(argv[1], 3);
+        Cluster cluster(argv[1], 3, {kStableLeader});
         activity_shows_every_node(cluster);
         sessions_are_stopped_from_elsewhere(cluster);
         listeners_at_every_node_hear_once(cluster);

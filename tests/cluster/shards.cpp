@@ -9,7 +9,6 @@
 #include "harness/connection.h"
 
 using namespace aerolith::testing;
-using namespace std::chrono_literals;
 
 namespace {
 
@@ -206,12 +205,14 @@ void merge(Cluster& cluster) {
 void split_by_load(Cluster& cluster) {
     (void)scalar(cluster, 1, "CREATE TABLE busy (id int PRIMARY KEY, n int)");
     (void)scalar(cluster, 1, "INSERT INTO busy SELECT id, 0 FROM generate_series(1, 5000) id");
-    const auto deadline = std::chrono::steady_clock::now() + 90s;
-    for (int i = 0; scalar(cluster, 2, shards_of("busy")) == "0"; ++i) {
-        expect(std::chrono::steady_clock::now() < deadline, "a busy shard stays whole");
-        (void)scalar(cluster, 1,
-                     fmt::format("UPDATE busy SET n = n + 1 WHERE id % 50 = {}", i % 50));
-    }
+    int round = 0;
+    wait_until(
+        [&] {
+            (void)scalar(cluster, 1,
+                         fmt::format("UPDATE busy SET n = n + 1 WHERE id % 50 = {}", round++ % 50));
+            return scalar(cluster, 2, shards_of("busy")) != "0";
+        },
+        "a busy shard stays whole");
     await(cluster, 3,
           "SELECT count(*) > 0 FROM aerolith.jobs WHERE target LIKE 'shard % for its writes'", "t");
     std::printf("a busy shard in two\n");
@@ -276,7 +277,7 @@ int main(int argc, char** argv) {
             {split_where_told, split_by_size, split_colocated_by_size, stay_merged, survive});
         run(binary, {"--shard-size", "2MB"}, {split_around_dropped});
         run(binary, {"--commit-record-size", "0"}, {merge, spread_by_hash});
-        run(binary, {"--shard-writes", "500"}, {split_by_load});
+        run(binary, {"--shard-writes", "100"}, {split_by_load});
     } catch (const std::exception& failure) {
         std::printf("FAILED: %s\n", failure.what());
         return 1;

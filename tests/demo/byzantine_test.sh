@@ -9,9 +9,11 @@ port=$((20000 + RANDOM % 10000))
 demo=''
 passed=0 failed=0
 
+source "$(dirname "$0")/../harness/timing.sh"
+
 clean_up() {
     [[ -n $demo ]] && kill -9 "$demo" 2>/dev/null
-    sleep 0.2
+    wait_until no_server_in "$directory"
     rm -rf "$directory"
 }
 trap clean_up EXIT
@@ -27,21 +29,11 @@ check() {  # check <what> <expected> <got>
         printf '%s\n    expected %s\n    got      %s\n' "$1" "$2" "$3"
     fi
 }
-soon() {  # soon <seconds> <expected> <command>...: what the command said last
-    local end=$((SECONDS + $1)) expected=$2 got=''
-    shift 2
-    while [[ $SECONDS -lt $end ]]; do
-        got=$("$@")
-        [[ $got == "$expected" ]] && break
-        sleep 0.1
-    done
-    echo "$got"
-}
 start_demo() {
     : >"$log"
     setsid "$aerolith" demo --nodes 4 --replication byzantine --data-dir "$directory" --port $port >"$log" 2>&1 &
     demo=$!
-    check "starts" "1" "$(soon 60 1 grep -c 'the cluster is ready' "$log")"
+    check "starts" "1" "$(await_output 1 grep -c 'the cluster is ready' "$log")"
 }
 stop_demo() {
     kill -INT $demo
@@ -56,7 +48,7 @@ start_demo
 check "a table" "" "$(ask 1 'CREATE TABLE t (id int PRIMARY KEY, node int)')"
 for node in 1 2 3 4; do check "write at $node" "" "$(ask $node "INSERT INTO t VALUES ($node, $node)")"; done
 for node in 1 2 3 4; do check "read at $node" "4" "$(ask $node 'SELECT count(*) FROM t')"; done
-check "a quorum confirms" "t" "$(soon 10 t ask 1 "$confirmed")"
+check "a quorum confirms" "t" "$(await_output t ask 1 "$confirmed")"
 for node in 1 4; do
     psql -X -q -A -t -h "$directory" -p $((port + node - 1)) -U postgres postgres \
         -c "UPDATE t SET node = node WHERE id = $node" -c 'SELECT aerolith.receipt()' >"$directory/receipt$node" 2>&1
@@ -65,14 +57,14 @@ for node in 1 4; do
 done
 
 kill -9 "$(pgrep -P $demo -f "$directory/node1" | head -1)"
-check "another leads" "" "$(soon 20 '' ask 2 'INSERT INTO t VALUES (5, 2)')"
+check "another leads" "" "$(await_output '' ask 2 'INSERT INTO t VALUES (5, 2)')"
 check "three agree" "5" "$(ask 4 'SELECT count(*) FROM t')"
 check "nobody lies" "0" "$(ask 3 'SELECT count(*) FROM aerolith.evidence')"
 stop_demo
 
 start_demo
 check "the data is there" "5" "$(ask 1 'SELECT count(*) FROM t')"
-check "it goes on" "" "$(soon 20 '' ask 3 'INSERT INTO t VALUES (6, 3)')"
+check "it goes on" "" "$(await_output '' ask 3 'INSERT INTO t VALUES (6, 3)')"
 stop_demo
 
 [[ $failed -gt 0 ]] && tail -50 "$log"

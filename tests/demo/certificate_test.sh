@@ -6,6 +6,7 @@ scratch=$(mktemp -d)
 readonly scratch
 trap 'rm -rf "$scratch"' EXIT
 passed=0 failed=0
+source "$(dirname "$0")/../harness/timing.sh"
 
 check() {  # check <what> <command>...
     local what=$1
@@ -50,8 +51,9 @@ issue clients clients; issue ann ann clients; issue bob bob clients; issue forge
     --certificate "$scratch/served/server.crt" --key "$scratch/served/server.key" >"$scratch/log" 2>&1 &
 server=$!
 trap 'kill $server; wait $server; rm -rf "$scratch"' EXIT
-export PGPORT=$port PGUSER=postgres PGDATABASE=postgres PGPASSWORD=secret PGCONNECT_TIMEOUT=10
-until grep -q 'ready: psql' "$scratch/log" || ! kill -0 $server; do sleep 0.1; done
+export PGPORT=$port PGUSER=postgres PGDATABASE=postgres PGPASSWORD=secret PGCONNECT_TIMEOUT=300
+logged_or_exited() { (($(grep -c "$2" "$scratch/log") >= $1)) || ! kill -0 $server; }  # <times> <text>
+wait_until logged_or_exited 1 'ready: psql'
 encryption() {  # encryption <psql's connection>
     psql "$1" -XAtc "SELECT ssl, version, bits >= 128 FROM pg_stat_ssl WHERE pid = pg_backend_pid()"
 }
@@ -65,7 +67,7 @@ reloads=0
 reload() {  # the rules are read last
     kill -HUP $server
     reloads=$((reloads + 1))
-    until [[ $(grep -c 'read pg_hba.conf again' "$scratch/log") == "$reloads" ]] || ! kill -0 $server; do sleep 0.1; done
+    wait_until logged_or_exited $reloads 'read pg_hba.conf again'
 }
 trusting() { encryption "host=localhost sslmode=verify-full sslrootcert=$scratch/$1"; }
 cp "$scratch/served/server.crt" "$scratch/old.crt"

@@ -10,10 +10,12 @@ port=$((20000 + RANDOM % 10000))
 declare -A processes
 passed=0 failed=0
 
+source "$(dirname "$0")/../harness/timing.sh"
+
 clean_up() {
     local node
     for node in "${!processes[@]}"; do kill -9 "${processes[$node]}" 2>/dev/null; done
-    sleep 0.2
+    wait_until no_server_in "$directory"
     rm -rf "$directory"
 }
 trap clean_up EXIT
@@ -28,16 +30,6 @@ check() {  # check <what> <expected> <got>
         failed=$((failed + 1))
         printf '%s\n    expected %s\n    got      %s\n' "$1" "$2" "$3"
     fi
-}
-soon() {  # soon <seconds> <expected> <command>...: what the command said last
-    local end=$((SECONDS + $1)) expected=$2 got=''
-    shift 2
-    while [[ $SECONDS -lt $end ]]; do
-        got=$("$@")
-        [[ $got == "$expected" ]] && break
-        sleep 0.1
-    done
-    echo "$got"
 }
 says() {  # says <what> <text> <subcommand of cluster>...: it succeeds, and prints the text
     local what=$1 text=$2
@@ -73,7 +65,7 @@ voters() { ask "$1" "SELECT string_agg(node::text, ',' ORDER BY node) FROM aerol
 leader() { ask "$1" "SELECT node FROM aerolith.nodes WHERE is_leader"; }
 
 start 1
-check "a database" "" "$(soon 30 '' ask 1 'CREATE TABLE t (id int PRIMARY KEY)')"
+check "a database" "" "$(await_output '' ask 1 'CREATE TABLE t (id int PRIMARY KEY)')"
 check "with rows" "" "$(ask 1 'INSERT INTO t SELECT generate_series(1, 1000)')"
 check "alone" "ERROR:  55000" "$(ask 1 'SELECT aerolith.transfer_leadership(1)')"
 says "status" "stands alone" status --host "$directory" --port $((port + 1))
@@ -86,15 +78,15 @@ refuses "again" "a node of a cluster already" "${init[@]}"
 refuses "another's authority" "that of cluster \"test\"" \
     init --data-dir "$directory/x" --cluster other --ca "$ca" --listen "$(address 9)"
 start 1
-check "the data" 1000 "$(soon 30 1000 ask 1 'SELECT count(*) FROM t')"
+check "the data" 1000 "$(await_output 1000 ask 1 'SELECT count(*) FROM t')"
 
 # shellcheck disable=SC2046
 for node in 2 3; do
     says "join" "aerolith start --data-dir" $(join $node)
     start $node
 done
-check "three voters" 1,2,3 "$(soon 40 1,2,3 voters 1)"
-for node in 2 3; do check "the data at $node" 1000 "$(soon 20 1000 ask $node 'SELECT count(*) FROM t')"; done
+check "three voters" 1,2,3 "$(await_output 1,2,3 voters 1)"
+for node in 2 3; do check "the data at $node" 1000 "$(await_output 1000 ask $node 'SELECT count(*) FROM t')"; done
 check "write" "" "$(ask 3 'INSERT INTO t VALUES (1001)')"
 # shellcheck disable=SC2046
 refuses "a second time" "a node of a cluster already" $(join 2)
@@ -107,9 +99,9 @@ refuses "no such node" "node 9 is not in the cluster" decommission --node 9 --ho
 refuses "nobody there" "Connection refused" status --host 127.0.0.1 --port 1
 
 check "hand over" t "$(ask 1 'SELECT aerolith.transfer_leadership(2)')"
-check "seen" 2 "$(soon 5 2 leader 3)"
+check "seen" 2 "$(await_output 2 leader 3)"
 check "from elsewhere" t "$(ask 3 'SELECT aerolith.transfer_leadership(1)')"
-check "seen" 1 "$(soon 5 1 leader 2)"
+check "seen" 1 "$(await_output 1 leader 2)"
 check "where it is" t "$(ask 2 'SELECT aerolith.transfer_leadership(1)')"
 check "to nobody" "ERROR:  22023" "$(ask 2 'SELECT aerolith.transfer_leadership(9)')"
 check "to no number" "ERROR:  22023" "$(ask 2 'SELECT aerolith.transfer_leadership(-1)')"
@@ -121,15 +113,15 @@ check "no superuser" "ERROR:  42501" "$(ask 1 'SET ROLE plain; SELECT aerolith.t
 # shellcheck disable=SC2046
 says "a fourth" "aerolith start --data-dir" $(join 4)
 start 4
-check "four voters" 1,2,3,4 "$(soon 40 1,2,3,4 voters 1)"
+check "four voters" 1,2,3,4 "$(await_output 1,2,3,4 voters 1)"
 says "the leader leaves" "Node 1 has left the cluster" decommission --node 1 --host "$directory" --port $((port + 3))
-check "three are left" 2,3,4 "$(soon 5 2,3,4 voters 2)"
-check "they write" "" "$(soon 10 '' ask 4 'INSERT INTO t VALUES (1002)')"
+check "three are left" 2,3,4 "$(await_output 2,3,4 voters 2)"
+check "they write" "" "$(await_output '' ask 4 'INSERT INTO t VALUES (1002)')"
 check "they agree" 1002 "$(ask 2 'SELECT count(*) FROM t')"
 stop 1
 start 1
 told() { grep -q "this node has been removed from the cluster" "$directory/1.log" && echo yes; }
-check "it is told" yes "$(soon 20 yes told)"
+check "it is told" yes "$(await_output yes told)"
 check "and stays out" 2,3,4 "$(voters 3)"
 kill -9 "${processes[1]}"
 wait "${processes[1]}" 2>/dev/null

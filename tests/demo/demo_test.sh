@@ -9,10 +9,12 @@ port=$((20000 + RANDOM % 10000))
 demo='' stray=''
 passed=0 failed=0
 
+source "$(dirname "$0")/../harness/timing.sh"
+
 clean_up() {
     [[ -n $demo ]] && kill -9 "$demo" 2>/dev/null
     [[ -n $stray ]] && kill -9 "$stray" 2>/dev/null
-    sleep 0.2
+    wait_until no_server_in "$directory"
     rm -rf "$directory"
 }
 trap clean_up EXIT
@@ -28,21 +30,11 @@ check() {  # check <what> <expected> <got>
         printf '%s\n    expected %s\n    got      %s\n' "$1" "$2" "$3"
     fi
 }
-soon() {  # soon <seconds> <expected> <command>...: what the command said last
-    local end=$((SECONDS + $1)) expected=$2 got=''
-    shift 2
-    while [[ $SECONDS -lt $end ]]; do
-        got=$("$@")
-        [[ $got == "$expected" ]] && break
-        sleep 0.1
-    done
-    echo "$got"
-}
 start_demo() {
     : >"$log"
     setsid "$aerolith" demo --nodes 3 --data-dir "$directory" --port $port >"$log" 2>&1 &
     demo=$!
-    check "starts" "1" "$(soon 60 1 grep -c 'the cluster is ready' "$log")"
+    check "starts" "1" "$(await_output 1 grep -c 'the cluster is ready' "$log")"
 }
 stop_demo() {
     kill -INT $demo
@@ -70,13 +62,13 @@ check "a quorum signs" "t" "$(ask 1 "SELECT replication = 'crash' AND index > 0 
 
 victim=$(pgrep -P $demo -f "$directory/node3" | head -1)
 kill -9 "$victim"
-check "its end is told" "1" "$(soon 10 1 grep -c 'node 3 has ended (signal 9)' "$log")"
-check "two go on" "" "$(soon 20 '' ask 1 'INSERT INTO t VALUES (4, 1)')"
+check "its end is told" "1" "$(await_output 1 grep -c 'node 3 has ended (signal 9)' "$log")"
+check "two go on" "" "$(await_output '' ask 1 'INSERT INTO t VALUES (4, 1)')"
 check "two agree" "4" "$(ask 2 'SELECT count(*) FROM t')"
 read -ra again <<<"$(grep -A1 'node 3 has ended' "$log" | tail -1)"
 "$aerolith" "${again[@]:1}" >"$directory/again.log" 2>&1 &
 stray=$!
-check "it comes back" "4" "$(soon 30 4 ask 3 'SELECT count(*) FROM t')"
+check "it comes back" "4" "$(await_output 4 ask 3 'SELECT count(*) FROM t')"
 check "it writes" "" "$(ask 3 'INSERT INTO t VALUES (5, 3)')"
 check "all know" "5" "$(ask 1 'SELECT count(*) FROM t')"
 kill -INT $stray
@@ -87,7 +79,7 @@ stop_demo
 start_demo
 check "the data is there" "5" "$(ask 2 'SELECT count(*) FROM t')"
 kill -9 "$(pgrep -P $demo -f "$directory/node1" | head -1)"
-check "another leads" "" "$(soon 20 '' ask 2 'INSERT INTO t VALUES (6, 2)')"
+check "another leads" "" "$(await_output '' ask 2 'INSERT INTO t VALUES (6, 2)')"
 check "the others agree" "6" "$(ask 3 'SELECT count(*) FROM t')"
 stop_demo
 

@@ -18,6 +18,7 @@ void BusyClient::run(Cluster& cluster, int node) {
         if (!connection || !connection->alive())
             connection = Connection::open(cluster.conninfo(node));
         if (connection) failure_ = act(*connection);
+        pace_client();
     }
 }
 

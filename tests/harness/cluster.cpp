@@ -8,14 +8,12 @@
 #include <filesystem>
 #include <fstream>
 #include <stdexcept>
-#include <thread>
 
 #include "harness/cluster_queries.h"
 #include "harness/connection.h"
 
 namespace aerolith::testing {
 
-using namespace std::chrono_literals;
 namespace fs = std::filesystem;
 
 Cluster::Cluster(std::string binary, int nodes, std::vector<std::string> options,
@@ -121,14 +119,13 @@ void Cluster::expect_running(int node) {
 }
 
 void Cluster::wait_until_it_answers(int node) {
-    const auto deadline = std::chrono::steady_clock::now() + 60s;
     std::string problem;
-    while (std::chrono::steady_clock::now() < deadline) {
-        expect_running(node);
-        if (Connection::open(conninfo(node), &problem)) return;
-        std::this_thread::sleep_for(10ms);
-    }
-    throw std::runtime_error(fmt::format("node {} does not answer: {}", node, problem));
+    wait_until(
+        [&] {
+            expect_running(node);
+            return Connection::open(conninfo(node), &problem) != nullptr;
+        },
+        [&] { return fmt::format("node {} does not answer: {}", node, problem); });
 }
 
 void Cluster::signal(int node, int signal) {
@@ -138,17 +135,6 @@ void Cluster::signal(int node, int signal) {
     if (signal != SIGKILL && signal != SIGTERM) return;
     waitpid(process, nullptr, 0);
     process = -1;
-}
-
-bool Cluster::ends_by_itself(int node, int seconds) {
-    pid_t& process = nodes_[static_cast<std::size_t>(node - 1)].process;
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(seconds);
-    while (waitpid(process, nullptr, WNOHANG) == 0) {
-        if (std::chrono::steady_clock::now() > deadline) return false;
-        std::this_thread::sleep_for(20ms);
-    }
-    process = -1;
-    return true;
 }
 
 void Cluster::wipe(int node) {
@@ -165,11 +151,10 @@ int Cluster::leader(int asked) {
 }
 
 int Cluster::await_leader(int asked, int other_than) {
-    using namespace std::chrono;
-    const auto deadline = steady_clock::now() + 60s;
-    for (; steady_clock::now() < deadline; std::this_thread::sleep_for(10ms))
-        if (const int found = leader(asked); found != 0 && found != other_than) return found;
-    throw std::runtime_error(fmt::format("node {} finds no leader:\n{}", asked, log_tail(asked)));
+    int found = 0;
+    wait_until([&] { return (found = leader(asked)) != 0 && found != other_than; },
+               [&] { return fmt::format("node {} finds no leader:\n{}", asked, log_tail(asked)); });
+    return found;
 }
 
 std::string Cluster::log_tail(int node) const {

@@ -8,6 +8,9 @@
 
 namespace aerolith::testing {
 
+/// Server option for tests that an unintended election would fail. Failovers take seconds with it.
+inline constexpr const char* kStableLeader = "--timeout-scale=5";
+
 /// Several nodes of ours on this machine, each a process that a test may end as it likes. Nodes are
 /// numbered from 1; the first founds the cluster.
 class Cluster {
@@ -48,8 +51,6 @@ class Cluster {
     /// A node's data directory, and the directory with the authority's certificate.
     std::string data(int node) const;
     std::string authority() const { return directory_.path() + "/ca"; }
-    /// Waits until the node has ended by itself; false when it does not within the time.
-    bool ends_by_itself(int node, int seconds);
 
   private:
     struct Node {

@@ -5,13 +5,10 @@
 #include <chrono>
 #include <cstdio>
 #include <stdexcept>
-#include <thread>
 
 #include "harness/connection.h"
 
 namespace aerolith::testing {
-
-using namespace std::chrono_literals;
 
 int run_test(const std::function<void()>& test) {
     try {
@@ -43,28 +40,35 @@ std::string scalar(Cluster& cluster, int node, const std::string& query) {
 }
 
 void await(Cluster& cluster, int node, const std::string& query, const std::string& wanted) {
-    const auto deadline = std::chrono::steady_clock::now() + 30s;
-    for (std::string seen;; std::this_thread::sleep_for(50ms)) {
-        seen = scalar(cluster, node, query);
-        if (seen == wanted) return;
-        expect(std::chrono::steady_clock::now() < deadline,
-               fmt::format("node {}: {} stays {}", node, query, seen));
-    }
+    std::string seen;
+    wait_until([&] { return (seen = scalar(cluster, node, query)) == wanted; },
+               [&] { return fmt::format("node {}: {} stays {}", node, query, seen); });
 }
 
 void await_mode(Cluster& cluster, int node, const std::string& mode) {
-    const auto deadline = std::chrono::steady_clock::now() + 30s;
-    for (;; std::this_thread::sleep_for(10ms)) {
-        const auto connection = Connection::open(cluster.conninfo(node));
-        const Answer answer =
-            connection
-                ? connection->execute("SELECT DISTINCT replication FROM aerolith.certificates")
-                : Answer{};
-        if (connection && answer.ok() && answer.rows.at(0).at(0) == mode) return;
-        cluster.expect_running(node);
-        expect(std::chrono::steady_clock::now() < deadline,
-               fmt::format("node {} is not in mode {}: {}", node, mode, answer.summary()));
-    }
+    Answer answer;
+    wait_until(
+        [&] {
+            cluster.expect_running(node);
+            const auto connection = Connection::open(cluster.conninfo(node));
+            if (!connection) return false;
+            answer = connection->execute("SELECT DISTINCT replication FROM aerolith.certificates");
+            return answer.ok() && answer.rows.at(0).at(0) == mode;
+        },
+        [&] { return fmt::format("node {} is not in mode {}: {}", node, mode, answer.summary()); });
+}
+
+void retry(Cluster& cluster, int node, const std::string& statement) {
+    std::string problem;
+    wait_until(
+        [&] {
+            const auto connection = Connection::open(cluster.conninfo(node), &problem);
+            if (!connection) return false;
+            const Answer answer = connection->execute(statement);
+            problem = answer.summary();
+            return answer.ok();
+        },
+        [&] { return fmt::format("node {}: {}: {}", node, statement, problem); });
 }
 
 void expect_everywhere(Cluster& cluster, const std::string& query, const std::string& wanted) {

@@ -16,10 +16,12 @@ void expect(bool truth, const std::string& what);
 bool is_of_failover(const Answer& answer);
 /// The first value that the node answers, "" when there is no row; throws its error.
 std::string scalar(Cluster& cluster, int node, const std::string& query);
-/// Until the node answers this; throws after 30 s.
+/// Until the node answers this; throws after kHangTimeout.
 void await(Cluster& cluster, int node, const std::string& query, const std::string& wanted);
 /// Until the node, which may begin anew meanwhile, is in this mode of replication; the same.
 void await_mode(Cluster& cluster, int node, const std::string& mode);
+/// Repeats the statement, on a new connection each time, until it succeeds.
+void retry(Cluster& cluster, int node, const std::string& statement);
 /// Every node answers this.
 void expect_everywhere(Cluster& cluster, const std::string& query, const std::string& wanted);
 

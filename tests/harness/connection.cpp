@@ -147,7 +147,7 @@ Answer Connection::execute(const std::string& sql, std::string_view copy_data,
     }
     if (auto answer = receive(timeout, copy_data)) return *std::move(answer);
     cancel();
-    if (receive(std::chrono::seconds(5))) {
+    if (receive()) {
         Answer late;
         late.sqlstate = "57014";
         late.message = "no answer in time; cancelled by the test";

@@ -9,6 +9,8 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/timing.h"
+
 namespace aerolith::testing {
 
 /// What one statement answered, as text.
@@ -40,16 +42,16 @@ class Connection {
     /// One statement or several in one string (the last answer is returned, or the first error).
     /// `copy_data` feeds COPY FROM STDIN. Past the timeout it is cancelled and counts as lost.
     Answer execute(const std::string& sql, std::string_view copy_data = {},
-                   std::chrono::milliseconds timeout = std::chrono::seconds(60));
+                   std::chrono::milliseconds timeout = kHangTimeout);
 
     /// The two halves of execute(), for statements that may block.
     bool send(const std::string& sql);
     /// nullopt: no full answer within `patience`; ask again later.
-    std::optional<Answer> receive(std::chrono::milliseconds patience,
+    std::optional<Answer> receive(std::chrono::milliseconds patience = kHangTimeout,
                                   std::string_view copy_data = {});
 
     /// Payload of the next notification that comes within the patience.
-    std::optional<std::string> notification(std::chrono::milliseconds patience);
+    std::optional<std::string> notification(std::chrono::milliseconds patience = kHangTimeout);
 
     void cancel();
     bool alive() const;

@@ -15,7 +15,6 @@
 #include <random>
 #include <set>
 #include <stdexcept>
-#include <thread>
 
 #include "harness/cluster.h"
 #include "harness/connection.h"
@@ -24,7 +23,6 @@
 namespace aerolith::testing {
 namespace {
 
-using namespace std::chrono_literals;
 namespace fs = std::filesystem;
 
 const std::string kPostgresBin = "/usr/lib/postgresql/15/bin/";
@@ -60,25 +58,20 @@ class ChildServer : public Server {
 
     void start() {
         pid_ = spawn(command(), log(), drops_root());
-        auto deadline = std::chrono::steady_clock::now() + 30s;
         std::string problem;
-        while (std::chrono::steady_clock::now() < deadline) {
-            if (!running()) {
-                throw std::runtime_error("the server ended at its start:\n" + log_tail());
-            }
-            if (Connection::open(conninfo(), &problem)) return;
-            std::this_thread::sleep_for(5ms);
-        }
-        throw std::runtime_error("no answer in 30 s: " + problem + log_tail());
+        wait_until(
+            [&] {
+                if (!running())
+                    throw std::runtime_error("the server ended at its start:\n" + log_tail());
+                return Connection::open(conninfo(), &problem) != nullptr;
+            },
+            [&] { return "the server does not answer: " + problem + log_tail(); });
     }
 
     void stop(int how) {
         if (pid_ <= 0) return;
         kill(pid_, how == SIGTERM ? stop_signal_ : how);
-        for (int i = 0; i < 3000; ++i) {
-            if (!running()) return;
-            std::this_thread::sleep_for(5ms);
-        }
+        if (eventually([&] { return !running(); })) return;
         kill(pid_, SIGKILL);
         waitpid(pid_, nullptr, 0);
         pid_ = -1;

@@ -3,7 +3,7 @@ setup
   CREATE TABLE t (id int)
   CREATE TABLE u (id int)
 session a
-  setup: BEGIN; SET LOCAL deadlock_timeout = '10s'
+  setup: BEGIN
   a_reads_t: LOCK TABLE t IN ACCESS SHARE MODE
   a_reads_u: LOCK TABLE u IN ACCESS SHARE MODE
   a_owns_t: LOCK TABLE t IN ACCESS EXCLUSIVE MODE
@@ -15,11 +15,11 @@ session b
   b_owns_t: LOCK TABLE t IN ACCESS EXCLUSIVE MODE
   b_commit: COMMIT
 session c
-  setup: BEGIN; SET LOCAL deadlock_timeout = '10s'
+  setup: BEGIN
   c_owns_t: LOCK TABLE t IN ACCESS EXCLUSIVE MODE
   c_commit: COMMIT
 session d
-  setup: BEGIN; SET LOCAL deadlock_timeout = '10s'
+  setup: BEGIN
   d_owns_u: LOCK TABLE u IN ACCESS EXCLUSIVE MODE
   d_commit: COMMIT
 

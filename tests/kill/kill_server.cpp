@@ -31,11 +31,14 @@ class Ledger {
         std::lock_guard lock(mutex_);
         acknowledged_.insert(id);
     }
-    std::size_t size() const { return acknowledged_.size(); }
+    std::size_t size() const {
+        std::lock_guard lock(mutex_);
+        return acknowledged_.size();
+    }
     const std::set<long>& acknowledged() const { return acknowledged_; }
 
   private:
-    std::mutex mutex_;
+    mutable std::mutex mutex_;
     std::set<long> acknowledged_;
 };
 
@@ -117,6 +120,7 @@ std::string verify(Connection& connection, const Ledger& ledger) {
 
 void load_and_kill(Server& server, std::mt19937& random, std::atomic<long>& next_id,
                    Ledger& ledger) {
+    const std::size_t target = ledger.size() + 1 + random() % 500;
     std::atomic<bool> stop = false;
     std::vector<std::thread> clients;
     for (int i = 0; i < kClients; ++i) {
@@ -124,10 +128,11 @@ void load_and_kill(Server& server, std::mt19937& random, std::atomic<long>& next
         clients.emplace_back(
             [&, seed] { run_client(server.conninfo(), seed, next_id, ledger, stop); });
     }
-    std::this_thread::sleep_for(std::chrono::milliseconds(20 + random() % 400));
+    const bool progressed = eventually([&] { return ledger.size() >= target; });
     server.restart(true);
     stop = true;
     for (auto& client : clients) client.join();
+    if (!progressed) throw std::runtime_error("no transfers are committed");
 }
 
 }  // namespace

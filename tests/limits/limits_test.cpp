@@ -24,7 +24,7 @@ void check(bool holds, const std::string& what) {
 }
 
 Answer must(Connection& connection, const std::string& sql) {
-    Answer answer = connection.execute(sql, {}, 300s);
+    Answer answer = connection.execute(sql);
     if (!answer.ok()) throw std::runtime_error(sql + ": " + answer.summary());
     return answer;
 }
@@ -131,7 +131,7 @@ void statements_do_not_overflow_the_stack(Connection& connection) {
         {"64 MB of text", "SELECT length('" + repeated("0123456789abcdef", 4 << 20) + "')"},
     };
     for (const Case& one : cases) {
-        Answer answer = connection.execute(one.sql, {}, 60s);
+        Answer answer = connection.execute(one.sql);
         check(answer.ok() || answer.sqlstate == "54001",
               fmt::format("long or deep: {}: {}", one.name, answer.ok() ? "ok" : answer.sqlstate));
         must(connection, "SELECT 1");
@@ -164,62 +164,57 @@ void writes_take_little_memory(Connection& connection) {
     must(connection, "ROLLBACK");
 }
 
-/// Longest and median answer to SELECT 1 on another connection while statements compute.
+/// Short queries finish while endless ones keep computing.
 void others_get_their_turn(const Server& server) {
     std::vector<std::unique_ptr<Connection>> busy, idle;
     for (int i = 0; i < 4; ++i) busy.push_back(Connection::open(server.conninfo()));
     for (int i = 0; i < 4; ++i) idle.push_back(Connection::open(server.conninfo()));
     for (auto& connection : busy)
-        connection->send("SELECT sum(g % 7) FROM generate_series(1, 2000000000) g");
-    std::vector<std::chrono::microseconds> times;
-    for (int i = 0; i < 200; ++i) {
-        auto start = std::chrono::steady_clock::now();
-        must(*idle[static_cast<std::size_t>(i) % idle.size()], "SELECT 1");
-        times.push_back(std::chrono::duration_cast<std::chrono::microseconds>(
-            std::chrono::steady_clock::now() - start));
+        connection->send("SELECT sum(g % 7) FROM generate_series(1, 2000000000000000) g");
+    const std::string running =
+        "SELECT count(*) FROM pg_stat_activity WHERE state = 'active' AND query LIKE 'SELECT sum%'";
+    wait_until([&] { return value(*idle[0], running) == "4"; }, "the long queries do not start");
+    std::vector<Stopwatch::Seconds> times;
+    for (std::size_t i = 0; i < 200; ++i) {
+        const Stopwatch query;
+        must(*idle[i % idle.size()], "SELECT 1");
+        times.push_back(query.elapsed());
     }
+    check(value(*idle[0], running) == "4", "SELECT 1 finishes beside four statements that compute");
     std::sort(times.begin(), times.end());
-    check(times[times.size() / 2] < 10ms,
-          fmt::format("SELECT 1 beside four statements that compute: median {} us, longest {} us",
-                      times[times.size() / 2].count(), times.back().count()));
-    auto start = std::chrono::steady_clock::now();
+    report_latency("median SELECT 1 beside four long queries", times[times.size() / 2], 10ms);
+    const Stopwatch cancelling;
     for (auto& connection : busy) connection->cancel();
     for (auto& connection : busy) {
-        std::optional<Answer> answer = connection->receive(10s);
+        std::optional<Answer> answer = connection->receive();
         check(answer && answer->sqlstate == "57014", "a statement that computes is cancelled");
     }
-    auto took = std::chrono::duration_cast<std::chrono::milliseconds>(
-        std::chrono::steady_clock::now() - start);
-    check(took < 1s, fmt::format("four cancels take {} ms", took.count()));
+    report_latency("cancelling four queries", cancelling.elapsed(), 1s);
 }
 
 /// Calls that take seconds without looking up: their io threads serve the others meanwhile.
+/// runtime/io_executor_test.cpp checks the takeover of the event loop without a clock.
 void one_call_holds_nobody_up(const Server& server) {
     const std::string call = "SELECT length(replace(repeat('ab', 50000000), 'a', 'xy'))";
     std::vector<std::unique_ptr<Connection>> busy, idle;
     for (int i = 0; i < 4; ++i) busy.push_back(Connection::open(server.conninfo()));
     for (int i = 0; i < 4; ++i) idle.push_back(Connection::open(server.conninfo()));
-    const auto start = std::chrono::steady_clock::now();
+    const Stopwatch calls;
     for (auto& connection : busy) connection->send(call);
-    std::chrono::steady_clock::duration longest{}, first_end{};
+    Stopwatch::Seconds longest{}, first_end{};
     for (std::size_t i = 0; first_end == first_end.zero(); ++i) {
-        const auto asked = std::chrono::steady_clock::now();
+        pace_client();
+        const Stopwatch query;
         must(*idle[i % idle.size()], "SELECT 1");
-        const auto answered = std::chrono::steady_clock::now();
-        longest = std::max(longest, answered - asked);
+        longest = std::max(longest, query.elapsed());
         for (auto& connection : busy) {
             const std::optional<Answer> answer = connection->receive(0ms);
             if (!answer) continue;
             check(answer->ok(), "a long call: " + answer->summary());
-            first_end = answered - start;
+            first_end = calls.elapsed();
         }
     }
-    const auto milliseconds = [](auto duration) {
-        return std::chrono::duration_cast<std::chrono::milliseconds>(duration).count();
-    };
-    check(longest < first_end / 2,
-          fmt::format("SELECT 1 beside four calls of {} ms and more: longest {} ms",
-                      milliseconds(first_end), milliseconds(longest)));
+    report_latency("longest SELECT 1 beside four long calls", longest, first_end / 2);
     must(*idle[0], "SET statement_timeout = '50ms'");
     const Answer late = idle[0]->execute(call);
     check(late.sqlstate == "57014", "statement_timeout ends a call: " + late.summary());
@@ -265,7 +260,7 @@ void joins_share_memory(const std::string& binary) {
             "SELECT count(*) FROM t a JOIN t b ON a.id + 0 = b.other AND a.filler <> b.filler");
     }
     for (const auto& session : sessions) {
-        const std::optional<Answer> answer = session->receive(300s);
+        const std::optional<Answer> answer = session->receive();
         check(answer && answer->ok() && answer->rows.at(0).at(0) == "200000",
               "one of ten joins: " + (answer ? answer->summary() : "no answer"));
     }

@@ -23,7 +23,7 @@ Ledger note_moment(Client& client, const Writers& writers) {
 }
 
 void await_backup(Client& client, const std::string& place) {
-    await_truth(
+    wait_until(
         [&] {
             return !client.connection()
                         .execute(fmt::format("SHOW BACKUPS IN '{}'", place))

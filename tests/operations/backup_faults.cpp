@@ -3,8 +3,8 @@
 #include <signal.h>
 
 #include <random>
-#include <thread>
 
+#include "harness/failpoint.h"
 #include "harness/seed.h"
 #include "ledger.h"
 
@@ -19,12 +19,12 @@ void expect_backup(Client& client, const Ledger& ledger) {
 
 /// The node that is killed has neither clients nor rows that only it has.
 Ledger back_up_under_faults(Cluster& cluster, const Writers& writers, const std::string& place,
-                            std::mt19937& random) {
+                            const char* failpoint, std::mt19937& random) {
     Client client(cluster.conninfo(1)), other(cluster.conninfo(2));
     const auto try_until_done = [](Client& who, const std::string& sql) {
         Answer answer;
-        await_truth([&] { return !is_of_failover(answer = who.connection().execute(sql)); },
-                    [&] { return sql + ": " + answer.summary(); });
+        wait_until([&] { return !is_of_failover(answer = who.connection().execute(sql)); },
+                   [&] { return sql + ": " + answer.summary(); });
         return answer;
     };
     if (random() % 2 == 0)
@@ -34,11 +34,13 @@ Ledger back_up_under_faults(Cluster& cluster, const Writers& writers, const std:
         fmt::format("BACKUP CLUSTER TO '{}' WITH (full = {})", place, random() % 4 == 0);
     other.connection().send(
         fmt::format("ALTER TABLE ballast SPLIT AT VALUES ({})", random() % 20000));
+    Failpoint pause(cluster.data(1), failpoint);
     client.connection().send(sql);
-    // It only varies where the backup is when the node goes.
-    std::this_thread::sleep_for(std::chrono::milliseconds(random() % 60));
+    std::optional<Answer> answer = pause.wait_until_reached_or_finished(client.connection());
+    expect(!answer || !answer->ok(), fmt::format("the backup did not reach {}", failpoint));
     cluster.signal(3, SIGKILL);
-    std::optional<Answer> answer = client.connection().receive(std::chrono::minutes(1));
+    pause.release();
+    if (!answer) answer = client.connection().receive();
     expect(answer.has_value(), "the backup does not end");
     if (is_of_failover(*answer)) answer = try_until_done(client, sql);
     expect(answer->ok(), sql + ": " + answer->summary());
@@ -53,7 +55,7 @@ std::vector<Ledger> take_backups(const std::string& binary, const std::string& p
     const unsigned seed = choose_seed();
     fmt::print("seed {}\n", seed);
     std::mt19937 random(seed);
-    Cluster cluster(binary, 3);
+    Cluster cluster(binary, 3, {"--failpoints"});
     Client client(cluster.conninfo(1));
     Writers::create_tables(client);
     for (const char* sql :
@@ -64,8 +66,11 @@ std::vector<Ledger> take_backups(const std::string& binary, const std::string& p
         client.ask(sql);
     const Writers writers({cluster.conninfo(1), cluster.conninfo(2)});
     std::vector<Ledger> ledgers;
+    constexpr const char* kFailpoints[] = {"backup.snapshot_taken", "backup.started",
+                                           "backup.data_written"};
     for (int round = 0; round < rounds; ++round)
-        ledgers.push_back(back_up_under_faults(cluster, writers, place, random));
+        ledgers.push_back(back_up_under_faults(
+            cluster, writers, place, kFailpoints[round % std::ssize(kFailpoints)], random));
     return ledgers;
 }
 

@@ -14,8 +14,8 @@ std::string status_of(const std::string& binary, const std::string& conninfo) {
 
 void await_status(const std::string& binary, const std::string& conninfo, const std::string& part) {
     std::string status;
-    await_truth([&] { return (status = status_of(binary, conninfo)).find(part) != status.npos; },
-                [&] { return fmt::format("no \"{}\" in:\n{}", part, status); });
+    wait_until([&] { return (status = status_of(binary, conninfo)).find(part) != status.npos; },
+               [&] { return fmt::format("no \"{}\" in:\n{}", part, status); });
 }
 
 void expect_read_only(const std::string& conninfo) {

@@ -12,10 +12,9 @@ mount -t tmpfs -o size=150m,mode=700 none "$work/disk"
 export PGHOST=$work PGUSER=postgres PGDATABASE=postgres
 
 sql() { psql -XqAt -v VERBOSITY=sqlstate -c "$1" 2>&1; }
-await() {
-    local end=$((SECONDS + 60))
-    until "$@" >/dev/null; do ((SECONDS < end)) && kill -0 $server && sleep 0.05 || { echo "never: $*"; return 1; }; done
-}
+source "$(dirname "$0")/../harness/timing.sh"
+succeeds_or_exited() { "$@" >/dev/null || ! kill -0 $server; }
+await() { wait_until succeeds_or_exited "$@" && kill -0 $server; }
 start() {
     while export PGPORT=$((10000 + RANDOM % 9000)); (: </dev/tcp/127.0.0.1/$PGPORT) 2>/dev/null; do :; done
     "$binary" start --data-dir "$work/disk/data" --socket-dir "$work" --port $PGPORT --http-port 0 2>>"$work/log" &

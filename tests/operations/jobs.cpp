@@ -58,7 +58,7 @@ std::string state_of(const std::string& job) {
 }
 
 void expect_told(Client& worker, const std::string& text) {
-    const std::optional<Answer> answer = worker.connection().receive(std::chrono::minutes(1));
+    const std::optional<Answer> answer = worker.connection().receive();
     expect_part(answer ? answer->summary() : "no answer", text);
 }
 

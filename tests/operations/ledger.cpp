@@ -24,7 +24,7 @@ Writers::Writers(std::vector<std::string> conninfos) : conninfos_(std::move(conn
 
 void Writers::run(int writer, const std::stop_token& stop) {
     std::unique_ptr<Connection> connection;
-    for (auto node = static_cast<std::size_t>(writer); !stop.stop_requested();) {
+    for (auto node = static_cast<std::size_t>(writer); !stop.stop_requested(); pace_client()) {
         if (!connection || !connection->alive())
             connection = Connection::open(conninfos_[node++ % conninfos_.size()]);
         if (!connection) continue;
@@ -49,8 +49,8 @@ Writers::Steps Writers::acknowledged() const {
 
 Writers::Steps Writers::await_steps() const {
     const Steps before = acknowledged();
-    await_truth([&] { return std::ranges::equal(acknowledged(), before, std::greater()); },
-                [] { return "a writer does not get on"; });
+    wait_until([&] { return std::ranges::equal(acknowledged(), before, std::greater()); },
+               [] { return "a writer does not get on"; });
     return acknowledged();
 }
 

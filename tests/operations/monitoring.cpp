@@ -31,8 +31,8 @@ std::string http_get(int port, const std::string& path, const char* header = nul
 
 void await_http(int port, const std::string& path, const std::string& part) {
     std::string seen;
-    await_truth([&] { return (seen = http_get(port, path)).find(part) != seen.npos; },
-                [&] { return fmt::format("{} stays without {}: {}", path, part, seen); });
+    wait_until([&] { return (seen = http_get(port, path)).find(part) != seen.npos; },
+               [&] { return fmt::format("{} stays without {}: {}", path, part, seen); });
 }
 
 const std::string kOfCounted = " FROM pg_stat_user_tables WHERE relname = 'counted'";
@@ -103,7 +103,7 @@ void waits_are_seen(Cluster& cluster) {
                         holder.connection().process_id()),
             "2");
         holder.ask("ROLLBACK");
-        expect(waiter.connection().receive(std::chrono::minutes(1)).has_value(), "it waits on");
+        expect(waiter.connection().receive().has_value(), "it waits on");
     };
     expect_wait("LOCK counted", "SELECT count(*) FROM counted", "relation");
     expect_wait("DELETE FROM counted WHERE id = 101", "DELETE FROM counted WHERE id = 101",
@@ -128,7 +128,7 @@ void jobs_have_totals(Cluster& cluster) {
             "IS NULL",
             "t|3000");
         observer.ask("SELECT pg_advisory_unlock(7)");
-        const std::optional<Answer> answer = worker.connection().receive(std::chrono::minutes(1));
+        const std::optional<Answer> answer = worker.connection().receive();
         expect(answer && answer->ok(), work);
     }
 }

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <map>
-#include <thread>
 
 namespace aerolith::testing {
 
@@ -30,8 +29,8 @@ void Client::expect_rows(const std::string& sql, const std::string& rows) {
 
 void Client::await_rows(const std::string& sql, const std::string& rows) {
     std::string seen;
-    await_truth([&] { return (seen = ask(sql)) == rows; },
-                [&] { return fmt::format("{} stays {}, not {}", sql, seen, rows); });
+    wait_until([&] { return (seen = ask(sql)) == rows; },
+               [&] { return fmt::format("{} stays {}, not {}", sql, seen, rows); });
 }
 
 void Client::expect_error(const std::string& sql, const std::string& sqlstate) {
@@ -40,16 +39,9 @@ void Client::expect_error(const std::string& sql, const std::string& sqlstate) {
            fmt::format("{}: {}, not {}", sql, answer.summary(), sqlstate));
 }
 
-void await_truth(const std::function<bool()>& holds, const std::function<std::string()>& what) {
-    using namespace std::chrono;
-    const auto deadline = steady_clock::now() + 1min;
-    for (; !holds(); std::this_thread::sleep_for(20ms))
-        if (steady_clock::now() > deadline) throw std::runtime_error(what());
-}
-
 void await_archived(Client& client, const std::string& place, const std::string& moment) {
     Answer answer;
-    await_truth(
+    wait_until(
         [&] {
             answer = client.connection().execute(fmt::format("SHOW BACKUPS IN '{}'", place));
             return std::ranges::any_of(answer.rows, [&](const Answer::Row& backup) {
@@ -61,8 +53,8 @@ void await_archived(Client& client, const std::string& place, const std::string&
     // A backup that had begun by then may have a later snapshot: the one before it is restored.
     const std::string verify =
         fmt::format("VERIFY BACKUP IN '{}' WITH (until = '{}')", place, moment);
-    await_truth([&] { return (answer = client.connection().execute(verify)).ok(); },
-                [&] { return answer.summary(); });
+    wait_until([&] { return (answer = client.connection().execute(verify)).ok(); },
+               [&] { return answer.summary(); });
 }
 
 std::string output_of(const std::string& command) {

@@ -44,8 +44,6 @@ class Client {
 /// Until the backups at the place have a moment, as the server writes it. They may have yet to begin.
 void await_archived(Client& client, const std::string& place, const std::string& moment);
 
-/// Throws `what` when it has not come true in a minute.
-void await_truth(const std::function<bool()>& holds, const std::function<std::string()>& what);
 /// What a command of the shell prints; throws when it fails.
 std::string output_of(const std::string& command);
 /// --host, --port and --user of our commands.

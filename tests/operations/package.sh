@@ -3,6 +3,7 @@
 # Nothing runs systemd there: the commands of the units are run by a shell, without their sandbox.
 set -euxo pipefail
 cd "$(dirname "$0")/../.."
+source tests/harness/timing.sh
 root=$(mktemp -d)
 server=
 trap '[[ -z $server ]] || { kill $server; wait; }; rm -rf --one-file-system "$root"' EXIT
@@ -21,7 +22,7 @@ start() {
     chroot "$root" install -d -o aerolith /run/aerolith
     run_unit aerolith.service &
     server=$!
-    until sql 'SELECT 1'; do kill -0 $server; sleep 0.1; done
+    wait_until sql 'SELECT 1'
 }
 stop() { kill $server; wait $server; server=; }
 
@@ -33,7 +34,7 @@ sql "CREATE TABLE kept AS SELECT to_tsvector('english', 'the cats') AS words, ti
 sql "ALTER SYSTEM SET aerolith.backup_to = 'file:///var/backups/aerolith'"
 sql 'ALTER SYSTEM SET logging_collector = on'
 sql 'SELECT pg_reload_conf()'
-timeout 60 sh -c "until ls $root/var/backups/aerolith/backups/*; do sleep 0.1; done"
+wait_until compgen -G "$root/var/backups/aerolith/backups/*"
 apt install "${newer#"$root"}"
 stop
 start

@@ -116,7 +116,7 @@ class Rehearsal {
     void other_cluster() {
         const auto other =
             start_server({.binary = binary_, .options = {"-c", "aerolith.backup_to=" + place_}});
-        await_truth(
+        wait_until(
             [&] { return other->log_tail().find("of another cluster") != std::string::npos; },
             [&] { return other->log_tail(); });
         Client(other->conninfo()).ask(fmt::format("RESTORE CLUSTER FROM '{}'", place_));
@@ -130,8 +130,8 @@ class Rehearsal {
         set("backup_interval", "1s");
         expect_backups(1);
         if (!place_.starts_with("file://")) return;
-        await_truth([&] { return std::filesystem::is_empty(place_.substr(7) + "/archive"); },
-                    [] { return "the old archive stays"; });
+        wait_until([&] { return std::filesystem::is_empty(place_.substr(7) + "/archive"); },
+                   [] { return "the old archive stays"; });
     }
 
   private:
@@ -159,8 +159,8 @@ class Rehearsal {
     void expect_backups(std::size_t count) {
         Client client(source_->conninfo());
         const std::string show = fmt::format("SHOW BACKUPS IN '{}'", place_);
-        await_truth([&] { return client.connection().execute(show).rows.size() == count; },
-                    [&] { return fmt::format("not {} backups: {}", count, client.ask(show)); });
+        wait_until([&] { return client.connection().execute(show).rows.size() == count; },
+                   [&] { return fmt::format("not {} backups: {}", count, client.ask(show)); });
     }
 
     std::unique_ptr<Server> expect_restored(const Moment& moment, bool is_named) {
@@ -187,8 +187,8 @@ void keys_of_the_schedule(const std::string& binary, const std::string& folder) 
     Client client(server->conninfo());
     const std::string show = fmt::format("SHOW BACKUP IN '{}'", place);
     Answer answer;
-    await_truth([&] { return !(answer = client.connection().execute(show)).rows.empty(); },
-                [&] { return answer.summary(); });
+    wait_until([&] { return !(answer = client.connection().execute(show)).rows.empty(); },
+               [&] { return answer.summary(); });
     expect_part(output_of(fmt::format("! {} backup {}/ --list {}", binary, place,
                                       client_options(server->conninfo()))),
                 "encrypted");

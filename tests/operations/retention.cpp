@@ -20,7 +20,7 @@ std::string sum_at(const std::string& table, const std::string& moment,
 
 void await_gone(Client& client, const std::string& query) {
     Answer answer;
-    await_truth(
+    wait_until(
         [&] {
             client.ask("UPDATE plain SET n = n WHERE id = 2");
             client.ask("VACUUM");

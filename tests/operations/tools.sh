@@ -15,7 +15,8 @@ free_port() {
     echo $port
 }
 in_background() { "$@" >>"$work/background.log" 2>&1 & started+=($!); }
-await() { local end=$((SECONDS + 60)); until "$@" >/dev/null 2>&1; do ((SECONDS < end)) && sleep 0.1 || return 1; done; }
+source tests/harness/timing.sh
+await() { wait_until "$@" >/dev/null 2>&1; }
 # Installed, these packages would start servers that listen to everybody.
 unpack() { (cd "$work" && apt-get -qq download "$1" && dpkg -x "$1"_*.deb .) 2>/dev/null; }
 # need <program> <its package at conda-forge>: one that Debian 12 does not have.

@@ -95,8 +95,8 @@ void traces(const std::string& binary, const std::string&) {
     Client client(cluster.conninfo(1)), reader(cluster.conninfo(1));
     const auto await_spans = [&](char digit, const std::string& wanted) {
         std::string seen;
-        await_truth([&] { return (seen = reader.ask(spans_query(*collector, digit))) == wanted; },
-                    [&] { return fmt::format("the spans are {}, not {}", seen, wanted); });
+        wait_until([&] { return (seen = reader.ask(spans_query(*collector, digit))) == wanted; },
+                   [&] { return fmt::format("the spans are {}, not {}", seen, wanted); });
     };
     const auto comment = [](const std::string& parent) {
         return " /*traceparent='" + parent + "'*/";
@@ -116,7 +116,7 @@ void traces(const std::string& binary, const std::string&) {
         "SET aerolith.distributed_tuple_cost = 0; SET aerolith.traceparent = '" +
         traceparent('3') + "'");
     // This node may be done before another has begun.
-    await_truth(
+    wait_until(
         [&] {
             client.ask("SELECT max(md5(id::text)) FROM t");
             return reader.ask(spans_query(*collector, '3')).find("fragment<SELECT@other") !=

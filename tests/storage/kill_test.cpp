@@ -15,6 +15,7 @@
 #include <thread>
 
 #include "common/bytes.h"
+#include "common/timing_for_test.h"
 #include "runtime/random.h"
 #include "storage/mvcc_store.h"
 #include "txn/node_storage.h"
@@ -201,14 +202,19 @@ int main(int argc, char** argv) {
         std::uint64_t first_id = (static_cast<std::uint64_t>(round) + 1) << 32;
         pid_t worker = spawn([&] { work(directory, first_id, pipe_ends[1]); });
         close(pipe_ends[1]);
-        std::thread killer([&] {
-            std::this_thread::sleep_for(std::chrono::milliseconds(40 + random.below(260)));
-            kill(worker, SIGKILL);
-        });
+        // Every fourth kill does not wait for commits, so that it may interrupt the recovery.
+        const std::size_t target =
+            acknowledged.size() + (round % 4 == 3 ? 0 : 1 + random.below(2000));
         std::uint64_t id;
-        while (read(pipe_ends[0], &id, sizeof id) == sizeof id) acknowledged.push_back(id);
+        const auto read_commits = [&](std::size_t limit) {
+            while (acknowledged.size() < limit && read(pipe_ends[0], &id, sizeof id) == sizeof id)
+                acknowledged.push_back(id);
+        };
+        read_commits(target);
+        testing::inject_delay(std::chrono::microseconds(random.below(40'000)));
+        kill(worker, SIGKILL);
+        read_commits(SIZE_MAX);
         close(pipe_ends[0]);
-        killer.join();
         int status;
         waitpid(worker, &status, 0);
         require(WIFSIGNALED(status), "the worker ended by itself");

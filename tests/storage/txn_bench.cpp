@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/bytes.h"
+#include "common/timing_for_test.h"
 #include "runtime/random.h"
 #include "txn/node_storage.h"
 
@@ -49,7 +50,7 @@ void measure(const char* name, NodeStorage& node, int threads, double seconds,
             done += count;
         });
     }
-    std::this_thread::sleep_for(std::chrono::duration<double>(seconds));
+    testing::inject_delay(std::chrono::milliseconds(static_cast<long>(seconds * 1000)));
     stop = true;
     for (std::thread& thread : pool) thread.join();
     double each = static_cast<double>(done.load());

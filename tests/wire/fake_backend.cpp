@@ -65,7 +65,10 @@ Status FakeSession::run(std::string_view sql, Client& client, bool describe) {
         if (describe) TRY(client.describe_rows(row_fields(), {}));
         return send_numbers(count, client);
     }
-    if (sql == "wait" && may_wait) return wait_for_cancel(token_);
+    if (sql == "wait" && may_wait) {
+        has_waited = true;
+        return wait_for_cancel(token_);
+    }
     if (sql == "copy") return read_stream(client);
     if (sql.starts_with("error")) {
         return Error(SqlState::kSyntaxError, "syntax error").at(6).hint("Say something else.");
@@ -149,6 +152,13 @@ void FakeBackend::terminate_all() {
 int FakeBackend::live_sessions() {
     std::lock_guard lock(mutex_);
     return static_cast<int>(sessions_.size());
+}
+
+bool FakeBackend::has_waiting_session() {
+    std::lock_guard lock(mutex_);
+    for (auto& [id, session] : sessions_)
+        if (session->has_waited) return true;
+    return false;
 }
 
 SessionOptions FakeBackend::last_options() {

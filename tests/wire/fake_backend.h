@@ -53,6 +53,8 @@ class FakeSession final : public Session {
     std::function<void()> on_destroy;
     /// False: "wait" comes back at once.
     bool may_wait = true;
+    /// Whether a "wait" has started.
+    std::atomic<bool> has_waited{false};
 
   private:
     Status run(std::string_view sql, Client& client, bool describe);
@@ -77,6 +79,8 @@ class FakeBackend final : public WireBackend {
 
     void terminate_all();
     int live_sessions();
+    /// Returns whether a live session has started a "wait".
+    bool has_waiting_session();
     SessionOptions last_options();
 
   private:

@@ -5,15 +5,17 @@
 #include <unistd.h>
 
 #include <fstream>
-#include <thread>
 
 #include "fake_backend.h"
 #include "harness/server.h"
+#include "harness/timing.h"
 #include "runner/messages.h"
 #include "runner/raw_connection.h"
 #include "security/certificate.h"
 
 using namespace aerolith;
+using testing::eventually;
+using testing::kHangTimeout;
 using testing::RawConnection;
 using namespace std::chrono_literals;
 
@@ -22,7 +24,7 @@ namespace {
 /// A server over the fake backend on a free port, with a certificate and rules of the test's
 /// choice.
 struct Running {
-    explicit Running(const std::string& rules, std::chrono::milliseconds login_limit = 60s) {
+    explicit Running(const std::string& rules, std::chrono::milliseconds login_limit = 1h) {
         std::ofstream(directory.path() + "/hba") << rules;
         CertificatePair pair = *make_self_signed_certificate({});
         REQUIRE(write_certificate(pair, directory.path() + "/crt", directory.path() + "/key").ok());
@@ -43,7 +45,7 @@ struct Running {
     ~Running() {
         server->stop_accepting();
         backend.terminate_all();
-        CHECK(server->wait_until_idle(5s));
+        CHECK(server->wait_until_idle(kHangTimeout));
     }
     /// Empty when the login worked.
     std::string login(const std::string& conninfo) {
@@ -68,7 +70,7 @@ std::string message(const std::string& line) {
 
 /// Waits for the start of a line; the lines before it are dropped.
 bool wait_for(RawConnection& connection, const std::string& beginning) {
-    while (auto line = connection.next(5s)) {
+    while (auto line = connection.next(kHangTimeout)) {
         if (line->starts_with(beginning)) return true;
         if (*line == "closed") return false;
     }
@@ -78,14 +80,6 @@ bool wait_for(RawConnection& connection, const std::string& beginning) {
 void log_in(RawConnection& connection) {
     connection.send(message("StartUp user=postgres database=shop"));
     REQUIRE(wait_for(connection, "ReadyForQuery"));
-}
-
-bool eventually(const std::function<bool()>& condition) {
-    for (int i = 0; i < 500; ++i) {
-        if (condition()) return true;
-        std::this_thread::sleep_for(10ms);
-    }
-    return false;
 }
 
 }  // namespace
@@ -130,11 +124,15 @@ TEST_CASE("peer authentication is the socket's") {
 TEST_CASE("a login that does not come to an end is cut off") {
     Running running("host all all all scram-sha-256\n", 300ms);
     RawConnection silent = running.session();
-    CHECK(silent.next(5s) == "closed");
-    RawConnection slow = running.session();
-    slow.send(message("StartUp user=ann database=shop"));
-    CHECK(wait_for(slow, "ErrorResponse FATAL 57014 'canceling authentication due to timeout'"));
-    CHECK(slow.next(5s) == "closed");
+    CHECK(silent.next(kHangTimeout) == "closed");
+    // If the timeout expires before the start-up message is read, no error is sent: try again.
+    CHECK(eventually([&] {
+        RawConnection slow = running.session();
+        slow.send(message("StartUp user=ann database=shop"));
+        return wait_for(slow,
+                        "ErrorResponse FATAL 57014 'canceling authentication due to timeout'") &&
+               slow.next(kHangTimeout) == "closed";
+    }));
 }
 
 TEST_CASE("bytes slipped in before TLS are refused") {
@@ -151,7 +149,7 @@ TEST_CASE("a client that leaves takes its statement with it") {
         RawConnection connection = running.session();
         log_in(connection);
         connection.send(message("Query 'wait'"));
-        std::this_thread::sleep_for(50ms);
+        REQUIRE(eventually([&] { return running.backend.has_waiting_session(); }));
         CHECK(running.backend.live_sessions() == 1);
     }
     CHECK(eventually([&] { return running.backend.live_sessions() == 0; }));
@@ -164,7 +162,7 @@ TEST_CASE("sessions end with 57P01 when the server stops, idle or not") {
     log_in(idle);
     log_in(busy);
     busy.send(message("Query 'wait'"));
-    std::this_thread::sleep_for(50ms);
+    REQUIRE(eventually([&] { return running.backend.has_waiting_session(); }));
     running.backend.terminate_all();
     CHECK(wait_for(
         idle, "ErrorResponse FATAL 57P01 'terminating connection due to administrator command'"));
@@ -194,7 +192,7 @@ TEST_CASE("messages cut anywhere mean the same") {
                       message("Sync");
     for (char byte : all) {
         connection.send(std::string(1, byte));
-        std::this_thread::sleep_for(200us);
+        testing::inject_delay(200us);
     }
     CHECK(wait_for(connection, "CommandComplete 'SELECT 2'"));
     CHECK(wait_for(connection, "ParseComplete"));

@@ -15,6 +15,7 @@
 #include "cluster/live/list_client.h"
 #include "cluster/live/list_table.h"
 #include "harness/cluster.h"
+#include "harness/cluster_queries.h"
 #include "harness/node_network.h"
 #include "harness/seed.h"
 
@@ -30,12 +31,6 @@ constexpr int kSettled = 2;
 /// Runs of so many seconds have jobs too.
 constexpr int kSecondsWithJobs = 60;
 constexpr std::size_t kShown = 20;
-/// Within this time after the last fault every node has to answer, and commit.
-constexpr std::chrono::seconds kRecovery{10};
-
-void expect(bool truth, const std::string& what) {
-    if (!truth) throw std::runtime_error(what);
-}
 
 void set_up(const Cluster& cluster) {
     auto connection = Connection::open(cluster.conninfo(1));
@@ -46,25 +41,11 @@ void set_up(const Cluster& cluster) {
 }
 
 /// Every node answers, and commits, while the clients go on.
-void await_recovery(const Cluster& cluster, const std::vector<int>& nodes) {
-    const auto begin = std::chrono::steady_clock::now();
-    for (int node : nodes) {
-        for (std::string problem;; std::this_thread::sleep_for(10ms)) {
-            auto connection =
-                Connection::open(cluster.conninfo(node) + " connect_timeout=5", &problem);
-            if (connection) {
-                const Answer answer =
-                    connection->execute(fmt::format("INSERT INTO recovered VALUES ({})", node));
-                if (answer.ok()) break;
-                problem = answer.summary();
-            }
-            expect(std::chrono::steady_clock::now() < begin + kRecovery,
-                   fmt::format("node {} has not recovered within {} s: {}", node, kRecovery.count(),
-                               problem));
-        }
-    }
-    const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
-    std::printf("all %zu nodes commit %.2f s after the last fault\n", nodes.size(), took.count());
+void await_recovery(Cluster& cluster, const std::vector<int>& nodes) {
+    const Stopwatch recovery;
+    for (int node : nodes)
+        retry(cluster, node, fmt::format("INSERT INTO recovered VALUES ({})", node));
+    report_latency("a commit on every node after the last fault", recovery.elapsed(), 10s);
 }
 
 std::map<history::Key, history::List> read_lists(const Cluster& cluster, int node) {

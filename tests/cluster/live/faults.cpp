@@ -8,11 +8,8 @@
 #include <algorithm>
 #include <chrono>
 #include <stdexcept>
-#include <thread>
 
 namespace aerolith::testing {
-
-using namespace std::chrono_literals;
 
 Faults::Faults(unsigned seed, Cluster& cluster, NodeNetwork* network, Entrances& entrances,
                Recorder& recorder)
@@ -26,8 +23,7 @@ Faults::Faults(unsigned seed, Cluster& cluster, NodeNetwork* network, Entrances&
 
 void Faults::pause(int at_least_millis, int at_most_millis) {
     const unsigned range = static_cast<unsigned>(at_most_millis - at_least_millis);
-    std::this_thread::sleep_for(
-        std::chrono::milliseconds(at_least_millis + static_cast<int>(random_() % range)));
+    inject_delay(std::chrono::milliseconds(at_least_millis + static_cast<int>(random_() % range)));
 }
 
 /// As any node knows it; any node if none does.
@@ -101,14 +97,7 @@ void Faults::replace_member() {
 }
 
 void Faults::command(const std::string& statement) {
-    for (int attempt = 0;; ++attempt) {
-        auto connection = Connection::open(cluster_.conninfo(members_.back()));
-        const Answer answer = connection ? connection->execute(statement) : Answer{};
-        if (connection && answer.ok()) return;
-        if (attempt == 100)
-            throw std::runtime_error(fmt::format("{}: {}", statement, answer.summary()));
-        std::this_thread::sleep_for(100ms);
-    }
+    retry(cluster_, members_.back(), statement);
 }
 
 /// Every other time a node is killed while they all begin anew.

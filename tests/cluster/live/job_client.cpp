@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <thread>
-
 #include "harness/cluster_queries.h"
 
 namespace aerolith::testing {
@@ -25,7 +23,7 @@ std::string JobClient::next_statement() {
 }
 
 void JobClient::run(const std::atomic<bool>& stop) {
-    for (; !stop; std::this_thread::sleep_for(100ms)) {
+    for (; !stop; inject_delay(100ms)) {
         const auto connection =
             Connection::open(entrances_.pick(random_, 0).second + " connect_timeout=5");
         if (connection &&
@@ -44,10 +42,8 @@ void JobClient::check_end() {
     };
     const std::string lasting =
         "FROM aerolith.jobs WHERE kind IN ('BACKUP', 'index build', 'table rewrite')";
-    const auto deadline = std::chrono::steady_clock::now() + 1min;
-    for (; !ask("SELECT " + lasting + " AND finished IS NULL").empty();
-         std::this_thread::sleep_for(20ms))
-        expect(std::chrono::steady_clock::now() < deadline, "a job does not end");
+    wait_until([&] { return ask("SELECT " + lasting + " AND finished IS NULL").empty(); },
+               "a job does not end");
     for (const auto& row : ask("SELECT count(*), kind, state, coalesce(error, '') " + lasting +
                                " GROUP BY 2, 3, 4 ORDER BY 2, 3"))
         fmt::print("  {:>5} x {} {} {}\n", *row[0], *row[1], *row[2], *row[3]);

@@ -2,8 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <thread>
-
 #include "cluster/live/list_table.h"
 
 namespace aerolith::testing {
@@ -15,8 +13,6 @@ using history::Outcome;
 using history::Transaction;
 
 namespace {
-
-constexpr std::chrono::seconds kPatience{30};
 
 std::string_view name(Isolation level) {
     switch (level) {
@@ -60,9 +56,10 @@ std::pair<int, std::string> Entrances::pick(std::mt19937& random, int preferred)
 
 void ListClient::run(const std::atomic<bool>& stop) {
     while (!stop) {
+        pace_client();
         if (connection_ && (!connection_->alive() || chance(3))) connection_.reset();
         if (!connection_ && !connect()) {
-            std::this_thread::sleep_for(10ms);
+            inject_delay(10ms);
             continue;
         }
         transact();
@@ -92,7 +89,7 @@ void ListClient::transact() {
 }
 
 Answer ListClient::execute(const std::string& sql) {
-    return connection_->execute(sql, {}, kPatience);
+    return connection_->execute(sql);
 }
 
 bool ListClient::failed(Transaction& transaction, const Answer& answer, bool committing) {

@@ -10,8 +10,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto kStuckAfter = 20s;
-
 /// Who waits for whom. PostgreSQL tells apart who waits for a safe snapshot.
 std::string blockers_query(const Server& server) {
     return fmt::format(
@@ -75,7 +73,7 @@ void PermutationRun::prepare() {
         auto& state = sessions_.emplace_back(connect(), "");
         must(*state.connection, "SET search_path = isolation");
         // A spec says who looks for a deadlock: nobody does it by being slow.
-        must(*state.connection, "SET deadlock_timeout = '1min'");
+        must(*state.connection, "SET deadlock_timeout = '1h'");
         if (!session.setup.empty()) must(*state.connection, with_level(session.setup));
     }
 }
@@ -91,26 +89,31 @@ void PermutationRun::run_step(const std::string& name) {
 }
 
 void PermutationRun::await(SessionState& session) {
-    auto answer = session.connection->receive(kStuckAfter);
+    auto answer = session.connection->receive();
     lines_.push_back(session.waiting + ": " + (answer ? printed(*answer) : "never answers"));
     if (!answer) session.connection->cancel();
     session.waiting.clear();
 }
 
 void PermutationRun::settle() {
-    auto deadline = std::chrono::steady_clock::now() + kStuckAfter;
+    const Stopwatch settling;
     std::map<std::size_t, std::string> answered;  // in the order of the sessions, whoever was first
-    for (bool moving = true; moving && std::chrono::steady_clock::now() < deadline;) {
-        moving = false;
+    // One quiet pass is not enough: a deadlock check may unblock a session that the pass has visited.
+    auto poll_time = 1ms;
+    for (int quiet_passes = 0; quiet_passes < 2 && settling.elapsed() < kHangTimeout;) {
+        bool moving = false;
         for (std::size_t i = 0; i < sessions_.size(); ++i) {
             SessionState& session = sessions_[i];
             if (session.waiting.empty()) continue;
-            auto answer = session.connection->receive(1ms);
+            auto answer = session.connection->receive(poll_time);
             if (!answer) {
                 moving = moving || !is_blocked(session.connection->process_id());
                 continue;
             }
             std::string line = session.waiting + ": " + printed(*answer);
+            // A lock timeout proves a wait, even if the wait ended before the observer saw it.
+            if (session.fresh && answer->message == "canceling statement due to lock timeout")
+                lines_.push_back(session.waiting + ": waits");
             if (session.fresh)
                 lines_.push_back(line);
             else
@@ -118,6 +121,8 @@ void PermutationRun::settle() {
             session.waiting.clear();
             moving = true;  // what it set free may answer too
         }
+        quiet_passes = moving ? 0 : quiet_passes + 1;
+        poll_time = moving ? std::clamp(2 * poll_time, 1ms, 16ms) : 0ms;
     }
     for (SessionState& session : sessions_) {
         if (!session.waiting.empty() && session.fresh)

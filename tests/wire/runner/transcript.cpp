@@ -4,15 +4,14 @@
 
 #include <sstream>
 #include <stdexcept>
-#include <thread>
 
+#include "harness/connection.h"
 #include "messages.h"
 
 namespace aerolith::testing {
 
 namespace {
 
-constexpr std::chrono::milliseconds kAnswerLimit{5000};
 constexpr std::chrono::milliseconds kRecordPause{300};
 
 /// An expectation that ends in "..." wants only the beginning.
@@ -75,11 +74,11 @@ void Transcript::step(const std::string& raw_line) {
     if (words[0].text == "use") {
         current_ = connections_.at(words.at(1).text).get();
     } else if (words[0].text == "byte") {
-        auto byte = current_->next_byte(kAnswerLimit);
+        auto byte = current_->next_byte(kHangTimeout);
         if (!byte || *byte != words.at(1).text[0])
             throw std::runtime_error(fmt::format("got {}", byte ? *byte : '-'));
-    } else if (words[0].text == "sleep") {
-        std::this_thread::sleep_for(std::chrono::milliseconds(std::stoi(words.at(1).text)));
+    } else if (words[0].text == "await") {
+        await_true(words.at(1).text);
     } else if (words[0].text == "only") {
         skip_file_ = words.at(1).text != target_.kind;
     } else {
@@ -102,12 +101,27 @@ void Transcript::open(const std::vector<Word>& words, bool start_up) {
     if (!start_up) return;
     current_->send(start_up_packet(parameters));
     for (;;) {
-        auto line = current_->next(kAnswerLimit);
+        auto line = current_->next(kHangTimeout);
         if (!line || *line == "closed" || line->starts_with("ErrorResponse")) {
             throw std::runtime_error("no session: " + line.value_or("no answer"));
         }
         if (*line == "ReadyForQuery I") return;
     }
+}
+
+void Transcript::await_true(const std::string& query) const {
+    std::string problem;
+    const auto observer = Connection::open(
+        fmt::format("host={} port={} user=postgres dbname=postgres", target_.host, target_.port),
+        &problem);
+    if (!observer) throw std::runtime_error(problem);
+    wait_until(
+        [&] {
+            const Answer answer = observer->execute(query);
+            if (!answer.ok()) throw std::runtime_error(answer.summary());
+            return answer.rows.at(0).at(0) == "t";
+        },
+        query);
 }
 
 void Transcript::flush() {
@@ -120,7 +134,7 @@ std::string Transcript::next_line() {
         has_pushed_back_ = false;
         return pushed_back_;
     }
-    auto line = current_->next(kAnswerLimit);
+    auto line = current_->next(kHangTimeout);
     if (!line) throw std::runtime_error("no answer came");
     return *line;
 }

@@ -31,6 +31,7 @@ class Transcript {
     void step(const std::string& line);
     void open(const std::vector<Word>& words, bool start_up);
     void expect(std::string wanted, bool optional);
+    void await_true(const std::string& query) const;
     void record_answers();
     std::string next_line();
     void flush();

@@ -1,0 +1,8 @@
+#!/bin/bash
+# latency.sh <build folder>: runs the tests that measure latencies, one at a time, and enforces their bounds.
+# Needs an idle machine. See "Time" in tests/harness/README.md.
+set -uo pipefail
+export AEROLITH_LATENCY_BENCHMARK=1 AEROLITH_FULL_LOAD=1
+ctest --test-dir "$1" -j 1 --verbose \
+    -R '^(unit.*|limits|cluster\.(distributed|follower_reads|history|idle_groups|large|rolling))$' \
+    | grep -E 'latency|of a core|FAILED|Test +#|tests passed'
