@@ -76,6 +76,8 @@ void BackupKeeper::attempt(std::string_view what, Attempts& attempts,
     std::string failure = done.ok() ? "" : std::string(done.error().message());
     if (!done.ok() && !done.error().diagnostic().detail.empty())
         failure += ". " + done.error().diagnostic().detail;
+    if (!done.ok() && !done.error().diagnostic().hint.empty())
+        failure += " Hint: " + done.error().diagnostic().hint;
     if (!done.ok()) attempts.next = Deadline::after(attempts.pause);
     if (std::exchange(attempts.failure, failure) != failure && !done.ok() && !stop_.is_cancelled())
         host_.report(Severity::kWarning, fmt::format("{} to {}: {}", what, plan_.place, failure));

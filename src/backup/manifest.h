@@ -3,12 +3,12 @@
 #include <string>
 #include <vector>
 
-#include "cluster/cluster_version.h"
 #include "common/oid.h"
 #include "storage/change_watch.h"
 #include "storage/fields.h"
 
-// What a backup consists of. On disk: never change, but with a new format of the repository.
+// What a backup consists of. Changing a layout needs a new cluster version. Each record starts
+// with its version, so that any binary can check it.
 namespace aerolith {
 
 /// A file of rows (layer.h).
@@ -58,9 +58,8 @@ struct Manifest {
     std::int64_t compared_at = 0;  ///< when all its parts were last written, or read and compared
 
     void fields(auto& archive) {
-        archive(name, taken_at, snapshot, cluster_version, timeline, scope, databases, sequences,
-                logged_sequences, parts);
-        if (cluster_version >= kBackupSourceVersion) archive(source, compared_at);
+        archive(cluster_version, name, taken_at, snapshot, timeline, scope, databases, sequences,
+                logged_sequences, parts, source, compared_at);
     }
 };
 
@@ -81,7 +80,7 @@ struct ArchiveFile {
     std::vector<LayerFile> pieces;       ///< versions that would make it too large
     std::string versions;
 
-    void fields(auto& archive) { archive(window, cluster_version, sequences, pieces, versions); }
+    void fields(auto& archive) { archive(cluster_version, window, sequences, pieces, versions); }
 };
 
 }  // namespace aerolith

@@ -1,7 +1,6 @@
 #include "backup/point_catalog.h"
 
 #include "backup/cluster_contents.h"
-#include "cluster/cluster_version.h"
 #include "cluster/state_names.h"
 #include "executor/catalog/catalog_store.h"
 #include "executor/rows/table_format.h"
@@ -15,7 +14,7 @@ KeySpan PointCatalog::span() {
 Result<PointCatalog> PointCatalog::read(BackupRun& run, const RestorePoint& point) {
     PointCatalog catalog(point);
     const KeySpan keys = span();
-    TRY(catalog.note_version(point.backup.cluster_version));
+    catalog.cluster_version_ = point.backup.cluster_version;
     catalog.note_sequences(point.backup.logged_sequences);
     for (const BackupPart& part : point.backup.parts) {
         if (!keys.contains(part.span.start)) continue;
@@ -25,7 +24,8 @@ Result<PointCatalog> PointCatalog::read(BackupRun& run, const RestorePoint& poin
     ArchiveReader reader;
     reader.begin_file = [&](const ArchiveFile& file) {
         catalog.note_sequences(file.sequences);
-        return catalog.note_version(file.cluster_version);
+        catalog.cluster_version_ = std::max(catalog.cluster_version_, file.cluster_version);
+        return Status();
     };
     reader.change = [&](std::string_view key, std::optional<std::string_view> row) {
         if (!keys.contains(key)) return Status();
@@ -37,13 +37,6 @@ Result<PointCatalog> PointCatalog::read(BackupRun& run, const RestorePoint& poin
     };
     TRY(replay_archive(run.repository, point, reader, run.cancel));
     return catalog;
-}
-
-Status PointCatalog::note_version(std::uint32_t version) {
-    cluster_version_ = std::max(cluster_version_, version);
-    if (version <= kNewestClusterVersion) return {};
-    return Error(SqlState::kFeatureNotSupported,
-                 "a newer version of AerolithDB has taken this backup");
 }
 
 void PointCatalog::note_sequences(const std::vector<StateChange>& states) {

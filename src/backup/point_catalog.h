@@ -7,7 +7,7 @@ namespace aerolith {
 /// The catalog rows and the sequences of a restore point.
 class PointCatalog {
   public:
-    /// 0A000: a newer version has written some of it. `point` outlives the result.
+    /// Reads the catalog. 55000: a file has an unsupported format. `point` outlives the result.
     static Result<PointCatalog> read(BackupRun& run, const RestorePoint& point);
     /// Where its rows are.
     static KeySpan span();
@@ -24,7 +24,6 @@ class PointCatalog {
 
   private:
     explicit PointCatalog(const RestorePoint& point) : point_(&point) {}
-    Status note_version(std::uint32_t version);
     void note_sequences(const std::vector<StateChange>& states);
 
     const RestorePoint* point_;

@@ -3,8 +3,10 @@
 #include <fmt/chrono.h>
 #include <zstd.h>
 
+#include <charconv>
 #include <cinttypes>
 
+#include "cluster/cluster_version.h"
 #include "runtime/disk.h"
 #include "security/digest.h"
 #include "security/hash.h"
@@ -14,10 +16,29 @@ namespace aerolith {
 namespace {
 
 const std::string kHeadFile = "repository";
-constexpr std::string_view kHeadLine = "AerolithDB backups 1\n";
+constexpr std::string_view kHeadPrefix = "AerolithDB backups ";
 
 Error damaged_file(std::string_view file) {
     return error(SqlState::kDataCorrupted, "file \"{}\" of the backup is damaged", file);
+}
+
+Status check_backup_format(std::uint32_t version, std::string_view subject) {
+    return check_format_version(
+        version, subject,
+        "Restore the backup with the binary that wrote it, dump that server with pg_dumpall, and "
+        "restore the dump with psql into this server. Write new backups to an empty location.");
+}
+
+/// Checks the format version in the first line of the head file. Returns the bytes after that line.
+Result<std::string_view> skip_format_line(std::string_view head) {
+    if (!head.starts_with(kHeadPrefix)) return damaged_file(kHeadFile);
+    const char* end = head.data() + head.size();
+    std::uint32_t version = 0;
+    const std::string_view rest(std::from_chars(head.data() + kHeadPrefix.size(), end, version).ptr,
+                                end);
+    if (version == 0 || !rest.starts_with('\n')) return damaged_file(kHeadFile);
+    TRY(check_backup_format(version, "backup repository"));
+    return rest.substr(1);
 }
 
 bool is_backup_name(std::string_view name) {
@@ -65,10 +86,8 @@ Result<Repository> Repository::open(std::string_view place, const RepositoryKeys
     TRY(repository.take_key(keys.key_file, writes));
     Result<std::string> head = repository.store_->get(kHeadFile);
     if (head.ok()) {
-        std::string_view rest = *head;
-        if (!rest.starts_with(kHeadLine) || rest.size() < kHeadLine.size() + sizeof(PublicKey))
-            return damaged_file(kHeadFile).hint("Or a newer version of AerolithDB has written it.");
-        rest.remove_prefix(kHeadLine.size());
+        const std::string_view rest = TRY(skip_format_line(*head));
+        if (rest.size() < sizeof(PublicKey)) return damaged_file(kHeadFile);
         TRY(repository.check_signer(rest.substr(0, sizeof(PublicKey)), writes));
         TRY(repository.unlock(rest.substr(sizeof(PublicKey)), passphrase));
     } else if (head.error().state() != SqlState::kUndefinedFile) {
@@ -112,7 +131,7 @@ Status Repository::check_signer(std::string_view signer, bool writes) {
 }
 
 Status Repository::create(const std::optional<std::string>& passphrase) {
-    std::string head(kHeadLine);
+    std::string head = fmt::format("{}{}\n", kHeadPrefix, kOldestClusterVersion);
     head.append(signer_.begin(), signer_.end());
     if (passphrase) {
         const std::string salt = secure_random_bytes(SecretBox::kSaltBytes);
@@ -186,12 +205,13 @@ Status Repository::read_record(const std::string& file, auto& record) const {
             return damaged_file(file).detail("Its signature is not that of these backups.");
     }
     const std::string plain = TRY(unpack(packed, file));
+    const Result<std::uint32_t> version = ByteReader(plain).get<std::uint32_t>();
+    if (!version.ok()) return damaged_file(file);
+    TRY(check_backup_format(*version, fmt::format("backup file \"{}\"", file)));
     FieldReader reader(plain);
     reader(record);
-    if (reader.finish().ok()) return {};
-    if (record.cluster_version <= kNewestClusterVersion) return damaged_file(file);
-    return error(SqlState::kFeatureNotSupported,
-                 "a newer version of AerolithDB has written file \"{}\" of the backup", file);
+    if (!reader.finish().ok()) return damaged_file(file);
+    return {};
 }
 
 Result<LayerFile> Repository::write_listed(std::string_view folder, std::string name,

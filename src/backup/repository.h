@@ -8,8 +8,8 @@
 #include "security/ed25519.h"
 #include "security/secret_box.h"
 
-// On disk: never change, but with a new number in the first line.
-//   repository        "AerolithDB backups 1\n" signer [salt, nothing sealed]  the latter if it is encrypted
+// Layout. N is the oldest cluster version that the binary which created the repository supported.
+//   repository        "AerolithDB backups N\n" signer [salt, nothing sealed]  the latter if it is encrypted
 //   backups/NAME      record(Manifest)                                    written last: it is the backup
 //   layers/NAME-n     packed(layer)+                                      NAME: of the backup that wrote it
 //   archive/WINDOW    record(ArchiveFile)                                 WINDOW: timeline-from-to, 16 hex digits each
@@ -38,7 +38,8 @@ struct LayerBundle {
 class Repository {
   public:
     /// At file:///path or s3://bucket/prefix. 58P01: there is none, and it is not made unless the
-    /// caller `writes`. 28P01: a key is wrong, missing or not wanted. `cancel` outlives it.
+    /// caller `writes`. 28P01: a key is wrong, missing or not wanted. 55000: the format is not
+    /// supported; nothing is written. `cancel` outlives it.
     static Result<Repository> open(std::string_view place, const RepositoryKeys& keys, bool writes,
                                    CancelToken& cancel);
 

@@ -4,6 +4,7 @@
 #include "backup/cluster_contents.h"
 #include "backup/part_writer.h"
 #include "backup/point_catalog.h"
+#include "backup/written_version.h"
 #include "executor/catalog/catalog_store.h"
 #include "executor/catalog/large_object_store.h"
 #include "executor/catalog/system_sequences.h"
@@ -58,8 +59,12 @@ class Restorer {
           progress_(std::move(progress)) {}
 
     Status restore(const std::vector<std::string>& databases) {
-        if (const ClusterNode* cluster = run_.storage.cluster())
-            TRY(cluster->membership().check_version(catalog_.cluster_version(), "this backup"));
+        if (const std::uint32_t version = TRY(written_version(run_.storage));
+            version < catalog_.cluster_version())
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "cannot restore a backup of version {} into a cluster at version {}",
+                         catalog_.cluster_version(), version)
+                .hint("Upgrade all nodes, then run ALTER CLUSTER SET version TO latest.");
         TRY(choose_databases(databases));
         TRY(check_clock());
         const bool is_claimed = !progress_.first_catalog.empty();

@@ -106,7 +106,10 @@ class BackupTaker {
 
     Status read_previous(const std::string& name, bool is_full) {
         Result<Manifest> read = run_.repository.read_manifest(name);
-        if (read.ok()) TRY(check_same_scope(*read, scope_));
+        if (read.ok())
+            TRY(check_same_scope(*read, scope_));
+        else if (read.error().state() == SqlState::kObjectNotInPrerequisiteState)
+            return read.take_error();  // unsupported format
         if (is_full) return {};
         if (!read.ok()) {
             run_.warnings.push_back("this backup is a full one: " + read.error().message());

@@ -1,456 +1,370 @@
 #include "catalog/descriptor_codec.h"
 
-#include <algorithm>
-
-#include "catalog/descriptor_formats.h"
-#include "common/bytes.h"
+#include "descriptors.pb.h"
 
 namespace aerolith {
 namespace {
 
-using namespace descriptor_formats;
+/// Returns whether a decoded value is a member of its enum; true for other types.
+constexpr bool is_enumerator(auto value) {
+    static_assert(!std::is_enum_v<decltype(value)>, "add an overload for this enum");
+    return true;
+}
+constexpr bool is_enumerator(BoundValue::Kind kind) {
+    return kind <= BoundValue::Kind::kNull;
+}
+constexpr bool is_enumerator(fts::TokenKind kind) {
+    return kind <= fts::TokenKind::kEntity;
+}
+constexpr bool is_enumerator(RelationKind kind) {
+    using enum RelationKind;
+    return kind == kTable || kind == kView || kind == kMaterializedView || kind == kSequence ||
+           kind == kForeignTable || kind == kIndex;
+}
+constexpr bool is_enumerator(CastContext context) {
+    using enum CastContext;
+    return context == kImplicit || context == kAssignment || context == kExplicit;
+}
+constexpr bool is_enumerator(CastMethod method) {
+    using enum CastMethod;
+    return method == kFunction || method == kBinary || method == kInOut;
+}
 
-/// One list of fields serves both directions: `fields(archive, descriptor)` visits them in stored
-/// order.
-class Writer {
+// Each macro copies one member between the struct `d` and the field of that name in the message `m`.
+#define VALUE(f) (encodes_ ? m.set_##f(to_field(d.f)) : from_field(m.f(), d.f))
+#define OPTIONAL_VALUE(f)                                        \
+    (!map_presence(d.f, m.has_##f()) ? void()                    \
+     : encodes_                      ? m.set_##f(to_field(*d.f)) \
+                                     : from_field(m.f(), *d.f))
+#define MESSAGE(f) map(d.f, *m.mutable_##f())
+#define OPTIONAL_MESSAGE(f) (map_presence(d.f, m.has_##f()) ? map(*d.f, *m.mutable_##f()) : void())
+#define LIST(f) map_list(d.f, *m.mutable_##f())
+// Defines the mapping of one alternative of StoredDescriptor.
+#define KIND(Descriptor, f)                                       \
+    void map(Descriptor& d, catalog_proto::StoredDescriptor& m) { \
+        is_valid_ &= encodes_ || m.has_##f();                     \
+        map(d, *m.mutable_##f());                                 \
+    }
+
+/// Copies between descriptors and their messages. One list of members serves both directions;
+/// encoding never writes to the descriptor.
+class DescriptorMapper {
   public:
-    template <class T>
-    void operator()(const T& field) {
-        if constexpr (std::is_same_v<T, std::string>)
-            out.put(std::string_view(field));
-        else
-            out.put(field);
-    }
-    void operator()(const Type& type) { out.put(type.oid).put(type.typmod); }
-    template <class T>
-    void operator()(const std::vector<T>& list) {
-        out.put(static_cast<std::uint32_t>(list.size()));
-        for (const T& item : list) each(item);
-    }
-    template <class T>
-    void operator()(const std::optional<T>& field) {
-        out.put(field.has_value());
-        if (field) each(*field);
-    }
-    template <class T>
-    void each(const T& item);
-    template <class T>
-    void since(std::uint8_t first, const T& field) {
-        if (format >= first) each(field);
-    }
+    enum class Direction { kEncode, kDecode };
+    explicit DescriptorMapper(Direction direction) : encodes_(direction == Direction::kEncode) {}
 
-    ByteWriter out;
-    std::uint8_t format = kFormat;
-};
+    /// Returns false if the decoded message had the wrong kind or a value out of range.
+    bool is_valid() const { return is_valid_; }
 
-class Reader {
-  public:
-    explicit Reader(std::string_view bytes) : in(bytes) {}
-
-    template <class T>
-    void operator()(T& field) {
-        if constexpr (std::is_same_v<T, std::string>) {
-            accept(in.get_string(), [&](std::string_view text) { field = text; });
-        } else {
-            accept(in.get<T>(), [&](T value) { field = value; });
-        }
-    }
-    void operator()(Type& type) {
-        (*this)(type.oid);
-        (*this)(type.typmod);
-    }
-    template <class T>
-    void operator()(std::vector<T>& list) {
-        std::uint32_t count = 0;
-        (*this)(count);
-        for (std::uint32_t i = 0; i < count && status.ok(); ++i) each(list.emplace_back());
-    }
-    template <class T>
-    void operator()(std::optional<T>& field) {
-        bool present = false;
-        (*this)(present);
-        if (present) each(field.emplace());
-    }
-    template <class T>
-    void each(T& item);
-    /// A field that older formats do not have.
-    template <class T>
-    void since(std::uint8_t first, T& field) {
-        if (format >= first) each(field);
-    }
-
-    ByteReader in;
-    Status status;
-    std::uint8_t format = 0;
+    KIND(DatabaseDescriptor, database_descriptor)
+    KIND(SchemaDescriptor, schema_descriptor)
+    KIND(RoleDescriptor, role_descriptor)
+    KIND(RelationDescriptor, relation_descriptor)
+    KIND(LargeObjectDescriptor, large_object_descriptor)
+    KIND(FunctionDescriptor, function_descriptor)
+    KIND(TypeDescriptor, type_descriptor)
+    KIND(OperatorDescriptor, operator_descriptor)
+    KIND(CastDescriptor, cast_descriptor)
+    KIND(EventTriggerDescriptor, event_trigger_descriptor)
+    KIND(ForeignWrapperDescriptor, foreign_wrapper_descriptor)
+    KIND(ForeignServerDescriptor, foreign_server_descriptor)
+    KIND(DictionaryDescriptor, dictionary_descriptor)
+    KIND(ConfigurationDescriptor, configuration_descriptor)
 
   private:
-    template <class T, class F>
-    void accept(Result<T> result, F&& store) {
-        if (!status.ok()) return;
-        if (result.ok())
-            store(result.value());
-        else
-            status = result.take_error();
+    static const std::string& to_field(const std::string& member) { return member; }
+    template <class T>
+    static auto to_field(T member) {
+        if constexpr (std::is_enum_v<T> || std::is_same_v<T, char>) {
+            static_assert(sizeof(T) == 1);
+            return static_cast<std::uint8_t>(member);
+        } else {
+            return member;
+        }
     }
+
+    template <class Field, class T>
+    void from_field(const Field& field, T& member) {
+        if constexpr (std::is_same_v<Field, T>) {
+            member = field;
+        } else {
+            member = static_cast<T>(field);
+            is_valid_ &= std::cmp_equal(to_field(member), field) && is_enumerator(member);
+        }
+    }
+
+    /// Returns whether there is a value to copy.
+    template <class T>
+    bool map_presence(std::optional<T>& member, bool has_field) const {
+        if (encodes_) return member.has_value();
+        member.reset();
+        if (has_field) member.emplace();
+        return has_field;
+    }
+
+    template <class T, class Repeated>
+    void map_list(std::vector<T>& members, Repeated& fields) {
+        if (!encodes_) members.resize(static_cast<std::size_t>(fields.size()));
+        int index = 0;
+        for (T& member : members) {
+            auto& field = encodes_ ? *fields.Add() : fields[index++];
+            if constexpr (std::is_class_v<T> && !std::is_same_v<T, std::string>)
+                map(member, field);
+            else if (encodes_)
+                field = to_field(member);
+            else
+                from_field(field, member);
+        }
+    }
+
+    void map(AclItem& d, catalog_proto::AclItem& m) {
+        VALUE(grantee), VALUE(grantor), VALUE(granted), VALUE(grantable);
+    }
+
+    void map(Acl& d, catalog_proto::Acl& m) { map_list(d, *m.mutable_items()); }
+
+    void map(DefaultAcl& d, catalog_proto::DefaultAcl& m) {
+        VALUE(oid), VALUE(role), VALUE(schema), VALUE(object_type), MESSAGE(acl);
+    }
+
+    void map(ExtensionDescriptor& d, catalog_proto::ExtensionDescriptor& m) {
+        VALUE(oid), VALUE(name), VALUE(schema), VALUE(owner), VALUE(comment), LIST(members);
+    }
+
+    void map(DatabaseDescriptor& d, catalog_proto::DatabaseDescriptor& m) {
+        VALUE(oid), VALUE(name), VALUE(owner), VALUE(allow_connections), VALUE(is_template);
+        VALUE(connection_limit), OPTIONAL_MESSAGE(acl), VALUE(comment), LIST(settings);
+        OPTIONAL_VALUE(plpgsql), LIST(default_acls), LIST(extensions);
+    }
+
+    void map(SchemaDescriptor& d, catalog_proto::SchemaDescriptor& m) {
+        VALUE(oid), VALUE(name), VALUE(owner), OPTIONAL_MESSAGE(acl), VALUE(comment);
+    }
+
+    void map(Membership& d, catalog_proto::Membership& m) {
+        VALUE(role), VALUE(grantor), VALUE(admin);
+    }
+
+    void map(RoleSettings& d, catalog_proto::RoleSettings& m) { VALUE(database), LIST(settings); }
+
+    void map(RoleDescriptor& d, catalog_proto::RoleDescriptor& m) {
+        VALUE(oid), VALUE(name), VALUE(superuser), VALUE(inherit), VALUE(create_role);
+        VALUE(create_database), VALUE(can_login), VALUE(replication), VALUE(bypass_row_security);
+        VALUE(connection_limit), VALUE(password), VALUE(valid_until), LIST(member_of);
+        VALUE(comment), LIST(settings);
+    }
+
+    void map(ObjectHead& d, catalog_proto::ObjectHead& m) {
+        VALUE(oid), VALUE(schema), VALUE(name), VALUE(owner), OPTIONAL_MESSAGE(acl);
+        VALUE(comment);
+    }
+
+    void map(Type& d, catalog_proto::Type& m) { VALUE(oid), VALUE(typmod); }
+
+    void map(ColumnDescriptor& d, catalog_proto::ColumnDescriptor& m) {
+        VALUE(number), VALUE(name), MESSAGE(type), VALUE(not_null), VALUE(dropped);
+        VALUE(identity), VALUE(generated), VALUE(default_oid), VALUE(default_sql);
+        LIST(default_uses), OPTIONAL_VALUE(missing_value), OPTIONAL_MESSAGE(acl), VALUE(comment);
+        VALUE(statistics_target), VALUE(storage), VALUE(compression), VALUE(is_local);
+        VALUE(collation);
+    }
+
+    void map(IndexColumn& d, catalog_proto::IndexColumn& m) {
+        VALUE(number), VALUE(expression_sql), MESSAGE(type), VALUE(descending), VALUE(nulls_first);
+        VALUE(operator_class), VALUE(collation);
+    }
+
+    void map(IndexDescriptor& d, catalog_proto::IndexDescriptor& m) {
+        VALUE(oid), VALUE(storage), VALUE(name), VALUE(unique), VALUE(primary);
+        VALUE(nulls_not_distinct), VALUE(constraint), LIST(columns), LIST(included);
+        VALUE(stores_included), VALUE(predicate_sql), LIST(options), VALUE(comment), VALUE(method);
+        VALUE(valid), VALUE(parent), VALUE(clustered);
+    }
+
+    void map(ConstraintDescriptor& d, catalog_proto::ConstraintDescriptor& m) {
+        VALUE(oid), VALUE(name), VALUE(kind), LIST(columns), VALUE(check_sql), VALUE(index);
+        VALUE(no_inherit), VALUE(validated), VALUE(referenced_table), LIST(referenced_columns);
+        VALUE(match_type), VALUE(on_update), VALUE(on_delete), LIST(set_columns);
+        VALUE(deferrable), VALUE(deferred), VALUE(comment), VALUE(is_local), VALUE(parent);
+        LIST(operators);
+    }
+
+    void map(TriggerDescriptor& d, catalog_proto::TriggerDescriptor& m) {
+        VALUE(oid), VALUE(name), VALUE(function), VALUE(timing), VALUE(each_row), VALUE(events);
+        LIST(columns), VALUE(when_sql), LIST(arguments), VALUE(old_table), VALUE(new_table);
+        VALUE(enabled), VALUE(constraint), VALUE(referenced_table), VALUE(deferrable);
+        VALUE(deferred), VALUE(comment), VALUE(parent);
+    }
+
+    void map(ObjectUse& d, catalog_proto::ObjectUse& m) { VALUE(relation), VALUE(column); }
+
+    void map(PolicyDescriptor& d, catalog_proto::PolicyDescriptor& m) {
+        VALUE(oid), VALUE(name), VALUE(command), VALUE(permissive), LIST(roles);
+        VALUE(visible_sql), VALUE(writable_sql), LIST(depends_on), VALUE(comment);
+    }
+
+    void map(RuleDescriptor& d, catalog_proto::RuleDescriptor& m) {
+        VALUE(oid), VALUE(name), VALUE(event), VALUE(instead), VALUE(enabled);
+        VALUE(condition_sql), LIST(actions_sql), LIST(depends_on), VALUE(comment);
+    }
+
+    void map(Sharding& d, catalog_proto::Sharding& m) {
+        VALUE(slot_hash), VALUE(shards), VALUE(colocated_with);
+    }
+
+    void map(RowCopy& d, catalog_proto::RowCopy& m) { VALUE(journal), LIST(storages); }
+
+    void map(SequenceDescriptor& d, catalog_proto::SequenceDescriptor& m) {
+        MESSAGE(type), VALUE(start), VALUE(increment), VALUE(minimum), VALUE(maximum);
+        VALUE(cache), VALUE(cycle), VALUE(generation), OPTIONAL_VALUE(restart), VALUE(owner_table);
+        VALUE(owner_column), VALUE(is_identity);
+    }
+
+    void map(PartitionKey& d, catalog_proto::PartitionKey& m) { VALUE(strategy), LIST(columns); }
+
+    void map(BoundValue& d, catalog_proto::BoundValue& m) { VALUE(kind), VALUE(text); }
+
+    void map(PartitionBound& d, catalog_proto::PartitionBound& m) {
+        VALUE(is_default), LIST(values), LIST(upper), VALUE(modulus), VALUE(remainder);
+    }
+
+    void map(RelationDescriptor& d, catalog_proto::RelationDescriptor& m) {
+        map(d, *m.mutable_head());
+        VALUE(kind), VALUE(row_type), VALUE(row_array), LIST(columns), LIST(indexes);
+        LIST(constraints), LIST(triggers), LIST(policies), LIST(rules), VALUE(row_security);
+        VALUE(forces_row_security), LIST(options), VALUE(storage), LIST(key_columns);
+        VALUE(overflow), MESSAGE(sharding), OPTIONAL_MESSAGE(copy), VALUE(was_copied);
+        VALUE(replicas), VALUE(placement), VALUE(view_sql), LIST(depends_on), VALUE(populated);
+        OPTIONAL_MESSAGE(sequence), VALUE(temporary), VALUE(on_commit), VALUE(triggers_disabled);
+        VALUE(next_column), LIST(parents), VALUE(server), OPTIONAL_MESSAGE(partition_key);
+        OPTIONAL_MESSAGE(partition_bound), VALUE(detach_pending);
+    }
+
+    void map(LargeObjectDescriptor& d, catalog_proto::LargeObjectDescriptor& m) {
+        VALUE(oid), VALUE(owner), OPTIONAL_MESSAGE(acl), VALUE(comment);
+    }
+
+    void map(FunctionParameter& d, catalog_proto::FunctionParameter& m) {
+        VALUE(name), VALUE(type), VALUE(mode), VALUE(default_sql);
+    }
+
+    void map(AggregateMethod& d, catalog_proto::AggregateMethod& m) {
+        VALUE(state), OPTIONAL_VALUE(initial), VALUE(transition), VALUE(inverse), VALUE(final);
+        VALUE(final_extra), VALUE(final_modify), VALUE(space);
+    }
+
+    void map(AggregateDefinition& d, catalog_proto::AggregateDefinition& m) {
+        MESSAGE(plain), MESSAGE(moving), VALUE(combine), VALUE(sort_operator);
+    }
+
+    void map(FunctionDescriptor& d, catalog_proto::FunctionDescriptor& m) {
+        map(d, *m.mutable_head());
+        VALUE(kind), VALUE(language), LIST(parameters), VALUE(result), VALUE(returns_set);
+        VALUE(volatility), VALUE(strict), VALUE(security_definer), VALUE(leakproof);
+        VALUE(parallel), VALUE(cost), VALUE(rows), LIST(settings), VALUE(body);
+        VALUE(has_standard_body), LIST(depends_on), OPTIONAL_MESSAGE(aggregate);
+    }
+
+    void map(EnumLabel& d, catalog_proto::EnumLabel& m) { VALUE(oid), VALUE(name), VALUE(place); }
+
+    void map(DomainCheck& d, catalog_proto::DomainCheck& m) {
+        VALUE(oid), VALUE(name), VALUE(sql), VALUE(validated), VALUE(comment);
+    }
+
+    void map(TypeDescriptor& d, catalog_proto::TypeDescriptor& m) {
+        map(d, *m.mutable_head());
+        VALUE(kind), VALUE(array), LIST(labels), VALUE(relation), LIST(attributes), MESSAGE(base);
+        VALUE(not_null), VALUE(default_sql), LIST(checks), LIST(depends_on), VALUE(implementation);
+    }
+
+    void map(OperatorName& d, catalog_proto::OperatorName& m) { VALUE(schema), VALUE(name); }
+
+    void map(OperatorDescriptor& d, catalog_proto::OperatorDescriptor& m) {
+        map(d, *m.mutable_head());
+        VALUE(left), VALUE(right), VALUE(result), VALUE(function), MESSAGE(commutator);
+        MESSAGE(negator), VALUE(restriction), VALUE(join), VALUE(hashes), VALUE(merges);
+    }
+
+    void map(CastSpec& d, catalog_proto::CastSpec& m) {
+        VALUE(source), VALUE(target), VALUE(context), VALUE(method), VALUE(function);
+    }
+
+    void map(CastDescriptor& d, catalog_proto::CastDescriptor& m) {
+        map(d, *m.mutable_head());
+        MESSAGE(spec);
+    }
+
+    void map(EventTriggerDescriptor& d, catalog_proto::EventTriggerDescriptor& m) {
+        map(d, *m.mutable_head());
+        VALUE(event), VALUE(function), VALUE(enabled), LIST(tags);
+    }
+
+    void map(ForeignWrapperDescriptor& d, catalog_proto::ForeignWrapperDescriptor& m) {
+        map(d, *m.mutable_head());
+        LIST(options);
+    }
+
+    void map(ForeignServerDescriptor& d, catalog_proto::ForeignServerDescriptor& m) {
+        map(d, *m.mutable_head());
+        VALUE(wrapper), OPTIONAL_VALUE(type), OPTIONAL_VALUE(version), LIST(options);
+    }
+
+    void map(fts::DictionaryOption& d, catalog_proto::DictionaryOption& m) {
+        VALUE(name), VALUE(value), VALUE(is_number);
+    }
+
+    void map(fts::DictionaryFile& d, catalog_proto::DictionaryFile& m) {
+        VALUE(name), VALUE(content);
+    }
+
+    void map(fts::DictionarySource& d, catalog_proto::DictionarySource& m) {
+        VALUE(kind), LIST(options), LIST(files), VALUE(inner);
+    }
+
+    void map(DictionaryDescriptor& d, catalog_proto::DictionaryDescriptor& m) {
+        map(d, *m.mutable_head());
+        MESSAGE(source);
+    }
+
+    void map(fts::Mapping& d, catalog_proto::Mapping& m) { VALUE(kind), VALUE(dictionary); }
+
+    void map(ConfigurationDescriptor& d, catalog_proto::ConfigurationDescriptor& m) {
+        map(d, *m.mutable_head());
+        LIST(mappings);
+    }
+
+    const bool encodes_;
+    bool is_valid_ = true;
 };
 
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, AclItem>
-void fields(A& a, D& d) {
-    a(d.grantee), a(d.grantor), a(d.granted), a(d.grantable);
-}
+#undef VALUE
+#undef OPTIONAL_VALUE
+#undef MESSAGE
+#undef OPTIONAL_MESSAGE
+#undef LIST
+#undef KIND
 
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, Membership>
-void fields(A& a, D& d) {
-    a(d.role), a(d.grantor), a(d.admin);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, DefaultAcl>
-void fields(A& a, D& d) {
-    a(d.oid), a(d.role), a(d.schema), a(d.object_type), a(d.acl);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, ExtensionDescriptor>
-void fields(A& a, D& d) {
-    a(d.oid), a(d.name), a(d.schema), a(d.owner), a(d.comment), a(d.members);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, DatabaseDescriptor>
-void fields(A& a, D& d) {
-    a(d.oid), a(d.name), a(d.owner), a(d.allow_connections), a(d.is_template),
-        a(d.connection_limit);
-    a(d.acl), a(d.comment);
-    a.since(kPlacementFormat, d.settings);
-    a.since(kDetailsFormat, d.plpgsql);
-    a.since(kPoliciesFormat, d.default_acls), a.since(kPoliciesFormat, d.extensions);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, SchemaDescriptor>
-void fields(A& a, D& d) {
-    a(d.oid), a(d.name), a(d.owner), a(d.acl), a(d.comment);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, LargeObjectDescriptor>
-void fields(A& a, D& d) {
-    a(d.oid), a(d.owner), a(d.acl), a(d.comment);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, RoleSettings>
-void fields(A& a, D& d) {
-    a(d.database), a(d.settings);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, RoleDescriptor>
-void fields(A& a, D& d) {
-    a(d.oid), a(d.name), a(d.superuser), a(d.inherit), a(d.create_role), a(d.create_database);
-    a(d.can_login), a(d.replication), a(d.bypass_row_security), a(d.connection_limit);
-    a(d.password), a(d.valid_until), a(d.member_of), a(d.comment);
-    a.since(kRoleSettingsFormat, d.settings);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, ObjectUse>
-void fields(A& a, D& d) {
-    a(d.relation), a(d.column);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, ColumnDescriptor>
-void fields(A& a, D& d) {
-    a(d.number), a(d.name), a(d.type), a(d.not_null), a(d.dropped), a(d.identity), a(d.generated);
-    a(d.default_oid), a(d.default_sql), a(d.default_uses), a(d.missing_value), a(d.acl),
-        a(d.comment);
-    a.since(kDetailsFormat, d.statistics_target), a.since(kDetailsFormat, d.storage),
-        a.since(kDetailsFormat, d.compression);
-    a.since(kInheritanceFormat, d.is_local);
-    a.since(kPartitionsFormat, d.collation);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, IndexColumn>
-void fields(A& a, D& d) {
-    a(d.number), a(d.expression_sql), a(d.type), a(d.descending), a(d.nulls_first);
-    a.since(kInvertedFormat, d.operator_class);
-    a.since(kPartitionsFormat, d.collation);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, IndexDescriptor>
-void fields(A& a, D& d) {
-    a(d.oid), a(d.storage), a(d.name), a(d.unique), a(d.primary), a(d.nulls_not_distinct);
-    a(d.constraint), a(d.columns), a(d.included), a(d.predicate_sql), a(d.options), a(d.comment);
-    a.since(kValidIndexFormat, d.valid);
-    a.since(kDetailsFormat, d.method);
-    a.since(kPartitionsFormat, d.parent);
-    a.since(kMaintenanceFormat, d.clustered);
-    a.since(kIncludedFormat, d.stores_included);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, ConstraintDescriptor>
-void fields(A& a, D& d) {
-    a(d.oid), a(d.name), a(d.kind), a(d.columns), a(d.check_sql), a(d.index), a(d.no_inherit);
-    a(d.validated), a(d.referenced_table), a(d.referenced_columns), a(d.match_type), a(d.on_update);
-    a(d.on_delete), a(d.set_columns), a(d.deferrable), a(d.deferred), a(d.comment);
-    a.since(kInheritanceFormat, d.is_local);
-    a.since(kPartitionsFormat, d.parent), a.since(kPartitionsFormat, d.operators);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, SequenceDescriptor>
-void fields(A& a, D& d) {
-    a(d.type), a(d.start), a(d.increment), a(d.minimum), a(d.maximum), a(d.cache), a(d.cycle);
-    a(d.generation), a(d.restart), a(d.owner_table), a(d.owner_column), a(d.is_identity);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, Sharding>
-void fields(A& a, D& d) {
-    a(d.slot_hash), a(d.shards), a(d.colocated_with);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, RowCopy>
-void fields(A& a, D& d) {
-    a(d.journal), a(d.storages);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, TriggerDescriptor>
-void fields(A& a, D& d) {
-    a(d.oid), a(d.name), a(d.function), a(d.timing), a(d.each_row), a(d.events), a(d.columns);
-    a(d.when_sql), a(d.arguments), a(d.old_table), a(d.new_table), a(d.enabled), a(d.constraint);
-    a(d.referenced_table), a(d.deferrable), a(d.deferred), a(d.comment);
-    a.since(kPartitionsFormat, d.parent);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, PolicyDescriptor>
-void fields(A& a, D& d) {
-    a(d.oid), a(d.name), a(d.command), a(d.permissive), a(d.roles), a(d.visible_sql);
-    a(d.writable_sql), a(d.depends_on), a(d.comment);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, PartitionKey>
-void fields(A& a, D& d) {
-    a(d.strategy), a(d.columns);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, BoundValue>
-void fields(A& a, D& d) {
-    a(d.kind), a(d.text);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, PartitionBound>
-void fields(A& a, D& d) {
-    a(d.is_default), a(d.values), a(d.upper), a(d.modulus), a(d.remainder);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, RuleDescriptor>
-void fields(A& a, D& d) {
-    a(d.oid), a(d.name), a(d.event), a(d.instead), a(d.enabled), a(d.condition_sql);
-    a(d.actions_sql), a(d.depends_on), a(d.comment);
-}
-
-void head_fields(auto& a, auto& d) {
-    a(d.oid), a(d.schema), a(d.name), a(d.owner), a(d.acl), a(d.comment);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, FunctionParameter>
-void fields(A& a, D& d) {
-    a(d.name), a(d.type), a(d.mode), a(d.default_sql);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, AggregateMethod>
-void fields(A& a, D& d) {
-    a(d.state), a(d.initial), a(d.transition), a(d.inverse), a(d.final), a(d.final_extra);
-    a(d.final_modify), a(d.space);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, AggregateDefinition>
-void fields(A& a, D& d) {
-    a.each(d.plain), a.each(d.moving), a(d.combine), a(d.sort_operator);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, FunctionDescriptor>
-void fields(A& a, D& d) {
-    head_fields(a, d);
-    a(d.kind), a(d.language), a(d.parameters), a(d.result), a(d.returns_set), a(d.volatility);
-    a(d.strict), a(d.security_definer), a(d.leakproof), a(d.parallel), a(d.cost), a(d.rows);
-    a(d.settings), a(d.body), a(d.has_standard_body), a(d.depends_on);
-    a.since(kOperatorsFormat, d.aggregate);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, OperatorDescriptor>
-void fields(A& a, D& d) {
-    head_fields(a, d);
-    a(d.left), a(d.right), a(d.result), a(d.function), a(d.commutator.schema), a(d.commutator.name);
-    a(d.negator.schema), a(d.negator.name), a(d.restriction), a(d.join), a(d.hashes), a(d.merges);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, CastDescriptor>
-void fields(A& a, D& d) {
-    head_fields(a, d);
-    a(d.spec.source), a(d.spec.target), a(d.spec.context), a(d.spec.method), a(d.spec.function);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, EventTriggerDescriptor>
-void fields(A& a, D& d) {
-    head_fields(a, d);
-    a(d.event), a(d.function), a(d.enabled), a(d.tags);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, ForeignWrapperDescriptor>
-void fields(A& a, D& d) {
-    head_fields(a, d);
-    a(d.options);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, ForeignServerDescriptor>
-void fields(A& a, D& d) {
-    head_fields(a, d);
-    a(d.wrapper), a(d.type), a(d.version), a(d.options);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, fts::DictionaryOption>
-void fields(A& a, D& d) {
-    a(d.name), a(d.value), a(d.is_number);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, fts::DictionaryFile>
-void fields(A& a, D& d) {
-    a(d.name), a(d.content);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, DictionaryDescriptor>
-void fields(A& a, D& d) {
-    head_fields(a, d);
-    a(d.source.kind), a(d.source.options), a(d.source.files), a(d.source.inner);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, fts::Mapping>
-void fields(A& a, D& d) {
-    a(d.kind), a(d.dictionary);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, ConfigurationDescriptor>
-void fields(A& a, D& d) {
-    head_fields(a, d);
-    a(d.mappings);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, EnumLabel>
-void fields(A& a, D& d) {
-    a(d.oid), a(d.name), a(d.place);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, DomainCheck>
-void fields(A& a, D& d) {
-    a(d.oid), a(d.name), a(d.sql), a(d.validated);
-    a.since(kDomainCommentsFormat, d.comment);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, TypeDescriptor>
-void fields(A& a, D& d) {
-    head_fields(a, d);
-    a(d.kind), a(d.array), a(d.labels), a(d.relation), a(d.attributes), a(d.base), a(d.not_null);
-    a(d.default_sql), a(d.checks), a(d.depends_on);
-    a.since(kOperatorsFormat, d.implementation);
-}
-
-template <class A, class D>
-requires std::is_same_v<std::remove_const_t<D>, RelationDescriptor>
-void fields(A& a, D& d) {
-    a(d.oid), a(d.schema), a(d.name), a(d.kind), a(d.owner), a(d.row_type), a(d.columns);
-    a(d.indexes), a(d.constraints), a(d.options), a(d.storage), a(d.key_columns), a(d.view_sql);
-    a(d.depends_on), a(d.sequence), a(d.temporary), a(d.on_commit), a(d.next_column), a(d.acl),
-        a(d.comment);
-    a.since(kShardingFormat, d.sharding);
-    a.since(kReplicasFormat, d.replicas);
-    a.since(kPlacementFormat, d.placement);
-    a.since(kCopyFormat, d.copy), a.since(kCopyFormat, d.was_copied);
-    a.since(kDetailsFormat, d.triggers_disabled);
-    a.since(kMaterializedViewsFormat, d.populated);
-    a.since(kProgramsFormat, d.triggers);
-    a.since(kPoliciesFormat, d.policies), a.since(kPoliciesFormat, d.row_security);
-    a.since(kPoliciesFormat, d.forces_row_security);
-    a.since(kInheritanceFormat, d.parents), a.since(kInheritanceFormat, d.server);
-    a.since(kPartitionsFormat, d.partition_key), a.since(kPartitionsFormat, d.partition_bound);
-    a.since(kPartitionsFormat, d.rules);
-    a.since(kMaintenanceFormat, d.detach_pending);
-    a.since(kOverflowFormat, d.overflow);
-}
-
-template <class T>
-concept Composite = requires(Writer& writer, const T& item) {
-    fields(writer, item);
-};
-
-template <class T>
-void Writer::each(const T& item) {
-    if constexpr (Composite<T>)
-        fields(*this, item);
-    else
-        (*this)(item);
-}
-
-template <class T>
-void Reader::each(T& item) {
-    if constexpr (Composite<T>)
-        fields(*this, item);
-    else
-        (*this)(item);
-}
-
+/// Generated code writes fields in the order of their numbers, and the message has neither maps nor
+/// unknown fields, so the bytes depend on the descriptor only. A unit test pins them.
 template <class D>
 std::string encode(const D& descriptor) {
-    Writer writer;
-    writer.format = format_of(descriptor);
-    writer.out.put(writer.format);
-    fields(writer, descriptor);
-    return writer.out.take();
+    catalog_proto::StoredDescriptor message;
+    DescriptorMapper(DescriptorMapper::Direction::kEncode).map(const_cast<D&>(descriptor), message);
+    return message.SerializeAsString();
 }
 
 template <class D>
 Result<D> decode(std::string_view bytes) {
-    Reader reader(bytes);
-    reader(reader.format);
-    if (reader.status.ok() && (reader.format < kOldestFormat || reader.format > kFormat)) {
-        return error(SqlState::kDataCorrupted, "catalog row has unknown format {}", reader.format);
+    catalog_proto::StoredDescriptor message;
+    if (std::in_range<int>(bytes.size()) &&
+        message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
+        D descriptor;
+        DescriptorMapper mapper(DescriptorMapper::Direction::kDecode);
+        mapper.map(descriptor, message);
+        if (mapper.is_valid()) return descriptor;
     }
-    D descriptor;
-    fields(reader, descriptor);
-    if (!reader.status.ok()) return reader.status.take_error();
-    return descriptor;
+    return Error(SqlState::kDataCorrupted,
+                 "cannot decode a catalog descriptor: the row is corrupt");
 }
 
 }  // namespace

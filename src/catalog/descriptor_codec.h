@@ -9,10 +9,8 @@
 
 namespace aerolith {
 
-inline constexpr std::uint8_t kNewestDescriptorFormat = 22;
-
-/// Stored form of a descriptor: format byte, then its fields in declaration order as ByteWriter
-/// writes them. A changed layout takes a new format byte; old ones stay readable.
+/// Returns the stored form of a descriptor: a StoredDescriptor of descriptors.proto. Equal
+/// descriptors have equal bytes, so callers may compare or digest them. Thread-safe.
 std::string encode_descriptor(const DatabaseDescriptor& database);
 std::string encode_descriptor(const SchemaDescriptor& schema);
 std::string encode_descriptor(const RoleDescriptor& role);
@@ -21,6 +19,8 @@ std::string encode_descriptor(const LargeObjectDescriptor& object);
 template <ObjectDescriptor Descriptor>
 std::string encode_descriptor(const Descriptor& object);
 
+/// Decodes the result of encode_descriptor(), ignoring unknown fields. XX001: the bytes are
+/// malformed or truncated, hold a value out of range, or describe another kind of object.
 Result<DatabaseDescriptor> decode_database(std::string_view bytes);
 Result<SchemaDescriptor> decode_schema(std::string_view bytes);
 Result<RoleDescriptor> decode_role(std::string_view bytes);

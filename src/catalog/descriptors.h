@@ -144,7 +144,7 @@ struct IndexDescriptor {
     Oid constraint = kInvalidOid;  // of the constraint it enforces
     std::vector<IndexColumn> columns;
     std::vector<std::int16_t> included;
-    /// Its entries have the values of these; an index from before cluster version 16 only names them.
+    /// Whether entries hold the values of `included`. False for a primary key, also during REINDEX.
     bool stores_included = false;
     std::string predicate_sql;
     std::vector<std::string> options;  // WITH (...), "name=value"
@@ -319,12 +319,7 @@ enum class RelationKind : char {
 struct RelationDescriptor : ObjectHead {
     RelationKind kind = RelationKind::kTable;
     Oid row_type = kInvalidOid;
-    /// Of arrays of its rows: the OID before the row type's, where these two were taken before the relation's. Older
-    /// relations lend it their own.
-    Oid row_array() const {
-        if (row_type == kInvalidOid) return kInvalidOid;
-        return row_type < oid ? row_type - 1 : oid;
-    }
+    Oid row_array = kInvalidOid;            // the array type of `row_type`
     std::vector<ColumnDescriptor> columns;  // in attnum order, dropped ones included
     std::vector<IndexDescriptor> indexes;   // the primary key's index first
     std::vector<ConstraintDescriptor> constraints;

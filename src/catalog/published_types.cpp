@@ -62,10 +62,10 @@ class Publisher {
         Known now{relation.name, {}, fields_of(relation.columns), {}};
         drafts.by_oid.erase(relation.row_type);
         if (!is_news(relation.row_type, now, is_committed))
-            return add_draft(relation.row_type, relation.row_array(), now, drafts);
+            return add_draft(relation.row_type, relation.row_array, now, drafts);
         publish_type(
-            make_row_type(relation.row_type, relation.name, relation.row_array(), now.fields));
-        publish_type(make_array_type(relation.row_array(), type_info(relation.row_type)));
+            make_row_type(relation.row_type, relation.name, relation.row_array, now.fields));
+        publish_type(make_array_type(relation.row_array, type_info(relation.row_type)));
     }
 
     void one(const TypeDescriptor& type, bool is_committed, DraftTypes& drafts) {

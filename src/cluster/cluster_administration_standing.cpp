@@ -1,6 +1,7 @@
 // What an operator says of a node, and it stays so.
 #include "cluster/cluster_administration.h"
 
+#include "cluster/cluster_version.h"
 #include "runtime/jobs.h"
 
 namespace aerolith {
@@ -83,7 +84,6 @@ Status ClusterAdministration::end_quarantine(RaftNode node, CancelToken* cancel)
 Status ClusterAdministration::label_node(RaftNode node, const NodeLabels& changes,
                                          CancelToken* cancel) {
     TRY(membership_.check_known(node));
-    TRY(membership_.check_version(2, "labels of nodes"));
     const Deadline deadline = Deadline::after(kStandingLimit);
     auto ask = [&](RaftNode leader) {
         return membership_.ask_to_label(leader, node, changes, deadline, cancel);
@@ -107,11 +107,8 @@ Status ClusterAdministration::upgrade(CancelToken* cancel) {
         return membership_.ask_to_upgrade(leader, deadline, cancel);
     };
     TRY(ask_leader(ask, deadline, cancel));
-    auto is_seen = [this] {
-        const Result<std::uint32_t> version = membership_.version();
-        return version.ok() && *version == kNewestClusterVersion;
-    };
-    TRY(await(is_seen, Deadline::after(kSeenLimit), cancel));
+    auto is_seen = [this] { return membership_.recorded_version() == newest_cluster_version(); };
+    TRY(await(is_seen, deadline, cancel));
     return {};
 }
 
@@ -128,7 +125,6 @@ Result<bool> ClusterAdministration::set_replication(std::string_view mode, Cance
                      "the mode of replication cannot be changed from \"unsigned\"")
             .detail("What was replicated without signatures cannot be signed afterwards.")
             .hint("Make a new cluster, and load the data into it.");
-    TRY(membership_.check_version(4, "changes of the mode of replication"));
     const Deadline deadline = Deadline::after(kReplicationLimit);
     auto ask = [&](RaftNode leader) {
         return membership_.ask_to_replicate(leader, *wanted, deadline, cancel);

@@ -1,5 +1,6 @@
 #include "cluster/cluster_membership.h"
 
+#include "cluster/cluster_version.h"
 #include "cluster/commands/list.h"
 #include "cluster/raft/raft_configuration.h"
 
@@ -74,8 +75,11 @@ void ClusterMembership::run() {
     follow_replication();
     doubt_quarantines();
     network_.refuse(refusals());
-    if (const Result<std::uint32_t> version = this->version(); version.ok())
+    if (const Result<std::uint32_t> version = this->version(); version.ok()) {
         network_.require_version(*version);
+        if (*version != recorded_version_ && host_.record_version(*version).ok())
+            recorded_version_ = *version;
+    }
     dial(*known);
     keep(*known);
     const auto self = known->find(configuration_.node);
@@ -128,8 +132,8 @@ Status ClusterMembership::join(const AddressBook& members) {
     const std::string address = to_string(configuration_.listen);
     if (leads()) {
         if (members.empty()) {
-            if (TRY(version()) != configuration_.version)
-                TRY(replica_.propose_and_wait(encode_entry(SetVersion{configuration_.version})));
+            const SetVersion first{configuration_.version.value_or(newest_cluster_version())};
+            TRY(replica_.propose_and_wait(encode_entry(first)));
             TRY(write_labels(configuration_.node, configuration_.labels));
         }
         return write_down(configuration_.node, address);
@@ -162,7 +166,7 @@ void ClusterMembership::learn_members(RaftNode peer) {
     request.put(MemberRequest::kMembers);
     const Result<std::string> answer =
         network_.call(peer, PeerService::kMembers, request.take(), Deadline::after(kAnswer));
-    if (!answer.ok()) return;  // of an older version
+    if (!answer.ok()) return;
     ByteReader reader(*answer);
     while (!reader.at_end()) {
         const Result<RaftNode> node = reader.get<RaftNode>();
@@ -234,8 +238,7 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
             const std::string address(TRY(reader.get_string()));
             const bool begins_empty = TRY(reader.get<std::uint8_t>()) != 0;
             TRY(parse_node_address(address));
-            NodeLabels labels;
-            if (!reader.at_end()) labels = TRY(parse_labels(TRY(reader.get_string())));
+            const NodeLabels labels = TRY(parse_labels(TRY(reader.get_string())));
             TRY(take_in(from, address, begins_empty, labels));
             return std::string();
         }

@@ -1,6 +1,5 @@
 #pragma once
 
-#include "cluster/cluster_version.h"
 #include "cluster/groups/member_changes.h"
 #include "cluster/groups/replica_groups.h"
 #include "cluster/node_identity.h"
@@ -13,8 +12,7 @@
 namespace aerolith {
 
 //   request = kind(u8) { kState: see state_transfer.h
-//                      | kJoin: address(u32 size, bytes) begins empty(u8) labels(u32 size, bytes;
-//                               not from version 1)
+//                      | kJoin: address(u32 size, bytes) begins empty(u8) labels(u32 size, bytes)
 //                      | kRemove: node(u64) | kHandOver: node(u64)
 //                      | kStand: node(u64) change(u8) | kHandOverGroup: group(u64) node(u64)
 //                      | kStandings: nothing | kLabel: node(u64) changes(u32 size, bytes)
@@ -48,6 +46,8 @@ struct MembershipHost {
     MemberChanges::HasWritten has_written;
     /// Has the node begin anew in another mode. Called again and again until it does.
     std::function<void(const Replication&)> change_replication = [](const Replication&) {};
+    /// Records the applied cluster version in the data directory. Called again if it fails.
+    std::function<Status(std::uint32_t)> record_version;
 };
 
 /// Who belongs to the cluster and where: nodes ask to join, the leader writes them down and makes
@@ -96,8 +96,8 @@ class ClusterMembership final : public PeerHandler {
     Result<LabelsOfNodes> labels() const;
     /// The cluster's version as this node has applied it, see cluster_version.h.
     Result<std::uint32_t> version() const;
-    /// 55000: `what` needs a later version than the cluster is at.
-    Status check_version(std::uint32_t needed, std::string_view what) const;
+    /// Returns the cluster version that the data directory records; it follows version() shortly.
+    std::uint32_t recorded_version() const { return recorded_version_; }
     /// 55000: some node does not speak the newest version, or cannot be asked.
     Status check_upgrade() const;
     /// Asks the leader to have the cluster speak the newest version. 57P03: it does not lead.
@@ -176,6 +176,7 @@ class ClusterMembership final : public PeerHandler {
     MvccStore& store_;
     PeerNetwork& network_;
     const MembershipHost host_;
+    std::atomic<std::uint32_t> recorded_version_ = 0;
     std::string reported_;
     std::atomic<bool> admitted_;
     std::optional<Job> joining_;

@@ -141,7 +141,6 @@ Status ClusterMembership::write_labels(RaftNode node, const NodeLabels& changes)
     const NodeLabels& before = all[node];
     const NodeLabels after = changed(before, changes);
     if (before == after) return {};
-    TRY(check_version(2, "labels of nodes"));  // a joining node's, too
     return replica_.propose_and_wait(encode_entry(SetLabels{node, to_string(after)}));
 }
 

@@ -1,5 +1,6 @@
 // Which version of the cluster its nodes speak: see cluster_version.h.
 #include "cluster/cluster_membership.h"
+#include "cluster/cluster_version.h"
 #include "cluster/commands/list.h"
 
 namespace aerolith {
@@ -8,21 +9,13 @@ Result<std::uint32_t> ClusterMembership::version() const {
     return read_cluster_version(store_);
 }
 
-Status ClusterMembership::check_version(std::uint32_t needed, std::string_view what) const {
-    const std::uint32_t now = TRY(version());
-    if (now >= needed) return {};
-    return error(SqlState::kObjectNotInPrerequisiteState,
-                 "{} need version {} of the cluster, which is at version {}", what, needed, now)
-        .hint("Once all nodes have been upgraded: ALTER CLUSTER SET version TO latest.");
-}
-
 Status ClusterMembership::check_upgrade() const {
     for (const auto& [node, address] : TRY(members())) {
         const std::uint32_t spoken =
-            node == configuration_.node ? kNewestClusterVersion : network_.version_of(node);
-        if (spoken >= kNewestClusterVersion) continue;
+            node == configuration_.node ? newest_cluster_version() : network_.version_of(node);
+        if (spoken >= newest_cluster_version()) continue;
         Error refused = error(SqlState::kObjectNotInPrerequisiteState,
-                              "the cluster cannot go on to version {}", kNewestClusterVersion);
+                              "the cluster cannot go on to version {}", newest_cluster_version());
         if (spoken == 0)
             return std::move(refused)
                 .detail(fmt::format("Node {} is not connected, so that its version is not known.",
@@ -43,9 +36,9 @@ Status ClusterMembership::ask_to_upgrade(RaftNode leader, Deadline deadline, Can
 
 Status ClusterMembership::upgrade() {
     if (!leads()) return does_not_lead();
-    if (TRY(version()) == kNewestClusterVersion) return {};
+    if (TRY(version()) == newest_cluster_version()) return {};
     TRY(check_upgrade());
-    return replica_.propose_and_wait(encode_entry(SetVersion{kNewestClusterVersion}));
+    return replica_.propose_and_wait(encode_entry(SetVersion{newest_cluster_version()}));
 }
 
 }  // namespace aerolith

@@ -159,14 +159,14 @@ TEST_CASE("damaged and unknown entries are refused") {
     CHECK(apply_entry(entry, context).error().message() == "log entry has an unknown effect");
 }
 
-TEST_CASE("a transaction with packed rows has an id that older programs stop at") {
+TEST_CASE("a transaction with packed rows is applied") {
     const RowPacking packing("key.row", std::string("\0\0\0\x0F\0\0\0", 7), 4);
     WriteTransactionBuilder builder({});
     builder.add(WriteEffect::kInsertNew, "before", "row");
     builder.add(WriteEffect::kInsertPacked, packing.encode(), std::string("\x01\0\0\0\0\0\0\0", 8));
     std::string inner = builder.take();
     WriteTransactionBuilder::set_timestamp(inner, {9});
-    CHECK(command_hex(inner.substr(0, 2)) == "1800");
+    CHECK(*ByteReader(inner).get<CommandKind>() == WriteTransaction::kId);
     for (const std::string& entry : {inner, encode_entry(Notify{"hi", inner})}) {
         MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
         ApplyBatch batch(store, false);

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <sstream>
 
+#include "cluster/cluster_version.h"
 #include "security/cluster_certificate.h"
 
 namespace aerolith {
@@ -44,10 +45,10 @@ Status read_setting(std::istringstream& line, const std::string& name,
         for (const auto& [label, text] : TRY(parse_labels(value)))
             TRY(add_label(configuration.labels, label, text));
     } else if (name == "version") {
-        std::uint32_t& version = configuration.version;
+        std::uint32_t& version = configuration.version.emplace();
         const char* end = value.data() + value.size();
         if (std::from_chars(value.data(), end, version).ptr != end ||
-            version < kOldestClusterVersion || version > kNewestClusterVersion)
+            version < kOldestClusterVersion || version > newest_cluster_version())
             return error(SqlState::kConfigFileError, "a cluster cannot begin at version \"{}\"",
                          value);
     } else if (name == "listen") {
@@ -87,8 +88,7 @@ std::string encode_node_configuration(const NodeConfiguration& configuration) {
         fmt::format("cluster {}\nnode {}\n{}replication {}\nlisten {}\n", configuration.cluster,
                     configuration.node, configuration.founder ? "founder yes\n" : "",
                     to_string(configuration.replication), to_string(configuration.listen));
-    if (configuration.version != kNewestClusterVersion)
-        text += fmt::format("version {}\n", configuration.version);
+    if (configuration.version) text += fmt::format("version {}\n", *configuration.version);
     for (const auto& [name, value] : configuration.labels)
         text += fmt::format("label {}={}\n", name, value);
     for (const auto& [node, address] : configuration.peers)

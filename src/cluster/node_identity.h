@@ -1,8 +1,8 @@
 #pragma once
 
+#include <optional>
 #include <string>
 
-#include "cluster/cluster_version.h"
 #include "cluster/node_labels.h"
 #include "cluster/rpc/node_address.h"
 #include "cluster/signing/replication_mode.h"
@@ -23,8 +23,8 @@ struct NodeConfiguration {
     Replication replication;
     /// With which it comes into the cluster.
     NodeLabels labels;
-    /// At which a founder begins: an older one if older programs are to join.
-    std::uint32_t version = kNewestClusterVersion;
+    /// Cluster version at which the founder creates the cluster; `nullopt`: the newest it supports.
+    std::optional<std::uint32_t> version;
     bool operator==(const NodeConfiguration&) const = default;
 };
 
@@ -34,7 +34,7 @@ struct NodeConfiguration {
 ///     founder yes
 ///     replication crash           (byzantine 2 crash: after two changes, at first it was crash)
 ///     label region=eu
-///     version 2
+///     version 19
 ///     listen 127.0.0.1:7433
 ///     peer 2 127.0.0.1:7434
 ///     peer 3 127.0.0.1:7435

@@ -1,4 +1,5 @@
 #include "cluster/node_identity.h"
+#include "cluster/cluster_version.h"
 
 #include <doctest/doctest.h>
 

@@ -20,16 +20,15 @@ namespace aerolith::state_names {
 //   evidence node(u64)                  -> see signing/evidence.h
 //   standing node(u64)                  -> see node_standing.h
 //   labels node(u64)                    -> see node_labels.h
-//   version                             -> the cluster's(u32), see cluster_version.h; none: 1
+//   version                             -> the cluster's(u32), see cluster_version.h; none: oldest
 //   replication                         -> see encode_order in replication_order.h; none: as ever
 //   part group(u64) index(u64)           -> see StagePart
 //   digests index(u64)                  -> the plan of a TakeDigests
 //   digests index(u64) node(u64)        -> see NodeDigests
 //   indexes dropped                     -> index(u64) of the last DropIndex in the log
 //   placed start of the range           -> see encode_range in placement/placed_range.h
-//   places changed                      -> index(u64) of the last PlaceRows or SetVersion in the
-//   log lost rows                           -> index(u64) at which this node took over another's
-//   state
+//   places changed                      -> index(u64) of the last PlaceRows in the log
+//   lost rows                           -> index(u64) at which this node installed a snapshot
 
 inline constexpr std::string_view kTimestampHighWater = "timestamp";
 inline constexpr std::string_view kShardMap = "shards";

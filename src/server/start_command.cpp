@@ -1,6 +1,7 @@
 #include <CLI/CLI.hpp>
 #include <filesystem>
 
+#include "cluster/cluster_version.h"
 #include "runtime/failpoint.h"
 #include "runtime/timeout_scale.h"
 #include "server/commands.h"
@@ -128,6 +129,7 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
         ->check(CLI::Range(1, 1000))
         ->group("");
     command.add_flag("--tiny-storage", options.tiny_storage)->group("");
+    command.add_flag_callback("--simulate-next-release", simulate_next_release)->group("");
     command.add_flag("--no-history", options.no_history)->group("");
     command.add_flag("--tiny-segments", options.tiny_segments)->group("");
     command.add_option("--commit-record-size", options.commit_record_bytes)->group("");

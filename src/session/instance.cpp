@@ -19,6 +19,7 @@
 #include "session/session_impl.h"
 #include "storage/segments/segment_store.h"
 #include "txn/cluster_node.h"
+#include "txn/data_directory.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/removal_note.h"
 
@@ -264,6 +265,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     };
     options.storage.sessions = &parts->cluster_sessions;
     options.storage.fragments = &parts->fragments;
+    TRY(DataDirectory::check_format(system_disk(), options.data_directory));
     spend_disk_reserve(options.data_directory);
     parts->storage = TRY(NodeStorage::open(options.data_directory, options.storage));
     keep_disk_reserve(options.data_directory);
@@ -303,11 +305,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     parts->folder = std::make_unique<PendingFolder>(
         PendingFolder::Node{
             parts->storage->transactions(), *parts->row_ids, *parts->folder_temp,
-            [parts = parts.get()](Oid database) { return parts->catalog(database); },
-            [cluster = parts->storage->cluster()] {
-                return !cluster ||
-                       cluster->membership().check_version(kPendingListsVersion, {}).ok();
-            }},
+            [parts = parts.get()](Oid database) { return parts->catalog(database); }},
         PendingFolder::Pace(), system_runtime());
     parts->sampler = thread_scheduler().start_service(
         {"sample", {}, std::chrono::seconds(1)}, [parts = parts.get()] {

@@ -14,17 +14,11 @@
 namespace aerolith {
 
 /// Messages and records name their fields once, `fields(archive)`, for writing and for reading.
-/// `archive.since(version, field)`: one that earlier versions of the message do not have.
 class FieldWriter {
   public:
-    explicit FieldWriter(std::uint8_t version = UINT8_MAX) : version_(version) {}
-
     template <class... T>
     void operator()(const T&... values) {
         (write(values), ...);
-    }
-    void since(std::uint8_t first, const auto& value) {
-        if (version_ >= first) write(value);
     }
     ByteWriter& bytes() { return writer_; }
     std::string take() { return writer_.take(); }
@@ -57,7 +51,6 @@ class FieldWriter {
         if (value) write(*value);
     }
 
-    std::uint8_t version_;
     ByteWriter writer_;
 };
 
@@ -71,10 +64,6 @@ class FieldReader {
     void operator()(T&... values) {
         (read(values), ...);
     }
-    void since(std::uint8_t first, auto& value) {
-        if (version_ >= first) read(value);
-    }
-    void set_version(std::uint8_t version) { version_ = version; }
     Status status() const { return failed_ ? Status(damaged()) : Status(); }
     /// The same, and nothing may be left.
     Status finish() const { return failed_ || !reader_.at_end() ? Status(damaged()) : Status(); }
@@ -130,7 +119,6 @@ class FieldReader {
     }
 
     ByteReader reader_;
-    std::uint8_t version_ = UINT8_MAX;
     bool failed_ = false;
 };
 

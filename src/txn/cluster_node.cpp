@@ -1,9 +1,11 @@
 #include "txn/cluster_node.h"
 
+#include "cluster/cluster_version.h"
 #include "cluster/rpc/tls_peer_network.h"
 #include "cluster/shard_map.h"
 #include "runtime/timeout_scale.h"
 #include "storage/change_watch.h"
+#include "txn/data_directory.h"
 #include "txn/removal_note.h"
 #include "txn/transaction_manager.h"
 
@@ -182,9 +184,6 @@ DigestOptions ClusterNode::digest_options() {
     digests.serves = [this](const KeySpan& span, Timestamp at) {
         return rows_->placement().serves(span, at);
     };
-    digests.covers_placed = [this] {
-        return membership_ && membership_->check_version(2, "").ok();
-    };
     digests.leadership = [this] { return replica().leadership(); };
     digests.jury = [this] {
         return DigestJury{configuration_.replication.mode, replica().status().configuration};
@@ -295,6 +294,9 @@ MembershipHost ClusterNode::membership_host(Disk& disk) {
     host.has_written = [this](RaftNode node, RaftIndex entry) {
         return rows_->board().has_written(node, entry);
     };
+    host.record_version = [this, &disk](std::uint32_t version) {
+        return DataDirectory::raise_format(disk, options_.data_directory, version);
+    };
     host.change_replication = [this, &disk](const Replication& next) {
         const Status changed = change_replication(next, disk);
         if (!changed.ok() && options_.report)
@@ -317,8 +319,7 @@ Status ClusterNode::change_replication(const Replication& next, Disk& disk) {
 LogNeeds ClusterNode::log_needs() const {
     LogNeeds needs;
     const bool may_differ = configuration_.replication.mode != ReplicationMode::kByzantine &&
-                            !rows_->placement().is_everywhere() &&
-                            membership_->check_version(kPartKeysVersion, "").ok();
+                            !rows_->placement().is_everywhere();
     if (!may_differ) return needs;
     needs.able = placement_members().take;
     needs.shards = options_.map->shards();
@@ -385,11 +386,6 @@ std::vector<RaftNode> ClusterNode::connected_peers() const {
         if (node != configuration_.node && connected(node)) nodes.push_back(node);
     }
     return nodes;
-}
-
-bool ClusterNode::can_copy_tables() {
-    const Result<std::uint32_t> version = membership().version();
-    return version.ok() && *version >= kCopiedTablesVersion;
 }
 
 std::vector<RaftNode> ClusterNode::connected_members() const {

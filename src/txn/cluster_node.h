@@ -74,8 +74,6 @@ class ClusterNode {
     RaftNode leader_of(std::uint64_t group) const;
     /// The other members that can be asked now.
     std::vector<RaftNode> connected_members() const;
-    /// The programs of all nodes note what they change in a table whose rows are copied.
-    bool can_copy_tables();
     PeerNetwork& network();
     std::map<RaftNode, PeerTraffic> traffic() const;
     /// See RaftReplica::receipt; waits for it, a little also for acknowledgements that it needs.

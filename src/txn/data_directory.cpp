@@ -2,6 +2,8 @@
 
 #include <charconv>
 
+#include "cluster/cluster_version.h"
+
 namespace aerolith {
 
 namespace {
@@ -9,22 +11,42 @@ namespace {
 constexpr std::string_view kFormatFile = "/AEROLITH";
 constexpr std::string_view kFormatLine = "AerolithDB data directory, format ";
 
-Result<int> read_format(Disk& disk, const std::string& path) {
+Result<std::uint32_t> read_format(Disk& disk, const std::string& path) {
     std::string content = TRY(disk.read_file(path + std::string(kFormatFile)));
-    int version = 0;
+    std::uint32_t version = 0;
     std::string_view text(content);
     if (text.starts_with(kFormatLine)) {
         text.remove_prefix(kFormatLine.size());
         std::from_chars(text.data(), text.data() + text.size(), version);
     }
-    if (version <= 0)
+    if (version == 0)
         return error(SqlState::kConfigFileError, "file \"{}{}\" is damaged", path, kFormatFile);
     return version;
 }
 
+Status write_format(Disk& disk, const std::string& path, std::uint32_t version) {
+    return disk.replace_file(path + std::string(kFormatFile),
+                             fmt::format("{}{}\n", kFormatLine, version));
+}
+
 }  // namespace
 
+Status DataDirectory::check_format(Disk& disk, const std::string& path) {
+    if (!TRY(disk.exists(path + std::string(kFormatFile)))) return {};
+    return check_format_version(TRY(read_format(disk, path)),
+                                fmt::format("data directory \"{}\"", path),
+                                "The directory is unchanged. To move its data, start it with the "
+                                "binary that wrote it, dump it with pg_dumpall, and restore the "
+                                "dump with psql into a server on a new directory.");
+}
+
+Status DataDirectory::raise_format(Disk& disk, const std::string& path, std::uint32_t version) {
+    if (TRY(read_format(disk, path)) >= version) return {};
+    return write_format(disk, path, version);
+}
+
 Result<DataDirectory> DataDirectory::claim(Disk& disk, const std::string& path) {
+    TRY(check_format(disk, path));
     DataDirectory directory;
     directory.path_ = path;
     TRY(disk.create_directories(path));
@@ -47,29 +69,10 @@ Result<DataDirectory> DataDirectory::claim(Disk& disk, const std::string& path) 
                      path)
             .hint("Stop the other server, or choose another directory with --data-dir.");
     }
-    if (!ours) {
-        TRY(disk.replace_file(path + std::string(kFormatFile),
-                              fmt::format("{}{}\n", kFormatLine, kFormatVersion)));
-        directory.was_created_ = true;
-        return directory;
-    }
-    int version = TRY(read_format(disk, path));
-    if (version > kFormatVersion) {
-        return error(SqlState::kObjectNotInPrerequisiteState,
-                     "data directory \"{}\" was written by a newer version (format {}, this server "
-                     "knows up to {})",
-                     path, version, kFormatVersion);
-    }
-    if (version < kFormatVersion) {
-        return error(
-                   SqlState::kObjectNotInPrerequisiteState,
-                   "data directory \"{}\" was written by an older version (format {}, this server "
-                   "reads {})",
-                   path, version, kFormatVersion)
-            .hint(
-                "Take its data out with pg_dump and the older version, and load it into a new "
-                "directory.");
-    }
+    // Another binary may have used the directory between the first check and the lock.
+    TRY(check_format(disk, path));
+    if (!ours) TRY(write_format(disk, path, kOldestClusterVersion));
+    directory.was_created_ = !ours;
     return directory;
 }
 

@@ -15,8 +15,15 @@ namespace aerolith {
 ///   segments/  column segments, of no use to the next process
 class DataDirectory {
   public:
-    static constexpr int kFormatVersion = 2;
+    /// Returns 55000 if `path` is a data directory whose format this binary does not support. Only
+    /// reads; call it before creating or changing any file there.
+    static Status check_format(Disk& disk, const std::string& path);
+    /// Durably raises the format version of a claimed directory to at least `version`, so that
+    /// binaries without support for that version reject the directory.
+    static Status raise_format(Disk& disk, const std::string& path, std::uint32_t version);
 
+    /// Locks the directory, creating it if necessary. 55000: it has foreign files or an unsupported
+    /// format, and is left unchanged. 55006: another process holds the lock.
     static Result<DataDirectory> claim(Disk& disk, const std::string& path);
 
     bool was_created() const { return was_created_; }

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <thread>
 
+#include "cluster/cluster_version.h"
 #include "cluster/damaged_store.h"
 #include "cluster/digests/scrub.h"
 #include "cluster/shard_map.h"
@@ -87,12 +88,14 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
     store->row_cache().enable_read_ahead([this] { row_reader->wake(); });
     TRY(start_segments(options));
     TRY(load_shard_map());
-    if (TRY(NodeIdentity(data_directory).exists(runtime.disk)))
+    if (TRY(NodeIdentity(data_directory).exists(runtime.disk))) {
         TRY(join_cluster(data_directory, options));
-    else
+    } else {
+        TRY(DataDirectory::raise_format(runtime.disk, data_directory, newest_cluster_version()));
         alone =
             TRY(LoneNode::open(*store, *log, runtime, options.log_poll, options.memtable_bytes / 4,
                                options.notified, digest_options(options)));
+    }
     TRY(store->segments().resume_builds());
     make_transactions(options);
     // Before anybody reads below what an earlier process has collected.

@@ -2,60 +2,23 @@
 #include <fmt/format.h>
 #include <signal.h>
 
-#include <atomic>
+#include <array>
 #include <chrono>
-#include <cstdio>
+#include <condition_variable>
 #include <cstdlib>
 #include <mutex>
-#include <stdexcept>
 #include <thread>
 
-#include "harness/cluster.h"
-#include "harness/connection.h"
+#include "harness/cluster_queries.h"
 
 using namespace aerolith::testing;
-using namespace std::chrono_literals;
 
 namespace {
 
-using Clock = std::chrono::steady_clock;
-
 constexpr int kNodes = 3;
 constexpr int kAccounts = 12;
-constexpr int kClientsPerNode = 3;
-constexpr double kLongestPause = 3;  // seconds
-
-void expect(bool truth, const std::string& what) {
-    if (!truth) throw std::runtime_error(what);
-}
-
-/// What the clients share with who restarts the nodes.
-struct Load {
-    explicit Load(Cluster& all) : cluster(all) {}
-
-    Cluster& cluster;
-    std::atomic<bool> stop = false;
-    std::atomic<int> restarting = 0;  ///< the node whose clients may lose their connections
-    std::atomic<long> done = 0;
-    std::atomic<long> longest_micros = 0;
-    std::mutex mutex;
-    std::string failure;
-
-    void fail(std::string what) {
-        std::lock_guard lock(mutex);
-        if (failure.empty()) failure = std::move(what);
-    }
-    void check() {
-        std::lock_guard lock(mutex);
-        expect(failure.empty(), failure);
-    }
-    void note(Clock::duration took) {
-        const long micros = std::chrono::duration_cast<std::chrono::microseconds>(took).count();
-        long known = longest_micros;
-        while (micros > known && !longest_micros.compare_exchange_weak(known, micros)) {
-        }
-    }
-};
+constexpr int kClients = 3 * kNodes;
+constexpr const char* kFinishUpgrade = "ALTER CLUSTER SET version TO latest";
 
 /// Locks in one order, so that clients never deadlock; reads at another level in between.
 std::string transact(Connection& connection, long number) {
@@ -81,74 +44,136 @@ std::string transact(Connection& connection, long number) {
     return "";
 }
 
-void run_client(Load& load, int node, long first) {
-    std::unique_ptr<Connection> connection;
-    for (long number = first; !load.stop;) {
-        if (!connection) {
-            connection = Connection::open(load.cluster.conninfo(node));
-            if (!connection) std::this_thread::sleep_for(5ms);
-            continue;
-        }
-        const auto begin = Clock::now();
-        const std::string problem = transact(*connection, number++);
-        if (load.restarting != node) load.note(Clock::now() - begin);
-        if (problem.empty()) {
-            ++load.done;
-            continue;
-        }
-        if (load.restarting != node)
-            load.fail(fmt::format("a client of node {}, while node {} is restarted: {}", node,
-                                  load.restarting.load(), problem));
-        connection.reset();
+/// Clients that run transactions on all nodes. Only clients of a restarting node may see errors.
+class Load {
+  public:
+    explicit Load(Cluster& cluster) {
+        for (int client = 0; client < kClients; ++client)
+            threads_.emplace_back([this, client, conninfo = cluster.conninfo(node_of(client))](
+                                      std::stop_token stop) { run(client, conninfo, stop); });
     }
+
+    /// Allows the clients of `node` to lose their connections.
+    void begin_restart(int node) {
+        std::lock_guard lock(mutex_);
+        restarting_ = down_ = node;
+    }
+
+    /// Lets the clients of the restarted node reconnect, and waits until they commit again.
+    void end_restart() {
+        std::unique_lock lock(mutex_);
+        down_ = 0;
+        changed_.notify_all();
+        lock.unlock();
+        await_progress();
+        lock.lock();
+        restarting_ = 0;
+    }
+
+    /// Waits until every client of a running node has committed more transactions. Throws the first
+    /// unexpected error of a client.
+    void await_progress() {
+        constexpr long kCommitsPerClient = 15;
+        constexpr std::chrono::minutes kHangTimeout{2};
+        std::unique_lock lock(mutex_);
+        const auto before = commits_;
+        for (int client = 0; client < kClients; ++client) {
+            if (node_of(client) == down_) continue;
+            const bool progressed = changed_.wait_for(lock, kHangTimeout, [&] {
+                return !failure_.empty() || commits_[client] >= before[client] + kCommitsPerClient;
+            });
+            expect(failure_.empty(), failure_);
+            expect(progressed, fmt::format("a client of node {} hangs", node_of(client)));
+        }
+    }
+
+    /// Stops the clients. Throws the first unexpected error of a client.
+    void finish() {
+        threads_.clear();
+        expect(failure_.empty(), failure_);
+    }
+
+  private:
+    static int node_of(int client) { return 1 + client % kNodes; }
+
+    void run(int client, const std::string& conninfo, std::stop_token stop) {
+        const int node = node_of(client);
+        std::unique_ptr<Connection> connection;
+        for (long number = client * 1000L; !stop.stop_requested(); ++number) {
+            std::string problem = "cannot connect";
+            if (!connection) connection = Connection::open(conninfo, &problem);
+            if (connection) problem = transact(*connection, number);
+            if (!problem.empty()) connection.reset();
+            std::unique_lock lock(mutex_);
+            changed_.notify_all();
+            if (problem.empty()) {
+                ++commits_[client];
+            } else if (restarting_ == node) {
+                changed_.wait(lock, stop, [&] { return down_ != node; });
+            } else if (failure_.empty()) {
+                failure_ = fmt::format("a client of node {} (restarting node: {}): {}", node,
+                                       restarting_, problem);
+            }
+        }
+    }
+
+    std::mutex mutex_;
+    std::condition_variable_any changed_;
+    int restarting_ = 0, down_ = 0;  // node numbers; 0: none
+    std::array<long, kClients> commits_{};
+    std::string failure_;
+    std::vector<std::jthread> threads_;
+};
+
+/// A server binary and the options that select its version.
+struct Release {
+    std::string binary;
+    std::vector<std::string> options;
+
+    void start(Cluster& cluster, int node) const {
+        cluster.upgrade_to(binary);
+        cluster.start(node, options);
+    }
+};
+
+bool has_logged(Cluster& cluster, int node, const std::string& text) {
+    return cluster.log_tail(node).find(text) != std::string::npos;
 }
 
-void await_progress(Load& load) {
-    const long target = load.done + 100;
-    const auto deadline = Clock::now() + 30s;
-    while (load.done < target) {
-        load.check();
-        expect(Clock::now() < deadline, "nothing is committed for 30 s");
-        std::this_thread::sleep_for(1ms);
-    }
-}
-
-void restart(Cluster& cluster, Load& load, int node) {
+/// A leader must transfer leadership before it exits, so that no client waits for an election timeout.
+void stop_node(Cluster& cluster, Load& load, int node) {
     const int leader = cluster.await_leader(node);
-    load.restarting = node;
-    load.longest_micros = 0;
+    load.begin_restart(node);
     cluster.signal(node, SIGTERM);
-    const bool handed_over = cluster.log_tail(node).find("leads from here on") != std::string::npos;
-    const int next = cluster.await_leader(node % kNodes + 1);
-    await_progress(load);
-    cluster.start(node);
+    expect(leader != node || has_logged(cluster, node, "leads from here on"),
+           fmt::format("node {} did not transfer leadership", node));
+    expect(cluster.await_leader(node % kNodes + 1) != node,
+           fmt::format("node {} still leads after its exit", node));
+    load.await_progress();
+}
+
+void start_node(Cluster& cluster, Load& load, int node, const Release& release) {
+    release.start(cluster, node);
     cluster.wait_until_it_answers(node);
-    await_progress(load);
-    const double pause = static_cast<double>(load.longest_micros) / 1e6;
-    std::printf("node %d restarted%s; longest transaction at the others %.3f s\n", node,
-                leader == node ? fmt::format(", which led; now node {} does", next).c_str() : "",
-                pause);
-    expect(next != node, fmt::format("node {} still leads after its end", node));
-    expect(leader != node || handed_over,
-           fmt::format("node {} led and did not hand over:\n{}", node, cluster.log_tail(node)));
-    expect(pause < kLongestPause, "clients of other nodes waited too long");
+    load.end_restart();
 }
 
-void execute(Cluster& cluster, int node, const std::string& sql, const std::string& state = "") {
+void restart(Cluster& cluster, Load& load, int node, const Release& release) {
+    stop_node(cluster, load, node);
+    start_node(cluster, load, node, release);
+}
+
+/// Runs `sql` and expects this SQLSTATE (empty: success), with `text` in its message or detail.
+void execute(Cluster& cluster, int node, const std::string& sql, const std::string& state = "",
+             const std::string& text = "") {
     const Answer answer = Connection::open(cluster.conninfo(node))->execute(sql);
-    expect(answer.sqlstate == state, fmt::format("node {}: {}: {}", node, sql, answer.summary()));
+    expect(answer.sqlstate == state &&
+               (answer.message + answer.detail).find(text) != std::string::npos,
+           fmt::format("node {}: {}: {} {}", node, sql, answer.summary(), answer.detail));
 }
 
-/// "55000" while the cluster is at a version that does not know them.
-std::string use_labels(Cluster& cluster) {
-    return Connection::open(cluster.conninfo(1))
-        ->execute("ALTER NODE 1 SET (disk = 'ssd')")
-        .sqlstate;
-}
-
-/// What old and new programs do together, and what only waits for the last old one to go.
-/// `labels`: what use_labels() said before the first new one came.
-void use_as_it_is(Cluster& cluster, int node, const std::string& labels) {
+/// Runs DDL, large commits and remote reads across nodes of both releases.
+void use_mixed_cluster(Cluster& cluster, int node) {
     execute(cluster, node,
             fmt::format("CREATE TABLE of_{} (id int PRIMARY KEY, text text) WITH (replicas = 2)",
                         node));
@@ -165,82 +190,84 @@ void use_as_it_is(Cluster& cluster, int node, const std::string& labels) {
                 "SELECT 1 / (count(*) = 7500)::int, 1 / (sum(length(text)) > 0)::int FROM of_{}",
                 node));
     execute(cluster, node, fmt::format("DROP TABLE of_{}", node));
-    execute(cluster, node, fmt::format("ALTER NODE {} SET (zone = 'a')", node), labels);
-    execute(cluster, node, "ALTER DATABASE postgres SET lock_timeout = '1min'", labels);
+    execute(cluster, node, fmt::format("ALTER NODE {} SET (zone = 'a')", node));
+    execute(cluster, node, "ALTER DATABASE postgres SET lock_timeout = '1min'");
 }
 
-constexpr const char* kInvertedIndex = "CREATE INDEX ON account USING gin ((ARRAY[balance]))";
-constexpr const char* kFunction = "CREATE FUNCTION one() RETURNS int RETURN 1";
-
-void finish_upgrade(Cluster& cluster) {
-    execute(cluster, 2, "ALTER CLUSTER SET version TO latest");
-    for (int node = 1; node <= kNodes; ++node)
-        execute(cluster, node, fmt::format("ALTER NODE {} SET (zone = 'a')", node));
-    execute(cluster, 3, "ALTER DATABASE postgres SET lock_timeout = '1min'");
-    execute(cluster, 1, "CREATE TABLE placed (id int) WITH (replicas = 2, placement = 'zone=a')");
-    execute(cluster, 2, kInvertedIndex);
-    execute(cluster, 3, kFunction);
+/// Upgrades each node, with one rollback on the way. The cluster version stays.
+void upgrade_nodes(Cluster& cluster, Load& load, const Release& older, const Release& newer) {
+    restart(cluster, load, 1, newer);
+    restart(cluster, load, 1, older);
+    for (int node = 1; node <= kNodes; ++node) {
+        if (node == kNodes) execute(cluster, 1, kFinishUpgrade, "55000", "Node 3 runs");
+        restart(cluster, load, node, newer);
+        use_mixed_cluster(cluster, node);
+        await(cluster, node,
+              "SELECT count(*) FROM aerolith.nodes WHERE version = (SELECT max(version) FROM "
+              "aerolith.nodes)",
+              std::to_string(node));
+    }
 }
 
-/// A backup asks no more of who restores it than its cluster's version.
-void restore_at_first_version(const std::string& binary, Cluster& source) {
-    const TemporaryDirectory place;
-    execute(source, 1, fmt::format("BACKUP CLUSTER TO 'file://{}'", place.path()));
-    Cluster target(binary, kNodes, {}, nullptr, "version 1\n");
-    execute(target, 1, fmt::format("RESTORE CLUSTER FROM 'file://{}'", place.path()));
+/// After the upgrade is finished, the older release must reject the node's data directory.
+void check_no_rollback(Cluster& cluster, Load& load, const Release& older, const Release& newer) {
+    stop_node(cluster, load, 2);
+    older.start(cluster, 2);
+    expect(cluster.ends_by_itself(2, 120) &&
+               has_logged(cluster, 2, cluster.data(2) + "\" was written by a newer version"),
+           "the older release did not reject an upgraded data directory");
+    start_node(cluster, load, 2, newer);
 }
 
-/// Without an older program the cluster is as one would have left it.
-void run(const std::string& binary, int rounds, const std::string& older) {
-    Cluster cluster(older.empty() ? binary : older, kNodes, {}, nullptr,
-                    older.empty() ? "version 1\n" : "");
-    cluster.upgrade_to(binary);
-    {
-        auto connection = Connection::open(cluster.conninfo(1));
-        const Answer answer = connection->execute(
+/// A backup has the cluster version, whichever release took it.
+void check_backups(const Release& older, const Release& newer, const std::string& before,
+                   const std::string& after) {
+    Cluster target(older.binary, 1);
+    execute(target, 1, "RESTORE CLUSTER FROM " + after, "55000", "written by a newer version");
+    execute(target, 1, "RESTORE CLUSTER FROM " + before);
+    execute(target, 1,
+            fmt::format("SELECT 1 / (count(*) = {} AND sum(balance) = 0)::int FROM account",
+                        kAccounts));
+    target.signal(1, SIGTERM);
+    newer.start(target, 1);
+    target.wait_until_it_answers(1);
+    execute(target, 1, "RESTORE CLUSTER FROM " + after, "55000", "into a cluster at version");
+}
+
+void run(const Release& older, const Release& newer, int rounds) {
+    const TemporaryDirectory backups;
+    const std::string before = fmt::format("'file://{}/before'", backups.path());
+    const std::string after = fmt::format("'file://{}/after'", backups.path());
+    Cluster cluster(older.binary, kNodes);
+    execute(cluster, 1,
             fmt::format("CREATE TABLE account (id int PRIMARY KEY, balance int);"
                         "INSERT INTO account SELECT g, 0 FROM generate_series(1, {}) g",
                         kAccounts));
-        expect(answer.ok(), answer.summary());
-    }
-    const std::string labels = use_labels(cluster);
-    expect(!older.empty() || labels == "55000", "a cluster at version 1 has labels");
-    if (older.empty()) execute(cluster, 1, kInvertedIndex, "55000");
-    if (older.empty()) execute(cluster, 2, kFunction, "55000");
-    if (older.empty()) restore_at_first_version(binary, cluster);
     Load load(cluster);
-    std::vector<std::jthread> clients;
-    struct Stopper {
-        Load& load;
-        ~Stopper() { load.stop = true; }
-    } stopper{load};
-    for (int i = 0; i < kNodes * kClientsPerNode; ++i)
-        clients.emplace_back([&load, i] { run_client(load, 1 + i % kNodes, i * 1000); });
-    await_progress(load);
+    load.await_progress();
+
+    upgrade_nodes(cluster, load, older, newer);
+    execute(cluster, 1, "BACKUP CLUSTER TO " + before);
+    execute(cluster, 2, kFinishUpgrade);
+    execute(cluster, 2, "BACKUP CLUSTER TO " + after);
+    execute(cluster, 1, "CREATE TABLE placed (id int) WITH (replicas = 2, placement = 'zone=a')");
+    execute(cluster, 2, "CREATE INDEX ON account USING gin ((ARRAY[balance]))");
+    execute(cluster, 3, "CREATE FUNCTION one() RETURNS int RETURN 1");
+    check_no_rollback(cluster, load, older, newer);
+
     for (int round = 0; round < rounds; ++round) {
-        for (int node = 1; node <= kNodes; ++node) {
-            restart(cluster, load, node);
-            if (round == 0) use_as_it_is(cluster, node, labels);
-        }
-        if (round == 0) finish_upgrade(cluster);
-        const int leader = cluster.await_leader(1);
-        restart(cluster, load, leader);
+        for (int node = 1; round > 0 && node <= kNodes; ++node) restart(cluster, load, node, newer);
+        restart(cluster, load, cluster.await_leader(1), newer);
     }
-    load.stop = true;
-    clients.clear();
-    load.check();
-    std::printf("%ld transactions\n", load.done.load());
+    load.finish();
+    check_backups(older, newer, before, after);
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
-    try {
-        run(argc > 1 ? argv[1] : "build/release/aerolith", argc > 2 ? std::atoi(argv[2]) : 1,
-            argc > 3 ? argv[3] : "");
-    } catch (const std::exception& failure) {
-        std::printf("FAILED: %s\n", failure.what());
-        return 1;
-    }
-    return 0;
+    Release newer{argc > 1 ? argv[1] : "build/release/aerolith", {}};
+    const Release older{argc > 3 ? argv[3] : newer.binary, {}};
+    if (argc <= 3) newer.options = {"--simulate-next-release"};
+    return run_test([&] { run(older, newer, argc > 2 ? std::atoi(argv[2]) : 1); });
 }

@@ -92,6 +92,7 @@ int main(int argc, char** argv) {
         {"point_in_time", point_in_time},
         {"bad_day", bad_day},
         {"removed_nodes", removed_nodes},
+        {"formats", formats},
         {"jobs", jobs},
         {"retention", retention},
         {"monitoring", monitoring},

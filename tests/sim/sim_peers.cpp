@@ -1,6 +1,5 @@
 #include "sim/sim_peers.h"
 
-#include "cluster/cluster_version.h"
 #include "runtime/fiber.h"
 
 namespace aerolith::sim {
@@ -42,9 +41,6 @@ class SimPeers::Side final : public PeerNetwork {
     }
     void give_up(RaftNode peer, PeerService) override { peers_.give_up({self_, peer}); }
     bool connected(RaftNode peer) const override { return peers_.connected({self_, peer}); }
-    std::uint32_t version_of(RaftNode peer) const override {
-        return connected(peer) ? kNewestClusterVersion : 0;
-    }
 
   private:
     SimPeers& peers_;

@@ -1,6 +1,5 @@
 #include "catalog/operator_classes/operator_class.h"
 
-#include "catalog/operator_classes/tsvector_ops.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
 
@@ -34,7 +33,7 @@ Error no_default_class(const IndexColumn& column) {
 
 Result<const OperatorClass*> operator_class_of(const IndexColumn& column) {
     const TypeInfo& type = type_info(base_type(column.type).oid);
-    const std::string_view name = written_class(column);
+    const std::string_view name = column.operator_class;
     for (const OperatorClass* candidate : kOperatorClasses) {
         if (name.empty() ? !candidate->is_default || !takes_type(*candidate, type)
                          : candidate->name != name)
@@ -47,8 +46,7 @@ Result<const OperatorClass*> operator_class_of(const IndexColumn& column) {
             return error(SqlState::kUndefinedFunction,
                          "could not identify a comparison function for type {}",
                          format_type({type.element}));
-        const bool is_newer = column.operator_class == kDefaultWithImpacts;
-        return candidate == &kTsVectorOps && is_newer ? &kTsVectorImpactOps : candidate;
+        return candidate;
     }
     return name.empty() ? no_default_class(column) : no_such_class(name);
 }
@@ -69,7 +67,7 @@ Result<const OperatorClass*> operator_class_in(const DatabaseDescriptor& databas
     if (found->extension.empty() ||
         std::ranges::count(database.extensions, found->extension, &ExtensionDescriptor::name) > 0)
         return found;
-    return written_class(column).empty() ? no_default_class(column) : no_such_class(found->name);
+    return column.operator_class.empty() ? no_default_class(column) : no_such_class(found->name);
 }
 
 }  // namespace aerolith

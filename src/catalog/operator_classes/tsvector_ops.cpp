@@ -11,11 +11,10 @@
 namespace aerolith {
 namespace {
 
-template <bool with_impacts>
 Status tsvector_terms(std::string_view value, TermList& out) {
     fts::TsVector vector = TRY(fts::TsVector::decode(value));
     for (fts::Lexeme& lexeme : vector.lexemes) {
-        if (const fts::Impact impact(lexeme); with_impacts && !impact.is_least())
+        if (const fts::Impact impact(lexeme); !impact.is_least())
             out.add(impact_prefix(lexeme.text) += static_cast<char>(impact.byte()));
         out.add(lexeme.text += '\0');
     }
@@ -51,14 +50,8 @@ constexpr TermOperator kTsVectorOperators[] = {
 
 }  // namespace
 
-const OperatorClass kTsVectorOps{
-    "tsvector_ops", 10073, fts::kTsVector, true, tsvector_terms<false>, kTsVectorOperators};
-const OperatorClass kTsVectorImpactOps{
-    "tsvector_ops", 10073, fts::kTsVector, true, tsvector_terms<true>, kTsVectorOperators};
-
-bool has_impacts(const IndexDescriptor& index) {
-    return std::ranges::count(index.columns, kDefaultWithImpacts, &IndexColumn::operator_class) > 0;
-}
+const OperatorClass kTsVectorOps{"tsvector_ops", 10073,          fts::kTsVector,
+                                 true,           tsvector_terms, kTsVectorOperators};
 
 std::string impact_prefix(std::string_view lexeme) {
     return (std::string(1, '\xFF') += lexeme) += '\0';

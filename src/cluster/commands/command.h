@@ -44,7 +44,6 @@ enum class CommandKind : std::uint16_t {
     kSetLabels = 21,
     kSetVersion = 22,
     kSetReplication = 23,
-    kPackedTransaction = 24,
 };
 
 /// All that applying a command may touch. It has no clock, no random and no files: the same entry

@@ -28,7 +28,7 @@ using AllCommands =
     CommandList<WriteTransaction, TimestampAdvance, SequenceAdvance, SequenceForget, DropIndex,
                 SetShardMap, SetMember, OriginatedCommand, Notify, DropLocks, SetEvidence,
                 StagePart, CommitParts, DropParts, SetStanding, TakeDigests, SetDigests, PlaceRows,
-                SetLabels, SetVersion, SetReplication, PackedTransaction>;
+                SetLabels, SetVersion, SetReplication>;
 
 /// Decodes an entry and carries it out.
 Status apply_entry(std::string_view entry, ApplyContext& context);

@@ -8,7 +8,7 @@ Result<Notify> Notify::decode(ByteReader& reader) {
     Notify command;
     command.notifications = TRY(reader.get_string());
     command.inner = reader.rest();
-    if (!is_transaction(TRY(ByteReader(command.inner).get<CommandKind>())))
+    if (TRY(ByteReader(command.inner).get<CommandKind>()) != WriteTransaction::kId)
         return Error(SqlState::kDataCorrupted, "notifying log entry is not a transaction's");
     return command;
 }

@@ -61,7 +61,7 @@ struct CommitParts {
 
     std::vector<PartName> parts;
     /// Of each group with parts, or nothing: a node that has none of a group's rows needs none of
-    /// its parts. See kPartKeysVersion.
+    /// its parts.
     std::vector<PartKeys> keys;
     std::string_view inner;
 

@@ -19,10 +19,6 @@ struct SetVersion {
         std::string value;
         append_little(value, version);
         context.put_state(state_names::kVersion, value);
-        // What was signed before of rows that only some nodes have meant something else.
-        std::string here;
-        append_little(here, context.index());
-        context.put_state(state_names::kPlacesChanged, here);
         return {};
     }
 };

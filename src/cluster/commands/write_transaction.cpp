@@ -72,7 +72,7 @@ Result<std::string_view> whole_writes(std::string_view writes) {
 
 Result<std::string_view> writes_of(std::string_view entry) {
     ByteReader reader(TRY(Notify::transaction_of(entry)));
-    if (!is_transaction(TRY(reader.get<CommandKind>())))
+    if (TRY(reader.get<CommandKind>()) != WriteTransaction::kId)
         return Error(SqlState::kDataCorrupted, "log entry is not a transaction's");
     return TRY(WriteTransaction::decode(reader)).writes;
 }
@@ -98,7 +98,6 @@ WriteTransactionBuilder::WriteTransactionBuilder(
 }
 
 void WriteTransactionBuilder::add(WriteEffect effect, std::string_view key, std::string_view row) {
-    if (effect == WriteEffect::kInsertPacked) store_little(entry_.data(), PackedTransaction::kId);
     const bool has_row = effect != WriteEffect::kDelete;
     // Short ones, as an index has millions of, are appended in one go.
     char head[128];

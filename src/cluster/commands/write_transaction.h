@@ -25,19 +25,6 @@ struct WriteTransaction {
     Status apply(ApplyContext& context) const;
 };
 
-/// One that has WriteEffect::kInsertPacked. Programs from before that effect would take it for a row; at this id they stop.
-struct PackedTransaction : WriteTransaction {
-    static constexpr CommandKind kId = CommandKind::kPackedTransaction;
-
-    static Result<PackedTransaction> decode(ByteReader& reader) {
-        return PackedTransaction{TRY(WriteTransaction::decode(reader))};
-    }
-};
-
-constexpr bool is_transaction(CommandKind id) {
-    return id == WriteTransaction::kId || id == PackedTransaction::kId;
-}
-
 Error unknown_effect();
 
 /// Calls `then(effect, key, row)` with each of the writes; it may fail.

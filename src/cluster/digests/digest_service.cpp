@@ -51,7 +51,6 @@ void DigestService::taken(RaftIndex index, Timestamp commit) {
     const Result<bool> found = store_.get_state(state_names::digest_plan(index), bytes);
     Result<DigestPlan> plan = decode_plan(bytes);
     if (!found.ok() || !*found || !plan.ok() || plan->empty()) return;
-    if (!options_.covers_placed() && !options_.placed().empty()) return;
     auto walk = std::make_unique<DigestWalk>(
         std::move(*plan), store_.engine().iterate(Family::kRows, {}, {}, Caching::kSpare));
     walk->set_places(places_of(walk->plan(), commit));
@@ -61,9 +60,8 @@ void DigestService::taken(RaftIndex index, Timestamp commit) {
 }
 
 std::vector<BucketPlace> DigestService::places_of(const DigestPlan& plan, Timestamp at) const {
-    const bool covers = options_.covers_placed();
     return bucket_places(plan, options_.placed(),
-                         [&](const KeySpan& span) { return covers && options_.serves(span, at); });
+                         [&](const KeySpan& span) { return options_.serves(span, at); });
 }
 
 void DigestService::note_damage(const Error& damage) {

@@ -29,8 +29,6 @@ struct DigestOptions {
     std::function<std::vector<Shard>()> shards;
     /// What not all nodes have, as far as the log has been applied.
     std::function<PlacedRanges()> placed = [] { return PlacedRanges(); };
-    /// Whether all nodes say the same of rows that only some have.
-    std::function<bool()> covers_placed = [] { return true; };
     /// Whether this node has all rows of a placed range as they were then.
     std::function<bool(const KeySpan&, Timestamp)> serves;
     /// nullptr: there is nobody else. Outlives the service.

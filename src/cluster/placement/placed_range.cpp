@@ -52,7 +52,7 @@ std::string encode_range(const PlacedRange& range) {
         writer.put(holder.node).put(static_cast<std::uint8_t>(flags));
         writer.put(holder.since.value).put(holder.applies);
     }
-    if (!range.labels.empty()) writer.put(std::string_view(to_string(range.labels)));
+    writer.put(std::string_view(to_string(range.labels)));
     return writer.take();
 }
 
@@ -75,7 +75,7 @@ Result<PlacedRange> decode_range(std::string_view bytes) {
         holder.applies = TRY(reader.get<std::uint64_t>());
         range.holders.push_back(holder);
     }
-    if (!reader.at_end()) range.labels = TRY(parse_labels(TRY(reader.get_string())));
+    range.labels = TRY(parse_labels(TRY(reader.get_string())));
     return range;
 }
 

@@ -48,7 +48,7 @@ const PlacedRange* range_of(const PlacedRanges& ranges, std::string_view key);
 void put_range(PlacedRanges& ranges, PlacedRange range);
 
 /// start(u32 size, bytes) end(u32 size, bytes) replicas(u32) holders(u32) { node(u64) flags(u8: 1
-/// fills, 2 leaves) since(u64) applies(u64) }*, and labels(u32 size, bytes) if there are any.
+/// fills, 2 leaves) since(u64) applies(u64) }* labels(u32 size, bytes).
 std::string encode_range(const PlacedRange& range);
 Result<PlacedRange> decode_range(std::string_view bytes);
 

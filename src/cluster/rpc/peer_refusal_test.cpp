@@ -1,6 +1,7 @@
 #include <boost/asio/write.hpp>
 #include <csignal>
 
+#include "cluster/cluster_version.h"
 #include "cluster/rpc/peer_cluster_for_test.h"
 #include "runtime/random.h"
 
@@ -164,8 +165,8 @@ TEST_SUITE("peer network refuses") {
             RawPeer raw(cluster.options(2), one.network.port());
             proto::Envelope hello = hello_of(cluster.options(2));
             if (version) {
-                hello.mutable_hello()->set_version_min(kNewestClusterVersion + 1);
-                hello.mutable_hello()->set_version_max(kNewestClusterVersion + 1);
+                hello.mutable_hello()->set_version_min(newest_cluster_version() + 1);
+                hello.mutable_hello()->set_version_max(newest_cluster_version() + 1);
             } else {
                 hello.mutable_hello()->set_cluster("other");
             }
@@ -174,7 +175,21 @@ TEST_SUITE("peer network refuses") {
         }
         CHECK(reports.mentions("it says it is of another cluster"));
         CHECK(reports.mentions(
-            fmt::format("it speaks versions {0} to {0}", kNewestClusterVersion + 1)));
+            fmt::format("it speaks versions {0} to {0}", newest_cluster_version() + 1)));
+    }
+
+    TEST_CASE("a node that supports only older versions") {
+        PeerClusterForTest cluster(2);
+        RefusalReports reports;
+        PeerForTest one(reports.watch(cluster.options(1)), {});
+        RawPeer raw(cluster.options(2), one.network.port());
+        proto::Envelope hello = hello_of(cluster.options(2));
+        hello.mutable_hello()->set_version_min(1);
+        hello.mutable_hello()->set_version_max(kOldestClusterVersion - 1);
+        raw.send(encode_frame(hello));
+        raw.read_all();
+        CHECK(
+            reports.mentions(fmt::format("it speaks versions 1 to {}", kOldestClusterVersion - 1)));
     }
 
     TEST_CASE("nobody that also speaks our version, though it says more than we know") {
@@ -182,7 +197,7 @@ TEST_SUITE("peer network refuses") {
         PeerForTest one(cluster.options(1), {});
         RawPeer raw(cluster.options(2), one.network.port());
         proto::Envelope hello = hello_of(cluster.options(2));
-        hello.mutable_hello()->set_version_max(kNewestClusterVersion + 5);
+        hello.mutable_hello()->set_version_max(newest_cluster_version() + 5);
         // Within the Hello, a field of a later version: number 15, a varint.
         const std::string hello_body = hello.hello().SerializeAsString() + "\x78\x07";
         const std::string bytes =

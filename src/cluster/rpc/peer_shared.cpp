@@ -2,15 +2,23 @@
 
 #include <charconv>
 
+#include "cluster/cluster_version.h"
 #include "security/cluster_certificate.h"
 
 namespace aerolith {
+namespace {
+
+std::uint32_t min_peer_version(const PeerNetworkOptions& options) {
+    return std::max(kOldestClusterVersion, options.least_version->load());
+}
+
+}  // namespace
 
 proto::Envelope make_hello(const PeerNetworkOptions& options) {
     proto::Envelope envelope;
     proto::Hello& hello = *envelope.mutable_hello();
-    hello.set_version_min(options.least_version->load());
-    hello.set_version_max(kNewestClusterVersion);
+    hello.set_version_min(min_peer_version(options));
+    hello.set_version_max(newest_cluster_version());
     hello.set_cluster(options.cluster);
     hello.set_node(options.self);
     hello.set_address(to_string(options.listen));
@@ -58,11 +66,12 @@ Result<RaftNode> identify(const TlsSubject& subject, const PeerNetworkOptions& o
     return node;
 }
 
-/// Older programs do not say in which mode the cluster began: it is the one it is in.
 Status check_replication(const proto::Hello& hello, const PeerNetworkOptions& options) {
     std::optional<Replication> theirs = replication_of_signed_name(hello.replication());
-    if (!theirs) return Error(SqlState::kProtocolViolation, "its mode of replication is unknown");
-    if (const auto first = replication_mode_of(hello.first_replication())) theirs->first = *first;
+    const auto first = replication_mode_of(hello.first_replication());
+    if (!theirs || !first)
+        return Error(SqlState::kProtocolViolation, "its mode of replication is unknown");
+    theirs->first = *first;
     if (theirs == options.replication) return {};
     if (options.replicates_otherwise) options.replicates_otherwise(*theirs);
     return error(SqlState::kProtocolViolation, "its mode of replication is \"{}\", not {}",
@@ -70,11 +79,11 @@ Status check_replication(const proto::Hello& hello, const PeerNetworkOptions& op
 }
 
 Status check_hello(const proto::Hello& hello, RaftNode node, const PeerNetworkOptions& options) {
-    const std::uint32_t least = options.least_version->load();
-    if (hello.version_min() > kNewestClusterVersion || hello.version_max() < least)
+    const std::uint32_t least = min_peer_version(options);
+    if (hello.version_min() > newest_cluster_version() || hello.version_max() < least)
         return error(SqlState::kProtocolViolation,
                      "it speaks versions {} to {} of the protocol between nodes, not {} to {}",
-                     hello.version_min(), hello.version_max(), least, kNewestClusterVersion);
+                     hello.version_min(), hello.version_max(), least, newest_cluster_version());
     if (hello.node() != node)
         return error(SqlState::kProtocolViolation,
                      "it says it is node {}, but its certificate is of node {}", hello.node(),

@@ -10,7 +10,6 @@
 #include <set>
 #include <string>
 
-#include "cluster/cluster_version.h"
 #include "cluster/rpc/node_address.h"
 #include "cluster/rpc/peer_network.h"
 #include "cluster/rpc/peer_traffic.h"
@@ -49,9 +48,9 @@ struct PeerNetworkOptions {
     /// Called before a peer is asked something, and before it is answered; on any thread, must be
     /// short.
     std::function<void()> before_words = [] {};
-    /// That peers must speak; see cluster_version.h.
+    /// The cluster version, which peers must support; 0 until it is known. See cluster_version.h.
     std::shared_ptr<std::atomic<std::uint32_t>> least_version =
-        std::make_shared<std::atomic<std::uint32_t>>(kOldestClusterVersion);
+        std::make_shared<std::atomic<std::uint32_t>>(0);
     /// Told a peer's certificate, before anything comes from it; on the io thread.
     std::function<void(RaftNode, const TlsSubject&)> identified;
 };

@@ -9,7 +9,7 @@ Status SigningGate::restore(std::string_view bytes) {
     ByteReader reader(bytes);
     Certificate certificate = TRY(decode_certificate(reader));
     Certificate confirmation = TRY(decode_certificate(reader));
-    const std::uint32_t changes = reader.at_end() ? 0 : TRY(reader.get<std::uint32_t>());
+    const std::uint32_t changes = TRY(reader.get<std::uint32_t>());
     if (changes != options_.replication.changes) return {};
     certificate_ = std::move(certificate);
     confirmation_ = std::move(confirmation);
@@ -24,7 +24,7 @@ std::string SigningGate::certificates_to_store() {
     is_storing_ = true;
     encode_certificate(bytes, certificate_);
     encode_certificate(bytes, confirmation_);
-    if (options_.replication.changes != 0) append_little(bytes, options_.replication.changes);
+    append_little(bytes, options_.replication.changes);
     return bytes;
 }
 

@@ -9,7 +9,6 @@
 #include "executor/catalog/retention_option.h"
 #include "executor/catalog/statistics_codec.h"
 #include "functions/text/text_functions.h"
-#include "txn/cluster_node.h"
 #include "txn/retention.h"
 #include "types/own/type_nesting.h"
 
@@ -307,29 +306,6 @@ Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view k
 }
 
 Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view bytes) {
-    struct Needed {
-        char format;  // and those up to the next
-        std::uint32_t version;
-        std::string_view what;
-    };
-    // Statements ask for the versions of the older formats themselves.
-    static constexpr Needed kNeeded[] = {
-        {22, kDomainCommentsVersion, "comments on constraints of domains"},
-        {21, kIncludedColumnsVersion, "indexes with included columns"},
-        {20, kOverflowVersion, "documents in pieces"},
-        {19, kTextSearchVersion, "text search dictionaries and configurations"},
-        {18, kMaintenanceVersion, "CLUSTER and DETACH PARTITION CONCURRENTLY"},
-        {17, kPartitionsVersion, "partitions, rules, collations and operators of constraints"},
-        {16, kRoleSettingsVersion, "settings of roles and hstore"},
-        {15, kInheritanceVersion, "inheritance and foreign tables"},
-        {11, kObjectsVersion, "functions, types, triggers, policies and their kin"}};
-    static_assert(kNeeded[0].format == kNewestDescriptorFormat,
-                  "a new format takes a new version of the cluster");
-    const char format = cluster_ && object_class != ObjectClass::kStatistics ? bytes[0] : char{0};
-    const Needed* needed =
-        std::ranges::find_if(kNeeded, [&](const Needed& each) { return format >= each.format; });
-    if (needed != std::end(kNeeded))
-        TRY(cluster_->membership().check_version(needed->version, needed->what));
     TRY(check_changeable(object_class, oid));
     std::string key = descriptor_key(object_class, oid);
     TRY(lock_unchanged(object_class, key));
@@ -355,8 +331,6 @@ Status CatalogStore::put(const RelationDescriptor& relation) {
 Status CatalogStore::retain_rows(const RelationDescriptor& table) {
     const std::string_view option = table.option("retention");
     if (option.empty() && !TRY(has_retention(transaction_, database_, table.storage))) return {};
-    if (cluster_)
-        TRY(cluster_->membership().check_version(kRetentionVersion, "tables with a retention"));
     const std::chrono::milliseconds length = TRY(parse_retention(option));
     for (const IndexId storage : table.storages())
         TRY(set_retention(transaction_, database_, storage, length));

@@ -6,8 +6,6 @@
 
 namespace aerolith {
 
-class ClusterNode;
-
 // Catalog rows, in the ordered store like any table's. On disk: never change.
 //
 //   descriptors  index 1: database (u32 BE, 0 for shared objects) class (u8) object (u32 BE)
@@ -46,9 +44,8 @@ bool is_key_of_database(std::string_view key, Oid database, std::string_view nam
 /// like data.
 class CatalogStore {
   public:
-    /// With a `cluster`, nothing is put that some of its nodes may be too old to read: 55000.
-    CatalogStore(Transaction& transaction, Oid database, ClusterNode* cluster = nullptr)
-        : transaction_(transaction), database_(database), cluster_(cluster) {}
+    CatalogStore(Transaction& transaction, Oid database)
+        : transaction_(transaction), database_(database) {}
 
     /// Everything committed by now and the transaction's own changes: PostgreSQL's catalog reads do
     /// not follow the statement's snapshot either.
@@ -103,7 +100,6 @@ class CatalogStore {
 
     Transaction& transaction_;
     Oid database_;
-    ClusterNode* cluster_;
     std::uint64_t read_at_ = UINT64_MAX;
     std::vector<std::string> changes_;
     std::optional<Timestamp> conflict_;

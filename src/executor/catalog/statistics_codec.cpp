@@ -51,14 +51,9 @@ std::string encode_statistics(const TableStatistics& statistics) {
         put_values(column.common_values, out);
         for (double frequency : column.common_frequencies) out.put(frequency);
         put_values(column.histogram, out);
-    }
-    // Behind all that older programs read.
-    for (const auto& [number, column] : statistics.columns) {
         out.put(column.terms.of_others).put(static_cast<std::uint32_t>(column.terms.shares.size()));
         for (const auto& [term, share] : column.terms.shares)
             out.put(std::string_view(term)).put(share);
-    }
-    for (const auto& [number, column] : statistics.columns) {
         out.put(static_cast<std::uint32_t>(column.sample.size()));
         for (const std::uint16_t code : column.sample) out.put(code);
     }
@@ -84,17 +79,11 @@ Result<TableStatistics> decode_statistics(std::string_view bytes) {
         for (std::size_t j = 0; j < column.common_values.size(); ++j)
             column.common_frequencies.push_back(TRY(in.get<double>()));
         column.histogram = TRY(get_values(in));
-    }
-    for (auto& [number, column] : statistics.columns) {
-        if (in.at_end()) break;
         column.terms.of_others = TRY(in.get<float>());
         for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left) {
             const std::string_view term = TRY(in.get_string());
             column.terms.shares.emplace_back(term, TRY(in.get<float>()));
         }
-    }
-    for (auto& [number, column] : statistics.columns) {
-        if (in.at_end()) break;
         for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left)
             column.sample.push_back(TRY(in.get<std::uint16_t>()));
     }

@@ -28,7 +28,7 @@ enum class FragmentRequest : std::uint8_t {
     kClose = 4,  ///< not answered; ends what runs
     kFetchPartition = 5,
     kFetchKeys = 6,
-    kTrace = 7,  ///< not answered, and not known to older nodes: the span that its parts belong to
+    kTrace = 7,  ///< not answered: the span that its parts belong to
 };
 
 inline constexpr std::uint8_t kFragmentVersion = 3;

@@ -77,11 +77,10 @@ bool PendingFolder::step() {
         }
         const std::size_t admitted = traffic.admitted;
         lock.unlock();
-        const bool may_open = node_.may_open();
-        const bool is_done = !may_open || run_round(index, is_busy).ok();
+        const bool is_done = run_round(index, is_busy).ok();
         lock.lock();
         if (is_done) traffic.admitted -= admitted;
-        traffic.is_open = is_busy && may_open;
+        traffic.is_open = is_busy;
         traffic.is_unfinished = !is_done;
         traffic.last_round = now;
     }

@@ -19,8 +19,6 @@ class PendingFolder {
         TempSpace& temp;
         /// As it is committed now.
         std::function<Result<CatalogPtr>(Oid database)> catalog;
-        /// Whether all nodes read pending lists.
-        std::function<bool()> may_open;
     };
     struct Index {
         Oid database, table;

@@ -137,7 +137,7 @@ bool PostingBlockWriter::is_full() const {
 
 void PostingBlockWriter::add_row(std::string_view before, std::string_view row) {
     ++rows_;
-    if (packs_ && !group_.empty() && differ_in_number(before, row)) {
+    if (!group_.empty() && differ_in_number(before, row)) {
         const std::uint64_t step = row_number(row) - row_number(before);
         if (step <= UINT32_MAX) {
             steps_.push_back(static_cast<std::uint32_t>(step));

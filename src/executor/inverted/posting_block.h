@@ -38,9 +38,6 @@ struct PostingBlock {
 /// Cuts postings into blocks.
 class PostingBlockWriter {
   public:
-    /// `packs`: false while some node would not read them.
-    explicit PostingBlockWriter(bool packs = true) : packs_(packs) {}
-
     /// REQUIRES: each comes behind the one before.
     void add(std::string_view term, std::span<const std::string_view> rows);
     std::vector<PostingBlock> finish();
@@ -52,7 +49,6 @@ class PostingBlockWriter {
     void end_group();
     void end_block();
 
-    const bool packs_;
     std::vector<PostingBlock> blocks_;
     std::size_t rows_ = 0;              // of the block
     std::vector<std::uint32_t> steps_;  // not yet in the group

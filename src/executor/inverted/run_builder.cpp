@@ -7,7 +7,6 @@
 #include "executor/inverted/posting_block.h"
 #include "executor/inverted/posting_keys.h"
 #include "planner/physical/division.h"
-#include "txn/cluster_node.h"
 
 namespace aerolith {
 namespace {
@@ -246,16 +245,13 @@ Status RunBuilder::read(std::string_view first, std::string_view end, const Visi
 Status RunBuilder::write_run(IndexId storage, Timestamp exact_through, ExecContext& context,
                              const Crew& crew) {
     constexpr std::size_t kRangesPerThread = 8;
-    // Packs came with pending lists.
-    const bool packs = !context.cluster ||
-                       context.cluster->membership().check_version(kPendingListsVersion, {}).ok();
     end_pieces();
     std::vector<std::string_view> bounds = dividing_terms((crew.threads - 1) * kRangesPerThread);
     bounds.emplace(bounds.begin());
     bounds.emplace_back();
     std::vector<std::vector<PostingBlock>> ranges(bounds.size() - 1);
     TRY(crew.run(ranges.size(), [&](std::size_t range) -> Status {
-        PostingBlockWriter writer(packs);
+        PostingBlockWriter writer;
         TRY(read(bounds[range], bounds[range + 1],
                  [&](std::string_view term, std::span<const std::string_view> rows) {
                      writer.add(term, rows);

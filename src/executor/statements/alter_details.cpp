@@ -2,7 +2,6 @@
 #include "catalog/authority.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/referencing.h"
-#include "executor/statements/required_version.h"
 #include "executor/statements/table_alteration.h"
 #include "types/type_info.h"
 
@@ -26,11 +25,6 @@ std::string lower(std::string_view text) {
 
 }  // namespace
 
-Status TableAlteration::save_details(const RelationDescriptor& changed) {
-    TRY(require_version(kDetailsVersion, "details of columns and tables", context_));
-    return save(changed);
-}
-
 Status TableAlteration::set_statistics(const ast::AlterTableCommand& command) {
     int target = command.number;
     if (target < -1)
@@ -42,7 +36,7 @@ Status TableAlteration::set_statistics(const ast::AlterTableCommand& command) {
     }
     RelationDescriptor changed = *table_;
     TRY(column_of(changed, command.name))->statistics_target = static_cast<std::int16_t>(target);
-    return save_details(changed);
+    return save(changed);
 }
 
 Status TableAlteration::set_storage(const ast::AlterTableCommand& command) {
@@ -60,7 +54,7 @@ Status TableAlteration::set_storage(const ast::AlterTableCommand& command) {
     if (wanted->letter != usual)
         context_.notice(Severity::kWarning, "the storage of a column has no effect");
     column->storage = wanted->letter;
-    return save_details(changed);
+    return save(changed);
 }
 
 Status TableAlteration::set_compression(const ast::AlterTableCommand& command) {
@@ -77,7 +71,7 @@ Status TableAlteration::set_compression(const ast::AlterTableCommand& command) {
     if (method != "default")
         context_.notice(Severity::kWarning, "the compression of a column has no effect");
     column->compression = method == "default" ? '\0' : method[0];
-    return save_details(changed);
+    return save(changed);
 }
 
 /// The triggers there are belong to foreign keys: ALL means them, USER none.
@@ -115,7 +109,7 @@ Status TableAlteration::enable_triggers(const ast::AlterTableCommand& command) {
     }
     RelationDescriptor changed = *table_;
     changed.triggers_disabled = !enables;
-    return save_details(changed);
+    return save(changed);
 }
 
 }  // namespace aerolith

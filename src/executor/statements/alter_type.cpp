@@ -53,7 +53,7 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
     TRY(check_nothing_reads(*column));
     const bool keeps_rows = !command.expr && is_widening(column->type, type);
     column->type = type;
-    column->collation = TRY(stored_collation(command.definition->collation, type, context_));
+    column->collation = TRY(stored_collation(command.definition->collation, type));
     if (!keeps_rows) column->missing_value.reset();
     if (column->identity)
         TRY(retype_identity(*command.definition->type, changed, *column, context_));

@@ -16,7 +16,6 @@
 #include "executor/statements/table_rewrite.h"
 #include "jobs/lasting_job.h"
 #include "runtime/failpoint.h"
-#include "txn/cluster_node.h"
 
 namespace aerolith {
 namespace {
@@ -95,13 +94,10 @@ class ConcurrentBuild {
         return Next({index_.storage, span.end});
     }
 
-    /// Each is of about maintenance_work_mem of the table. Older nodes cannot read what a merge writes.
+    /// Each is of about maintenance_work_mem of the table.
     std::size_t runs_for(const KeySpan& rows) const {
         constexpr std::size_t kMost = 256;
         NodeStorage& storage = context_.storage();
-        if (storage.cluster() &&
-            !storage.cluster()->membership().check_version(kPendingListsVersion, {}).ok())
-            return 1;
         return std::min(
             kMost, 1 + storage.approximate_bytes(rows) / RunBuilder::memory_of(context_.eval()));
     }

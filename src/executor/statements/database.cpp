@@ -6,7 +6,6 @@
 #include "executor/statements/handlers.h"
 #include "executor/statements/large_object.h"
 #include "executor/statements/objects.h"
-#include "executor/statements/required_version.h"
 #include "executor/statements/stored_settings.h"
 #include "txn/cluster_node.h"
 #include "txn/prepared/prepared_transaction.h"
@@ -152,7 +151,6 @@ Result<std::string> execute_alter_database(const ast::Statement& syntax,
         TRY(context.catalog_changed());
         return std::string("ALTER DATABASE");
     }
-    TRY(require_version(2, "settings of databases", context));
     TRY(change_settings(changed.settings, *statement.set, context));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());

@@ -160,7 +160,7 @@ void DropPlan::visit(Item item) {
         }
         if (item.relation->row_type) {
             const CatalogNames names{context_.catalog(), context_.search_path()};
-            find_users_of_type(item.relation->row_type, item.relation->row_array(),
+            find_users_of_type(item.relation->row_type, item.relation->row_array,
                                "type " + names.relation(item.relation->oid), dependents);
         }
         find_readers(item.relation->oid, 0, item.text, dependents);

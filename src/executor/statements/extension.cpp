@@ -6,7 +6,6 @@
 #include "executor/statements/extension_members.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
-#include "executor/statements/required_version.h"
 #include "parser/ast/create_extension.h"
 
 namespace aerolith {
@@ -19,7 +18,6 @@ Error no_such_extension(std::string_view name) {
 }
 
 Status put_plpgsql(std::optional<std::string> comment, StatementContext& context) {
-    TRY(require_version(kDetailsVersion, "changes of the extension plpgsql", context));
     DatabaseDescriptor changed = *context.catalog().find_database(context.database_name());
     if (changed.plpgsql == comment) return {};
     changed.plpgsql = std::move(comment);

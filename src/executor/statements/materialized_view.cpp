@@ -6,7 +6,6 @@
 #include "executor/statements/handlers.h"
 #include "executor/statements/inner_query.h"
 #include "executor/statements/names.h"
-#include "executor/statements/required_version.h"
 #include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_rewrite.h"
 #include "parser/ast/maintenance.h"
@@ -51,7 +50,6 @@ Result<RelationPtr> lock_view(const ast::RelationName& name, StatementContext& c
 Status become_materialized_view(RelationDescriptor& table,
                                 const ast::CreateTableAsStatement& statement,
                                 const BoundStatement& bound, StatementContext& context) {
-    TRY(require_version(kMaterializedViewsVersion, "materialized views", context));
     TRY(check_query(statement, bound));
     StoredSql stored =
         TRY(print_stored(statement.query->as<ast::SelectStatement>(), table, context));

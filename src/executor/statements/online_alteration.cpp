@@ -9,7 +9,6 @@
 #include "executor/statements/table_alteration.h"
 #include "executor/statements/table_rewrite.h"
 #include "planner/physical/division.h"
-#include "txn/cluster_node.h"
 
 namespace aerolith {
 namespace {
@@ -56,7 +55,6 @@ Error altered_meanwhile(std::string_view table) {
 
 bool may_alter_online(const ast::AlterTableStatement& statement, const RelationDescriptor& table,
                       StatementContext& context) {
-    ClusterNode* cluster = context.storage().cluster();
     return context.is_whole_transaction() && table.kind == RelationKind::kTable &&
            !table.temporary && table.parents.empty() && !table.partition_key &&
            context.catalog().children(table.oid).empty() &&
@@ -67,8 +65,7 @@ bool may_alter_online(const ast::AlterTableStatement& statement, const RelationD
            !context.transaction().has_writes() &&  // as a part of a DROP, or behind a trigger
            std::ranges::none_of(statement.commands, places_rows) &&
            context.stored_bytes(table) >=
-               number_setting(context.eval(), "aerolith.min_online_alter_size") &&
-           (!cluster || cluster->can_copy_tables());
+               number_setting(context.eval(), "aerolith.min_online_alter_size");
 }
 
 Result<bool> OnlineAlteration::run() {

@@ -1,9 +1,7 @@
 #include "executor/statements/partition_parts.h"
 
-#include "catalog/operator_classes/tsvector_ops.h"
 #include "catalog/partitions.h"
 #include "catalog/system_columns.h"
-#include "executor/statements/required_version.h"
 #include "executor/statements/table_builder.h"
 #include "executor/statements/table_like.h"
 #include "types/text/collation.h"
@@ -133,7 +131,6 @@ Status take_trigger(const TriggerDescriptor& trigger, const RelationDescriptor& 
 
 Status set_partition_key(RelationDescriptor& table, const ast::PartitionBy& syntax,
                          StatementContext& context) {
-    TRY(require_version(kPartitionsVersion, "partitioned tables", context));
     if (syntax.strategy != "list" && syntax.strategy != "range" && syntax.strategy != "hash")
         return error(SqlState::kInvalidParameterValue, "unrecognized partitioning strategy \"{}\"",
                      syntax.strategy);
@@ -204,7 +201,7 @@ bool index_matches(const IndexDescriptor& own, const RelationDescriptor& partiti
                    const IndexDescriptor& index, const RelationDescriptor& parent) {
     const auto same_column = [&](const IndexColumn& one, const IndexColumn& other) {
         return key_sql(one, partition) == key_sql(other, parent) &&
-               written_class(one) == written_class(other);
+               one.operator_class == other.operator_class;
     };
     const ConstraintDescriptor *key = parent.constraint_of(index),
                                *own_key = partition.constraint_of(own);

@@ -1,22 +1,14 @@
 #pragma once
 
-#include "executor/statements/required_version.h"
+#include "executor/statements/statement_context.h"
 
 namespace aerolith {
 
-/// Of a new relation and its types, as row_array() reads them.
+/// Allocates the OIDs of a new relation, its row type and the array type of its rows.
 inline Status take_oids(RelationDescriptor& relation, StatementContext& context) {
-    // Other sessions take OIDs in between.
-    constexpr int kTries = 16;
-    const bool is_understood = require_version(kRowArraysVersion, {}, context).ok();
-    relation.oid = TRY(context.new_oid());
-    for (int tried = 0; is_understood && tried < kTries; ++tried) {
-        const Oid array = relation.oid;
-        relation.row_type = TRY(context.new_oid());
-        relation.oid = TRY(context.new_oid());
-        if (relation.row_type == array + 1) return {};
-    }
+    relation.row_array = TRY(context.new_oid());
     relation.row_type = TRY(context.new_oid());
+    relation.oid = TRY(context.new_oid());
     return {};
 }
 

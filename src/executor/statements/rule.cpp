@@ -4,7 +4,6 @@
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
-#include "executor/statements/required_version.h"
 #include "executor/statements/table_alteration.h"
 #include "parser/ast/rule.h"
 #include "planner/bind/rule_binder.h"
@@ -40,7 +39,6 @@ Result<std::string> execute_create_rule(const ast::Statement& syntax, StatementC
     const auto& statement = syntax.as<ast::CreateRuleStatement>();
     if (statement.event == Kind::kSelect)
         return not_supported("a rule ON SELECT").hint("Use CREATE OR REPLACE VIEW.");
-    TRY(require_version(kRulesVersion, "rules", context));
     TRY(require_owner(*TRY(find_relation(statement.table, context)), context));
     RelationPtr table =
         TRY(lock_table_or_view(statement.table, RelationLockMode::kAccessExclusive, context));

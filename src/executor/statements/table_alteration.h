@@ -105,7 +105,6 @@ class TableAlteration {
     Status require_cluster();
     Status set_options(const ast::AlterTableCommand& command);
     // alter_details.cpp
-    Status save_details(const RelationDescriptor& changed);
     Status set_statistics(const ast::AlterTableCommand& command);
     Status set_storage(const ast::AlterTableCommand& command);
     Status set_compression(const ast::AlterTableCommand& command);

@@ -5,7 +5,6 @@
 #include "executor/statements/authorize.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/parents.h"
-#include "executor/statements/required_version.h"
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/stored_expressions.h"
 #include "planner/bind/collations.h"
@@ -66,12 +65,10 @@ std::vector<std::string> TableBuilder::own_names() const {
     return names;
 }
 
-Result<std::string> stored_collation(const ast::ObjectName& name, Type type,
-                                     StatementContext& context) {
+Result<std::string> stored_collation(const ast::ObjectName& name, Type type) {
     if (name.empty()) return std::string();
     const Collation& collation = *TRY(collation_named(name, type, name.location));
     if (collation.provider == 'd') return std::string();
-    TRY(require_version(kCollationsVersion, "collations", context));
     return collation.name;
 }
 
@@ -127,7 +124,7 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
         return error(SqlState::kInvalidTableDefinition, "column \"{}\" has pseudo-type {}",
                      column.name, format_type(column.type));
     }
-    column.collation = TRY(stored_collation(syntax.collation, column.type, context_));
+    column.collation = TRY(stored_collation(syntax.collation, column.type));
     ColumnDescriptor& current = *TRY(place_column(std::move(column)));
     if (serial != kInvalidOid) {
         SequenceDescriptor options = TRY(sequence_options({}, nullptr, {serial}, context_));

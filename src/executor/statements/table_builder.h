@@ -9,8 +9,7 @@ namespace aerolith {
 inline constexpr std::size_t kMaxColumns = 1600;
 Error too_many_columns();
 /// What a column keeps of COLLATE, which it need not have.
-Result<std::string> stored_collation(const ast::ObjectName& name, Type type,
-                                     StatementContext& context);
+Result<std::string> stored_collation(const ast::ObjectName& name, Type type);
 
 /// Adds columns, constraints and indexes to a table's descriptor, for CREATE TABLE, ALTER TABLE and
 /// CREATE INDEX. Claims the names it uses; writing the descriptor is left to the caller.

@@ -1,10 +1,8 @@
 // Keys and other indexes of a table.
 #include "catalog/index_methods.h"
 #include "catalog/operator_classes/operator_class.h"
-#include "catalog/operator_classes/tsvector_ops.h"
 #include "executor/statements/definitions.h"
 #include "executor/statements/extension.h"
-#include "executor/statements/required_version.h"
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/table_builder.h"
 #include "planner/bind/resolve.h"
@@ -46,9 +44,8 @@ Status check_class_options(ast::List<ast::Option> options, const IndexDescriptor
     return {};
 }
 
-bool can_store_included(const IndexDescriptor& index, StatementContext& context) {
-    return !index.included.empty() && !index.primary &&
-           require_version(kIncludedColumnsVersion, {}, context).ok();
+bool can_store_included(const IndexDescriptor& index) {
+    return !index.included.empty() && !index.primary;
 }
 
 Status check_method(const IndexDescriptor& index, bool unique = false) {
@@ -83,7 +80,6 @@ Status check_takes_type(const IndexDescriptor& index, Type type, bool has_class,
                         StatementContext& context) {
     if (index.method != "gist" && index.method != "spgist" && index.method != "bloom")
         return check_has_order(type);
-    TRY(require_version(kExclusionVersion, "this method of indexes", context));
     const TypeInfo& info = type_info(base_type(type).oid);
     if (!info.encode_key)
         return not_supported(
@@ -129,7 +125,6 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     index.storage = TRY(context_.new_oid());
     // One that may be broken for a while is looked after like a foreign key.
     index.unique = !syntax.deferrable;
-    if (syntax.deferrable) TRY(require_version(kDetailsVersion, "deferrable keys", context_));
     index.primary = primary;
     index.nulls_not_distinct = syntax.nulls_not_distinct;
     index.options = TRY(index_storage({syntax.with_options, syntax.tablespace, {}}, context_));
@@ -149,7 +144,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     }
     for (const ast::Identifier& name : syntax.including)
         index.included.push_back(TRY(column_named(name.name, name.location))->number);
-    index.stores_included = can_store_included(index, context_);
+    index.stores_included = can_store_included(index);
     std::string joined;
     for (const std::string& name : names) joined += (joined.empty() ? "" : "_") + name;
     for (const ast::Identifier& name : syntax.including) joined.append("_").append(name.name);
@@ -182,7 +177,6 @@ void TableBuilder::tell_of_index(std::string_view constraint, std::string_view i
 /// With = alone it is a unique key that may be computed and partial, with errors of its own. Else it is
 /// looked after like a foreign key: see executor/foreign_keys/exclusion.h.
 Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
-    TRY(require_version(kDetailsVersion, "exclusion constraints", context_));
     IndexDescriptor index;
     index.options = TRY(
         index_storage({syntax.with_options, syntax.tablespace, syntax.access_method}, context_));
@@ -211,7 +205,6 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     if (index.unique) {
         constraint.operators.clear();
     } else {
-        TRY(require_version(kExclusionVersion, "such exclusion constraints", context_));
         constraint.columns = TRY(columns_read_by(index));
     }
     index.name = syntax.name.empty() ? choose_name(table_.name, joined, "excl", table_.schema,
@@ -249,7 +242,7 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
         return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", element.column)
             .at(element.location);
     }
-    part.collation = TRY(stored_collation(element.collation, part.type, context_));
+    part.collation = TRY(stored_collation(element.collation, part.type));
     part.descending = element.direction == ast::SortDirection::kDescending;
     part.nulls_first = element.nulls == ast::NullsOrder::kDefault
                            ? part.descending
@@ -263,8 +256,6 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
             *context_.catalog().databases().at(context_.database());
         const OperatorClass* found = TRY(operator_class_in(database, part));
         if (found->is_default) part.operator_class.clear();
-        if (found == &kTsVectorOps && require_version(kTextSearchVersion, "impacts", context_).ok())
-            part.operator_class = kDefaultWithImpacts;
         return part;
     }
     if (!name.empty() && !name.ends_with("_ops")) {
@@ -309,16 +300,13 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
         joined += "_" + std::string(element.column);
     }
     TRY(check_method(index, index.unique));
-    index.stores_included = can_store_included(index, context_);
+    index.stores_included = can_store_included(index);
     if (kind_of(index) == IndexKind::kInverted) {
         constexpr std::size_t kMostColumns = 32;
         if (index.columns.size() > kMostColumns)
             return error(SqlState::kTooManyColumns, "cannot use more than {} columns in an index",
                          kMostColumns);
-        TRY(require_version(kInvertedIndexesVersion, "inverted indexes", context_));
     }
-    if (index.method != "btree")
-        TRY(require_version(kDetailsVersion, "methods of indexes", context_));
     index.name = syntax.name.empty()
                      ? choose_name(table_.name, joined, "idx", table_.schema, context_, own_names())
                      : std::string(syntax.name);

@@ -4,7 +4,6 @@
 #include "executor/rows/table_writer.h"
 #include "executor/statements/acting_as.h"
 #include "executor/statements/index_build.h"
-#include "executor/statements/required_version.h"
 #include "executor/statements/sharding.h"
 #include "executor/statements/table_job.h"
 
@@ -126,8 +125,7 @@ Result<bool> provide_overflow(RelationDescriptor& table, StatementContext& conte
         return !column.dropped && holds_documents(column);
     };
     if (table.overflow != 0 || !table.has_rows() || table.partition_key ||
-        std::ranges::none_of(table.columns, has_documents) ||
-        !require_version(kOverflowVersion, {}, context).ok())
+        std::ranges::none_of(table.columns, has_documents))
         return false;
     table.overflow = TRY(context.new_oid());
     return true;

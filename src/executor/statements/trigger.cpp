@@ -6,7 +6,6 @@
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
-#include "executor/statements/required_version.h"
 #include "executor/statements/table_alteration.h"
 #include "planner/deparse/stored_sql.h"
 
@@ -16,7 +15,6 @@ namespace {
 Result<Oid> trigger_function(const ast::ObjectName& name, StatementContext& context) {
     const Result<const ScalarFunction*> known = exact_function(QualifiedName(name), {}, context);
     if (known.ok() && !(*known)->routine && (*known)->signature.result == kTriggerType) {
-        TRY(require_version(kTextSearchVersion, "triggers whose functions are built in", context));
         return (*known)->spec->oid;
     }
     ast::ObjectReference reference;

@@ -135,6 +135,7 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
         view.comment = existing->comment;
         view.oid = existing->oid;
         view.row_type = existing->row_type;
+        view.row_array = existing->row_array;
         TRY(context.transaction().lock_relation(view.oid, RelationLockMode::kAccessExclusive));
     } else {
         TRY(take_oids(view, context));

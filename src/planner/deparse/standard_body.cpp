@@ -63,7 +63,7 @@ Result<StoredSql> qualified(const RawStatement& raw, const FunctionDescriptor& f
 
 constexpr std::string_view kStoredReturn = "SELECT ";
 
-/// Older bodies of BEGIN ATOMIC lack the last semicolon.
+/// Returns whether the body came from RETURN rather than BEGIN ATOMIC.
 bool is_return(std::string_view body) {
     return body.starts_with(kStoredReturn) && !body.ends_with(';') &&
            Parser().parse_expression(body.substr(kStoredReturn.size())).ok();
@@ -145,7 +145,7 @@ class BodyPrinter {
             ++number;
         }
         std::string text = deparser.print_in_body(*binder.recorded_query(), is_return_);
-        // In an older body, which is stored as it was written, this search path may find other things.
+        // In a statement that is stored as it was written, this search path may find other objects.
         for (const RelationAccess& access : binder.accesses())
             if (access.role == kInvalidOid && !is_meant(access.relation)) return std::nullopt;
         for (Oid object : deparser.named())

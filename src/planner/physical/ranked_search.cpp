@@ -1,4 +1,4 @@
-#include "catalog/operator_classes/tsvector_ops.h"
+#include "catalog/operator_classes/operator_class.h"
 #include "functions/full_text/rank.h"
 #include "planner/physical/row_search.h"
 
@@ -82,7 +82,7 @@ class RankFollower {
             if (!served.op || served.any || !is_query(*served.operand)) continue;
             const Expr& document = *search.conditions[i]->children[0];
             const auto found = operator_class_of(search.index->columns[served.column]);
-            if (!found.ok() || *found != &kTsVectorImpactOps ||
+            if (!found.ok() || *found != &kTsVectorOps ||
                 !same_expr(*over_columns(document, scan), *document_))
                 continue;
             ExprPtr rank = rank_.clone();

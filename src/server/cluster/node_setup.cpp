@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 
 #include "security/cluster_certificate.h"
+#include "txn/data_directory.h"
 
 namespace aerolith {
 
@@ -12,6 +13,7 @@ constexpr int kIdentityDays = 3650;
 
 /// Keeps a server from starting in the directory meanwhile.
 Result<std::unique_ptr<DirectoryLock>> hold_directory(Disk& disk, const std::string& path) {
+    TRY(DataDirectory::check_format(disk, path));
     if (TRY(disk.exists(path + "/cluster")))
         return error(SqlState::kObjectNotInPrerequisiteState,
                      "\"{}\" is a node of a cluster already: it has \"{}/cluster\"", path, path)

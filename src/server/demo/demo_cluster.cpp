@@ -3,6 +3,7 @@
 #include <boost/asio/ip/tcp.hpp>
 
 #include "security/cluster_certificate.h"
+#include "txn/data_directory.h"
 
 namespace aerolith {
 
@@ -137,6 +138,8 @@ Result<DemoCluster> prepare_demo(const DemoOptions& options) {
         cluster.nodes.push_back(
             {static_cast<RaftNode>(i + 1), fmt::format("{}/node{}", cluster.directory, i + 1),
              options.port + i, free_port(options.port + kHttpPortDistance + i)});
+    for (const DemoNode& node : cluster.nodes)
+        TRY(DataDirectory::check_format(disk, node.data_directory));
     TRY(check_ports(cluster));
     std::size_t socket_path =
         fmt::format("{}/.s.PGSQL.{}.lock", cluster.directory, options.port).size();

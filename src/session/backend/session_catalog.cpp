@@ -10,7 +10,7 @@ namespace aerolith {
 
 void SessionCatalog::begin_transaction(Transaction& transaction) {
     transaction_ = &transaction;
-    store_.emplace(transaction, process_.database, process_.node.storage->cluster());
+    store_.emplace(transaction, process_.database);
 }
 
 void SessionCatalog::end_transaction() {

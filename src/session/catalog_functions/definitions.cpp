@@ -1,7 +1,7 @@
 #include "session/catalog_functions/definitions.h"
 
 #include <fmt/ranges.h>
-#include "catalog/operator_classes/tsvector_ops.h"
+#include "catalog/operator_classes/operator_class.h"
 #include "catalog/partitions.h"
 #include "executor/statements/objects.h"
 #include "executor/triggers/row_triggers.h"
@@ -51,7 +51,7 @@ std::string operator_class_text(Backend& session, const IndexColumn& column) {
 std::string index_column_options(Backend& session, const IndexColumn& column) {
     std::string text =
         column.collation.empty() ? "" : " COLLATE " + quoted(session, column.collation);
-    if (!written_class(column).empty()) text += " " + operator_class_text(session, column);
+    if (!column.operator_class.empty()) text += " " + operator_class_text(session, column);
     if (column.descending) return text + (column.nulls_first ? " DESC" : " DESC NULLS LAST");
     return text + (column.nulls_first ? " NULLS FIRST" : "");
 }

@@ -32,7 +32,7 @@ class AddressList {
         all.push_back(whole);
         if (relation.row_type != kInvalidOid) {
             add_type_part(relation.row_type);
-            add_type_part(relation.row_array());
+            add_type_part(relation.row_array);
         }
         for (const ColumnDescriptor& column : relation.columns) {
             if (column.dropped) continue;

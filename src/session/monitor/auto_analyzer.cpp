@@ -198,7 +198,7 @@ Result<bool> AutoAnalyzer::store(Oid database, const RelationDescriptor& table,
     if (!statistics) return true;
     TRY(transaction->begin_statement());
     if (!TRY(is_unchanged(database, table))) return false;
-    TRY(CatalogStore(*transaction, database, node_.storage->cluster()).put(table.oid, *statistics));
+    TRY(CatalogStore(*transaction, database).put(table.oid, *statistics));
     const std::vector<std::string> keys = transaction->catalog_keys();
     node_.catalogs.begin_change(&keys);
     Status committed = transaction->commit();

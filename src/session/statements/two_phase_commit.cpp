@@ -1,5 +1,4 @@
 #include "catalog/authority.h"
-#include "executor/statements/required_version.h"
 #include "session/backend/backend.h"
 #include "session/backend/temporary_tables.h"
 #include "session/statements/transaction_statements.h"
@@ -23,7 +22,6 @@ Status ready_to_prepare(std::string_view id, Backend& backend) {
     backend.portals().close_unholdable();
     if (TRY(uses_temporary_objects(backend)))
         return cannot_prepare("operated on temporary objects");
-    TRY(require_version(kPreparedTransactionsVersion, "prepared transactions", backend));
     if (id.size() >= kMaxIdBytes)
         return error(SqlState::kInvalidParameterValue, "transaction identifier \"{}\" is too long",
                      id);

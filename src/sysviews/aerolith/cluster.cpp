@@ -1,3 +1,4 @@
+#include "cluster/cluster_version.h"
 #include "cluster/shard_map.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
@@ -67,7 +68,7 @@ Status produce_nodes(SystemViewContext& context, const VirtualTable::Emit& emit)
         row.set("connected", node == self || cluster->connected(node));
         row.set("labels", to_string(labels[node]));
         const std::uint32_t version =
-            node == self ? kNewestClusterVersion : cluster->version_of(node);
+            node == self ? newest_cluster_version() : cluster->version_of(node);
         if (version != 0) row.set("version", version);
         TRY(row.set("state", state_word(cluster->membership(), node, liars.contains(node))).emit());
     }

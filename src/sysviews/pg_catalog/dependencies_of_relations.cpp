@@ -65,8 +65,7 @@ class RelationDependencies {
         // A dump makes functions of its rows behind it.
         if (const End type{kClassOfTypes, table_->row_type}; type.object) {
             TRY(rows_.add(type, whole_, 'i'));
-            if (const Oid array = table_->row_array(); array != table_->oid)
-                TRY(rows_.add({kClassOfTypes, array}, type, 'i'));
+            TRY(rows_.add({kClassOfTypes, table_->row_array}, type, 'i'));
         }
         for (Oid parent : table_->parents)
             TRY(rows_.add(whole_, {kClassOfRelations, parent},

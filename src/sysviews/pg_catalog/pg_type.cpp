@@ -106,8 +106,8 @@ Status emit_own_array(RowBuilder& row, const ObjectHead& of, Oid array, Oid elem
 /// The type of a table's rows and that of their arrays.
 Status emit_row_type(RowBuilder& row, const RelationDescriptor& relation) {
     own_part(row, relation, {relation.row_type, relation.name, 'c', 'C', kRowIo, -1, 'd'});
-    TRY(row.set("typrelid", relation.oid).set("typarray", relation.row_array()).emit());
-    return emit_own_array(row, relation, relation.row_array(), relation.row_type);
+    TRY(row.set("typrelid", relation.oid).set("typarray", relation.row_array).emit());
+    return emit_own_array(row, relation, relation.row_array, relation.row_type);
 }
 
 /// The type itself and that of its arrays.

@@ -39,7 +39,7 @@ Status GatewayCommits::commit(LockOwner& owner, CommitRequest request) {
 Status GatewayCommits::commit_as(GatewaySession& session, const CommitRequest& request,
                                  std::uint64_t number, OriginRegistry::Outcome& outcome) {
     const std::string_view writes = TRY(writes_of(request.entry));
-    std::string_view ahead = writes.size() > piece_bytes_ ? writes : std::string_view();
+    const std::string_view ahead = writes.size() > piece_bytes_ ? writes : std::string_view();
     RaftTerm staged_in = 0;
     CancelToken never;
     Deadline deadline = client_.next_leader_deadline();
@@ -50,13 +50,8 @@ Status GatewayCommits::commit_as(GatewaySession& session, const CommitRequest& r
         if (!leader.ok()) return asked ? outcome_unknown() : leader.take_error();
         if (asked && outcome.missed.load()) return outcome_unknown();
         if (!ahead.empty() && staged_in != leader->term) {
-            Result<RaftTerm> staged = stage(session, request, ahead, number);
+            staged_in = TRY(stage(session, request, ahead, number));
             deadline = client_.next_leader_deadline();
-            if (!staged.ok() && staged.error().state() == SqlState::kProtocolViolation) {
-                ahead = {};  // a leader of an older program wants it whole
-                continue;
-            }
-            staged_in = TRY(std::move(staged));
             if (staged_in != leader->term) continue;
         }
         Result<std::optional<std::string>> bytes =

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <boost/unordered/unordered_flat_set.hpp>
 
-#include "cluster/cluster_version.h"
 #include "common/assert.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/lock_wait_event.h"
@@ -174,8 +173,7 @@ Result<std::optional<Timestamp>> GatewayLocks::acquire_all(LockOwner& owner,
     }
     std::optional<Timestamp> newest;
     if (names.empty()) return newest;
-    if (!client_.saves_trips(kTablesTogetherVersion))
-        return LockManager::acquire_all(owner, wanted, cancel);
+    if (!client_.has_remote_leader()) return LockManager::acquire_all(owner, wanted, cancel);
     const Waiting waiting(wait_event_of(names.front().tag().lock_class));
     TRY(ask_for_many<AcquireAllRequest>(session, names, cancel,
                                         [&](const Reply& reply) -> Result<std::size_t> {
@@ -204,8 +202,7 @@ std::size_t GatewayLocks::lock_ahead(LockOwner& owner, std::span<const Wanted> r
     }
     if (names.empty()) return rows.size();
     std::size_t locked = 0;
-    // An error is for acquire() to meet again, or to do without: an older leader knows no such
-    // request.
+    // Errors are ignored: acquire() reports them if the statement needs the row.
     (void)ask_for_many<AcquireRowsRequest>(
         session, names, cancel, [&](const Reply& reply) -> Result<std::size_t> {
             const auto answer = TRY(reply.as<AcquireRowsAnswer>());

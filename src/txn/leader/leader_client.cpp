@@ -70,9 +70,9 @@ Leadership LeaderClient::current() {
     return registered_;
 }
 
-bool LeaderClient::saves_trips(std::uint32_t version) {
+bool LeaderClient::has_remote_leader() {
     const Leadership leader = current();
-    return !leads(leader) && network_.version_of(leader.leader) >= version;
+    return !leads(leader) && network_.connected(leader.leader);
 }
 
 void LeaderClient::pause() {

@@ -54,8 +54,8 @@ class LeaderClient {
     RaftNode self() const { return source_.self(); }
     bool leads(const Leadership& leader) const { return leader.leader == source_.self(); }
     LeadershipSource& source() { return source_; }
-    /// Whether another node leads, and its program knows requests of this version of the cluster.
-    bool saves_trips(std::uint32_t version);
+    /// Returns whether another node is the leader and is connected.
+    bool has_remote_leader();
 
     /// kStale when there is no answer: it may have been acted upon.
     Result<Reply> call(const Leadership& leader, std::string request, Deadline deadline,

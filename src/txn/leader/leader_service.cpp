@@ -3,13 +3,6 @@
 #include "txn/leader/messages.h"
 
 namespace aerolith {
-namespace {
-
-bool is_spoken(std::uint8_t version) {
-    return version >= kOldestLeaderVersion && version <= kLeaderVersion;
-}
-
-}  // namespace
 
 std::shared_ptr<LeaderTerm> LeaderService::current() {
     std::lock_guard lock(mutex_);
@@ -109,7 +102,7 @@ void LeaderService::received(RaftNode from, std::string_view message) {
     LeaderRequest kind{};
     ReleaseRequest request;
     reader(version, kind);
-    if (!is_spoken(version) || kind != LeaderRequest::kRelease) return;
+    if (version != kLeaderVersion || kind != LeaderRequest::kRelease) return;
     reader(request);
     std::shared_ptr<LeaderTerm> term = current();
     if (reader.finish().ok() && term && term->term() == request.head.term)
@@ -122,8 +115,7 @@ Result<std::string> LeaderService::called(RaftNode from, std::string_view reques
     std::uint8_t version = 0;
     LeaderRequest kind{};
     reader(version, kind);
-    reader.set_version(version);
-    if (!reader.status().ok() || !is_spoken(version))
+    if (!reader.status().ok() || version != kLeaderVersion)
         return encode_failure(FieldReader::damaged(), parts_.replica.visible());
     FieldReader ahead = reader;  // every request begins with its head
     RequestHead head;

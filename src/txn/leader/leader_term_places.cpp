@@ -1,5 +1,4 @@
 // What a leader does about who has which rows.
-#include "cluster/cluster_version.h"
 #include "cluster/commands/list.h"
 #include "txn/leader/leader_term.h"
 #include "txn/leader/leader_term_reply.h"
@@ -74,9 +73,7 @@ std::string LeaderTerm::take(RaftNode, const PlaceRowsRequest& request, CancelTo
 }
 
 bool LeaderTerm::names_keys() const {
-    if (!parts_.placement || parts_.placement->is_everywhere()) return false;
-    const Result<std::uint32_t> version = read_cluster_version(parts_.store);
-    return version.ok() && *version >= kPartKeysVersion;
+    return parts_.placement && !parts_.placement->is_everywhere();
 }
 
 void LeaderTerm::weigh_places() {

@@ -42,8 +42,7 @@ enum class LeaderRequest : std::uint8_t {
     kAcquireAll = 23,
 };
 
-/// A request is of the oldest version that can say it: a leader of an older program understands it.
-inline constexpr std::uint8_t kOldestLeaderVersion = 1;
+/// First byte of every request.
 inline constexpr std::uint8_t kLeaderVersion = 3;
 
 /// A gateway numbers the acquisitions of a session and never gives a number twice. Releases mean
@@ -255,7 +254,6 @@ struct StageRequest {
     bool sync = true;
     std::uint64_t at = 0;     ///< how much came before
     std::string_view writes;  ///< as in a WriteTransaction, cut anywhere
-    static std::uint8_t version() { return 2; }
     void fields(auto& archive) { archive(head, session, number, commit, sync, at, writes); }
 };
 struct StageAnswer {
@@ -276,15 +274,9 @@ struct CommitMessage {
     // See CommitRequest
     std::optional<PreparedHold> prepares;
     std::string_view ends_prepared;
-    std::uint8_t version() const {
-        return prepares || !ends_prepared.empty() ? 3 : staged > 0 ? 2 : 1;
-    }
     void fields(auto& archive) {
-        archive(head, session, number, sync, serializable, snapshot, reads);
-        archive.since(2, staged);
-        archive(entry);
-        archive.since(3, prepares);
-        archive.since(3, ends_prepared);
+        archive(head, session, number, sync, serializable, snapshot, reads, staged, entry, prepares,
+                ends_prepared);
     }
 };
 
@@ -374,16 +366,13 @@ struct PlaceRowsRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kPlaceRows;
     RequestHead head;
     PlacementOrder order;
-    std::uint8_t version() const { return order.labels.empty() ? 1 : 2; }
     void fields(auto& archive) { archive(head, order); }
 };
 
 template <class Request>
 std::string encode_request(const Request& request) {
-    std::uint8_t version = kOldestLeaderVersion;
-    if constexpr (requires { request.version(); }) version = request.version();
-    FieldWriter writer(version);
-    writer(version, Request::kKind, request);
+    FieldWriter writer;
+    writer(kLeaderVersion, Request::kKind, request);
     return writer.take();
 }
 

@@ -31,11 +31,7 @@ struct PlacementOrder {
     RaftIndex index =
         0;  ///< kFilled, kRefill: what the node applies since; kLost: where it lost them
 
-    void fields(auto& archive) {
-        archive(kind, spans, replicas);
-        archive.since(2, labels);
-        archive(node, to, index);
-    }
+    void fields(auto& archive) { archive(kind, spans, replicas, labels, node, to, index); }
 };
 
 }  // namespace aerolith

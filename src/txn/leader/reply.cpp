@@ -5,7 +5,6 @@
 namespace aerolith {
 namespace {
 
-/// Old and new programs understand each other's answers.
 constexpr std::uint8_t kReplyVersion = 1;
 
 }  // namespace

@@ -10,7 +10,6 @@
 #include <set>
 #include <thread>
 
-#include "cluster/cluster_version.h"
 #include "cluster/state_machine.h"
 #include "common/timing_for_test.h"
 #include "runtime/pausable_clock_for_test.h"
@@ -259,9 +258,6 @@ class FakeNetwork final : public PeerNetwork {
                              Deadline deadline, CancelToken* cancel) override;
     void give_up(RaftNode, PeerService) override {}
     bool connected(RaftNode peer) const override;
-    std::uint32_t version_of(RaftNode peer) const override {
-        return connected(peer) ? kNewestClusterVersion : 0;
-    }
 
     mutable std::atomic<int> presence_checks{0};  ///< calls of connected()
 

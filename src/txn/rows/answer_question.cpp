@@ -70,7 +70,6 @@ Result<RowAnswer> versions(MvccStore& store, const RowQuestion& question) {
     for (RowVersion& version :
          TRY(scan_versions(store, question.span, question.at, kVersionBytes, answer.more))) {
         const VersionHead head = TRY(read_version_head(version.stored));
-        if (question.kind == RowRequest::kVersions) version.stored.erase(0, VersionHead::kBytes);
         answer.lines.push_back({std::move(version.key), std::move(version.stored), head.timestamp});
     }
     return answer;
@@ -128,7 +127,6 @@ Result<RowAnswer> answer_from(MvccStore& store, const RowQuestion& question) {
             answer.size = store.engine().approximate_bytes(Family::kRows, question.span.start,
                                                            question.span.end);
             return answer;
-        case RowRequest::kVersions:
         case RowRequest::kStored:
             return versions(store, question);
         case RowRequest::kChanges:

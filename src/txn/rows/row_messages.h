@@ -16,11 +16,10 @@ enum class RowRequest : std::uint8_t {
     kKeysKept = 3,   ///< see MvccStore::keys_kept_since
     kUntouched = 4,  ///< whether the span has no version of any age
     kScan = 5,
-    kDivide = 6,    ///< see MvccStore::divide; the parts' starts as keys
-    kSize = 7,      ///< bytes, as an estimate
-    kVersions = 8,  ///< a scan with the commit timestamps; older nodes ask for it
-    kRows = 9,      ///< of the keys, as the snapshot shows them: as many as fit into an answer
-    kStored = 10,   ///< a scan of rows as the store has them, VersionHead and all
+    kDivide = 6,   ///< see MvccStore::divide; the parts' starts as keys
+    kSize = 7,     ///< bytes, as an estimate
+    kRows = 9,     ///< of the keys, as the snapshot shows them: as many as fit into an answer
+    kStored = 10,  ///< a scan of rows as the store has them, VersionHead and all
     /// See scan_changes(): from `at` to `seen`. Each row has the end of its life (u64 LE) in front; the answer's own
     /// is where to go on.
     kChanges = 11,

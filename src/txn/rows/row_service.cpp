@@ -12,8 +12,7 @@ constexpr std::chrono::seconds kCatchUp{2};
 
 bool reads_at_snapshot(RowRequest kind) {
     return kind == RowRequest::kRow || kind == RowRequest::kKeysKept || kind == RowRequest::kScan ||
-           kind == RowRequest::kVersions || kind == RowRequest::kStored ||
-           kind == RowRequest::kRows || kind == RowRequest::kChanges;
+           kind == RowRequest::kStored || kind == RowRequest::kRows || kind == RowRequest::kChanges;
 }
 
 }  // namespace

@@ -129,24 +129,11 @@ bool RowUpkeep::go_on() {
 }
 
 Status RowUpkeep::take_page() {
-    RowQuestion question{RowRequest::kStored, fill_->own.since, {}, fill_->rest};
-    Result<std::optional<RowAnswer>> answer = ask_for_rows(host_.sources, question, stopping_);
-    const bool is_older = !answer.ok() && answer.error().state() == SqlState::kProtocolViolation;
-    if (is_older) {
-        question.kind = RowRequest::kVersions;
-        answer = ask_for_rows(host_.sources, question, stopping_);
-    }
-    const std::optional<RowAnswer> page = TRY(std::move(answer));
+    const RowQuestion question{RowRequest::kStored, fill_->own.since, {}, fill_->rest};
+    const std::optional<RowAnswer> page = TRY(ask_for_rows(host_.sources, question, stopping_));
     if (!page) return {};
     std::vector<RowVersion> versions;
-    for (const RowLine& line : page->lines) {
-        std::string head;
-        if (is_older) {
-            head.resize(VersionHead::kBytes);
-            VersionHead{line.commit, false, false}.store(head.data());
-        }
-        versions.push_back({line.key, head + line.row});
-    }
+    for (const RowLine& line : page->lines) versions.push_back({line.key, line.row});
     {
         const std::unique_lock<std::mutex> held = host_.hold();
         if (!held || !is_current()) return {};

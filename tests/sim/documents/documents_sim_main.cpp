@@ -83,8 +83,7 @@ class DocumentStory final : RowIdSource {
         TempSpace temp(directory);
         auto folder = std::make_unique<PendingFolder>(
             PendingFolder::Node{node->transactions(), *this, temp,
-                                [this](Oid) { return Result<CatalogPtr>(CatalogPtr(catalog_)); },
-                                [] { return true; }},
+                                [this](Oid) { return Result<CatalogPtr>(CatalogPtr(catalog_)); }},
             PendingFolder::Pace{10, 20 + random_.below(60), std::chrono::milliseconds(40)},
             runtime);
         folder->close_left_lists(kInvalidOid, *catalog_);

@@ -1,6 +1,5 @@
 #include "sim/transactions/list_session.h"
 
-#include "cluster/cluster_version.h"
 #include "cluster/commands/list.h"
 #include "common/bytes.h"
 #include "runtime/fiber.h"
@@ -53,7 +52,6 @@ void ListSession::run() {
     while (node_.alive() && !world_.quiet) {
         if (world_.places && random_.below(20) == 0) place();
         if (world_.places && random_.below(20) == 0) label_node();
-        if (world_.places && random_.below(20) == 0) upgrade();
         if (random_.below(20) == 0) node_.collect();
         if (world_.splits && random_.below(30) == 0) change_shards();
         transact();
@@ -77,11 +75,6 @@ void ListSession::change_shards() {
 void ListSession::label_node() {
     const SetLabels command{1 + random_.below(3), kRegions[random_.below(3)]};
     node_.replica().propose(encode_entry(command), {}, [](const Status&) {});
-}
-
-void ListSession::upgrade() {
-    node_.replica().propose(encode_entry(SetVersion{kNewestClusterVersion}), {},
-                            [](const Status&) {});
 }
 
 /// One list or several are to be at so many nodes, or at another one.

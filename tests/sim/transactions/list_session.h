@@ -39,7 +39,6 @@ class ListSession {
     void change_shards();
     void place();
     void label_node();
-    void upgrade();
     void transact();
     Status work(Transaction& transaction, history::Transaction& record);
     Status read(Transaction& transaction, history::Transaction& record);

@@ -1,6 +1,5 @@
 #include "sim/transactions/transaction_node.h"
 
-#include "cluster/cluster_version.h"
 #include "common/assert.h"
 #include "runtime/fiber.h"
 
@@ -52,8 +51,7 @@ PlacementMembers TransactionNode::placement_members() {
 void TransactionNode::advance_members(RaftReplica& replica, RaftNode nodes) {
     LogNeeds needs;
     for (RaftNode node = 1; node <= nodes; ++node) needs.nodes.insert(node);
-    if (replication.mode != ReplicationMode::kByzantine &&
-        read_cluster_version(store()).value() >= kPartKeysVersion) {
+    if (replication.mode != ReplicationMode::kByzantine) {
         needs.able = placement_members().take;
         needs.shards = map_.shards();
         needs.ranges = rows_->placement().ranges();
