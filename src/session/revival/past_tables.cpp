@@ -43,10 +43,14 @@ bool type_lasts(Oid type, const Catalog& then, const Catalog& now) {
         const TypePtr current = now.types().find(oid);
         return current && definition_lasts(*old, *current, then, now);
     }
-    const RelationPtr old = then.relation(type) ? then.relation(type) : then.relation_of_type(type);
-    const RelationPtr current = old ? now.relation(old->oid) : nullptr;
-    return current && current->row_type == old->row_type &&
-           columns_last(old->columns, current->columns, then, now);
+    for (const auto& [oid, old] : then.relations()) {
+        if (old->row_type != type && old->row_array != type) continue;
+        const RelationPtr current = now.relation(oid);
+        return current && current->row_type == old->row_type &&
+               current->row_array == old->row_array &&
+               columns_last(old->columns, current->columns, then, now);
+    }
+    return false;
 }
 
 }  // namespace

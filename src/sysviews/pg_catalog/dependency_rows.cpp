@@ -16,8 +16,6 @@ Status DependencyRows::add(End dependent, End on, char kind) {
 }
 
 Status DependencyRows::on_type(End dependent, Oid type) {
-    // An array that has the OID of its table would be taken for that.
-    if (const RelationPtr table = catalog.relation(type)) type = table->row_type;
     return type < kFirstUserOid ? Status() : add(dependent, {kClassOfTypes, type});
 }
 
