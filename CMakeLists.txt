@@ -8,9 +8,13 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 option(AEROLITH_WERROR "Treat warnings as errors" ON)
 option(AEROLITH_FUZZ "Build the libFuzzer targets (clang only)" OFF)
+option(AEROLITH_COVERAGE "Count executed lines, for gcov" OFF)
+set(AEROLITH_BUILD_NAME custom CACHE STRING "The build type that `aerolith version` reports")
 
 include(cmake/Toolchain.cmake)
 include(cmake/Packages.cmake)
+include(cmake/PrecompiledHeaders.cmake)
+include(cmake/UnityBatches.cmake)
 include(cmake/AerolithLibrary.cmake)
 include(cmake/Antlr.cmake)
 include(cmake/Protobuf.cmake)

@@ -1,28 +1,25 @@
-# aerolith_library(<folder> DEPENDS <folders and packages>): one static library of every .cpp below the folder.
-# foo_test.cpp beside foo.cpp goes into the one unit test program instead.
-set_property(GLOBAL PROPERTY AEROLITH_UNIT_TESTS "")
+# aerolith_library(<folder> [DEPENDS <libraries>] [PCH <name>] [SPLIT_AT <prefixes>] [SEPARATE <files>] [VECTORIZED <files>])
+# Builds every .cpp below the folder, except foo_test.cpp and main.cpp, into one static library.
+#   PCH         the precompiled header in cmake/pch; the default is standard
+#   SPLIT_AT    where each unity batch begins (UnityBatches.cmake); aim at about 4,000 lines per batch
+#   SEPARATE    files that are compiled alone because they have their own compiler options
+#   VECTORIZED  files with loops over plain numbers, which GCC vectorizes fully only at -O3
 set_property(GLOBAL PROPERTY AEROLITH_LIBRARIES "")
 
 function(aerolith_library folder)
-  cmake_parse_arguments(L "" "" "DEPENDS;SOURCES" ${ARGN})
-  file(GLOB_RECURSE all CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
-  set(tests ${all})
-  list(FILTER tests INCLUDE REGEX "_test\\.cpp$")
-  set(sources ${all})
-  list(FILTER sources EXCLUDE REGEX "_test\\.cpp$|/main\\.cpp$")
-  if(NOT sources)  # headers only so far
-    add_library(aerolith_${folder} INTERFACE)
-    target_include_directories(aerolith_${folder} INTERFACE ${CMAKE_SOURCE_DIR}/src)
-    target_link_libraries(aerolith_${folder} INTERFACE fmt::fmt ${L_DEPENDS})
-    return()
-  endif()
-  add_library(aerolith_${folder} STATIC ${sources} ${L_SOURCES})
-  target_include_directories(aerolith_${folder} PUBLIC ${CMAKE_SOURCE_DIR}/src)
+  cmake_parse_arguments(L "" "PCH" "DEPENDS;SPLIT_AT;SEPARATE;VECTORIZED" ${ARGN})
+  set(base ${CMAKE_CURRENT_SOURCE_DIR})
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${base} ${base}/*.cpp)
+  list(FILTER sources EXCLUDE REGEX "_test\\.cpp$")
+  list(REMOVE_ITEM sources main.cpp ${L_SEPARATE} ${L_VECTORIZED})
+  aerolith_batches(batches NAME ${folder} BASE ${base} SOURCES ${sources} SPLIT_AT ${L_SPLIT_AT})
+  set_property(SOURCE ${L_VECTORIZED} PROPERTY COMPILE_OPTIONS "$<$<CONFIG:Release>:-O3>")
+  add_library(aerolith_${folder} STATIC ${batches} ${L_SEPARATE} ${L_VECTORIZED})
   target_link_libraries(aerolith_${folder} PUBLIC fmt::fmt ${L_DEPENDS})
-  target_precompile_headers(aerolith_${folder} PRIVATE
-    <algorithm> <array> <atomic> <cstdint> <cstring> <functional> <map> <memory> <mutex> <optional> <span> <string>
-    <string_view> <unordered_map> <utility> <variant> <vector> <fmt/format.h>)
-  set_property(GLOBAL APPEND PROPERTY AEROLITH_UNIT_TESTS ${tests})
+  if(NOT L_PCH)
+    set(L_PCH standard)
+  endif()
+  aerolith_use_precompiled_header(aerolith_${folder} ${L_PCH})
   set_property(GLOBAL APPEND PROPERTY AEROLITH_LIBRARIES aerolith_${folder})
 endfunction()
 

@@ -33,8 +33,9 @@ function(aerolith_antlr target)
   get_filename_component(parser ${A_PARSER} NAME_WE)
   get_filename_component(grammar_folder ${A_PARSER} DIRECTORY)
   # -lib names one folder for imports and tokens alike, so the imported grammars are copied beside the tokens.
-  set(tool ${Java_JAVA_EXECUTABLE} -Xmx512m -cp "${ANTLR_CLASSPATH}" org.antlr.v4.Tool -Dlanguage=Cpp
+  set(tool ${Java_JAVA_EXECUTABLE} -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "${ANTLR_CLASSPATH}" org.antlr.v4.Tool -Dlanguage=Cpp
       -no-listener -no-visitor -Werror -encoding UTF-8 -package ${A_NAMESPACE} -lib ${out} -Xexact-output-dir -o ${out})
+  set(trim ${CMAKE_SOURCE_DIR}/cmake/AntlrTrim.cmake)
   set(lexer_source "")
   if(A_TOKENS_OF)
     set(tokens ${CMAKE_CURRENT_BINARY_DIR}/antlr/${A_TOKENS_OF}/${lexer}.tokens)
@@ -47,7 +48,8 @@ function(aerolith_antlr target)
     add_custom_command(OUTPUT ${out}/${lexer}.cpp ${out}/${lexer}.h ${out}/${lexer}.tokens
       COMMAND ${CMAKE_COMMAND} -E make_directory ${out}
       COMMAND ${tool} ${A_LEXER}
-      DEPENDS ${A_LEXER} COMMENT "ANTLR ${lexer}" VERBATIM)
+      COMMAND ${CMAKE_COMMAND} -DSOURCE=${out}/${lexer}.cpp -P ${trim}
+      DEPENDS ${A_LEXER} ${trim} COMMENT "ANTLR ${lexer}" VERBATIM)
     # Tool 4.7.2 writes u8"" literals as char; nothing else in generated code is worth a warning.
     set_source_files_properties(${lexer_source} PROPERTIES COMPILE_OPTIONS "-w;-fno-char8_t;-O1")
   endif()
@@ -58,7 +60,8 @@ function(aerolith_antlr target)
   add_custom_command(OUTPUT ${out}/${parser}.cpp ${out}/${parser}.h
     ${copy}
     COMMAND ${tool} ${A_PARSER}
-    DEPENDS ${A_PARSER} ${A_IMPORTS} ${out}/${lexer}.tokens COMMENT "ANTLR ${parser}" VERBATIM)
+    COMMAND ${CMAKE_COMMAND} -DSOURCE=${out}/${parser}.cpp -P ${trim}
+    DEPENDS ${A_PARSER} ${trim} ${A_IMPORTS} ${out}/${lexer}.tokens COMMENT "ANTLR ${parser}" VERBATIM)
   # Token types and rule numbers for code that does not include ANTLR: sql_symbols.h of aerolith::sql.
   string(REGEX REPLACE ".*::" "" symbols ${A_NAMESPACE})
   set(symbols ${out}/${symbols}_symbols.h)
@@ -68,8 +71,7 @@ function(aerolith_antlr target)
     DEPENDS ${out}/${parser}.h ${CMAKE_SOURCE_DIR}/cmake/AntlrSymbols.cmake VERBATIM)
   add_library(${target} STATIC ${lexer_source} ${out}/${parser}.cpp ${symbols})
   target_include_directories(${target} SYSTEM PUBLIC ${out})
-  target_include_directories(${target} PRIVATE ${CMAKE_SOURCE_DIR}/src)
   target_link_libraries(${target} PUBLIC pkg_antlr fmt::fmt)
-  set_target_properties(${target} PROPERTIES UNITY_BUILD OFF AEROLITH_LEXER ${lexer})
+  set_target_properties(${target} PROPERTIES AEROLITH_LEXER ${lexer})
   set_source_files_properties(${out}/${parser}.cpp PROPERTIES COMPILE_OPTIONS "-w;-fno-char8_t")
 endfunction()

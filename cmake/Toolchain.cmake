@@ -30,6 +30,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # GCC 12 reports these falsely through inlined standard library code at -O2.
   add_compile_options(-Wno-maybe-uninitialized -Wno-stringop-overflow -Wno-stringop-overread -Wno-array-bounds
                       -Wno-restrict -Wno-dangling-pointer -Wno-free-nonheap-object)
+  # GCC takes the files of a unity batch for headers, and warns about their anonymous namespaces.
+  add_compile_options(-Wno-subobject-linkage)
+  # GCC collects its garbage from 128 MB on by default, which costs about 6 % of a batch.
+  add_compile_options(--param=ggc-min-heapsize=786432)
 endif()
 
 set(AEROLITH_SANITIZE "" CACHE STRING "Comma-separated sanitizers: address,undefined or thread")
@@ -38,6 +42,17 @@ if(AEROLITH_SANITIZE)
   add_link_options(-fsanitize=${AEROLITH_SANITIZE})
 endif()
 
+if(AEROLITH_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL "Debug")
+  add_compile_definitions(AEROLITH_DEBUG_ASSERTS)
+endif()
+
+if(AEROLITH_COVERAGE)
+  add_compile_options(--coverage -fprofile-update=single -Og)
+  add_link_options(--coverage)
+endif()
+
 if(AEROLITH_FUZZ)
+  # The sources test GCC's macro, which clang does not define.
+  add_compile_definitions(__SANITIZE_ADDRESS__)
   add_compile_options(-fsanitize=fuzzer-no-link)
 endif()

@@ -77,7 +77,6 @@ TEST_CASE("a statement can end only where nothing on its stack forbids it") {
     }) == 0);
 }
 
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)  // they have their operator new
 TEST_CASE("a cancelled statement ends where it allocates") {
     Stop stop;
     StatementUse use{stop};
@@ -93,4 +92,3 @@ TEST_CASE("a cancelled statement ends where it allocates") {
     });
     CHECK(after.error().message() == "stopped");
 }
-#endif

@@ -129,16 +129,22 @@ void stop_point() {
 
 }  // namespace aerolith
 
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
 [[gnu::noinline]] void* operator new(std::size_t size) {
     aerolith::StatementMeter* meter = aerolith::running_meter;
     if (meter && meter->has_to_look(size)) [[unlikely]]
         meter->look(size);
-    if (void* block = std::malloc(size)) [[likely]]
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+    // The sanitizer's own operator, so that it still matches each delete with its new.
+    void* block = operator new(size, std::nothrow);
+#else
+    void* block = std::malloc(size);
+#endif
+    if (block) [[likely]]
         return block;
     if (meter) meter->fail_allocation(size);
     throw std::bad_alloc();
 }
+#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
 [[gnu::noinline]] void* operator new[](std::size_t size) {
     return operator new(size);
 }

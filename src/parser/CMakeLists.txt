@@ -10,4 +10,5 @@ aerolith_antlr(aerolith_jsonpath_grammar NAMESPACE aerolith::jsonpath
 aerolith_antlr(aerolith_plpgsql_grammar NAMESPACE aerolith::plpgsql
   TOKENS_OF aerolith_sql_grammar
   PARSER ${CMAKE_SOURCE_DIR}/grammar/PlPgSqlParser.g4)
-aerolith_library(parser DEPENDS aerolith_common aerolith_sql_grammar aerolith_jsonpath_grammar aerolith_plpgsql_grammar)
+aerolith_library(parser DEPENDS aerolith_common aerolith_sql_grammar aerolith_jsonpath_grammar aerolith_plpgsql_grammar
+  SPLIT_AT build/m)

@@ -1,4 +1,5 @@
-aerolith_library(server DEPENDS aerolith_wire aerolith_sysviews aerolith_session pkg_spdlog)
+aerolith_library(server DEPENDS aerolith_wire aerolith_sysviews aerolith_session pkg_spdlog
+  PCH catalog)
 aerolith_package(cli11 HEADER CLI/CLI.hpp)
 # For the subcommands that ask a running node, and for tests.
 aerolith_package(pq HEADER libpq-fe.h SUFFIXES postgresql LIBRARIES pq)
@@ -10,6 +11,13 @@ file(READ http/console.html console_page)
 file(CONFIGURE OUTPUT generated/console_page.inc CONTENT "R\"page(@console_page@)page\"\n" @ONLY)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS http/console.html)
 target_include_directories(aerolith_server PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
+
+set(build_info ${CMAKE_CURRENT_BINARY_DIR}/generated/build_info.cpp)
+add_custom_target(build_info BYPRODUCTS ${build_info} COMMENT "Reading the commit" VERBATIM
+  COMMAND ${CMAKE_COMMAND} -DSOURCE=${CMAKE_SOURCE_DIR} -DBUILD=${AEROLITH_BUILD_NAME} -DOUT=${build_info}
+          -P ${CMAKE_SOURCE_DIR}/cmake/BuildInfo.cmake)
+add_library(aerolith_build_info STATIC ${build_info})
+target_link_libraries(aerolith_server PRIVATE aerolith_build_info)
 
 add_executable(aerolith main.cpp)
 set_target_properties(aerolith PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

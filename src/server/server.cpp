@@ -20,6 +20,7 @@
 #include "sysviews/list.h"
 #include "wire/auth/hba_listing.h"
 #include "wire/wire_server.h"
+#include "server/build_info.h"
 
 namespace aerolith {
 
@@ -219,7 +220,7 @@ Status run_server(ServerOptions options) {
     umask(0077);
     start_log(options.log_level);
     write_log(Severity::kLog,
-              fmt::format("AerolithDB " AEROLITH_VERSION ", data in {}", options.data_directory));
+              fmt::format("AerolithDB " AEROLITH_VERSION " ({}), data in {}", build_description(), options.data_directory));
 
     report_faults();
     process_memory::set_limit(static_cast<std::int64_t>(memory_limit(options)));

@@ -3,12 +3,12 @@
 #include <CLI/CLI.hpp>
 
 #include "server/commands.h"
+#include "server/build_info.h"
 
 namespace aerolith {
 
 void add_version_command(CLI::App& app, int&) {
-    static constexpr const char* kVersion =
-        "AerolithDB " AEROLITH_VERSION ", compatible with PostgreSQL 15";
+    static const std::string kVersion = fmt::format("AerolithDB " AEROLITH_VERSION " ({}), compatible with PostgreSQL 15", build_description());
     app.set_version_flag("--version", kVersion);
     app.add_subcommand("version", "Print the version and stop")->callback([] {
         fmt::print("{}\n", kVersion);

@@ -1,1 +1,3 @@
-aerolith_library(sysviews DEPENDS aerolith_session)
+aerolith_library(sysviews DEPENDS aerolith_session
+  PCH catalog
+  SPLIT_AT pg_catalog/)

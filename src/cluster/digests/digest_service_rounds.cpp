@@ -9,7 +9,7 @@ namespace aerolith {
 namespace {
 
 constexpr std::chrono::seconds kAnswerWithin{10};
-constexpr std::chrono::milliseconds kLookAgain{20};
+constexpr std::chrono::milliseconds kRoundPollInterval{20};
 
 std::string shards_of(const DigestPlan& plan, const std::vector<std::size_t>& buckets) {
     std::set<std::uint64_t> shards;
@@ -109,7 +109,7 @@ Result<RaftIndex> DigestService::take(CancelToken& cancel) {
             if (round.index != index || !round.answers.contains(options_.self)) continue;
             if (round.is_agreed(jury) || round.answers.size() >= jury.members.size()) return index;
         }
-        if (wait(never, Deadline::after(kLookAgain), &cancel) == WaitResult::kCancelled)
+        if (wait(never, Deadline::after(kRoundPollInterval), &cancel) == WaitResult::kCancelled)
             return cancel.error();
         if (stopped_.load()) return Error(SqlState::kCannotConnectNow, "the node is stopping");
     }

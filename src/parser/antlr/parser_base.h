@@ -73,7 +73,8 @@ class ParserBase : public antlr4::Parser {
         return static_cast<T*>(_interpreter);
     }
 
-    void enterRule(antlr4::ParserRuleContext* context, std::size_t state, std::size_t rule) final {
+    // Not inlined, like consume(): the generated parser has thousands of calls to them.
+    [[gnu::noinline]] void enterRule(antlr4::ParserRuleContext* context, std::size_t state, std::size_t rule) final {
         if (guard_.exceeded()) [[unlikely]]
             guard_.fail();
         state_ = state;
@@ -89,7 +90,7 @@ class ParserBase : public antlr4::Parser {
         _ctx = static_cast<antlr4::ParserRuleContext*>(_ctx->parent);
     }
     void enterOuterAlt(antlr4::ParserRuleContext*, std::size_t) final {}
-    antlr4::Token* consume() final {
+    [[gnu::noinline]] antlr4::Token* consume() final {
         std::uint32_t at = _input->position();
         nodes_.push_back({at, static_cast<std::uint32_t>(nodes_.size() + 1),
                           static_cast<std::uint16_t>(_input->tokens[at].type), false});

@@ -20,7 +20,7 @@ Error nobody_has_rows(const Placement::Piece& piece) {
         .hint("Start it, or let more nodes have the rows: ALTER TABLE ... SET (replicas = n).");
 }
 
-Error too_old() {
+Error rows_too_old() {
     return Error(SqlState::kSnapshotTooOld, "snapshot too old")
         .detail("The rows have moved to other nodes since.");
 }
@@ -50,7 +50,7 @@ Result<std::optional<RowAnswer>> ask_for_rows(const RowSources& sources,
         const Placement::Piece piece =
             sources.placement.first_piece(question.span, direction, question.at);
         if (piece.here) return std::optional<RowAnswer>();
-        if (piece.elsewhere.empty()) return too_old();
+        if (piece.elsewhere.empty()) return rows_too_old();
         for (std::size_t i = 0; i < piece.elsewhere.size(); ++i) {
             const std::size_t next = (sources.placement.self() + i) % piece.elsewhere.size();
             const RaftNode node = piece.elsewhere[next];

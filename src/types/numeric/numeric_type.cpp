@@ -8,7 +8,7 @@ namespace aerolith {
 namespace {
 
 /// Of [-]digits[.digits] that fit a word and the modifier without being rounded, as most do.
-std::optional<SmallNumeric> parse_plain_numeric(std::string_view text, std::int32_t typmod) {
+std::optional<SmallNumeric> parse_small_numeric(std::string_view text, std::int32_t typmod) {
     constexpr int kMostDigits = 18;
     const bool is_negative = text.starts_with('-');
     text.remove_prefix(is_negative);
@@ -39,7 +39,7 @@ struct NumericType {
 
     static Result<Datum> parse(std::string_view text, std::int32_t typmod, const FormatSettings&,
                                std::string& bytes) {
-        if (const std::optional<SmallNumeric> small = parse_plain_numeric(text, typmod)) {
+        if (const std::optional<SmallNumeric> small = parse_small_numeric(text, typmod)) {
             char room[SmallNumeric::kMostBytes];
             bytes += small->encode(room);
             return Datum();

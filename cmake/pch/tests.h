@@ -1,0 +1,10 @@
+#pragma once
+
+// Precompiled for test programs.
+#include <filesystem>
+#include <fstream>
+#include <future>
+#include <random>
+#include <sstream>
+
+#include "pch/standard.h"
