@@ -4,6 +4,7 @@
 #include "backup/cluster_contents.h"
 #include "backup/part_writer.h"
 #include "backup/written_version.h"
+#include "txn/transaction_manager.h"
 
 namespace aerolith {
 

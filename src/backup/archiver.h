@@ -3,6 +3,8 @@
 #include "backup/repository.h"
 #include "storage/mvcc_store.h"
 #include "txn/node_storage.h"
+#include "txn/session_slot.h"
+#include "txn/transaction.h"
 
 namespace aerolith {
 

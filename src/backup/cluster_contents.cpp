@@ -7,6 +7,7 @@
 #include "executor/rows/table_format.h"
 #include "storage/mvcc_store.h"
 #include "txn/retention.h"
+#include "txn/sequence_manager.h"
 
 namespace aerolith {
 

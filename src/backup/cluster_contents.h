@@ -5,7 +5,10 @@
 
 #include "catalog/catalog.h"
 #include "storage/change_watch.h"
+#include "storage/mvcc_store.h"
 #include "txn/node_storage.h"
+#include "txn/sequence_source.h"
+#include "txn/transaction.h"
 
 namespace aerolith {
 

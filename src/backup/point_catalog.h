@@ -1,6 +1,7 @@
 #pragma once
 
 #include "backup/backup.h"
+#include "txn/sequence_source.h"
 
 namespace aerolith {
 

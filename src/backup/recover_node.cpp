@@ -11,6 +11,7 @@
 #include "storage/rocks_store.h"
 #include "txn/data_directory.h"
 #include "txn/removal_note.h"
+#include "txn/transaction_manager.h"
 
 namespace aerolith {
 namespace {

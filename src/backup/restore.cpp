@@ -10,6 +10,7 @@
 #include "executor/catalog/system_sequences.h"
 #include "executor/rows/table_format.h"
 #include "txn/cluster_node.h"
+#include "txn/sequence_manager.h"
 #include "txn/unlogged_load.h"
 
 namespace aerolith {

@@ -8,6 +8,7 @@
 #include "runtime/failpoint.h"
 #include "security/secure_random.h"
 #include "txn/prepared/prepared_transaction.h"
+#include "txn/sequence_manager.h"
 
 namespace aerolith {
 namespace {

@@ -8,6 +8,7 @@
 #include <span>
 
 #include "cluster/applied_state.h"
+#include "cluster/apply_hooks.h"
 #include "storage/log_store.h"
 #include "storage/mvcc_store.h"
 
@@ -16,13 +17,6 @@ namespace aerolith {
 class ApplyContext;
 class OriginRegistry;
 class Placement;
-
-/// Brackets the moment in which rows of system tables become visible.
-struct CatalogHooks {
-    /// `keys`: of those rows; null: it may be any.
-    std::function<void(const std::vector<std::string>* keys)> begin;
-    std::function<void()> end;
-};
 
 /// What is to be done about digests of rows (commands/digests.h).
 struct DigestHooks {
@@ -33,9 +27,6 @@ struct DigestHooks {
 /// From so much on a transaction is applied part by part, so that it needs not be in memory at
 /// once.
 inline constexpr std::uint64_t kLargeTransaction = 16u << 20;
-
-/// Told, on the thread that applies, what a committed transaction notifies of.
-using OnNotified = std::function<void(std::string_view notifications)>;
 
 /// A group's entries made effects in the node's store, each once and in order. One thread applies;
 /// what is const comes from any.

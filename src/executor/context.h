@@ -13,7 +13,7 @@
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/spill/temp_space.h"
 #include "functions/eval_context.h"
-#include "planner/physical/plan.h"
+#include "planner/physical/plan_fwd.h"
 #include "runtime/trace.h"
 #include "txn/transaction.h"
 #include "types/vector.h"

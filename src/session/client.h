@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "common/error.h"
-#include "planner/bind/binder.h"
+#include "planner/bind/bound_statement.h"
 #include "types/vector.h"
 
 namespace aerolith {

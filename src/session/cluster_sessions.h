@@ -10,6 +10,7 @@
 #include "session/monitor/statement_table.h"
 #include "session/node_metrics.h"
 #include "txn/session_requests.h"
+#include "txn/transaction_manager.h"
 
 namespace aerolith {
 

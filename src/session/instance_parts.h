@@ -22,6 +22,7 @@
 #include "session/notifications.h"
 #include "session/setting_files.h"
 #include "session/table_sizes.h"
+#include "txn/sequence_manager.h"
 
 namespace aerolith {
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "executor/context.h"
+#include "planner/physical/plan.h"
 
 namespace aerolith {
 

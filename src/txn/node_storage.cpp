@@ -16,6 +16,7 @@
 #include "txn/data_directory.h"
 #include "txn/lone_node.h"
 #include "txn/maintenance.h"
+#include "txn/sequence_manager.h"
 
 namespace aerolith {
 

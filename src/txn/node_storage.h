@@ -6,15 +6,18 @@
 #include <span>
 #include <string>
 
-#include "cluster/state_machine.h"
+#include "cluster/apply_hooks.h"
 #include "common/error.h"
 #include "common/result.h"
 #include "runtime/scheduler.h"
-#include "txn/sequence_manager.h"
-#include "txn/transaction_manager.h"
+#include "runtime/wait.h"
+#include "storage/key_value.h"
 
 namespace aerolith {
 
+class MvccStore;
+class SequenceManager;
+class TransactionManager;
 class ClusterNode;
 class OrderedStore;
 class DigestService;

@@ -8,6 +8,7 @@
 
 #include "cluster/shard_map.h"
 #include "runtime/disk.h"
+#include "txn/sequence_manager.h"
 
 namespace aerolith {
 namespace {

@@ -13,6 +13,7 @@
 #include "storage/memory_store.h"
 #include "storage/mvcc_store.h"
 #include "txn/node_storage.h"
+#include "txn/transaction_manager.h"
 
 namespace aerolith {
 namespace {

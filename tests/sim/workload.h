@@ -6,6 +6,7 @@
 #include "runtime/scheduler.h"
 #include "sim/history_checker.h"
 #include "txn/node_storage.h"
+#include "txn/transaction_manager.h"
 
 namespace aerolith::sim {
 

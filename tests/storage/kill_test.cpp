@@ -19,6 +19,7 @@
 #include "runtime/random.h"
 #include "storage/mvcc_store.h"
 #include "txn/node_storage.h"
+#include "txn/transaction_manager.h"
 
 using namespace aerolith;
 

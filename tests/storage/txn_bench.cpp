@@ -12,6 +12,7 @@
 #include "common/timing_for_test.h"
 #include "runtime/random.h"
 #include "txn/node_storage.h"
+#include "txn/transaction_manager.h"
 
 using namespace aerolith;
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "executor/aggregate/group_table.h"
+#include "planner/nodes/aggregate.h"
 
 namespace aerolith {
 

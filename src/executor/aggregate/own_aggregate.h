@@ -2,6 +2,7 @@
 
 #include "executor/context.h"
 #include "planner/logical/expr.h"
+#include "planner/nodes/node.h"
 
 namespace aerolith {
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "executor/operators/operator.h"
+#include "planner/nodes/scan.h"
 
 namespace aerolith {
 

@@ -2,6 +2,7 @@
 
 #include "catalog/descriptor_codec.h"
 #include "executor/statements/statement_context.h"
+#include "txn/transaction_manager.h"
 
 namespace aerolith {
 namespace {

@@ -3,6 +3,7 @@
 #include <boost/container/small_vector.hpp>
 
 #include "executor/context.h"
+#include "planner/nodes/scan.h"
 
 namespace aerolith {
 

@@ -7,6 +7,7 @@
 #include "executor/distributed/key_filter.h"
 #include "executor/distributed/messages.h"
 #include "executor/spill/partitions.h"
+#include "planner/nodes/exchange.h"
 
 namespace aerolith {
 

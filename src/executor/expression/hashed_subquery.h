@@ -3,6 +3,7 @@
 #include "executor/operators/key_table.h"
 #include "executor/operators/operator.h"
 #include "executor/spill/key_set.h"
+#include "planner/physical/plan.h"
 
 namespace aerolith {
 

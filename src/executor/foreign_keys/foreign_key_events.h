@@ -1,6 +1,7 @@
 #pragma once
 
 #include "executor/context.h"
+#include "planner/nodes/modify.h"
 
 namespace aerolith {
 

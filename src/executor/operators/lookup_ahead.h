@@ -2,6 +2,7 @@
 
 #include "executor/context.h"
 #include "executor/rows/table_format.h"
+#include "planner/nodes/scan.h"
 #include "txn/rows/rows_ahead.h"
 
 namespace aerolith {

@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "executor/context.h"
+#include "planner/nodes/node.h"
 
 namespace aerolith {
 

@@ -1,6 +1,31 @@
 #pragma once
 
 #include "executor/operators/operator.h"
+#include "planner/nodes/aggregate.h"
+#include "planner/nodes/commands.h"
+#include "planner/nodes/cte.h"
+#include "planner/nodes/cte_scan.h"
+#include "planner/nodes/delete.h"
+#include "planner/nodes/distinct.h"
+#include "planner/nodes/empty.h"
+#include "planner/nodes/filter.h"
+#include "planner/nodes/gather.h"
+#include "planner/nodes/hash_join.h"
+#include "planner/nodes/insert.h"
+#include "planner/nodes/limit.h"
+#include "planner/nodes/merge.h"
+#include "planner/nodes/merge_join.h"
+#include "planner/nodes/nested_loop_join.h"
+#include "planner/nodes/project.h"
+#include "planner/nodes/recursive.h"
+#include "planner/nodes/scan.h"
+#include "planner/nodes/set_function.h"
+#include "planner/nodes/set_operation.h"
+#include "planner/nodes/sort.h"
+#include "planner/nodes/update.h"
+#include "planner/nodes/values.h"
+#include "planner/nodes/virtual_scan.h"
+#include "planner/nodes/window.h"
 
 namespace aerolith {
 

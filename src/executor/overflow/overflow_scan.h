@@ -3,6 +3,7 @@
 #include "executor/expression/evaluator.h"
 #include "executor/operators/operator.h"
 #include "executor/overflow/overflow_reader.h"
+#include "planner/nodes/scan.h"
 
 namespace aerolith {
 

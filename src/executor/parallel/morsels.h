@@ -1,6 +1,7 @@
 #pragma once
 
 #include "executor/context.h"
+#include "planner/nodes/scan.h"
 #include "storage/key_value.h"
 
 namespace aerolith {

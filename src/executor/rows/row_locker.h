@@ -3,6 +3,7 @@
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_table.h"
 #include "executor/rows/table_format.h"
+#include "planner/nodes/lock_rows.h"
 
 namespace aerolith {
 

@@ -4,6 +4,7 @@
 #include "executor/statements/names.h"
 #include "parser/ast/definition.h"
 #include "planner/bind/aggregate_types.h"
+#include "planner/bind/coerce.h"
 #include "planner/bind/polymorphic.h"
 #include "types/type_info.h"
 

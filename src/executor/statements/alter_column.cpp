@@ -7,6 +7,7 @@
 #include "executor/statements/table_builder.h"
 #include "executor/statements/table_rewrite.h"
 #include "parser/ast/alter_table.h"
+#include "planner/bind/binder.h"
 #include "planner/deparse/catalog_names.h"
 #include "types/type_info.h"
 

@@ -6,6 +6,7 @@
 #include "executor/statements/table_builder.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/alter_table.h"
+#include "planner/bind/binder.h"
 
 namespace aerolith {
 namespace {

@@ -4,6 +4,7 @@
 
 #include "executor/rows/error_places.h"
 #include "executor/statements/table_builder.h"
+#include "planner/bind/binder.h"
 
 namespace aerolith {
 namespace {

@@ -4,6 +4,7 @@
 
 #include "executor/expression/evaluator.h"
 #include "executor/statements/statement_context.h"
+#include "planner/bind/expr_place.h"
 
 namespace aerolith {
 

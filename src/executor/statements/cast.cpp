@@ -2,6 +2,7 @@
 #include "executor/statements/definitions.h"
 #include "executor/statements/handlers.h"
 #include "parser/ast/definition.h"
+#include "planner/bind/coerce.h"
 #include "types/type_info.h"
 
 /// CREATE CAST.

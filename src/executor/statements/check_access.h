@@ -1,6 +1,7 @@
 #pragma once
 
 #include "executor/statements/statement_context.h"
+#include "planner/bind/bound_statement.h"
 
 namespace aerolith {
 

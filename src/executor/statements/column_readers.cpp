@@ -1,6 +1,7 @@
 #include "executor/statements/column_readers.h"
 
 #include "executor/statements/table_builder.h"
+#include "planner/bind/binder.h"
 
 namespace aerolith {
 namespace {

@@ -6,6 +6,7 @@
 #include "executor/statements/row_places.h"
 #include "executor/statements/table_alteration.h"
 #include "executor/statements/table_builder.h"
+#include "planner/bind/binder.h"
 
 namespace aerolith {
 namespace {

@@ -1,6 +1,7 @@
 #include "parser/ast/database.h"
 
 #include "catalog/system_domains.h"
+#include "executor/foreign_keys/foreign_keys.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/handlers.h"
@@ -9,6 +10,7 @@
 #include "executor/statements/stored_settings.h"
 #include "txn/cluster_node.h"
 #include "txn/prepared/prepared_transaction.h"
+#include "txn/transaction_manager.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {

@@ -1,6 +1,7 @@
 #include "executor/statements/definitions.h"
 
 #include "functions/registry.h"
+#include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "planner/deparse/catalog_names.h"
 

@@ -3,6 +3,7 @@
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
 #include "functions/registry.h"
+#include "planner/bind/binder.h"
 #include "types/type_info.h"
 
 namespace aerolith {

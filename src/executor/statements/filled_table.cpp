@@ -1,5 +1,6 @@
 #include "executor/statements/filled_table.h"
 
+#include "executor/operators/operator.h"
 #include "planner/planner.h"
 
 namespace aerolith {

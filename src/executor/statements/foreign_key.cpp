@@ -1,6 +1,7 @@
 #include "executor/statements/authorize.h"
 #include "executor/statements/parents.h"
 #include "executor/statements/table_builder.h"
+#include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
 

@@ -3,6 +3,7 @@
 #include <functional>
 
 #include "executor/statements/statement_context.h"
+#include "planner/bind/bound_statement.h"
 
 namespace aerolith {
 

@@ -4,6 +4,7 @@
 #include "runtime/jobs.h"
 #include "txn/cluster_node.h"
 #include "txn/leader/merge_plan.h"
+#include "txn/transaction_manager.h"
 
 namespace aerolith {
 namespace {

@@ -1,5 +1,6 @@
 #include "executor/statements/names.h"
 #include "executor/statements/authorize.h"
+#include "planner/bind/binder.h"
 
 namespace aerolith {
 

@@ -4,6 +4,7 @@
 #include "executor/expression/evaluator.h"
 #include "executor/statements/acting_as.h"
 #include "executor/statements/parents.h"
+#include "planner/bind/binder.h"
 #include "planner/deparse/catalog_names.h"
 #include "types/type_info.h"
 

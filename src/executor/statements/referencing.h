@@ -1,6 +1,7 @@
 #pragma once
 
 #include "executor/statements/statement_context.h"
+#include "planner/logical/operators.h"
 
 namespace aerolith {
 

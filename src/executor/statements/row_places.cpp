@@ -6,6 +6,7 @@
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/table_alteration.h"
 #include "txn/cluster_node.h"
+#include "txn/transaction_manager.h"
 
 namespace aerolith {
 namespace {

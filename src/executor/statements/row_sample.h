@@ -6,6 +6,7 @@
 #include "executor/rows/table_format.h"
 #include "executor/statements/statement_context.h"
 #include "jobs/lasting_job.h"
+#include "planner/nodes/node.h"
 
 namespace aerolith {
 

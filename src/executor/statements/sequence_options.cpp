@@ -1,5 +1,6 @@
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/table_builder.h"
+#include "planner/bind/binder.h"
 #include "types/type_info.h"
 
 namespace aerolith {

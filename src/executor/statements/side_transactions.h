@@ -2,7 +2,9 @@
 
 #include <functional>
 
+#include "executor/context.h"
 #include "executor/statements/statement_context.h"
+#include "txn/session_slot.h"
 
 namespace aerolith {
 

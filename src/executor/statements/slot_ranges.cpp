@@ -5,6 +5,7 @@
 #include "executor/rows/table_format.h"
 #include "storage/key_slot.h"
 #include "txn/cluster_node.h"
+#include "txn/transaction_manager.h"
 
 namespace aerolith {
 namespace {

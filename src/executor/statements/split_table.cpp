@@ -7,6 +7,7 @@
 #include "storage/key_codec.h"
 #include "storage/mvcc_store.h"
 #include "txn/cluster_node.h"
+#include "txn/transaction_manager.h"
 #include "types/type_info.h"
 
 namespace aerolith {

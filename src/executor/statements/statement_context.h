@@ -5,17 +5,21 @@
 #include <vector>
 
 #include "executor/catalog/catalog_store.h"
-#include "executor/context.h"
-#include "executor/operators/operator.h"
 #include "executor/statements/catalog_view.h"
 #include "parser/ast/object.h"
 #include "parser/ast/setting.h"
 #include "parser/parser.h"
-#include "planner/bind/binder.h"
+#include "planner/physical/plan_fwd.h"
 #include "txn/node_storage.h"
 
 namespace aerolith {
 
+class InternalQueries;
+class PushTarget;
+class RowIdSource;
+class TransactionCounts;
+class WorkerPool;
+struct ExecContext;
 struct JobOrigin;
 
 /// What SET or RESET is to do for other sessions.

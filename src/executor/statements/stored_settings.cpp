@@ -1,5 +1,6 @@
 #include "executor/statements/stored_settings.h"
 
+#include "common/wait_event.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
 #include "parser/ast/database.h"

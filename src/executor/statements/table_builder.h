@@ -3,6 +3,7 @@
 #include "executor/statements/names.h"
 #include "parser/ast/create_index.h"
 #include "parser/ast/create_table.h"
+#include "planner/logical/operators.h"
 
 namespace aerolith {
 

@@ -5,6 +5,7 @@
 #include "executor/statements/extension.h"
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/table_builder.h"
+#include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"

@@ -1,6 +1,7 @@
 #include "executor/statements/table_job.h"
 
 #include "executor/rows/table_format.h"
+#include "txn/transaction_manager.h"
 
 namespace aerolith {
 namespace {

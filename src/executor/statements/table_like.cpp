@@ -2,6 +2,7 @@
 
 #include "executor/statements/alter_identity.h"
 #include "executor/statements/authorize.h"
+#include "planner/bind/binder.h"
 
 namespace aerolith {
 namespace {

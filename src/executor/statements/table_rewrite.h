@@ -4,6 +4,7 @@
 
 #include "executor/rows/table_format.h"
 #include "executor/statements/statement_context.h"
+#include "txn/transaction_manager.h"
 
 namespace aerolith {
 

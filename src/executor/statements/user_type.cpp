@@ -1,5 +1,6 @@
 #include "parser/ast/user_type.h"
 
+#include "executor/foreign_keys/foreign_keys.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/handlers.h"

@@ -28,6 +28,7 @@
 #include "planner/nodes/values.h"
 #include "planner/nodes/virtual_scan.h"
 #include "planner/nodes/window.h"
+#include "planner/physical/plan_fwd.h"
 
 namespace aerolith {
 
@@ -58,7 +59,5 @@ struct PhysicalPlan {
     /// columns are told.
     std::optional<Error> constant_error;
 };
-
-using PhysicalPlanPtr = std::shared_ptr<const PhysicalPlan>;
 
 }  // namespace aerolith

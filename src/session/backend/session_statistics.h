@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "executor/counts/transaction_counts.h"
+#include "parser/parser.h"
 #include "session/backend/session_settings.h"
 
 namespace aerolith {

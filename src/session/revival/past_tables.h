@@ -5,6 +5,7 @@
 
 #include "executor/statements/table_rewrite.h"
 #include "parser/ast/backup.h"
+#include "txn/sequence_source.h"
 
 namespace aerolith {
 

@@ -1,6 +1,7 @@
 #include "session/run/plan_instance.h"
 
 #include "executor/operators/renewable.h"
+#include "planner/physical/plan.h"
 
 namespace aerolith {
 

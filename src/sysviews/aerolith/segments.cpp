@@ -1,4 +1,5 @@
 #include "session/system_view_context.h"
+#include "storage/mvcc_store.h"
 #include "storage/segments/segment_store.h"
 #include "sysviews/aerolith/relations_by_prefix.h"
 #include "sysviews/row_builder.h"

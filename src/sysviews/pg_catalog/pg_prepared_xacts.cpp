@@ -2,6 +2,7 @@
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "txn/prepared/prepared_transaction.h"
+#include "txn/transaction_manager.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
