@@ -38,8 +38,11 @@ endif()
 
 set(AEROLITH_SANITIZE "" CACHE STRING "Comma-separated sanitizers: address,undefined or thread")
 if(AEROLITH_SANITIZE)
-  add_compile_options(-fsanitize=${AEROLITH_SANITIZE} -fno-sanitize-recover=all -O1 -g1)
+  # UBSan continues after a report, so one run finds them all; tests/harness/isolate.sh then fails the suite.
+  add_compile_options(-fsanitize=${AEROLITH_SANITIZE} -O1 -g1)
   add_link_options(-fsanitize=${AEROLITH_SANITIZE})
+  # With GCC's shared runtimes, UBSan ignores log_path when ASan is loaded too.
+  add_link_options("$<$<CXX_COMPILER_ID:GNU>:-static-libasan;-static-libubsan>")
 endif()
 
 if(AEROLITH_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL "Debug")
@@ -54,5 +57,5 @@ endif()
 if(AEROLITH_FUZZ)
   # The sources test GCC's macro, which clang does not define.
   add_compile_definitions(__SANITIZE_ADDRESS__)
-  add_compile_options(-fsanitize=fuzzer-no-link)
+  add_compile_options(-fsanitize=fuzzer-no-link -fno-sanitize-recover=all)
 endif()

@@ -21,7 +21,7 @@ std::string key_in(std::uint32_t index, std::string_view rest = {}) {
     return key.append(rest);
 }
 
-std::uint64_t group_at(const std::vector<Shard>& shards, std::string_view key) {
+std::uint64_t group_of_key(const std::vector<Shard>& shards, std::string_view key) {
     return shards[shard_at(shards, key)].group;
 }
 
@@ -55,17 +55,17 @@ TEST_CASE("a group that has lost its last shard waits for the next") {
     REQUIRE(merged.size() == split.size());
     CHECK(has_no_keys(merged[1]));
     CHECK(merged[1].group == 3);
-    CHECK(group_at(merged, b) == 2);
-    CHECK(group_at(merged, merged[1].start) == kLocalGroup);
+    CHECK(group_of_key(merged, b) == 2);
+    CHECK(group_of_key(merged, merged[1].start) == kLocalGroup);
     CHECK(ShardMap::decode(ShardMap::encode(merged)).value() == merged);
     CHECK(changed(merged, {{Group::kNone, b}}) == merged);
 
     merged = changed(std::move(merged), {{Group::kNew, c}});
-    CHECK(group_at(merged, c) == 3);
+    CHECK(group_of_key(merged, c) == 3);
     CHECK(std::ranges::none_of(merged, has_no_keys));
     CHECK(merged.back().id.value > split.back().id.value);
     merged = changed(std::move(merged), {{Group::kNew, b}});
-    CHECK(group_at(merged, b) == 4);
+    CHECK(group_of_key(merged, b) == 4);
 }
 
 TEST_CASE("the system shard takes no others") {
@@ -84,7 +84,7 @@ TEST_CASE("shards of colocated tables are merged alike") {
     for (const std::string& key : joints)
         shards = changed(std::move(shards), {{Group::kNone, key}});
     CHECK(inner_boundaries(shards, key_in(kTable)) == Keys{key_in(kTable, "h")});
-    CHECK(group_at(shards, key_in(kTable, "z")) == group_at(shards, key_in(kOther, "z")));
+    CHECK(group_of_key(shards, key_in(kTable, "z")) == group_at(shards, key_in(kOther, "z")));
     CHECK(std::ranges::count_if(shards, has_no_keys) == 1);
 }
 
@@ -100,7 +100,7 @@ TEST_CASE("what weighs least goes together first") {
 TEST_CASE("nothing is left of tables that are gone") {
     std::vector<Shard> shards = without_index(colocated(), kOther);
     CHECK(inner_boundaries(shards, key_in(kOther)).empty());
-    CHECK(group_at(shards, key_in(kOther)) == kLocalGroup);
+    CHECK(group_of_key(shards, key_in(kOther)) == kLocalGroup);
     CHECK(inner_boundaries(shards, key_in(kTable)).size() == 2);
     CHECK(without_index(shards, kOther) == shards);
     shards = without_index(std::move(shards), kTable);
@@ -114,9 +114,9 @@ TEST_CASE("what lies between tables with shards of their own stays apart") {
                                                               {Group::kOwn, key_in(kTable + 1)},
                                                               {Group::kOwn, key_in(kTable + 2)}});
     shards = without_index(std::move(shards), kTable + 1);
-    CHECK(group_at(shards, key_in(kTable)) != kLocalGroup);
-    CHECK(group_at(shards, key_in(kTable + 1)) == kLocalGroup);
-    CHECK(group_at(shards, key_in(kTable + 2)) != kLocalGroup);
+    CHECK(group_of_key(shards, key_in(kTable)) != kLocalGroup);
+    CHECK(group_of_key(shards, key_in(kTable + 1)) == kLocalGroup);
+    CHECK(group_of_key(shards, key_in(kTable + 2)) != kLocalGroup);
 }
 
 }  // namespace

@@ -1,7 +1,5 @@
 # A cluster of three processes on this machine, as `aerolith demo` runs it, through psql.
-if(TARGET aerolith)
-  add_test(NAME demo COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/demo_test.sh $<TARGET_FILE:aerolith>)
-  add_test(NAME demo.certificates COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/certificate_test.sh $<TARGET_FILE:aerolith>)
-  add_test(NAME demo.byzantine COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/byzantine_test.sh $<TARGET_FILE:aerolith>)
-  add_test(NAME demo.cluster COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_test.sh $<TARGET_FILE:aerolith>)
-endif()
+aerolith_suite(demo ${CMAKE_CURRENT_SOURCE_DIR}/demo_test.sh ${server})
+aerolith_suite(demo.certificates ${CMAKE_CURRENT_SOURCE_DIR}/certificate_test.sh ${server})
+aerolith_suite(demo.byzantine ${CMAKE_CURRENT_SOURCE_DIR}/byzantine_test.sh ${server})
+aerolith_suite(demo.cluster ${CMAKE_CURRENT_SOURCE_DIR}/cluster_test.sh ${server})

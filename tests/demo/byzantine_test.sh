@@ -2,10 +2,10 @@
 # byzantine_test.sh <aerolith>: four nodes in byzantine mode answer what a quorum has confirmed, and go on without one.
 set -uo pipefail
 readonly aerolith=$1
-directory=$(mktemp -d /tmp/aerolith-byzantine-test-XXXXXX)
+directory=$(mktemp -d)
 readonly directory
 readonly log=$directory/demo.log
-port=$((20000 + RANDOM % 10000))
+port=${AEROLITH_TEST_PORT:?run this through tests/harness/isolate.sh}
 demo=''
 passed=0 failed=0
 

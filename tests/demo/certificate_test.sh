@@ -40,7 +40,7 @@ check "no authority" refused "$aerolith" cert node --ca "$scratch" --node 4 --ou
 check "no number" refused "$aerolith" cert node --ca "$scratch/a/ca" --node 0 --out "$scratch/c"
 
 # A client that is shown the certificate sees in pg_stat_ssl how it is connected.
-port=$((20000 + RANDOM % 10000))
+port=${AEROLITH_TEST_PORT:?run this through tests/harness/isolate.sh}
 "$aerolith" cert --out "$scratch/served" >/dev/null
 issue() {  # issue <file> <common name> [authority]
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj "/CN=$2" -out "$scratch/$1.crt" \

@@ -3,10 +3,10 @@
 # over leadership, and lets one go for good.
 set -uo pipefail
 readonly aerolith=$1
-directory=$(mktemp -d /tmp/aerolith-cluster-test-XXXXXX)
+directory=$(mktemp -d)
 readonly directory
 readonly ca=$directory/test-ca output=$directory/output
-port=$((20000 + RANDOM % 10000))
+port=${AEROLITH_TEST_PORT:?run this through tests/harness/isolate.sh}
 declare -A processes
 passed=0 failed=0
 

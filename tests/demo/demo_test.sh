@@ -2,10 +2,10 @@
 # demo_test.sh <aerolith>: three nodes are one database, one may be killed and come back, and the data outlives a stop.
 set -uo pipefail
 readonly aerolith=$1
-directory=$(mktemp -d /tmp/aerolith-demo-test-XXXXXX)
+directory=$(mktemp -d)
 readonly directory
 readonly log=$directory/demo.log
-port=$((20000 + RANDOM % 10000))
+port=${AEROLITH_TEST_PORT:?run this through tests/harness/isolate.sh}
 demo='' stray=''
 passed=0 failed=0
 

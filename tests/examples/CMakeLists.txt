@@ -1,7 +1,5 @@
 set(world ${CMAKE_CURRENT_SOURCE_DIR}/world_test.sh ${CMAKE_SOURCE_DIR}/examples/world)
-if(TARGET aerolith)
-  add_test(NAME example.world COMMAND with_server --binary $<TARGET_FILE:aerolith> -- ${world})
-  add_test(NAME example.documents COMMAND with_server --binary $<TARGET_FILE:aerolith> --
-           ${CMAKE_CURRENT_SOURCE_DIR}/documents_test.sh ${CMAKE_SOURCE_DIR})
-endif()
-add_test(NAME oracle.example.world COMMAND with_server --server postgres -- ${world})
+aerolith_suite(example.world with_server --binary ${server} -- ${world})
+aerolith_suite(example.documents with_server --binary ${server} --
+         ${CMAKE_CURRENT_SOURCE_DIR}/documents_test.sh ${CMAKE_SOURCE_DIR})
+aerolith_suite(oracle.example.world with_server --server postgres -- ${world})

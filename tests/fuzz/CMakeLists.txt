@@ -1,18 +1,13 @@
-# libFuzzer targets, built by the preset "fuzz" (clang): tests/fuzz/<name> -max_total_time=120
+# libFuzzer targets, built and run by `./dev fuzz`.
 if(NOT AEROLITH_FUZZ)
   return()
 endif()
-# Their allocations and fibers ask for GCC's word, which clang 14 does not say.
-foreach(library aerolith_common aerolith_runtime)
-  target_compile_definitions(${library} PRIVATE __SANITIZE_ADDRESS__)
-endforeach()
 function(fuzz_target name)
   cmake_parse_arguments(F "" "" "SOURCES;DEPENDS" ${ARGN})
   add_executable(${name} ${name}.cpp ${F_SOURCES})
   target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR}/tests/wire)
   target_link_libraries(${name} PRIVATE ${F_DEPENDS})
   target_link_options(${name} PRIVATE -fsanitize=fuzzer)
-  add_test(NAME fuzz.${name} COMMAND ${name} -max_total_time=120 -rss_limit_mb=2048)
 endfunction()
 
 fuzz_target(wire_fuzz SOURCES ../wire/fake_backend.cpp DEPENDS aerolith_wire)

@@ -1,19 +1,15 @@
 #include "harness/server.h"
 
-#include <arpa/inet.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <pwd.h>
 #include <signal.h>
 #include <sys/prctl.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <chrono>
 #include <filesystem>
-#include <random>
-#include <set>
 #include <stdexcept>
 
 #include "harness/cluster.h"
@@ -208,9 +204,8 @@ class ClusterServer final : public Server {
 }  // namespace
 
 TemporaryDirectory::TemporaryDirectory() {
-    char pattern[] = "/tmp/aerolith-test-XXXXXX";
-    if (!mkdtemp(pattern)) throw std::runtime_error("mkdtemp failed");
-    path_ = pattern;
+    path_ = fs::temp_directory_path() / "aerolith-test-XXXXXX";
+    if (!mkdtemp(path_.data())) throw std::runtime_error("mkdtemp failed");
     fs::permissions(path_, fs::perms(0755));
 }
 
@@ -221,31 +216,6 @@ TemporaryDirectory::~TemporaryDirectory() {
     }
     std::error_code ignored;
     fs::remove_all(path_, ignored);
-}
-
-namespace {
-bool is_free(int port) {
-    const int probe = socket(AF_INET, SOCK_STREAM, 0);
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    address.sin_port = htons(static_cast<std::uint16_t>(port));
-    const bool bound = bind(probe, reinterpret_cast<sockaddr*>(&address), sizeof address) == 0;
-    close(probe);
-    return bound;
-}
-}  // namespace
-
-// Below those that the system gives to outgoing connections.
-int free_port() {
-    static std::mt19937 random{std::random_device()()};
-    static std::set<int> given;
-    std::uniform_int_distribution<int> ports(10'000, 32'000);
-    for (int attempt = 0; attempt < 1000; ++attempt) {
-        const int port = ports(random);
-        if (is_free(port) && given.insert(port).second) return port;
-    }
-    throw std::runtime_error("no free port");
 }
 
 std::unique_ptr<Server> start_server(const ServerChoice& choice) {

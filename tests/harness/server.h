@@ -5,10 +5,11 @@
 #include <memory>
 #include <string>
 #include <vector>
+#include "harness/ports.h"
 
 namespace aerolith::testing {
 
-/// A directory below /tmp that is removed with all it holds; with AEROLITH_KEEP set, not by a test that fails.
+/// A directory below $TMPDIR that is removed with all it holds; with AEROLITH_KEEP set, not by a test that fails.
 class TemporaryDirectory {
   public:
     TemporaryDirectory();
@@ -19,9 +20,6 @@ class TemporaryDirectory {
   private:
     std::string path_;
 };
-
-/// Another one each time.
-int free_port();
 
 /// The database the tests talk to: ours, PostgreSQL 15, or one that already runs.
 class Server {

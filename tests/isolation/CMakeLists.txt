@@ -1,13 +1,8 @@
 # Sessions, steps, permutations: what concurrent transactions see of each other.
-add_executable(isolation_runner runner/main.cpp runner/permutation_run.cpp runner/spec.cpp)
-target_link_libraries(isolation_runner PRIVATE test_harness)
-if(TARGET aerolith)
-  add_test(NAME isolation
-    COMMAND isolation_runner --binary $<TARGET_FILE:aerolith> ${CMAKE_CURRENT_SOURCE_DIR})
-  add_test(NAME isolation.segments
-    COMMAND isolation_runner --binary $<TARGET_FILE:aerolith> ${CMAKE_CURRENT_SOURCE_DIR} --option=--tiny-segments)
-  file(GLOB cluster_specs CONFIGURE_DEPENDS *.spec)  # without lone_node/
-  add_test(NAME cluster.isolation COMMAND isolation_runner --server cluster
-    --binary $<TARGET_FILE:aerolith> ${cluster_specs})
-endif()
-add_test(NAME oracle.isolation COMMAND isolation_runner --server postgres ${CMAKE_CURRENT_SOURCE_DIR})
+aerolith_test_target(isolation_runner runner/*.cpp DEPENDS test_harness)
+aerolith_suite(isolation isolation_runner --binary ${server} ${CMAKE_CURRENT_SOURCE_DIR} LABELS sanitize package)
+aerolith_suite(isolation.segments isolation_runner --binary ${server} ${CMAKE_CURRENT_SOURCE_DIR} --option=--tiny-segments)
+file(GLOB cluster_specs CONFIGURE_DEPENDS *.spec)  # without lone_node/
+aerolith_suite(cluster.isolation isolation_runner --server cluster
+  --binary ${server} ${cluster_specs} LABELS sanitize package)
+aerolith_suite(oracle.isolation isolation_runner --server postgres ${CMAKE_CURRENT_SOURCE_DIR})

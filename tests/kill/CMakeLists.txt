@@ -1,6 +1,3 @@
 # kill -9 under load through SQL, with a client-side ledger of what was acknowledged.
-add_executable(kill_server kill_server.cpp)
-target_link_libraries(kill_server PRIVATE test_harness)
-if(TARGET aerolith)
-  add_test(NAME kill.server COMMAND kill_server $<TARGET_FILE:aerolith> 50 --tiny-storage)
-endif()
+aerolith_test_target(kill_server kill_server.cpp DEPENDS test_harness)
+aerolith_suite(kill.server kill_server ${server} 50 --tiny-storage DISK LABELS package)

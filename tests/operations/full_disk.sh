@@ -16,7 +16,7 @@ source "$(dirname "$0")/../harness/timing.sh"
 succeeds_or_exited() { "$@" >/dev/null || ! kill -0 $server; }
 await() { wait_until succeeds_or_exited "$@" && kill -0 $server; }
 start() {
-    while export PGPORT=$((10000 + RANDOM % 9000)); (: </dev/tcp/127.0.0.1/$PGPORT) 2>/dev/null; do :; done
+    export PGPORT=${AEROLITH_TEST_PORT:?run this through tests/harness/isolate.sh}
     "$binary" start --data-dir "$work/disk/data" --socket-dir "$work" --port $PGPORT --http-port 0 2>>"$work/log" &
     server=$!
     await sql 'SELECT 1'

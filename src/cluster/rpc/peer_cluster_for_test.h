@@ -11,6 +11,7 @@
 #include "common/timing_for_test.h"
 #include "runtime/disk.h"
 #include "security/cluster_certificate.h"
+#include "harness/ports.h"
 
 namespace aerolith {
 
@@ -24,7 +25,7 @@ class PeerClusterForTest {
         write("ca.crt", authority_.certificate_pem);
         for (RaftNode node = 1; node <= nodes; ++node) {
             certify(node, authority_);
-            book_[node] = {"127.0.0.1", free_port()};
+            book_[node] = {"127.0.0.1", testing::free_port()};
         }
     }
     ~PeerClusterForTest() { std::filesystem::remove_all(directory_); }
@@ -51,13 +52,6 @@ class PeerClusterForTest {
     }
     const AddressBook& book() const { return book_; }
     const CertificatePair& authority() const { return authority_; }
-
-    static std::uint16_t free_port() {
-        boost::asio::io_context io;
-        boost::asio::ip::tcp::acceptor acceptor(
-            io, {boost::asio::ip::address_v4::loopback(), std::uint16_t{0}});
-        return acceptor.local_endpoint().port();
-    }
 
   private:
     void write(const std::string& name, const std::string& content) {

@@ -171,7 +171,7 @@ TEST_SUITE("peer network") {
         CHECK(!one.network.connected(2));
         one.network.set_peers(cluster.book());
         CHECK(eventually([&] { return one.network.connected(2); }));
-        one.network.set_peers({{2, {"127.0.0.1", PeerClusterForTest::free_port()}}});
+        one.network.set_peers({{2, {"127.0.0.1", testing::free_port()}}});
         CHECK(eventually([&] { return !one.network.connected(2); }));
         one.network.set_peers({{2, {"localhost", cluster.book().at(2).port}}});
         CHECK(eventually([&] { return one.network.connected(2); }));
