@@ -4,6 +4,7 @@
 #   bench/scaling.sh BINARY [millions of rows, 6] [runs in a turn, 5] [turns, 8]
 set -euo pipefail
 binary=$1 millions=${2:-6} runs=${3:-5} turns=${4:-8} port=$((20000 + RANDOM % 10000))
+"$binary" version
 work=$(mktemp -d /tmp/aerolith-scaling.XXXXXX)
 "$binary" demo --data-dir "$work" --port $port > "$work.log" 2>&1 &
 demo=$!

@@ -36,6 +36,7 @@ profile_worst() {
 # DuckDB divides in floating point and does not pad texts.
 rounded() { awk -F '|' -v OFS='|' '{ for (i = 1; i <= NF; i++) { sub(/ +$/, "", $i); if ($i ~ /^-?[0-9.]+$/) $i = sprintf("%.9g", $i) } print }' | sort; }
 
+"$binary" version
 declare -A host=([pg]=$work/pgsock [ours]=$work/oursock) port=([pg]=$(free_port) [ours]=$(free_port))
 chmod 755 "$work"; mkdir "$work/pg" "$work/pgsock" "$work/ours" "$work/oursock"
 [ "$(id -u)" = 0 ] && chown postgres "$work/pg" "$work/pgsock"

@@ -1,9 +1,5 @@
 # Test programs and suites. tests/README.md describes how `./dev test` selects and schedules them.
-set(AEROLITH_TESTED_BINARY "" CACHE FILEPATH "The server that the suites start; the default is the one of this build")
 set(server $<TARGET_FILE:aerolith>)
-if(AEROLITH_TESTED_BINARY)
-  set(server ${AEROLITH_TESTED_BINARY})
-endif()
 
 include_directories(${CMAKE_SOURCE_DIR}/tests)
 aerolith_precompiled_header(tests -O0)

@@ -25,8 +25,15 @@ export ASAN_OPTIONS=$common:handle_abort=1:malloc_context_size=10:${ASAN_OPTIONS
 export UBSAN_OPTIONS=$common:print_stacktrace=1:${UBSAN_OPTIONS:-}
 export TSAN_OPTIONS=$common:handle_abort=1:suppressions=$tests/tsan.supp:${TSAN_OPTIONS:-}
 
+# `./dev package` tests another server binary than the one that the suites name.
+command=()
+for word; do
+    [[ $word == */aerolith && -f $word ]] && word=${AEROLITH_TEST_BINARY:-$word}
+    command+=("$word")
+done
+
 TIMEFORMAT=$'\nsuite time: %1R wall %1U user %1S system'
-time "$@"
+time "${command[@]}"
 status=$?
 
 for report in "$TMPDIR"/sanitizer.*; do

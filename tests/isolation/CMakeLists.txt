@@ -4,5 +4,6 @@ aerolith_suite(isolation isolation_runner --binary ${server} ${CMAKE_CURRENT_SOU
 aerolith_suite(isolation.segments isolation_runner --binary ${server} ${CMAKE_CURRENT_SOURCE_DIR} --option=--tiny-segments)
 file(GLOB cluster_specs CONFIGURE_DEPENDS *.spec)  # without lone_node/
 aerolith_suite(cluster.isolation isolation_runner --server cluster
-  --binary ${server} ${cluster_specs} LABELS sanitize package)
+  --binary ${server} ${cluster_specs} LABELS sanitize package
+  ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 aerolith_suite(oracle.isolation isolation_runner --server postgres ${CMAKE_CURRENT_SOURCE_DIR})

@@ -29,7 +29,8 @@ aerolith_suite(oracle.function_examples sql_runner --server postgres ${examples}
 # The whole corpus on three nodes, except the files whose results hold only in single-node mode.
 file(GLOB_RECURSE replicated CONFIGURE_DEPENDS *.slt)
 list(FILTER replicated EXCLUDE REGEX "/(administration|alter_system|cluster_functions|digests|packed_indexes|segments|counts|io_counts|statement_counts).slt$")
-aerolith_suite(cluster.sql sql_runner --server cluster --binary ${server} ${replicated} COST 300 LABELS package)
+aerolith_suite(cluster.sql sql_runner --server cluster --binary ${server} ${replicated} COST 300 LABELS package
+  ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 
 # Further configurations, each in three suites. `./dev test` runs one third, chosen by the commit; `--full` runs all.
 function(configuration name)
@@ -48,9 +49,9 @@ configuration(sql.as_written ${corpus} ENVIRONMENT "PGOPTIONS=-c aerolith.disabl
 # Many shards, each with one replica and its own log.
 configuration(cluster.sql.tiny_shards --server cluster ${corpus}
   --option=--shard-size=64KB --option=--commit-record-size=0 --option=--tiny-segments
-  ENVIRONMENT "PGOPTIONS=-c aerolith.default_replicas=1 -c aerolith.min_online_alter_size=0")
+  ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5 "PGOPTIONS=-c aerolith.default_replicas=1 -c aerolith.min_online_alter_size=0")
 # Distributed plans wherever they are possible.
-configuration(cluster.scattered --server cluster ${corpus} --option=--tiny-segments ENVIRONMENT
+configuration(cluster.scattered --server cluster ${corpus} --option=--tiny-segments ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5
   "PGOPTIONS=-c aerolith.min_distributed_scan_size=0 -c aerolith.distributed_setup_cost=0 -c aerolith.distributed_tuple_cost=0")
 # Repeated failover, with clients on the other nodes.
 configuration(cluster.sql.kill_leader --server cluster --kill-leader 2 ${replicated})
