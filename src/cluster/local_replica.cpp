@@ -1,4 +1,5 @@
 #include "cluster/local_replica.h"
+#include "common/assert.h"
 
 namespace aerolith {
 
@@ -7,6 +8,7 @@ Result<std::uint64_t> LocalReplica::droppable_index() {
 }
 
 Status LocalReplica::recover() {
+    DEBUG_ASSERT(!writer_);
     TRY(machine_.load());
     const std::uint64_t applied = machine_.applied().index;
     last_index_ = applied;

@@ -1,7 +1,9 @@
 #include "cluster/raft_replica.h"
 
 #include "cluster/commands/place_rows.h"
+#include "common/assert.h"
 #include "common/bytes.h"
+#include "common/mutex_held.h"
 
 namespace aerolith {
 
@@ -101,6 +103,7 @@ void RaftReplica::receive(RaftNode from, std::string_view bytes) {
 }
 
 bool RaftReplica::can_wait(const RaftFrame& frame) const {
+    DEBUG_ASSERT(is_held(mutex_));
     if (late_until_.load() == 0 || gate_.has_two_phases() || frame.messages.size() != 1 ||
         frame.rest != RaftRest::kNone || !frame.evidence.empty())
         return false;

@@ -12,6 +12,7 @@
 #include "cluster/state_machine.h"
 #include "cluster/stored_replica.h"
 #include "cluster/thrifty_appends.h"
+#include "common/assert.h"
 
 namespace aerolith {
 
@@ -182,7 +183,10 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     }
     void set_placement(Placement* placement) { machine_.set_placement(placement); }
     void set_digest_hooks(DigestHooks hooks) { machine_.set_digest_hooks(std::move(hooks)); }
-    void set_origins(OriginRegistry* origins) override { machine_.set_origins(origins); }
+    void set_origins(OriginRegistry* origins) override {
+        DEBUG_ASSERT(!is_stepped_);
+        machine_.set_origins(origins);
+    }
     std::uint64_t replayed_entries() const override { return replayed_; }
     Result<std::uint64_t> droppable_index() override;
     /// What the store has for good. Thread-safe.

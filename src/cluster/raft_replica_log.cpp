@@ -1,5 +1,6 @@
 // How a replica begins with what is on disk, and what of its log it keeps.
 #include "cluster/raft_replica.h"
+#include "common/assert.h"
 #include "common/bytes.h"
 
 namespace aerolith {
@@ -55,6 +56,7 @@ Result<ChainAnchor> RaftReplica::find_anchor(const RecoveredLog& log) const {
 }
 
 Status RaftReplica::recover(RecoveredLog log) {
+    DEBUG_ASSERT(!core_ && !is_stepped_);
     TRY(machine_.load());
     RaftPersisted& persisted = log.persisted;
     const RaftIndex applied = machine_.applied().index;

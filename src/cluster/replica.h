@@ -41,7 +41,7 @@ class Replica {
     /// Calls back when visible() has reached the timestamp: at once, or on a thread of the log.
     virtual void when_visible(Timestamp timestamp, std::function<void()> then) = 0;
     /// Hears of every entry that names its origin (OriginatedCommand) once it is visible here.
-    /// REQUIRES: set before the first entry is applied.
+    /// REQUIRES: the replica has not been started.
     virtual void set_origins(OriginRegistry* origins) = 0;
     /// Proposes and waits; while there is no quorum, for as long as `go_on` says so. 08006 when it
     /// does not any more: it may still come about.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cluster/shard_merge.h"
+#include "common/assert.h"
 #include "common/bytes.h"
 
 namespace aerolith {
@@ -98,6 +99,7 @@ bool is_within_index(const Shard& shard) {
 }
 
 bool is_alike(const Shard& one, const Shard& other) {
+    DEBUG_ASSERT(is_within_index(one));
     return one.group == other.group && is_within_index(other) &&
            one.start.substr(kIndexBytes) == other.start.substr(kIndexBytes) &&
            one.end.substr(kIndexBytes) == other.end.substr(kIndexBytes);

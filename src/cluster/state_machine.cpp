@@ -6,6 +6,7 @@
 #include "cluster/origin_registry.h"
 #include "cluster/shard_map.h"
 #include "cluster/state_names.h"
+#include "common/assert.h"
 
 namespace aerolith {
 
@@ -82,12 +83,17 @@ Status StateMachine::apply(std::span<const LogRecord> entries, const HeadOf& hea
 }
 
 Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Digest& head) {
+    // A salvaged group may have no applied state yet, and then starts anywhere in its log.
+    DEBUG_ASSERT(applied_.index == 0 || entries.front().index == applied_.index + 1);
+    DEBUG_ASSERT(entries.back().index == entries.front().index + entries.size() - 1);
+    has_applied_ = true;
     ApplyBatch batch(store_, entries.size() > 1);
     constexpr std::size_t kUnpackedPerByte = 8;  // at most, about, of kInsertPacked
     if (entries.size() == 1 && entries[0].data.size() * kUnpackedPerByte >= least_loaded_)
         batch.load_from(least_loaded_);
     ApplyContext context(group_, batch, placement_);
     context.set_commit_before(applied_.commit);
+    DEBUG_ASSERT(entries.size() == 1 || !is_large(entries[0]));
     if (is_large(entries[0])) context.set_large(on_progress_);
     AppliedState next = applied_;
     std::size_t originated = 0, dropped = 0;

@@ -9,6 +9,7 @@
 
 #include "cluster/applied_state.h"
 #include "cluster/apply_hooks.h"
+#include "common/assert.h"
 #include "storage/log_store.h"
 #include "storage/mvcc_store.h"
 
@@ -63,26 +64,45 @@ class StateMachine {
     /// the node's sessions have been told what it notifies of.
     void when_visible(Timestamp timestamp, std::function<void()> then);
     /// REQUIRES: before the first entry is applied.
-    void set_catalog_hooks(CatalogHooks hooks) { catalog_hooks_ = std::move(hooks); }
+    void set_catalog_hooks(CatalogHooks hooks) {
+        DEBUG_ASSERT(!has_applied_);
+        catalog_hooks_ = std::move(hooks);
+    }
     /// REQUIRES: before the first entry is applied.
-    void set_notified(OnNotified notified) { notified_ = std::move(notified); }
+    void set_notified(OnNotified notified) {
+        DEBUG_ASSERT(!has_applied_);
+        notified_ = std::move(notified);
+    }
     /// Told, on the thread that applies, that there is another shard map.
     /// REQUIRES: before the first entry is applied.
-    void set_on_shard_map(std::function<void()> told) { on_shard_map_ = std::move(told); }
+    void set_on_shard_map(std::function<void()> told) {
+        DEBUG_ASSERT(!has_applied_);
+        on_shard_map_ = std::move(told);
+    }
     /// Called now and then, by the applying thread, while a transaction of so many bytes is
     /// applied. REQUIRES: before the first entry is applied.
     void set_on_progress(std::uint64_t large_bytes, std::function<void()> told) {
+        DEBUG_ASSERT(!has_applied_);
         large_bytes_ = large_bytes;
         on_progress_ = std::move(told);
     }
     /// See ApplyBatch::load_from(). REQUIRES: before the first entry is applied.
-    void load_from(std::size_t bytes) { least_loaded_ = bytes; }
+    void load_from(std::size_t bytes) {
+        DEBUG_ASSERT(!has_applied_);
+        least_loaded_ = bytes;
+    }
     /// `taken`: told where an entry is that asks for digests, and of the newest commit up to it,
     /// before anything else is applied. `changed`: digests have been put into the state. Both on
     /// the thread that applies. REQUIRES: before the first entry is applied.
-    void set_digest_hooks(DigestHooks hooks) { digest_hooks_ = std::move(hooks); }
+    void set_digest_hooks(DigestHooks hooks) {
+        DEBUG_ASSERT(!has_applied_);
+        digest_hooks_ = std::move(hooks);
+    }
     /// Which rows the node has; without it, all. REQUIRES: before load().
-    void set_placement(Placement* placement) { placement_ = placement; }
+    void set_placement(Placement* placement) {
+        DEBUG_ASSERT(applied_.index == 0);
+        placement_ = placement;
+    }
     /// See Replica::set_origins.
     void set_origins(OriginRegistry* origins) { origins_ = origins; }
 
@@ -100,6 +120,7 @@ class StateMachine {
     std::uint64_t group_;
     MvccStore& store_;
     AppliedState applied_;
+    bool has_applied_ = false;  // any entry since construction
     OriginRegistry* origins_ = nullptr;
     Placement* placement_ = nullptr;
     CatalogHooks catalog_hooks_;

@@ -10,6 +10,13 @@ namespace aerolith {
 /// or noexcept, and on threads of the node's own (common/statement_boundary.h).
 [[noreturn]] void assertion_failed(const char* condition, const char* file, int line);
 
+/// Whether DEBUG_ASSERT evaluates its condition.
+#ifdef AEROLITH_DEBUG_ASSERTS
+inline constexpr bool kDebugAsserts = true;
+#else
+inline constexpr bool kDebugAsserts = false;
+#endif
+
 }  // namespace aerolith
 
 /// An invariant of our own code; stays on in release builds. Input of users never reaches one.
@@ -19,3 +26,11 @@ namespace aerolith {
             ::aerolith::assertion_failed(#condition, __FILE__, __LINE__); \
     } while (false)
 #define UNREACHABLE() ::aerolith::assertion_failed("unreachable", __FILE__, __LINE__)
+
+/// An ASSERT for debug and sanitizer builds, used for documented preconditions and expensive checks. Other builds
+/// type-check the condition without evaluating it, so the program must not depend on its side effects.
+#define DEBUG_ASSERT(...)                                                   \
+    do {                                                                    \
+        if (::aerolith::kDebugAsserts && !(__VA_ARGS__))                    \
+            ::aerolith::assertion_failed(#__VA_ARGS__, __FILE__, __LINE__); \
+    } while (false)

@@ -22,6 +22,11 @@ bool FiberMutex::try_lock() {
     return !std::exchange(locked_, true);
 }
 
+bool FiberMutex::is_locked() const {
+    std::lock_guard guard(mutex_);
+    return locked_;
+}
+
 void FiberMutex::unlock() {
     Event* next;
     {

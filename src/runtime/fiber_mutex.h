@@ -15,9 +15,11 @@ class FiberMutex {
     /// false: somebody has it.
     bool try_lock();
     void unlock();
+    /// Returns whether any fiber or thread holds the lock. Intended for assertions.
+    bool is_locked() const;
 
   private:
-    std::mutex mutex_;
+    mutable std::mutex mutex_;
     bool locked_ = false;
     std::deque<Event*> waiting_;
 };

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/assert.h"
 #include "common/result.h"
 #include "types/vector.h"
 
@@ -66,6 +67,7 @@ class KeyValueBatch {
     }
     /// Copies the key only: loan() keeps the value.
     void add_lent(std::string_view key, std::string_view value) {
+        DEBUG_ASSERT(loan_ && values_.size() == places_.size());
         add(key, {});
         values_.push_back(value);
     }
@@ -84,9 +86,13 @@ class KeyValueBatch {
     /// Who holds it keeps all values, beyond the life of batch and cursor. Null: they are copies.
     const std::shared_ptr<const void>& loan() const { return loan_; }
     /// REQUIRES: empty; all rows then come by add_lent().
-    void set_loan(std::shared_ptr<const void> loan) { loan_ = std::move(loan); }
+    void set_loan(std::shared_ptr<const void> loan) {
+        DEBUG_ASSERT(places_.empty());
+        loan_ = std::move(loan);
+    }
     /// Drops all but the first `count` rows. REQUIRES: finished.
     void shrink(std::size_t count) {
+        DEBUG_ASSERT(count <= keys_.size());
         keys_.resize(count);
         values_.resize(count);
     }

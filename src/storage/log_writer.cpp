@@ -2,6 +2,7 @@
 
 #include <thread>
 
+#include "common/assert.h"
 #include "common/unmetered.h"
 
 namespace aerolith {
@@ -62,6 +63,8 @@ void LogWriter::await_more(std::unique_lock<std::mutex>& lock) {
 }
 
 bool LogWriter::write_queued(std::unique_lock<std::mutex>& lock) {
+    DEBUG_ASSERT(lock.owns_lock() && lock.mutex() == &mutex_);
+    DEBUG_ASSERT(taken_.empty());
     is_writing_ = true;
     std::swap(queue_, taken_);
     queued_bytes_ = 0;

@@ -1,4 +1,6 @@
 #include "storage/memory_store.h"
+#include "common/assert.h"
+#include "storage/load_order.h"
 
 #include <algorithm>
 #include <utility>
@@ -54,6 +56,7 @@ class MemoryLoad final : public StoreLoad {
   public:
     explicit MemoryLoad(MemoryStore& store) : store_(store) {}
     Status put(Family family, std::string_view key, std::string_view value) override {
+        DEBUG_ASSERT(order_.ascends(family, key));
         batch_.put(family, key, value, {});
         return {};
     }
@@ -65,6 +68,7 @@ class MemoryLoad final : public StoreLoad {
   private:
     MemoryStore& store_;
     MemoryBatch batch_;
+    LoadOrder order_;
 };
 
 /// Over a copy of the span: a view as of its making, whatever is written later.

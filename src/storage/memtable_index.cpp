@@ -1,5 +1,6 @@
 #include "storage/memtable_index.h"
 
+#include "common/assert.h"
 #include "common/prefetch.h"
 #include "common/short_bytes.h"
 #include "common/unmetered.h"
@@ -61,6 +62,7 @@ void MemtableIndex::settle() {
     if (!std::is_sorted(taken_.begin(), taken_.end())) std::sort(taken_.begin(), taken_.end());
     insert_sorted(taken_, tree_);
     settled_ += taken_.size();
+    DEBUG_ASSERT(tree_.size() == settled_.load());
     taken_.clear();
 }
 

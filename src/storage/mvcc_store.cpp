@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/assert.h"
 #include "storage/change_watch.h"
 #include "storage/history_reader.h"
 #include "storage/row_cache.h"
@@ -186,6 +187,7 @@ ApplyBatch::ApplyBatch(MvccStore& store, bool several)
 ApplyBatch::~ApplyBatch() = default;
 
 void ApplyBatch::load_from(std::size_t bytes) {
+    DEBUG_ASSERT(!several_);
     if (bytes > 0) new_rows_ = std::make_unique<RowLoad>(*store_.engine_, bytes);
 }
 

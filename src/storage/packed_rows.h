@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/assert.h"
 #include "common/bytes.h"
 #include "common/result.h"
 
@@ -73,6 +74,7 @@ class RowPacking {
 
     /// While `visit(key, row)` returns true. Both last for the call. REQUIRES: bits() <= 128.
     void read(std::string_view numbers, const auto& visit) const {
+        DEBUG_ASSERT(bits() <= 128);
         constexpr std::size_t kAtOnce = 256;
         const std::size_t stride = entry_bytes(), key_bytes = key_bytes_;
         std::string entries;

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <span>
 
+#include "common/assert.h"
 #include "common/byte_numbers.h"
+#include "common/mutex_held.h"
 
 namespace aerolith {
 
@@ -67,6 +69,7 @@ std::unique_ptr<StoreIterator> RegionCache::iterate(const KeySpan& span, Caching
 }
 
 void RegionCache::catch_up(Slot& slot, const KeySpan& region) {
+    DEBUG_ASSERT(is_held(slot.mutex));
     const std::uint64_t changes = slot.changes;
     if (slot.region == region.start && slot.known_changes == changes) return;
     slot.entries = nullptr;

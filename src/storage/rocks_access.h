@@ -5,6 +5,7 @@
 #include <rocksdb/write_batch.h>
 #include <optional>
 
+#include "common/assert.h"
 #include "storage/rocks_watcher.h"
 
 namespace aerolith {
@@ -70,6 +71,7 @@ class RocksIterator final : public StoreIterator {
     }
     /// An iterator lets go of its blocks only when it ends: each loan has one of its own.
     std::shared_ptr<const void> lend() override {
+        DEBUG_ASSERT(valid());
         if (!options_.pin_data) return nullptr;
         if (std::exchange(has_lent_, true)) {
             const auto before = iterator_;

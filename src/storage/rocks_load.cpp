@@ -5,6 +5,7 @@
 
 #include <filesystem>
 
+#include "common/assert.h"
 #include "common/bytes.h"
 #include "common/huge_pages.h"
 
@@ -127,6 +128,7 @@ Status RocksLoad::put_all(Family family, Source source) {
 
 [[gnu::flatten]] Status RocksLoad::put(Family family, std::string_view key,
                                        std::string_view value) {
+    DEBUG_ASSERT(order_.ascends(family, key));
     std::string& gathered = files_[number(family)].gathered;
     if (gathered.empty()) {
         gathered.reserve(next_file_bytes(bytes_) * 17 / 16);

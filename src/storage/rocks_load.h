@@ -6,6 +6,7 @@
 #include <deque>
 #include <future>
 
+#include "storage/load_order.h"
 #include "storage/rocks_watcher.h"
 
 namespace aerolith {
@@ -40,6 +41,7 @@ class RocksLoad final : public StoreLoad {
     const Handles& families_;
     const std::string directory_;
     std::array<Files, kFamilyCount> files_;
+    LoadOrder order_;
     std::deque<Writing> being_written_;
     std::size_t count_ = 0;
     std::size_t bytes_ = 0;  // of all files, uncompressed

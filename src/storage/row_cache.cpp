@@ -2,6 +2,8 @@
 
 #include <span>
 
+#include "common/assert.h"
+#include "common/mutex_held.h"
 #include "common/unmetered.h"
 #include "runtime/background_work.h"
 
@@ -75,6 +77,8 @@ void RowCache::make_room(Shard& shard, std::size_t bytes) const {
 /// REQUIRES: the shard does not have it.
 bool RowCache::keep(Shard& shard, Key key, std::uint32_t epoch, std::string_view value,
                     std::string_view more) const {
+    DEBUG_ASSERT(is_held(shard.mutex));
+    DEBUG_ASSERT(!shard.entries.contains(key));
     const std::size_t value_bytes = value.size() + more.size();
     const std::size_t bytes = bytes_of_entry(key.bytes, value_bytes);
     if (bytes > std::min(kLongestRow, shard_bytes_)) return false;

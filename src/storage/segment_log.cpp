@@ -5,6 +5,8 @@
 #include <deque>
 #include <mutex>
 
+#include "common/assert.h"
+#include "common/mutex_held.h"
 #include "runtime/disk.h"
 #include "runtime/io_counts.h"
 #include "runtime/random.h"
@@ -104,6 +106,7 @@ Status SegmentLog::open() {
 }
 
 Status SegmentLog::replay(const std::function<Status(const LogRecord&)>& each) {
+    DEBUG_ASSERT(appended_bytes_ == 0);
     std::uint64_t sequence = 0, durable = 0;
     for (std::size_t i = 0; i < segments_.size(); ++i) {
         if (i > 0) {
@@ -267,6 +270,7 @@ Result<SegmentLog::SegmentPointer> SegmentLog::new_segment(std::uint64_t bytes_n
 
 /// REQUIRES: spare_mutex_ held.
 Status SegmentLog::make_spare() {
+    DEBUG_ASSERT(is_held(spare_mutex_));
     const std::string spare = path(std::string(kSpareName));
     std::unique_ptr<File> file = TRY(runtime_.disk.open(spare, OpenMode::kCreate));
     if (TRY(file->size()) >= options_.segment_bytes) return {};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <queue>
 
+#include "common/assert.h"
 #include "common/bytes.h"
 
 namespace aerolith {
@@ -22,6 +23,7 @@ std::uint64_t number_at(std::string_view key, std::size_t at) {
 }  // namespace
 
 std::string key_between(std::string_view low, std::string_view high) {
+    DEBUG_ASSERT(low < high);
     auto common = static_cast<std::size_t>(std::ranges::mismatch(low, high).in1 - low.begin());
     std::uint64_t from = number_at(low, common), to = number_at(high, common);
     if (to - from < 2) return std::string(high.substr(0, common + 8));

@@ -1,5 +1,7 @@
 #include "storage/version_scan.h"
 
+#include <algorithm>
+#include "common/assert.h"
 #include "storage/history_reader.h"
 #include "storage/mvcc_format.h"
 
@@ -32,6 +34,7 @@ Result<std::vector<RowVersion>> scan_versions(MvccStore& store, const KeySpan& s
 Status scan_changes(MvccStore& store, const std::vector<KeySpan>& spans, Timestamp from,
                     Timestamp to, const VersionVisitor& each,
                     const std::function<Result<bool>(std::string_view next)>& goes_on) {
+    DEBUG_ASSERT(std::ranges::is_sorted(spans, {}, &KeySpan::start));
     if (spans.empty()) return {};
     const auto is_within = [&](Timestamp moment) { return moment > from && moment <= to; };
     const auto iterate = [&](Family family) {

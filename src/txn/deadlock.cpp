@@ -2,9 +2,16 @@
 
 #include <algorithm>
 
+#include "common/assert.h"
+#include "common/mutex_held.h"
 #include "txn/advisory_tag.h"
 
 namespace aerolith {
+
+LockGraph::LockGraph(LockTable& table) : table_(table) {
+    for (LockTable::Partition& partition : table.partitions_)
+        DEBUG_ASSERT(is_held(partition.mutex));
+}
 
 std::optional<Error> LockGraph::resolve(const LockOwner& start) {
     std::optional<Error> deadlock = find_cycle(start);

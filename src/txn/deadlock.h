@@ -10,7 +10,7 @@ namespace aerolith {
 /// Who waits for whom. REQUIRES: all partitions locked while it lives.
 class LockGraph {
   public:
-    explicit LockGraph(LockTable& table) : table_(table) {}
+    explicit LockGraph(LockTable& table);
     /// Ends a cycle through this owner by letting a request pass one that only waits before it;
     /// the error when none may.
     std::optional<Error> resolve(const LockOwner& start);

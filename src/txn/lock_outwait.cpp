@@ -1,6 +1,8 @@
 // Waits for those who hold a lock without asking for it.
 #include <algorithm>
 
+#include "common/assert.h"
+#include "common/mutex_held.h"
 #include "txn/lock_table.h"
 #include "txn/lock_wait_event.h"
 
@@ -56,6 +58,7 @@ void LockTable::join_outwaited(const LockTag& tag, const LockOwner& owner, LockM
 /// `left`: what the owner still holds. REQUIRES: the partition's lock.
 void LockTable::tell_outwaiters(Partition& partition, const LockTag& tag, const LockOwner& owner,
                                 LockMask left) {
+    DEBUG_ASSERT(is_held(partition.mutex));
     std::erase_if(partition.outwaiters, [&](LockOutwaiter* waiter) {
         if (waiter->tag != tag || (left & waiter->conflicts)) return false;
         std::erase(waiter->holders, &owner);
@@ -67,6 +70,7 @@ void LockTable::tell_outwaiters(Partition& partition, const LockTag& tag, const 
 
 /// REQUIRES: the partition's lock.
 void LockTable::refuse_outwaiters(Partition& partition) {
+    DEBUG_ASSERT(is_held(partition.mutex));
     for (LockOutwaiter* waiter : std::exchange(partition.outwaiters, {})) {
         waiter->refused = true;
         waiter->event.set();  // last: the waiter may be gone afterwards

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/assert.h"
+#include "common/mutex_held.h"
 #include "txn/deadlock.h"
 #include "txn/lock_wait_event.h"
 
@@ -97,6 +98,7 @@ LockMask LockTable::add_grant(const LockTag& tag, LockOwner& owner, LockMask mas
 }
 
 void LockTable::move_claim_here(Partition& partition, const LockTag& row) {
+    DEBUG_ASSERT(is_held(partition.mutex));
     LockOwner* claimant = claims_.any() ? claims_.take(row) : nullptr;
     if (claimant) partition.entries[row].grants.push_back({claimant, RowClaims::kMask});
 }
@@ -279,6 +281,7 @@ bool LockTable::abandon(LockWaiter& waiter) {
 
 /// REQUIRES: the lock of its partition.
 void LockTable::leave_queue(LockWaiter& waiter) {
+    DEBUG_ASSERT(is_held(partition_of(waiter.tag).mutex));
     auto& entries = partition_of(waiter.tag).entries;
     auto found = entries.find(waiter.tag);
     ASSERT(found != entries.end());

@@ -4,6 +4,7 @@
 
 #include "cluster/commands/sequence_advance.h"
 #include "cluster/replica.h"
+#include "common/assert.h"
 #include "storage/mvcc_store.h"
 
 namespace aerolith {
@@ -40,6 +41,7 @@ std::shared_ptr<SequenceTable::Live> SequenceTable::find(SequenceId id) {
 
 /// REQUIRES: live.mutex held.
 Status SequenceTable::load(Live& live, SequenceId id, const SequenceOptions& options) {
+    DEBUG_ASSERT(live.mutex.is_locked());
     if (live.loaded) return {};
     std::string value;
     live.state = {options.start, false, 0};

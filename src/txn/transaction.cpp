@@ -5,6 +5,7 @@
 #include "cluster/commands/notify.h"
 #include "cluster/commands/write_transaction.h"
 #include "cluster/shard_map.h"
+#include "common/assert.h"
 #include "storage/mvcc_store.h"
 #include "storage/segments/segment_store.h"
 #include "txn/commit_manager.h"
@@ -335,6 +336,8 @@ Status Transaction::put(std::string_view key, std::string_view row, PutKind kind
 }
 
 Status Transaction::put_run(KeySpan span, std::unique_ptr<SortedRun> rows) {
+    DEBUG_ASSERT(!span.end.empty());
+    DEBUG_ASSERT(!has_written_in(span));
     TRY(check_room(rows->bytes()));
     TRY(ensure_writable());
     const bool is_on_its_own = manager_.options_.node == 0;

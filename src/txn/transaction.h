@@ -153,8 +153,8 @@ class Transaction {
     Timestamp visible() const;
     /// Whether no key from `first` to `last` has a version of any age, committed or own.
     Result<bool> untouched(std::string_view first, std::string_view last);
-    /// Whether another transaction committed a version of the key after the snapshot. REQUIRES: row
-    /// lock held.
+    /// Whether another transaction committed a version of the key after the snapshot. A result of
+    /// false stays valid only while the caller holds the row lock.
     Result<bool> changed_since(const Snapshot& snapshot, std::string_view key);
     /// Of a row the snapshot shows: whether those versions all keep its unique keys, so that a
     /// FOR KEY SHARE lock is as good on the row as the snapshot has it.

@@ -3,6 +3,7 @@
 #include <absl/container/btree_set.h>
 #include <mutex>
 
+#include "common/assert.h"
 #include "common/short_bytes.h"
 #include "common/spent_pages.h"
 
@@ -67,6 +68,7 @@ bool is_within(const KeptKey& kept, const KeySpan& span) {
 
 /// REQUIRES: the first has an end.
 bool overlap(const KeySpan& run, const KeySpan& span) {
+    DEBUG_ASSERT(!run.end.empty());
     return span.start < run.end && (span.end.empty() || run.start < span.end);
 }
 

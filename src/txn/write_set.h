@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/arena.h"
+#include "common/assert.h"
 #include "storage/mvcc_store.h"
 #include "txn/transaction.h"
 
@@ -38,6 +39,7 @@ class WriteSet {
 
     /// REQUIRES: kind is not kErase.
     void put(std::string_view key, std::string_view row, WriteKind kind, CommandId command) {
+        DEBUG_ASSERT(kind != WriteKind::kErase);
         add(key, row, kind, command);
     }
     void erase(std::string_view key, std::string_view moved_to, CommandId command) {

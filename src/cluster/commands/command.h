@@ -13,6 +13,7 @@
 #include "cluster/placement/placement.h"
 #include "cluster/shard_map.h"
 #include "cluster/state_names.h"
+#include "common/assert.h"
 #include "common/bytes.h"
 #include "common/result.h"
 #include "storage/mvcc_store.h"
@@ -133,7 +134,10 @@ class ApplyContext {
     void originated(const Origin& origin) { origins_.push_back({origin, index_}); }
     const std::vector<AppliedOrigin>& origins() const { return origins_; }
     /// Of the entry that comes next.
-    void set_index(std::uint64_t index) { index_ = index; }
+    void set_index(std::uint64_t index) {
+        DEBUG_ASSERT(placed_.empty() && !takes_digests_);
+        index_ = index;
+    }
     /// The node's sessions are told once the batch is visible. A view into the entry.
     void notify(std::string_view notifications) { notifications_.push_back(notifications); }
     const std::vector<std::string_view>& notifications() const { return notifications_; }

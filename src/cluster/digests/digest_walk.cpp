@@ -1,5 +1,6 @@
 #include "cluster/digests/digest_walk.h"
 
+#include "common/assert.h"
 #include "storage/mvcc_format.h"
 
 namespace aerolith {
@@ -56,6 +57,7 @@ void DigestWalk::finish_bucket() {
 }
 
 NodeDigests DigestWalk::digests() const {
+    DEBUG_ASSERT(started_ && bucket_ == plan_.size());
     NodeDigests digests;
     digests.rows = rows_;
     for (const SetHash& hash : shard_hashes_) digests.shards.push_back(hash.checksum());

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "cluster/digests/digest_plan.h"
+#include "common/assert.h"
 #include "security/set_hash.h"
 #include "storage/history_reader.h"
 
@@ -22,7 +23,10 @@ class DigestWalk {
                std::unique_ptr<StoreIterator> history, Timestamp at);
 
     /// Where the rows of buckets are, if not everywhere. REQUIRES: before advance().
-    void set_places(std::vector<BucketPlace> places) { places_ = std::move(places); }
+    void set_places(std::vector<BucketPlace> places) {
+        DEBUG_ASSERT(!started_);
+        places_ = std::move(places);
+    }
     BucketPlace place_of(std::size_t bucket) const {
         return places_.empty() ? BucketPlace::kEverywhere : places_[bucket];
     }

@@ -2,6 +2,8 @@
 
 #include "cluster/groups/part_transfer.h"
 #include "cluster/state_names.h"
+#include "common/assert.h"
+#include "common/mutex_held.h"
 
 namespace aerolith {
 
@@ -194,6 +196,7 @@ void PartFetcher::go_on(std::uint64_t group) {
 }
 
 PartFetcher::CatchUp* PartFetcher::awaiting(std::uint64_t group, std::size_t attempt) {
+    DEBUG_ASSERT(is_held(mutex_));
     const auto found = catching_up_.find(group);
     const bool awaits = found != catching_up_.end() && found->second.attempts == attempt &&
                         clock_.monotonic_nanos() < found->second.held_until;

@@ -3,6 +3,8 @@
 #include "cluster/commands/parts.h"
 #include "cluster/groups/group_frames.h"
 #include "cluster/state_names.h"
+#include "common/assert.h"
+#include "common/mutex_held.h"
 
 namespace aerolith {
 
@@ -30,6 +32,7 @@ ReplicaGroups::~ReplicaGroups() {
 }
 
 Status ReplicaGroups::open() {
+    DEBUG_ASSERT(!system_ && !started_);
     std::shared_ptr<RaftReplica> system = make(kLocalGroup);
     system_ = system.get();
     parts_ = std::make_shared<PartFetcher>(
@@ -101,6 +104,7 @@ bool ReplicaGroups::has_part(const PartName& part, RaftIndex entry, bool is_drop
 }
 
 Status ReplicaGroups::begin(RaftReplica& replica) {
+    DEBUG_ASSERT(is_held(create_mutex_));
     RecoveredLog log;
     if (auto found = logs_.find(replica.group()); found != logs_.end()) {
         log = std::move(found->second);
@@ -142,6 +146,7 @@ Status ReplicaGroups::follow(const std::vector<Shard>& map) {
 }
 
 Status ReplicaGroups::create(std::uint64_t group) {
+    DEBUG_ASSERT(is_held(create_mutex_));
     std::shared_ptr<RaftReplica> replica = make(group);
     TRY(begin(*replica));
     std::lock_guard lock(mutex_);
@@ -150,6 +155,7 @@ Status ReplicaGroups::create(std::uint64_t group) {
 }
 
 void ReplicaGroups::close(std::uint64_t group) {
+    DEBUG_ASSERT(is_held(create_mutex_));
     std::shared_ptr<RaftReplica> replica = find(group);
     {
         std::lock_guard lock(mutex_);

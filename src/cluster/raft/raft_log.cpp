@@ -23,6 +23,7 @@ RaftTerm RaftLog::term_at(RaftIndex index) const {
 }
 
 RaftIndex RaftLog::start_of_term_at(RaftIndex index) const {
+    DEBUG_ASSERT(at(index));
     const RaftTerm term = at(index)->term;
     while (index > first_ && entries_[index - 1 - first_].term == term) --index;
     return index;

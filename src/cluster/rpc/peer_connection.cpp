@@ -1,4 +1,6 @@
 #include "cluster/rpc/peer_connection.h"
+#include "common/assert.h"
+#include "common/mutex_held.h"
 
 #include <boost/asio/post.hpp>
 
@@ -99,6 +101,7 @@ void PeerConnection::write(std::string_view frames) {
 }
 
 std::optional<std::size_t> PeerConnection::write_directly(std::string_view frame) {
+    DEBUG_ASSERT(secured_);
     std::lock_guard lock(mutex_);
     if (frame.size() > kDirectBytes || is_closed_ || !output_.empty()) return {};
     output_ = frame;
@@ -116,6 +119,7 @@ std::size_t PeerConnection::unsent_bytes() const {
 }
 
 IoStatus PeerConnection::drain() {
+    DEBUG_ASSERT(is_held(mutex_));
     IoStatus status = IoStatus::kDone;
     while (status == IoStatus::kDone && sent_ < output_.size()) {
         const IoResult result = tls_.write(std::string_view(output_).substr(sent_));

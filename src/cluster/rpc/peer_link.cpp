@@ -4,6 +4,8 @@
 #include <boost/asio/connect.hpp>
 
 #include "cluster/rpc/remote_error.h"
+#include "common/assert.h"
+#include "common/mutex_held.h"
 
 namespace aerolith {
 
@@ -231,6 +233,8 @@ void PeerLink::flush() {
 }
 
 bool PeerLink::push(std::string frame) {
+    DEBUG_ASSERT(is_held(mutex_));
+    DEBUG_ASSERT(open_);
     PeerCounters::add(counters_->frames_sent, 1);
     if (outbox_.empty() && queued_bytes_ == 0) {
         if (const std::optional<std::size_t> sent = open_->write_directly(frame)) {
@@ -253,6 +257,7 @@ void PeerLink::post_flush() {
 }
 
 bool PeerLink::has_room(const std::string& frame) const {
+    DEBUG_ASSERT(is_held(mutex_));
     // A single one is always taken, however long.
     return queued_bytes_ == 0 || queued_bytes_ + frame.size() <= shared_.options.outbox_bytes;
 }

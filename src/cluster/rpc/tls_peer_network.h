@@ -8,6 +8,7 @@
 
 #include "cluster/rpc/peer_link.h"
 #include "cluster/rpc/peer_session.h"
+#include "common/assert.h"
 
 namespace aerolith {
 
@@ -39,7 +40,10 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Keeper {
     void stop();
 
     /// The port it listens on. REQUIRES: started.
-    std::uint16_t port() const { return port_; }
+    std::uint16_t port() const {
+        DEBUG_ASSERT(port_ != 0);
+        return port_;
+    }
 
     void send(RaftNode to, PeerService service, std::string message) override;
     Result<std::string> call(RaftNode to, PeerService service, std::string request,

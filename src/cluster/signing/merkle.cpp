@@ -1,4 +1,5 @@
 #include "cluster/signing/merkle.h"
+#include "common/assert.h"
 
 #include <string>
 
@@ -22,6 +23,7 @@ Digest inner_node(const Digest& left, const Digest& right) {
 
 // The last node of a level of odd length goes up as it is.
 MerkleTree::MerkleTree(std::span<const Digest> leaves) {
+    DEBUG_ASSERT(!leaves.empty());
     std::vector<Digest> level;
     level.reserve(leaves.size());
     for (const Digest& leaf : leaves) level.push_back(leaf_node(leaf));

@@ -1,5 +1,6 @@
 // What a member's own log is, and what of it is certified.
 #include "cluster/signing/signing_gate.h"
+#include "common/assert.h"
 
 namespace aerolith {
 
@@ -8,7 +9,9 @@ SigningGate::SigningGate(SigningOptions options, std::uint64_t group, RaftNode s
       group_(group),
       self_(self),
       context_(signing_context(options_.cluster, group, signed_name(options_.replication))),
-      origin_(signing_context(options_.cluster, group, name_of(options_.replication.first))) {}
+      origin_(signing_context(options_.cluster, group, name_of(options_.replication.first))) {
+    DEBUG_ASSERT(!signs() || options_.signatures);
+}
 
 ChainAnchor SigningGate::genesis(RaftIndex index) const {
     return {index, 0, HashChain::genesis(origin_, index)};

@@ -1,5 +1,6 @@
 #include "storage/segments/packed_bytes.h"
 
+#include "common/assert.h"
 #include "common/short_bytes.h"
 
 namespace aerolith {
@@ -32,6 +33,7 @@ PackedBytes::PackedBytes(std::string_view& bytes)
 }
 
 std::pair<std::uint32_t, bool> PackedBytes::find(std::string_view value, std::uint32_t from) const {
+    DEBUG_ASSERT(from + 1 >= count_ || at(from) <= at(from + 1));
     auto order = [&](std::uint32_t row) { return compare_short(at(row), value); };
     std::uint32_t step = 8;
     for (; from + step < count_ && order(from + step) < 0; step *= 2) from += step;

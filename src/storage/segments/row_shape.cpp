@@ -1,5 +1,6 @@
 #include "storage/segments/row_shape.h"
 
+#include "common/assert.h"
 #include "common/bytes.h"
 
 namespace aerolith {
@@ -21,6 +22,7 @@ Status RowShape::check(std::string_view row) const {
 }
 
 RowValue RowShape::value(std::string_view row, std::size_t column) const {
+    DEBUG_ASSERT(check(row).ok());
     const RowLayout& layout = layouts_[load_little<std::uint16_t>(row.data())];
     const Column& wanted = columns_[column];
     if (column >= layout.column_count())

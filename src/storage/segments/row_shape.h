@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "common/assert.h"
 #include "storage/row_codec.h"
 
 namespace aerolith {
@@ -27,7 +28,10 @@ class RowShape {
     const std::vector<Column>& columns() const { return columns_; }
     const Column& column(std::size_t column) const { return columns_[column]; }
     /// REQUIRES: at most size().
-    const RowLayout& layout(std::size_t version) const { return layouts_[version]; }
+    const RowLayout& layout(std::size_t version) const {
+        DEBUG_ASSERT(version <= size());
+        return layouts_[version];
+    }
     /// XX001 unless the bytes are a whole row of one of the layouts.
     Status check(std::string_view row) const;
     /// REQUIRES: the row is checked.

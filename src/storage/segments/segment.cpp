@@ -1,7 +1,9 @@
 #include "storage/segments/segment.h"
 
 #include <xxhash.h>
+#include <algorithm>
 
+#include "common/assert.h"
 #include "storage/fields.h"
 #include "storage/mvcc_format.h"
 #include "storage/segments/segment_checkpoint.h"
@@ -118,6 +120,9 @@ PlacedChange Segment::place(const RowChange& change) const {
 }
 
 SegmentPtr Segment::updated(std::span<const PlacedChange> changes) const {
+    DEBUG_ASSERT(std::ranges::is_sorted(changes, {}, [](const PlacedChange& change) {
+        return std::pair(change.key, change.commit);
+    }));
     if (std::ranges::count(columns, nullptr) > 0) return nullptr;
     auto next = std::make_shared<Segment>(*this);
     ColumnMask changed;

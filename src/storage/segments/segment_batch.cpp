@@ -1,7 +1,9 @@
 #include "storage/segments/segment_batch.h"
+#include "common/assert.h"
 #include "common/short_bytes.h"
 #include "types/numeric/small_numeric.h"
 
+#include <algorithm>
 #include <numeric>
 
 namespace aerolith {
@@ -40,6 +42,7 @@ bool SegmentBatch::each_patch(std::size_t column, const auto& visit) const {
 }
 
 bool SegmentBatch::may_have(std::size_t column, std::int64_t low, std::int64_t high) const {
+    DEBUG_ASSERT(segment_->columns[column]);
     return segment_->columns[column]->may_have(block_, low, high) ||
            !each_patch(column, [&](std::uint32_t, const RowValue& value) {
                return value.is_null || signed_integer(value.bytes) < low ||
@@ -48,6 +51,7 @@ bool SegmentBatch::may_have(std::size_t column, std::int64_t low, std::int64_t h
 }
 
 Vector SegmentBatch::column(std::size_t column, Type type, Physical physical) const {
+    DEBUG_ASSERT(segment_->columns[column]);
     const SegmentColumn& packed = *segment_->columns[column];
     if (packed.form() == SegmentColumn::Form::kDecimals) return decimal_column(column, type);
     if (packed.form() == SegmentColumn::Form::kCodes) {
@@ -140,6 +144,8 @@ void SegmentBatch::patch(std::size_t column, Vector& values) const {
 }
 
 void SegmentBatch::select(const Selection& kept) {
+    DEBUG_ASSERT(std::ranges::is_sorted(kept));
+    DEBUG_ASSERT(kept.empty() || kept.back() < count_);
     auto next = kept.begin();
     std::size_t patches = 0;
     for (const auto [at, change] : patches_) {
@@ -168,6 +174,9 @@ SegmentCursor::SegmentCursor(SegmentPtr segment, std::shared_ptr<Delta> delta, c
       row_(segment_->keys->find(span.start).row),
       end_(segment_->keys->find(span.end).row),
       block_(segment_->keys->block_of(row_)) {
+    DEBUG_ASSERT(at >= segment_->newest);
+    for (std::size_t column = 0; column < segment_->columns.size(); ++column)
+        DEBUG_ASSERT(!wanted.has(column) || segment_->columns[column]);
     auto first_from = [this](std::string_view key) {
         return std::ranges::lower_bound(all_changes_->all, key, {}, &PlacedChange::key);
     };
@@ -212,6 +221,8 @@ Status SegmentCursor::next(SegmentBatch& batch) {
 }
 
 Status SegmentCursor::pick(std::span<const std::string_view>& keys, SegmentBatch& batch) {
+    DEBUG_ASSERT(!keys.empty() && std::ranges::is_sorted(keys));
+    DEBUG_ASSERT(segment_->span.contains(keys.front()) && segment_->span.contains(keys.back()));
     const std::vector<SegmentKeys::Block>& blocks = segment_->keys->blocks();
     while (block_ + 1 < blocks.size() && compare_short(blocks[block_ + 1].first_key, keys[0]) <= 0)
         ++block_;

@@ -1,5 +1,7 @@
 #include "storage/segments/segment_checkpoint.h"
 
+#include <algorithm>
+#include "common/assert.h"
 #include "storage/crc32c.h"
 #include "storage/fields.h"
 
@@ -67,6 +69,7 @@ std::vector<std::string> SegmentCheckpoint::find(std::uint64_t digest) {
 }
 
 Status SegmentCheckpoint::add(const Segment& segment) {
+    DEBUG_ASSERT(std::ranges::count(segment.columns, nullptr) == 0);
     if (extents_.contains(segment.digest)) return {};
     std::uint64_t bytes = 0;
     for (const SegmentColumnPtr& column : segment.columns)

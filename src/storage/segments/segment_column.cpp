@@ -1,5 +1,6 @@
 #include "storage/segments/segment_column.h"
 
+#include "common/assert.h"
 #include "common/huge_pages.h"
 #include "types/numeric/small_numeric.h"
 
@@ -162,6 +163,7 @@ std::size_t SegmentColumn::memory() const {
 }
 
 DecimalForm SegmentColumn::decimal_form(std::size_t block) const {
+    DEBUG_ASSERT(form_ == Form::kDecimals);
     const PackedIntegers& integers = blocks_[block].integers;
     return {scale_,
             std::max(magnitude_bits(integers.least()), magnitude_bits(integers.greatest()))};
@@ -183,6 +185,7 @@ void SegmentColumn::unpack_nulls(std::size_t block, BlockRows rows, Vector& out)
 }
 
 void SegmentColumn::unpack(std::size_t block, BlockRows rows, Vector& out) const {
+    DEBUG_ASSERT(form_ == Form::kIntegers || form_ == Form::kBytes || form_ == Form::kSymbols);
     const std::size_t width = physical_width(out.physical());
     const Block& of = blocks_[block];
     if (form_ == Form::kIntegers) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "common/assert.h"
 #include "storage/segments/dictionary.h"
 #include "storage/segments/packed_bytes.h"
 #include "storage/segments/row_shape.h"
@@ -36,12 +37,16 @@ class SegmentColumn {
     std::size_t memory() const;
     Form form() const { return form_; }
     /// REQUIRES: it has codes.
-    const Dictionary& dictionary() const { return *dictionary_; }
+    const Dictionary& dictionary() const {
+        DEBUG_ASSERT(form_ == Form::kCodes);
+        return *dictionary_;
+    }
     /// REQUIRES: it has decimals.
     DecimalForm decimal_form(std::size_t block) const;
 
     /// The zone map: whether a value may be from `low` to `high`. REQUIRES: of integers.
     bool may_have(std::size_t block, std::int64_t low, std::int64_t high) const {
+        DEBUG_ASSERT(form_ == Form::kIntegers);
         return blocks_[block].integers.greatest() >= low && blocks_[block].integers.least() <= high;
     }
     /// Integers, decimals or codes, `width` bytes each.

@@ -5,6 +5,7 @@
 #include <numeric>
 #include <vector>
 
+#include "common/assert.h"
 #include "common/bytes.h"
 
 namespace aerolith {
@@ -85,6 +86,7 @@ void SymbolTable::write(std::string& out) const {
 }
 
 std::uint8_t SymbolTable::code_of(std::string_view text) const {
+    DEBUG_ASSERT(!text.empty());
     const std::uint64_t word = first_word(text);
     for (std::uint8_t code = first_with_[word & 0xff]; code < first_with_[(word & 0xff) + 1];
          ++code)

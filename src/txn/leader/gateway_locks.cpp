@@ -4,6 +4,7 @@
 #include <boost/unordered/unordered_flat_set.hpp>
 
 #include "common/assert.h"
+#include "common/mutex_held.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/lock_wait_event.h"
 
@@ -34,6 +35,7 @@ std::vector<GatewaySessionPtr> GatewayLocks::sessions() {
 }
 
 Result<bool> GatewayLocks::prepare(GatewaySession& session, const Leadership& leader) {
+    DEBUG_ASSERT(is_held(session.mutex));
     if (session.lost) return locks_lost_error();
     if (session.term > leader.term) return false;
     if (session.term < leader.term) {
@@ -54,6 +56,7 @@ Result<bool> GatewayLocks::prepare(GatewaySession& session, const Leadership& le
 }
 
 void GatewayLocks::lose(GatewaySession& session) {
+    DEBUG_ASSERT(is_held(session.mutex));
     session.lost = true;
 }
 

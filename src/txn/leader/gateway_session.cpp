@@ -1,4 +1,6 @@
 #include "txn/leader/gateway_session.h"
+#include "common/assert.h"
+#include "common/mutex_held.h"
 
 #include <algorithm>
 
@@ -16,6 +18,7 @@ SessionHead GatewaySession::head() const {
 }
 
 SessionHead GatewaySession::counts() const {
+    DEBUG_ASSERT(is_held(mutex));
     SessionHead head;
     head.id = id;
     head.process_id = owner.process_id();
@@ -28,6 +31,7 @@ SessionHead GatewaySession::counts() const {
 
 /// Whether what is held makes wait for at least the same.
 bool GatewaySession::covers(const LockTag& tag, std::uint8_t mode) const {
+    DEBUG_ASSERT(is_held(mutex));
     auto found = masks.find(tag);
     if (found == masks.end()) return false;
     const LockMask wanted = lock_conflicts(tag.lock_class, mode);
@@ -41,18 +45,21 @@ bool GatewaySession::covers(const LockTag& tag, std::uint8_t mode) const {
 }
 
 bool GatewaySession::keeps_others_out() const {
+    DEBUG_ASSERT(is_held(mutex));
     return std::ranges::any_of(masks, [](const auto& held) {
         return held.first.lock_class != LockClass::kRelation || (held.second & ~kWeakModes) != 0;
     });
 }
 
 bool GatewaySession::has_session_lock(const LockTag& tag, std::uint8_t mode) const {
+    DEBUG_ASSERT(is_held(mutex));
     return std::ranges::any_of(owner.session_held_, [&](const LockOwner::SessionHeld& held) {
         return held.tag == tag && held.mode == mode;
     });
 }
 
 void GatewaySession::record(const LockTag& tag, std::uint8_t mode, std::uint64_t number) {
+    DEBUG_ASSERT(is_held(mutex));
     LockMask& mask = masks[tag];
     const LockMask before = mask;
     mask |= lock_bit(mode);
@@ -61,6 +68,7 @@ void GatewaySession::record(const LockTag& tag, std::uint8_t mode, std::uint64_t
 }
 
 void GatewaySession::record_claims(std::span<const std::uint64_t> rows, std::uint64_t number) {
+    DEBUG_ASSERT(is_held(mutex));
     std::vector<std::uint64_t>& claimed = owner.claimed_.in_order;
     owner.held_.push_back({{LockClass::kRow, 0, claimed.size()}, 0, 0, LockOwner::Place::kClaims});
     numbers.push_back(number);
@@ -73,11 +81,13 @@ void GatewaySession::record_claims(std::span<const std::uint64_t> rows, std::uin
 }
 
 void GatewaySession::release_unacknowledged(std::uint64_t number) {
+    DEBUG_ASSERT(is_held(mutex));
     release_from = release_from == 0 ? number : std::min(release_from, number);
     release_until = next_number;
 }
 
 bool GatewaySession::forget_after(std::size_t position) {
+    DEBUG_ASSERT(is_held(mutex));
     if (owner.held_.size() <= position) return false;
     release_unacknowledged(numbers[position]);
     std::vector<std::uint64_t>& claimed = owner.claimed_.in_order;

@@ -27,7 +27,7 @@ struct GatewaySession {
 
     LockOwner& owner;
     const std::uint64_t id;
-    std::mutex mutex;  ///< of the rest, and of the owner's lists
+    mutable std::mutex mutex;  ///< of the rest, and of the owner's lists
     /// Under which its locks are registered, or are about to be.
     RaftTerm term = 0;
     /// The last term whose leader is known to have had what is held.

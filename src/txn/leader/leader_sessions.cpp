@@ -1,4 +1,5 @@
 #include "txn/leader/leader_sessions.h"
+#include "common/assert.h"
 
 #include <algorithm>
 
@@ -45,6 +46,7 @@ std::set<RaftNode> LeaderSessions::nodes() {
 
 bool LeaderSessions::bring_up_to_date(RaftNode node, LeaderSession& session,
                                       const SessionHead& head) {
+    DEBUG_ASSERT(session.busy.is_locked());
     if (head.release_from != 0) release(session, head.release_from, UINT64_MAX);
     if (session.acquired.size() != head.held || session.session_held != head.session_held) {
         drop(node, session);
@@ -58,6 +60,7 @@ bool LeaderSessions::bring_up_to_date(RaftNode node, LeaderSession& session,
 }
 
 void LeaderSessions::release(LeaderSession& session, std::uint64_t from, std::uint64_t until) {
+    DEBUG_ASSERT(session.busy.is_locked());
     std::vector<LeaderSession::Acquired>& acquired = session.acquired;
     if (acquired.empty() || acquired.back().number >= until) return;
     auto first = std::ranges::lower_bound(acquired, from, {}, &LeaderSession::Acquired::number);
@@ -67,6 +70,7 @@ void LeaderSessions::release(LeaderSession& session, std::uint64_t from, std::ui
 }
 
 void LeaderSessions::release(LeaderSession& session, const Release& release) {
+    DEBUG_ASSERT(session.busy.is_locked());
     if (release.session.release_from != 0)
         this->release(session, release.session.release_from, release.until);
     if (release.transaction_ended && session.acquired.empty() &&
@@ -84,6 +88,7 @@ void LeaderSessions::end_transaction(LeaderSession& session) {
 }
 
 void LeaderSessions::drop(RaftNode node, LeaderSession& session) {
+    DEBUG_ASSERT(session.busy.is_locked());
     if (session.gone) return;
     session.gone = true;
     end_transaction(session);

@@ -1,6 +1,7 @@
 // What a leader does about shards.
 #include "cluster/commands/list.h"
 #include "cluster/shard_merge.h"
+#include "common/assert.h"
 #include "runtime/jobs.h"
 #include "storage/mvcc_store.h"
 #include "txn/dropped_indexes.h"
@@ -66,6 +67,7 @@ void LeaderTerm::drop_dead_parts() {
 
 /// One that was given up when the term ended may yet come about, and the next would undo it.
 Status LeaderTerm::check_last_change() const {
+    DEBUG_ASSERT(changing_map_.is_locked());
     return ended_.load() ? Status(no_leader_error()) : Status();
 }
 

@@ -1,4 +1,5 @@
 #include "txn/prepared/prepared_locks.h"
+#include "common/assert.h"
 
 #include <algorithm>
 
@@ -9,6 +10,7 @@ PreparedLocks::~PreparedLocks() {
 }
 
 Status PreparedLocks::recover(MvccStore& store) {
+    DEBUG_ASSERT(kept_.empty() && table_.list().empty());
     for (const PreparedTransaction& prepared : TRY(read_prepared_transactions(store)))
         take_up(prepared.hold);
     return {};
