@@ -149,12 +149,14 @@ Answer Connection::execute(const std::string& sql, std::string_view copy_data,
     cancel();
     if (receive()) {
         Answer late;
+        late.timed_out = true;
         late.sqlstate = "57014";
         late.message = "no answer in time; cancelled by the test";
         return late;
     }
     connection_.reset();
     Answer hung;
+    hung.timed_out = true;
     hung.sqlstate = "08006";
     hung.message = "no answer in time, nor to a cancel request";
     return hung;

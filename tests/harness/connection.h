@@ -28,6 +28,7 @@ struct Answer {
     std::string tag;
     long long affected = -1;  ///< by the command tag; -1: it has no count
     std::string sqlstate;     ///< of the error; "08006" when the connection was lost
+    bool timed_out = false;   ///< the test stopped waiting; the error is not the server's
     std::string message, detail, hint;
     std::vector<std::string> copied_out;  ///< lines of COPY TO STDOUT
 };

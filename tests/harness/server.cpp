@@ -169,25 +169,34 @@ class ClusterServer final : public Server {
                 cluster_, kNodes,
                 std::chrono::milliseconds(static_cast<long>(choice.kill_leader * 1000)));
     }
-    ~ClusterServer() override {
-        if (killer_) fmt::print("the leader was killed {} times\n", killer_->kills());
-    }
 
     std::string conninfo() const override {
         return cluster_.conninfo(1 + connections_++ % entrances_);
     }
     std::string kind() const override { return "aerolith"; }
     bool restart(bool kill) override {
-        LeaderKiller::Pause pause;
-        if (killer_ && !kept_) pause = killer_->pause();
+        if (killer_) killer_->pause();
         for (int node = 1; node <= kNodes; ++node) cluster_.signal(node, kill ? SIGKILL : SIGTERM);
         for (int node = 1; node <= kNodes; ++node) cluster_.start(node);
         for (int node = 1; node <= kNodes; ++node) cluster_.wait_until_it_answers(node);
+        if (killer_) killer_->resume();
         return true;
     }
     void keep_leader(bool keep) override {
-        if (killer_ && keep != kept_.owns_lock())
-            kept_ = keep ? killer_->pause() : LeaderKiller::Pause();
+        if (!killer_ || keep == keeps_leader_) return;
+        keeps_leader_ = keep;
+        if (keep)
+            killer_->pause();
+        else
+            killer_->resume();
+    }
+    void finish_failovers() override {
+        if (!killer_) return;
+        const int kills = killer_->finish();
+        fmt::print("the leader was killed {} times\n", kills);
+        if (kills == 0)
+            throw std::runtime_error(
+                "no failover was tested: run more files or lower --kill-leader");
     }
     std::string log_tail() override { return cluster_.log_tail(1); }
 
@@ -198,7 +207,7 @@ class ClusterServer final : public Server {
     const int entrances_;
     mutable int connections_ = 0;
     std::unique_ptr<LeaderKiller> killer_;
-    LeaderKiller::Pause kept_;
+    bool keeps_leader_ = false;
 };
 
 }  // namespace

@@ -34,8 +34,10 @@ class Server {
     /// stop.
     virtual bool restart(bool /*kill*/) { return false; }
     virtual bool running() { return true; }
-    /// Whether its leader stays, though it was chosen to be killed.
+    /// Suspends or resumes the failovers of ServerChoice::kill_leader.
     virtual void keep_leader(bool /*keep*/) {}
+    /// Ends the failovers of ServerChoice::kill_leader. Throws std::runtime_error if one failed or none took place.
+    virtual void finish_failovers() {}
     /// The last lines it logged, to explain a failure.
     virtual std::string log_tail() { return {}; }
 };

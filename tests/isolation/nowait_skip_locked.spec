@@ -16,8 +16,8 @@ session b
   b_all: SELECT id FROM queue ORDER BY id FOR UPDATE SKIP LOCKED
   b_nowait: SELECT id FROM queue WHERE id = 1 FOR UPDATE NOWAIT
   b_share: SELECT id FROM queue WHERE id = 1 FOR SHARE NOWAIT
-  b_timeout: SET LOCAL lock_timeout = '500ms'
-  b_lock: SELECT id FROM queue WHERE id = 1 FOR UPDATE
+  b_timeout: SET LOCAL lock_timeout = '10ms'
+  b_lock (times out): SELECT id FROM queue WHERE id = 1 FOR UPDATE
   b_pop: DELETE FROM queue WHERE id = (SELECT id FROM queue ORDER BY id LIMIT 1 FOR UPDATE SKIP LOCKED) RETURNING id
   b_commit: COMMIT
 
@@ -60,7 +60,6 @@ permutation a_lock b_timeout b_lock b_commit a_commit
 ----
 a_lock: (1)
 b_timeout: SET
-b_lock: waits
 b_lock: ERROR 55P03 canceling statement due to lock timeout
 b_commit: ROLLBACK
 a_commit: COMMIT

@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <thread>
 
+#include "comparison_counts.h"
 #include "harness/cluster_queries.h"
 #include "harness/connection.h"
 #include "harness/server.h"
@@ -15,6 +16,8 @@
 using namespace aerolith::testing;
 
 namespace {
+
+constexpr int kMinComparedPercent = 1;
 
 constexpr unsigned kSessions = 3;
 
@@ -29,8 +32,8 @@ std::unique_ptr<Connection> open(Server& server) {
     return connection;
 }
 
-struct Counts {
-    std::atomic<int> asked{0}, by_index{0}, with_rows{0};
+struct Counts : ComparisonCounts {
+    std::atomic<int> by_index{0}, with_rows{0};
 };
 
 /// Sessions get in each other's way, and rows in that of rows.
@@ -52,15 +55,17 @@ std::string compare(Connection& connection, const IndexSource::Search& search, C
     const std::string sql = fmt::format("SELECT {}, {}", rows(search.condition),
                                         rows("coalesce(" + search.condition + ", false)"));
     const Answer answer = connection.execute(sql);
+    counts.skipped += !answer.ok();
     if (!answer.ok()) return is_expected(answer) ? "" : sql + ": " + answer.summary();
     const auto& row = answer.rows.at(0);
     if (row[0] != row[1])
         return fmt::format("{}\nwith the index: {}\nwithout:        {}", sql, row[0].value_or(""),
                            row[1].value_or(""));
-    ++counts.asked;
+    ++counts.compared;
     counts.with_rows += row[0].has_value();
     const Answer plan = connection.execute(
         fmt::format("EXPLAIN SELECT FROM {} WHERE {}", search.from, search.condition));
+    if (!is_expected(plan)) return "EXPLAIN of " + sql + ": " + plan.summary();
     counts.by_index += std::ranges::any_of(
         plan.rows, [](const auto& line) { return line[0]->find(" terms_") != std::string::npos; });
     return {};
@@ -82,8 +87,8 @@ std::string run_session(Connection& connection, unsigned seed, int statements,
         }
         if (!problem.empty()) return fmt::format("seed {}, statement {}: {}", seed, i, problem);
     }
-    (void)connection.execute("COMMIT");
-    return {};
+    const Answer committed = connection.execute("COMMIT");
+    return is_expected(committed) ? "" : "COMMIT: " + committed.summary();
 }
 
 void run(Server& server, unsigned seed, int statements, bool is_ours, Counts& counts) {
@@ -119,7 +124,8 @@ int main(int argc, char** argv) {
         for (int seed = first; seed < first + seeds; ++seed)
             run(*server, static_cast<unsigned>(seed), statements, kind != "postgres", counts);
         std::printf("%d searches, %d by an inverted index, %d with rows: the same answers\n",
-                    counts.asked.load(), counts.by_index.load(), counts.with_rows.load());
+                    counts.compared.load(), counts.by_index.load(), counts.with_rows.load());
+        counts.report(kMinComparedPercent);
         expect(counts.by_index > 0, "no index was used");
     });
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "comparison_counts.h"
 #include "harness/cluster_queries.h"
 #include "harness/connection.h"
 #include "harness/server.h"
@@ -14,6 +15,8 @@ using namespace aerolith::testing;
 
 namespace {
 
+constexpr int kMinComparedPercent = 1;
+
 /// The rows in no order, or what else was answered.
 std::string printed(const Answer& answer) {
     if (!answer.ok()) return answer.summary();
@@ -22,7 +25,7 @@ std::string printed(const Answer& answer) {
 
 /// Of several faults either may be found first.
 bool same(const Answer& ours, const Answer& theirs) {
-    if (ours.ok() != theirs.ok()) return false;
+    if (ours.timed_out || theirs.timed_out || ours.ok() != theirs.ok()) return false;
     if (!ours.ok()) return !ours.sqlstate.starts_with("XX") && !ours.sqlstate.starts_with("08");
     return printed(ours) == printed(theirs);
 }
@@ -47,6 +50,8 @@ class Comparison {
         }
     }
 
+    const ComparisonCounts& counts() const { return counts_; }
+
   private:
     static std::unique_ptr<Connection> open(Server& server) {
         std::string problem;
@@ -60,9 +65,11 @@ class Comparison {
         expect(same(ours, theirs),
                fmt::format("seed {}, statement {}: {}\nours: {}\nPostgreSQL: {}", seed, number, sql,
                            printed(ours), printed(theirs)));
+        ++(ours.ok() ? counts_.compared : counts_.failed_on_both);
     }
 
     std::unique_ptr<Connection> ours_, theirs_;
+    ComparisonCounts counts_;
 };
 
 }  // namespace
@@ -78,6 +85,6 @@ int main(int argc, char** argv) {
         Comparison comparison(*ours, *theirs);
         for (int seed = first; seed < first + seeds; ++seed)
             comparison.run(static_cast<unsigned>(seed), statements);
-        std::printf("%d seeds of %d statements: the same answers\n", seeds, statements);
+        comparison.counts().report(kMinComparedPercent);
     });
 }

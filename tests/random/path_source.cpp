@@ -37,7 +37,7 @@ constexpr std::string_view kMethods[] = {"type()",     "size()",     "abs()",
                                          "floor()",    "ceiling()",  "double()",
                                          "datetime()", "keyvalue()", "datetime(\"HH24:MI:SS\")"};
 
-std::string quoted(std::string_view text) {
+std::string sql_literal(std::string_view text) {
     std::string out = "'";
     for (char c : text) out.append(c == '\'' ? 2 : 1, c);
     return out + "'";
@@ -149,7 +149,7 @@ std::string PathSource::path() {
 }
 
 std::string PathSource::statement() {
-    std::string target = quoted(document()) + "::jsonb", followed = quoted(path());
+    std::string target = sql_literal(document()) + "::jsonb", followed = sql_literal(path());
     constexpr std::string_view kFunctions[] = {
         "jsonb_path_query_array", "jsonb_path_query_first",    "jsonb_path_exists",
         "jsonb_path_match",       "jsonb_path_query_array_tz", "jsonb_path_match_tz"};
@@ -157,7 +157,7 @@ std::string PathSource::statement() {
     if (kind == 9) return "SELECT " + target + " @? " + followed;
     if (kind == 8) return "SELECT " + target + " @@ " + followed;
     if (kind == 7) return "SELECT " + followed + "::jsonpath";
-    std::string more = ", " + quoted("{\"x\": " + document(1) + "}");
+    std::string more = ", " + sql_literal("{\"x\": " + document(1) + "}");
     if (choices_.happens(50)) more += ", true";
     if (kind == 6) return "SELECT * FROM jsonb_path_query(" + target + ", " + followed + more + ")";
     return "SELECT " + std::string(choices_.one_of(kFunctions)) + "(" + target + ", " + followed +

@@ -5,7 +5,8 @@
 using namespace aerolith::testing;
 
 int main(int argc, char** argv) {
-    return run_twins(argc, argv, 5000, [](Twins&) {
+    constexpr int kMinComparedPercent = 1;
+    return run_twins(argc, argv, 5000, kMinComparedPercent, [](Twins&) {
         return [](Choices& choices) { return PathSource(choices).statement(); };
     });
 }

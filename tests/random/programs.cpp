@@ -131,7 +131,8 @@ class ProgramSource {
 }  // namespace
 
 int main(int argc, char** argv) {
-    return run_twins(argc, argv, 1500, [](Twins& twins) {
+    constexpr int kMinComparedPercent = 1;
+    return run_twins(argc, argv, 1500, kMinComparedPercent, [](Twins& twins) {
         twins.set_up(kTables);
         return [](Choices& choices) { return ProgramSource(choices).statements(); };
     });

@@ -7,7 +7,8 @@
 using namespace aerolith::testing;
 
 int main(int argc, char** argv) {
-    return run_twins(argc, argv, 20000, [&](Twins& twins) {
+    constexpr int kMinComparedPercent = 1;
+    return run_twins(argc, argv, 20000, kMinComparedPercent, [&](Twins& twins) {
         for (const std::string& statement : QuerySource::setup()) twins.set_up(statement);
         // A run that nobody has seen yet must not fail by chance; a chosen one is exact.
         if (argc <= 2 && !std::getenv("AEROLITH_SEED")) twins.ignore_trailing_zeros();

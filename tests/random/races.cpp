@@ -3,6 +3,7 @@
 
 #include <cstdio>
 
+#include "comparison_counts.h"
 #include "harness/cluster_queries.h"
 #include "harness/connection.h"
 #include "harness/server.h"
@@ -10,6 +11,8 @@
 using namespace aerolith::testing;
 
 namespace {
+
+constexpr int kMinComparedPercent = 1;
 
 constexpr const char* kSetUp = R"(
 DROP SCHEMA IF EXISTS race CASCADE; CREATE SCHEMA race; SET search_path = race;
@@ -98,7 +101,8 @@ bool is_clumsy(const Answer& answer) {
 
 /// Which locks are waited for is not compared.
 bool same(const Outcome& ours, const Outcome& theirs) {
-    if (is_clumsy(theirs.second)) return !ours.second.sqlstate.starts_with("XX");
+    if (is_clumsy(theirs.second))
+        return !ours.second.sqlstate.starts_with("XX") && !ours.second.sqlstate.starts_with("08");
     if (ours.second.sqlstate != theirs.second.sqlstate || ours.state != theirs.state) return false;
     return !ours.second.ok() || printed(ours.second) == printed(theirs.second);
 }
@@ -116,13 +120,18 @@ class Race {
         expect(changed.ok(), first + ": " + changed.summary());
         expect(second_->send(second), "the server is gone");
         std::optional<Answer> answer;
+        const auto deadline = std::chrono::steady_clock::now() + kHangTimeout;
         while (!(answer = second_->receive(std::chrono::milliseconds(1))) && !is_blocked()) {
+            expect(std::chrono::steady_clock::now() < deadline,
+                   second + " neither ends nor waits for a lock");
         }
         const Answer committed = first_->execute("COMMIT");
         expect(committed.ok(), committed.summary());
-        if (!answer) answer = second_->receive(std::chrono::seconds(10));
+        if (!answer) answer = second_->receive(kHangTimeout);
         expect(answer.has_value(), second + " does not end");
-        return {std::move(*answer), printed(first_->execute(kState))};
+        const Answer state = first_->execute(kState);
+        expect(state.ok(), "cannot read the catalog: " + state.summary());
+        return {std::move(*answer), printed(state)};
     }
 
   private:
@@ -153,6 +162,7 @@ int main(int argc, char** argv) {
         const auto theirs = start_server({.server = "postgres"});
         Race our_race(*ours), their_race(*theirs);
         int races = 0, different = 0;
+        ComparisonCounts counts;
         for (const std::string first : kStatements) {
             for (const std::string second : kStatements) {
                 if (first.find(first_like) == std::string::npos ||
@@ -161,6 +171,10 @@ int main(int argc, char** argv) {
                 const Outcome our = our_race.run(first, second);
                 const Outcome their = their_race.run(first, second);
                 ++races;
+                if (is_clumsy(their.second))
+                    ++counts.skipped;
+                else
+                    ++(their.second.ok() ? counts.compared : counts.failed_on_both);
                 if (same(our, their)) continue;
                 ++different;
                 std::printf("%s, then %s\nours: %s\n%s\nPostgreSQL: %s\n%s\n\n", first.c_str(),
@@ -169,6 +183,6 @@ int main(int argc, char** argv) {
             }
         }
         expect(different == 0, fmt::format("{} of {} races end otherwise", different, races));
-        std::printf("%d races end as with PostgreSQL\n", races);
+        counts.report(kMinComparedPercent);
     });
 }

@@ -15,6 +15,14 @@ using namespace aerolith::testing;
 
 namespace {
 
+/// Most statements fail, because other sessions have changed their tables.
+constexpr int kMinSucceededPercent = 1;
+
+struct Counts {
+    std::atomic<long> succeeded{0}, failed{0};
+    std::size_t checks = 0;  ///< of constraints and indexes
+};
+
 std::unique_ptr<Connection> open(Server& server) {
     std::string problem;
     auto connection = Connection::open(server.conninfo(), &problem);
@@ -27,14 +35,17 @@ std::unique_ptr<Connection> open(Server& server) {
 
 /// Its tables have the names of the others' too; what it says that another has changed meanwhile is
 /// refused. "": nothing was wrong.
-std::string run_session(Connection& connection, unsigned seed, int statements, int failing) {
+std::string run_session(Connection& connection, unsigned seed, int statements, int failing,
+                        Counts& counts) {
     StatementSource source(seed);
     if (failing > 0)
         (void)connection.execute(fmt::format("SELECT aerolith.fail_allocations({})", failing));
     for (int i = 1; i <= statements; ++i) {
         const std::string sql = source.next();
         const Answer answer = connection.execute(sql);
-        if (answer.sqlstate.starts_with("XX") || answer.sqlstate.starts_with("08"))
+        ++(answer.ok() ? counts.succeeded : counts.failed);
+        if (answer.timed_out || answer.sqlstate.starts_with("XX") ||
+            answer.sqlstate.starts_with("08"))
             return fmt::format("seed {}, statement {}: {}: {}", seed, i, sql, answer.summary());
     }
     (void)connection.execute("ROLLBACK");
@@ -71,11 +82,11 @@ FROM pg_index i JOIN pg_class t ON t.oid = i.indrelid
 JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = i.indkey[0]
 WHERE t.relnamespace = 'random'::regnamespace AND a.atttypid <> 'bool'::regtype)";
 
-std::string line_of(const Answer& answer) {
+std::string line_of(const std::vector<Answer::Row>& rows) {
     std::string line;
-    for (const auto& row : answer.rows)
+    for (const auto& row : rows)
         for (const auto& value : row) line += value.value_or("NULL") + " ";
-    return answer.ok() ? line : answer.summary();
+    return line;
 }
 
 /// How many promises were looked at.
@@ -86,36 +97,39 @@ std::size_t check(Server& server) {
         expect(answer.ok(), sql + ": " + answer.summary());
         return std::move(answer.rows);
     };
-    (void)rows("SET enable_indexscan = off");
+    (void)rows("SET enable_indexscan = off; SET lock_timeout = 0");
     const auto promises = rows(kPromises), indexed = rows(kIndexed);
     for (const auto& promise : promises) {
-        const std::string broken = line_of(connection->execute(*promise[1]));
+        const std::string broken = line_of(rows(*promise[1]));
         expect(broken == "0 ",
                fmt::format("{} is broken: {}: {}", *promise[0], *promise[1], broken));
     }
     for (const auto& index : indexed) {
         (void)rows("SET enable_indexscan = off; SET enable_seqscan = on");
-        const std::string there = line_of(connection->execute(*index[1]));
+        const std::string there = line_of(rows(*index[1]));
         (void)rows("SET enable_indexscan = on; SET enable_seqscan = off");
-        const std::string found = line_of(connection->execute(*index[1]));
+        const std::string found = line_of(rows(*index[1]));
         expect(there == found,
                fmt::format("index {}: {}\nfinds {}\nof    {}", *index[0], *index[1], found, there));
     }
     return promises.size() + indexed.size();
 }
 
-void run(Server& server, unsigned seed, int statements, int sessions, int failing) {
+void run(Server& server, unsigned seed, int statements, int sessions, int failing, Counts& counts) {
     std::vector<std::string> problems(static_cast<std::size_t>(sessions));
     {
         std::vector<std::jthread> threads;
         for (unsigned i = 0; i < problems.size(); ++i)
             threads.emplace_back([&, i] {
-                problems[i] = run_session(*open(server), seed * 100 + i, statements, failing);
+                problems[i] =
+                    run_session(*open(server), seed * 100 + i, statements, failing, counts);
             });
     }
     for (const std::string& problem : problems) expect(problem.empty(), problem);
+    const std::size_t checks = check(server);
+    counts.checks += checks;
     std::printf("seed %u: %d sessions of %d statements, %zu promises hold\n", seed, sessions,
-                statements, check(server));
+                statements, checks);
 }
 
 }  // namespace
@@ -128,6 +142,7 @@ int main(int argc, char** argv) {
     const int first = argument(3, 1), seeds = argument(4, 5), statements = argument(5, 200);
     return run_test([&] {
         const auto server = start_server({.server = kind, .binary = argv[1]});
+        Counts counts;
         for (int seed = first; seed < first + seeds; ++seed) {
             std::string problem;
             const auto connection = Connection::open(server->conninfo(), &problem);
@@ -136,7 +151,13 @@ int main(int argc, char** argv) {
                 "SET client_min_messages = error; DROP SCHEMA IF EXISTS random CASCADE; CREATE "
                 "SCHEMA random");
             expect(made.ok(), made.summary());
-            run(*server, static_cast<unsigned>(seed), statements, argument(6, 6), argument(7, 0));
+            run(*server, static_cast<unsigned>(seed), statements, argument(6, 6), argument(7, 0),
+                counts);
         }
+        fmt::print("{} statements succeeded, {} failed; {} constraints and indexes checked\n",
+                   counts.succeeded.load(), counts.failed.load(), counts.checks);
+        expect(100 * counts.succeeded >= kMinSucceededPercent * (counts.succeeded + counts.failed),
+               fmt::format("fewer than {} % of the statements succeeded", kMinSucceededPercent));
+        expect(counts.checks > 0, "no constraint or index was checked");
     });
 }

@@ -89,7 +89,8 @@ class SubquerySource {
 }  // namespace
 
 int main(int argc, char** argv) {
-    return run_twins(argc, argv, 2000, [&](Twins& twins) {
+    constexpr int kMinComparedPercent = 1;
+    return run_twins(argc, argv, 2000, kMinComparedPercent, [&](Twins& twins) {
         twins.set_up(
             "CREATE TABLE o AS SELECT g id, nullif(g % 4, 3) a, nullif(g % 3, 1) b, nullif(chr(97 "
             "+ g % 3), 'b') t, "

@@ -75,7 +75,8 @@ class TextSource {
 }  // namespace
 
 int main(int argc, char** argv) {
-    return run_twins(argc, argv, 10000, [](Twins&) {
+    constexpr int kMinComparedPercent = 1;
+    return run_twins(argc, argv, 10000, kMinComparedPercent, [](Twins&) {
         return [](Choices& choices) { return TextSource(choices).statement(); };
     });
 }

@@ -12,6 +12,23 @@
 namespace aerolith::testing {
 namespace {
 
+constexpr std::chrono::seconds kFirstTimeout{3}, kRetryTimeout{60};
+
+bool is_timeout(const Answer& answer) {
+    return answer.sqlstate == "57014";
+}
+
+/// Runs a statement that must succeed. On a stalled machine even these can hit statement_timeout.
+void execute_control(Connection& connection, const std::string& sql) {
+    Answer answer = connection.execute(sql);
+    if (is_timeout(answer)) answer = connection.execute("ROLLBACK; " + sql);
+    expect(answer.ok(), sql + ": " + answer.summary());
+}
+
+void set_timeout(Connection& connection, std::chrono::seconds timeout) {
+    execute_control(connection, fmt::format("SET statement_timeout = '{}s'", timeout.count()));
+}
+
 /// The rows in no order, or the error.
 std::string printed(const Answer& answer) {
     if (!answer.ok()) return answer.summary();
@@ -43,7 +60,6 @@ std::unique_ptr<Connection> open(Server& server) {
     (void)connection->execute("CREATE SCHEMA random");
     (void)connection->execute("SET search_path = random");
     (void)connection->execute("SET TimeZone = 'UTC'");
-    (void)connection->execute("SET statement_timeout = '3s'");
     return connection;
 }
 
@@ -51,13 +67,12 @@ Answer try_out(Connection& connection, const std::string& sql) {
     const auto has = [&](std::string_view word) { return sql.find(word) != std::string::npos; };
     const bool defines = has("CREATE FUNCTION"), merges = !defines && has("MERGE");
     const bool changes = defines || merges || has("UPDATE") || has("DELETE");
-    if (!changes) return connection.execute(sql);
-    (void)connection.execute("BEGIN");
-    Answer answer = connection.execute(sql);
+    if (changes) execute_control(connection, "BEGIN");
+    Answer answer = connection.execute(sql, {}, 2 * kRetryTimeout);
     // It has no RETURNING.
     if (merges && answer.ok())
         answer = connection.execute("SELECT * FROM p UNION ALL SELECT * FROM q");
-    (void)connection.execute("ROLLBACK");
+    if (changes && connection.alive()) execute_control(connection, "ROLLBACK");
     return answer;
 }
 
@@ -80,45 +95,63 @@ void Twins::set_up(const std::string& sql) {
     }
 }
 
-std::string Twins::difference(const std::string& sql) {
+Twins::Comparison Twins::compare(const std::string& sql, bool retries) {
     auto ask = [&](Connection& connection) {
         Answer answer = try_out(connection, sql);
         return ignores_zeros_ ? without_trailing_zeros(std::move(answer)) : answer;
     };
     const Answer theirs = ask(*theirs_);
-    if (theirs.sqlstate == "57014") return {};
-    const Answer ours = ask(*ours_);
-    expect(ours_->alive(), "the server ended, or did not answer: " + sql + our_server_->log_tail());
-    if (ours.sqlstate == "57014" || (is_no_answer(theirs) && ours.sqlstate != "XX000")) return {};
-    const bool same = ours.ok() && theirs.ok() ? printed(ours) == printed(theirs)
-                                               : ours.sqlstate == theirs.sqlstate;
-    return same
-               ? std::string()
-               : fmt::format("{}\nours: {}\nPostgreSQL: {}\n", sql, printed(ours), printed(theirs));
+    expect(theirs_->alive(), "PostgreSQL ended, or did not answer: " + sql);
+    if (is_timeout(theirs)) return {Verdict::kSkipped};
+    Answer ours = ask(*ours_);
+    expect(!ours.timed_out, "the server ignored statement_timeout: " + sql);
+    if (retries && is_timeout(ours) && !is_no_answer(theirs)) {
+        fmt::print("retrying with a timeout of {} s: {}\n", kRetryTimeout.count(), sql);
+        set_timeout(*ours_, kRetryTimeout);
+        ours = ask(*ours_);
+        if (ours_->alive()) set_timeout(*ours_, kFirstTimeout);
+    }
+    if (!ours_->alive())
+        throw std::runtime_error("the server ended, or did not answer: " + sql +
+                                 our_server_->log_tail());
+    if (!ours.sqlstate.starts_with("XX")) {
+        if (!ours.ok() && ours.sqlstate == theirs.sqlstate) return {Verdict::kSameError};
+        if (is_no_answer(theirs)) return {Verdict::kSkipped};
+        if (ours.ok() && printed(ours) == printed(theirs)) return {Verdict::kSameResult};
+    }
+    return {is_timeout(ours) ? Verdict::kTimedOut : Verdict::kDifferent,
+            fmt::format("{}\nours: {}\nPostgreSQL: {}\n", sql, printed(ours), printed(theirs))};
 }
 
 std::string Twins::find_differences(const Source& source, unsigned first_seed, unsigned statements,
                                     unsigned wanted) {
     auto differs = [&](const Choices::Record& record) {
         Choices choices(record);
-        return difference(source(choices));
+        const Comparison comparison = compare(source(choices), false);
+        return comparison.verdict == Verdict::kDifferent ? comparison.report : std::string();
     };
+    set_timeout(*ours_, kFirstTimeout);
+    set_timeout(*theirs_, kFirstTimeout);
     std::string found;
     for (unsigned seed = first_seed; seed < first_seed + statements && wanted > 0; ++seed) {
         Choices choices(seed);
-        const std::string first = difference(source(choices));
+        const auto [verdict, first] = compare(source(choices), true);
+        counts_.compared += verdict == Verdict::kSameResult;
+        counts_.failed_on_both += verdict == Verdict::kSameError;
+        counts_.skipped += verdict == Verdict::kSkipped;
         if (first.empty()) continue;
-        const Choices::Record least = shrink(choices.taken(), [&](const Choices::Record& simpler) {
-            return !differs(simpler).empty();
-        });
-        const std::string shrunk = differs(least);
+        std::string shrunk;
+        if (verdict == Verdict::kDifferent)  // shrinking a timeout would take a minute per step
+            shrunk = differs(shrink(choices.taken(), [&](const Choices::Record& simpler) {
+                return !differs(simpler).empty();
+            }));
         found += fmt::format("seed {}: {}\n", seed, shrunk.empty() ? first : shrunk);
         --wanted;
     }
     return found;
 }
 
-int run_twins(int argc, char** argv, unsigned statements,
+int run_twins(int argc, char** argv, unsigned statements, int min_compared_percent,
               const std::function<Twins::Source(Twins&)>& prepare) {
     auto argument = [&](int at, unsigned otherwise) {
         return argc > at ? static_cast<unsigned>(std::atoi(argv[at])) : otherwise;
@@ -131,7 +164,7 @@ int run_twins(int argc, char** argv, unsigned statements,
         Twins twins(argv[1], std::vector<std::string>(first % 2, "--tiny-segments"));
         const std::string found = twins.find_differences(prepare(twins), first, count, wanted);
         expect(found.empty(), found);
-        std::printf("the same answers\n");
+        twins.counts().report(min_compared_percent);
     });
 }
 

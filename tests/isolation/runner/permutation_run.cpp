@@ -81,7 +81,7 @@ void PermutationRun::prepare() {
 void PermutationRun::run_step(const std::string& name) {
     const Spec::Step& step = spec_.steps.at(name);
     SessionState& session = sessions_[step.session];
-    if (!session.waiting.empty()) await(session);  // its timeout ends it
+    if (!session.waiting.empty()) await(session);
     session.connection->send(with_level(step.sql));
     session.waiting = name;
     session.fresh = true;
@@ -107,7 +107,8 @@ void PermutationRun::settle() {
             if (session.waiting.empty()) continue;
             auto answer = session.connection->receive(poll_time);
             if (!answer) {
-                moving = moving || !is_blocked(session.connection->process_id());
+                moving = moving || spec_.steps.at(session.waiting).times_out ||
+                         !is_blocked(session.connection->process_id());
                 continue;
             }
             std::string line = session.waiting + ": " + printed(*answer);

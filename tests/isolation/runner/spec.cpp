@@ -80,7 +80,11 @@ class SpecReader {
         if (name == "setup") {
             continued_ = &(spec_.sessions.back().setup = sql);
         } else {
-            auto [step, is_new] = spec_.steps.try_emplace(name, spec_.sessions.size() - 1, sql);
+            constexpr std::string_view kTimesOut = " (times out)";
+            const bool times_out = name.ends_with(kTimesOut);
+            if (times_out) name.resize(name.size() - kTimesOut.size());
+            auto [step, is_new] =
+                spec_.steps.try_emplace(name, spec_.sessions.size() - 1, sql, times_out);
             if (!is_new) fail("a second step " + name);
             continued_ = &step->second.sql;
         }

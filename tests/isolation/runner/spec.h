@@ -16,6 +16,7 @@ struct Spec {
     struct Step {
         std::size_t session;
         std::string sql;
+        bool times_out = false;  ///< ends by its own timeout, so it is never reported as waiting
     };
     struct Permutation {
         std::size_t line;  ///< counted from 1

@@ -35,15 +35,6 @@ std::string query_line(const Record& record, const Answer& answer) {
     return record.label.empty() ? line : line + " " + record.label;
 }
 
-/// A new leader leaves out values of sequences that the last one may have given out, and ends
-/// SERIALIZABLE transactions that had begun: a file that would see that says so by its words.
-bool sees_changes_of_leader(const Script& script) {
-    static const std::regex words("nextval|SEQUENCE|IDENTITY|SERIALIZABLE|(^|[^a-z])(big)?serial",
-                                  std::regex::icase);
-    return std::any_of(script.lines.begin(), script.lines.end(),
-                       [](const std::string& line) { return std::regex_search(line, words); });
-}
-
 }  // namespace
 
 Tally Runner::run(const std::string& path) {
@@ -54,63 +45,61 @@ Tally Runner::run(const std::string& path) {
     connections_.clear();
     lost_ = false;
     script_ = read_script(path);
-    server_.keep_leader(sees_changes_of_leader(script_));
-    begin_file(path);
+    expected_failures_ = 0;
+    const auto start = std::chrono::steady_clock::now();
+    try {
+        database_.emplace(server_, "t_" + std::filesystem::path(path).stem().string());
+        run_records();
+        connections_.clear();
+        if (server_.running()) database_->drop();
+    } catch (const std::exception& problem) {
+        fail(Record{.file = path}, problem.what());
+    }
+    server_.keep_leader(false);
+    if (update_) save();
+    const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - start;
+    fmt::print(
+        "{:<6} {:>4} {:>6.2f} s  {}{}\n", tally_.failed ? "FAILED" : "ok",
+        tally_.passed + tally_.failed, elapsed.count(), path,
+        expected_failures_ ? fmt::format(" (expected failures: {})", expected_failures_) : "");
+    for (const auto& problem : problems_) fmt::print("{}", problem);
+    std::fflush(stdout);
+    return tally_;
+}
+
+void Runner::run_records() {
     for (const Record& record : script_.records) {
         if (!record.runs_on(server_.kind())) continue;
         if (record.kind == Record::Kind::kHalt) break;
         run_record(record);
         if (lost_) break;
     }
-    connections_.clear();
-    if (update_) save();
-    fmt::print("{:<6} {:>4}  {}\n", tally_.failed ? "FAILED" : "ok", tally_.passed + tally_.failed,
-               path);
-    for (const auto& problem : problems_) fmt::print("{}", problem);
-    std::fflush(stdout);
-    return tally_;
-}
-
-void Runner::begin_file(const std::string& path) {
-    schema_ = "t_" + std::filesystem::path(path).stem().string();
-    std::string problem;
-    auto connection = Connection::open(server_.conninfo(), &problem);
-    Answer answer;
-    if (connection) {
-        connection->execute(fmt::format("DROP SCHEMA IF EXISTS {} CASCADE", schema_));
-        answer = connection->execute(fmt::format("CREATE SCHEMA {}", schema_));
-        problem = answer.summary();
-    }
-    if (!connection || !answer.ok()) {
-        Record none;
-        none.file = path;
-        fail(none, "cannot create the schema of this file: " + problem);
-        lost_ = true;
-    }
 }
 
 Connection& Runner::connection(const std::string& name) {
     auto& connection = connections_[name];
-    if (!connection || !connection->alive()) {
-        std::string problem;
-        connection = Connection::open(server_.conninfo(), &problem);
-        if (!connection) throw std::runtime_error("cannot connect: " + problem);
-        connection->execute(fmt::format("SET search_path = {}", schema_));
-        connection->execute("SET TimeZone = 'UTC'");
-    }
+    if (!connection || !connection->alive()) connection = database_->connect();
     return *connection;
+}
+
+bool Runner::server_survived() {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+    while (server_.running() && std::chrono::steady_clock::now() < deadline) {
+        if (Connection::open(server_.conninfo())) return true;
+        std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    }
+    return false;
 }
 
 void Runner::run_record(const Record& record) {
     if (record.sql.empty()) return command(record);
     try {
         Connection& on = connection(record.connection);
-        Answer answer = on.execute(record.sql, record.copy_data);
+        Answer answer = on.execute(record.sql, record.copy_data, kStatementLimit);
         if (update_) rewrite(record, answer);
         check(record, answer);
         if (!on.alive()) {
-            std::this_thread::sleep_for(std::chrono::milliseconds(500));  // a crash takes a moment
-            lost_ = !server_.running();
+            lost_ = !server_survived();
             if (lost_) fail(record, "the server ended:\n" + server_.log_tail());
         }
     } catch (const std::exception& problem) {
@@ -120,6 +109,8 @@ void Runner::run_record(const Record& record) {
 }
 
 void Runner::command(const Record& record) {
+    if (record.kind == Record::Kind::kKeepLeader) return server_.keep_leader(true);
+    if (record.kind == Record::Kind::kReleaseLeader) return server_.keep_leader(false);
     connections_.clear();
     if (record.kind == Record::Kind::kReconnect) return;
     if (!server_.restart(record.kind == Record::Kind::kCrash)) {
@@ -128,55 +119,62 @@ void Runner::command(const Record& record) {
 }
 
 void Runner::check(const Record& record, const Answer& answer) {
+    if (answer.timed_out) return fail(record, "    " + answer.message);
     if (update_) {
         ++tally_.passed;
         return;
     }
-    int failed_before = tally_.failed;
-    if (record.expects_error) {
-        check_error(record, answer);
-    } else if (!answer.ok()) {
-        fail(record, fmt::format("    error {}\n{}", answer.summary(), join(error_lines(answer))));
-    } else if (record.kind == Record::Kind::kQuery) {
-        check_rows(record, answer);
-    } else if (record.affected >= 0 && answer.affected != record.affected) {
-        fail(record,
-             fmt::format("    expected {} rows, got {}\n", record.affected, answer.affected));
+    const std::string problem = mismatch(record, answer);
+    const bool is_server_fault =
+        answer.sqlstate.starts_with("XX") || answer.sqlstate.starts_with("08");
+    if (record.fails_on == server_.kind()) {
+        if (problem.empty()) return fail(record, "    passes unexpectedly: remove its xfail line");
+        if (is_server_fault) return fail(record, problem);
+        ++expected_failures_;
+    } else if (!problem.empty()) {
+        return fail(record, problem);
     }
-    if (tally_.failed == failed_before) ++tally_.passed;
+    ++tally_.passed;
 }
 
-void Runner::check_error(const Record& record, const Answer& answer) {
+std::string Runner::mismatch(const Record& record, const Answer& answer) {
+    if (record.expects_error) return error_mismatch(record, answer);
+    if (!answer.ok())
+        return fmt::format("    error {}\n{}", answer.summary(), join(error_lines(answer)));
+    if (record.kind == Record::Kind::kQuery) return rows_mismatch(record, answer);
+    if (record.affected >= 0 && answer.affected != record.affected)
+        return fmt::format("    expected {} rows, got {}\n", record.affected, answer.affected);
+    return {};
+}
+
+std::string Runner::error_mismatch(const Record& record, const Answer& answer) {
     bool same = !answer.ok() && answer.sqlstate != "08006" &&
                 (record.sqlstate.empty() || record.sqlstate == answer.sqlstate) &&
                 message_matches(record.message, answer.message) &&
                 (!record.has_expected || record.expected == error_lines(answer));
-    if (same) return;
-    fail(record,
-         fmt::format("    expected error {} {}\n{}    got {}\n{}", record.sqlstate, record.message,
-                     join(record.expected), answer.summary(), join(error_lines(answer))));
+    if (same) return {};
+    return fmt::format("    expected error {} {}\n{}    got {}\n{}", record.sqlstate,
+                       record.message, join(record.expected), answer.summary(),
+                       join(error_lines(answer)));
 }
 
-void Runner::check_rows(const Record& record, const Answer& answer) {
+std::string Runner::rows_mismatch(const Record& record, const Answer& answer) {
     if (answer.returns_rows && answer.columns != (record.types == "-" ? 0 : record.types.size())) {
-        fail(record,
-             fmt::format("    expected {} columns, got {}\n", record.types.size(), answer.columns));
-        return;
+        return fmt::format("    expected {} columns, got {}\n", record.types.size(),
+                           answer.columns);
     }
     auto rows = result_lines(answer, record.sort, false);
     if (!record.label.empty()) {
         auto [first, is_new] = labelled_.try_emplace(record.label, rows);
         if (!is_new && first->second != rows) {
-            fail(record, fmt::format("    differs from the earlier result \"{}\"\n", record.label));
-            return;
+            return fmt::format("    differs from the earlier result \"{}\"\n", record.label);
         }
     }
     const auto& expected = record.expected;
     bool same = rows == expected || result_lines(answer, record.sort, true) == expected ||
                 (expected.size() == 1 && hash_line(answer, record.sort) == expected[0]);
-    if (!same) {
-        fail(record, fmt::format("    expected\n{}    got\n{}", join(expected), join(rows)));
-    }
+    if (same) return {};
+    return fmt::format("    expected\n{}    got\n{}", join(expected), join(rows));
 }
 
 void Runner::fail(const Record& record, const std::string& problem) {
@@ -189,7 +187,8 @@ void Runner::fail(const Record& record, const std::string& problem) {
 }
 
 void Runner::rewrite(const Record& record, const Answer& answer) {
-    if (record.file != script_.path) return;
+    if (record.file != script_.path || record.fails_on == server_.kind() || answer.timed_out)
+        return;
     Rewrite change{record.header, record.block, record.end, script_.lines[record.header], {}};
     bool is_query = answer.returns_rows || !answer.copied_out.empty();
     if (!answer.ok()) {

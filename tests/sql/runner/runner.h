@@ -2,16 +2,18 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "harness/connection.h"
 #include "harness/suite.h"
 #include "sql/runner/script.h"
+#include "sql/runner/test_database.h"
 
 namespace aerolith::testing {
 
-/// Runs .slt files against one server, each in a schema of its own.
+/// Runs .slt files against one server, each in a database of its own.
 class Runner {
   public:
     /// `update`: rewrite what the files expect to what the server answers.
@@ -21,12 +23,16 @@ class Runner {
     Tally run(const std::string& path);
 
   private:
-    void begin_file(const std::string& path);
+    void run_records();
+    /// Waits until the server either accepts a connection or has exited; returns true in the first case.
+    bool server_survived();
     Connection& connection(const std::string& name);
     void run_record(const Record& record);
     void check(const Record& record, const Answer& answer);
-    void check_error(const Record& record, const Answer& answer);
-    void check_rows(const Record& record, const Answer& answer);
+    /// These return how the answer differs from the record's expectation, or an empty string if it matches.
+    std::string mismatch(const Record& record, const Answer& answer);
+    std::string error_mismatch(const Record& record, const Answer& answer);
+    std::string rows_mismatch(const Record& record, const Answer& answer);
     void command(const Record& record);
     void fail(const Record& record, const std::string& problem);
     void rewrite(const Record& record, const Answer& answer);
@@ -35,11 +41,12 @@ class Runner {
     Server& server_;
     bool update_;
     Script script_;
-    std::string schema_;
+    std::optional<TestDatabase> database_;
     std::map<std::string, std::unique_ptr<Connection>> connections_;
     std::map<std::string, std::vector<std::string>> labelled_;
     std::vector<std::string> problems_;
     Tally tally_;
+    int expected_failures_ = 0;
     bool lost_ = false;
     /// In update mode: lines [block, end) of the record at `header` become these, and its first
     /// line this.

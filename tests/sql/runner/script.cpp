@@ -24,6 +24,7 @@ class Reader {
             }
             read_directive();
         }
+        if (keeps_leader_) fail("\"keep-leader end\" is missing");
     }
 
   private:
@@ -38,6 +39,14 @@ class Reader {
         if (word == "skipif" || word == "onlyif") {
             if (!(words >> argument)) fail("which server?");
             (word == "skipif" ? next_.skip : next_.only).insert(argument);
+            if (next_.skip.contains("aerolith") || next_.only.contains("postgresql"))
+                fail("records cannot be skipped on aerolith; use \"xfail aerolith REASON\"");
+        } else if (word == "xfail") {
+            if (!(words >> next_.fails_on >> argument))
+                fail("xfail requires a server and a reason");
+        } else if (word == "keep-leader") {
+            words >> argument;
+            read_keep_leader(argument);
         } else if (word == "connection") {
             if (!(words >> next_.connection)) fail("which connection?");
         } else if (word == "hash-threshold") {
@@ -55,6 +64,14 @@ class Reader {
             fail(fmt::format("unknown directive \"{}\"", word));
         }
         ++at_;
+    }
+
+    void read_keep_leader(const std::string& argument) {
+        const std::string expected = keeps_leader_ ? "end" : "begin";
+        if (argument != expected) fail(fmt::format("expected \"keep-leader {}\"", expected));
+        keeps_leader_ = !keeps_leader_;
+        next_.kind = keeps_leader_ ? Record::Kind::kKeepLeader : Record::Kind::kReleaseLeader;
+        finish();
     }
 
     void read_command(const std::string& word) {
@@ -142,6 +159,7 @@ class Reader {
     Script& script_;
     const std::vector<std::string>& lines_;
     std::size_t at_ = 0;
+    bool keeps_leader_ = false;
     Record next_;
 };
 

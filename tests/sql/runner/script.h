@@ -9,7 +9,16 @@ namespace aerolith::testing {
 /// One record of an .slt file: what to run and what to expect. See tests/sql/README.md for the
 /// form.
 struct Record {
-    enum class Kind { kStatement, kQuery, kRestart, kCrash, kReconnect, kHalt };
+    enum class Kind {
+        kStatement,
+        kQuery,
+        kRestart,
+        kCrash,
+        kReconnect,
+        kHalt,
+        kKeepLeader,
+        kReleaseLeader
+    };
     enum class Sort { kNone, kRows, kValues };
 
     /// Whether its skipif and onlyif lines let it run on this server.
@@ -21,6 +30,7 @@ struct Record {
     std::string file;
     std::size_t line = 0;  ///< of "statement" or "query", counted from 1
     std::set<std::string> skip, only;
+    std::string fails_on;    ///< the server named by xfail, or empty
     std::string connection;  ///< empty: the first one
     std::string sql;
     std::string copy_data;
