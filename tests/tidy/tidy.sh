@@ -94,6 +94,12 @@ rule "What a thread has of its own is in a function that is not inlined: a fiber
     /thread_local/ && !is_apart { print FILENAME ":" FNR ": " $0 }
     ' $(printf '%s\n' "${code[@]}" | grep '^src/' | grep -vE '^src/(common|runtime|storage)/'))"
 
+rule "Tests wait for events and do not sleep (tests/harness/README.md)" "$(
+    printf '%s\n' "${code[@]}" | grep -E '^tests/|_test\.(cpp|h)$|/test_[a-z_]+\.h$' \
+        | grep -vx 'src/common/timing_for_test.h' \
+        | xargs grep -nE '\b(sleep_for|sleep_until|usleep|nanosleep)\(|(^ *|::|[;)] )sleep\('
+    files sh | grep '^tests/' | grep -vx 'tests/harness/timing.sh' | xargs grep -nE '\bsleep +[0-9.$"]')"
+
 rule "Headers begin with #pragma once" "$(printf '%s\n' "${code[@]}" | grep '\.h$' \
     | xargs grep -L '^#pragma once')"
 

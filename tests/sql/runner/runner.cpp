@@ -6,7 +6,6 @@
 #include <filesystem>
 #include <fstream>
 #include <regex>
-#include <thread>
 
 #include "sql/runner/results.h"
 
@@ -83,12 +82,8 @@ Connection& Runner::connection(const std::string& name) {
 }
 
 bool Runner::server_survived() {
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
-    while (server_.running() && std::chrono::steady_clock::now() < deadline) {
-        if (Connection::open(server_.conninfo())) return true;
-        std::this_thread::sleep_for(std::chrono::milliseconds(10));
-    }
-    return false;
+    return eventually([&] { return !server_.running() || Connection::open(server_.conninfo()); }) &&
+           server_.running();
 }
 
 void Runner::run_record(const Record& record) {
