@@ -120,14 +120,13 @@ class Race {
         expect(changed.ok(), first + ": " + changed.summary());
         expect(second_->send(second), "the server is gone");
         std::optional<Answer> answer;
-        const auto deadline = std::chrono::steady_clock::now() + kHangTimeout;
+        const Stopwatch waiting;
         while (!(answer = second_->receive(std::chrono::milliseconds(1))) && !is_blocked()) {
-            expect(std::chrono::steady_clock::now() < deadline,
-                   second + " neither ends nor waits for a lock");
+            expect(waiting.elapsed() < kHangTimeout, second + " neither ends nor waits for a lock");
         }
         const Answer committed = first_->execute("COMMIT");
         expect(committed.ok(), committed.summary());
-        if (!answer) answer = second_->receive(kHangTimeout);
+        if (!answer) answer = second_->receive();
         expect(answer.has_value(), second + " does not end");
         const Answer state = first_->execute(kState);
         expect(state.ok(), "cannot read the catalog: " + state.summary());

@@ -68,7 +68,7 @@ Answer try_out(Connection& connection, const std::string& sql) {
     const bool defines = has("CREATE FUNCTION"), merges = !defines && has("MERGE");
     const bool changes = defines || merges || has("UPDATE") || has("DELETE");
     if (changes) execute_control(connection, "BEGIN");
-    Answer answer = connection.execute(sql, {}, 2 * kRetryTimeout);
+    Answer answer = connection.execute(sql);
     // It has no RETURNING.
     if (merges && answer.ok())
         answer = connection.execute("SELECT * FROM p UNION ALL SELECT * FROM q");

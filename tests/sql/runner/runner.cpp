@@ -45,7 +45,7 @@ Tally Runner::run(const std::string& path) {
     lost_ = false;
     script_ = read_script(path);
     expected_failures_ = 0;
-    const auto start = std::chrono::steady_clock::now();
+    const Stopwatch stopwatch;
     try {
         database_.emplace(server_, "t_" + std::filesystem::path(path).stem().string());
         run_records();
@@ -56,10 +56,9 @@ Tally Runner::run(const std::string& path) {
     }
     server_.keep_leader(false);
     if (update_) save();
-    const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - start;
     fmt::print(
         "{:<6} {:>4} {:>6.2f} s  {}{}\n", tally_.failed ? "FAILED" : "ok",
-        tally_.passed + tally_.failed, elapsed.count(), path,
+        tally_.passed + tally_.failed, stopwatch.elapsed().count(), path,
         expected_failures_ ? fmt::format(" (expected failures: {})", expected_failures_) : "");
     for (const auto& problem : problems_) fmt::print("{}", problem);
     std::fflush(stdout);
@@ -90,7 +89,7 @@ void Runner::run_record(const Record& record) {
     if (record.sql.empty()) return command(record);
     try {
         Connection& on = connection(record.connection);
-        Answer answer = on.execute(record.sql, record.copy_data, kStatementLimit);
+        Answer answer = on.execute(record.sql, record.copy_data);
         if (update_) rewrite(record, answer);
         check(record, answer);
         if (!on.alive()) {

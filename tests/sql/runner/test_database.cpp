@@ -35,9 +35,9 @@ std::unique_ptr<Connection> connect_to(const std::string& conninfo) {
 /// Returns the last column. Retries while exiting sessions still use the object (55006).
 std::vector<std::string> execute_checked(Connection& connection, const std::string& sql) {
     constexpr int kMaxAttempts = 20;  // the server waits five seconds in each
-    Answer answer = connection.execute(sql, {}, kStatementLimit);
+    Answer answer = connection.execute(sql);
     for (int attempt = 1; answer.sqlstate == "55006" && attempt < kMaxAttempts; ++attempt)
-        answer = connection.execute(sql, {}, kStatementLimit);
+        answer = connection.execute(sql);
     if (!answer.ok()) throw std::runtime_error(sql + ": " + answer.summary() + " " + answer.detail);
     std::vector<std::string> values;
     for (const Answer::Row& row : answer.rows) values.push_back(row.back().value_or(""));

@@ -9,9 +9,6 @@
 
 namespace aerolith::testing {
 
-/// Limit for one statement. It only ends hangs, so it is far above the duration of any test statement.
-inline constexpr std::chrono::minutes kStatementLimit{5};
-
 /// The database `sql_test`, created for one .slt file. All methods throw std::runtime_error on failure.
 class TestDatabase {
   public:
