@@ -36,6 +36,12 @@ profile_worst() {
 # DuckDB divides in floating point and does not pad texts.
 rounded() { awk -F '|' -v OFS='|' '{ for (i = 1; i <= NF; i++) { sub(/ +$/, "", $i); if ($i ~ /^-?[0-9.]+$/) $i = sprintf("%.9g", $i) } print }' | sort; }
 
+# generate_tpc <tpch or tpcds> <scale>: writes the benchmark's data and queries into $work.
+generate_tpc() {
+    micromamba create --quiet --yes --prefix "$work/duckdb" --override-channels --channel conda-forge python-duckdb=0.10.3 > /dev/null
+    (cd "$work" && duckdb/bin/python "$here/$1/generate.py" "$2")
+}
+
 "$binary" version
 declare -A host=([pg]=$work/pgsock [ours]=$work/oursock) port=([pg]=$(free_port) [ours]=$(free_port))
 chmod 755 "$work"; mkdir "$work/pg" "$work/pgsock" "$work/ours" "$work/oursock"

@@ -10,8 +10,7 @@ work=$(mktemp -d /tmp/aerolith-tpcds.XXXXXX)
 pg_options='-c shared_buffers=2GB -c jit=off -c random_page_cost=1.1'
 . "$here/servers.sh"
 export PGOPTIONS='-c work_mem=256MB'
-micromamba create --quiet --yes --prefix "$work/duckdb" --override-channels --channel conda-forge python-duckdb=0.10.3 > /dev/null
-(cd "$work" && duckdb/bin/python "$here/tpcds/generate.py" "$scale")
+generate_tpc tpcds "$scale"
 
 declare -A took
 for server in pg ours; do

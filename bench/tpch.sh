@@ -1,19 +1,20 @@
 #!/usr/bin/env bash
 # Measures TPC-H against PostgreSQL 15 (tuned, two workers) and DuckDB (two threads) in the same run: loading, indexes, size, and each
-# of the 22 queries, warm, the least time of several runs. All three have to give the same rows. DuckDB makes the data and comes from npm.
+# of the 22 queries, warm, the least time of several runs. All three have to give the same rows. The measured DuckDB comes from npm.
+# The data and the query texts come from a DuckDB with the TPC-H generator built in, which micromamba installs from conda-forge.
 #   bench/tpch.sh BINARY [scale, 1] [runs, 3]
 set -euo pipefail
 binary=$1 scale=${2:-1} runs=${3:-3} here=$(dirname "$(realpath "$0")")
+command -v micromamba > /dev/null || { echo "TPC-H is left out: it needs micromamba."; exit 0; }
 work=$(mktemp -d /tmp/aerolith-tpch.XXXXXX)
 pg_options='-c random_page_cost=1.1'
 . "$here/duckdb.sh"
 
+generate_tpc tpch "$scale"
 tables='region nation supplier customer part partsupp orders lineitem'
 {
     tr '\n' ' ' < "$here/tpch/schema.sql" | sed -E 's/, +PRIMARY KEY \([^)]*\)//g; s/ PRIMARY KEY//g'
-    echo "SET VARIABLE scale = $scale;"
-    cat "$here/tpch/generate.sql"
-    for table in $tables; do echo "COPY $table TO '$work/$table.tsv' (DELIMITER '\t', QUOTE '', HEADER false);"; done
+    for table in $tables; do echo "COPY $table FROM '$work/$table.tsv' (DELIMITER '\t', QUOTE '', HEADER false);"; done
 } | duckdb > /dev/null
 
 printf '%-28s %10s %10s %8s\n' "TPC-H, scale $scale" aerolith postgresql
@@ -44,6 +45,6 @@ report 'size on disk' "$(megabytes ours)" "$(megabytes pg)" MB
 for table in $tables; do sql ours -c "ALTER TABLE $table SET (segments = on)" -c "SELECT count(*) FROM $table" -c "ALTER TABLE $table RESET (segments)"; done > /dev/null
 begin_comparison
 for number in $(seq 22); do
-    compare_three "Q$number" "$(awk -v RS= -v wanted=$((number + 1)) 'NR == wanted' "$here/tpch/queries.sql")"
+    compare_three "Q$number" "$(< "$work/$number.sql")"
 done
 end_comparison
