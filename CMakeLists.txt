@@ -17,6 +17,7 @@ include(cmake/PrecompiledHeaders.cmake)
 include(cmake/UnityBatches.cmake)
 include(cmake/AerolithLibrary.cmake)
 include(cmake/Antlr.cmake)
+include(cmake/PostgresFacts.cmake)
 include(cmake/Protobuf.cmake)
 
 enable_testing()

@@ -19,13 +19,13 @@ using enum CastMethod;
 constexpr OperatorSpec kOperatorFacts[] = {
 #define OPERATOR(oid, name, left, right, result, function, commutator, negator, kind) \
     {oid, name, left, right, result, function, commutator, negator, kind},
-#include "functions/tables/operators.def"
+#include "postgresql/operators.def"
 #undef OPERATOR
 };
 
 constexpr CastSpec kCastFacts[] = {
 #define CAST(source, target, context, method, function) {source, target, context, method, function},
-#include "functions/tables/casts.def"
+#include "postgresql/casts.def"
 #undef CAST
 };
 

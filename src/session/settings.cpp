@@ -4,6 +4,7 @@
 #include <boost/unordered/unordered_flat_map.hpp>
 
 #include "common/version.h"
+#include "postgresql/setting_summaries.h"
 #include "session/setting_values.h"
 
 namespace aerolith {

@@ -21,7 +21,8 @@ struct FixedLine {
 constexpr FixedLine kFixedLines[] = {
 #define FIXED_TABLE(schema, table) {schema, table, {}},
 #define FIXED_ROW(row) {{}, {}, row},
-#include "sysviews/facts/fixed_rows.def"
+#include "postgresql/catalog_rows.def"
+#include "postgresql/conformance_rows.def"
 #undef FIXED_TABLE
 #undef FIXED_ROW
 };

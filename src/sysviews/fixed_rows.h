@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-/// Makes the rows of a table that has the same ones in every database (facts/fixed_rows.def); null:
+/// Makes the rows of a table that has the same ones in every database (see cmake/postgresql); null:
 /// it is none.
 using RowProducer = Status (*)(SystemViewContext& context, const VirtualTable::Emit& emit);
 RowProducer fixed_rows_of(std::string_view schema, std::string_view table);

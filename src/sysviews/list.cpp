@@ -37,7 +37,7 @@ struct KeyFact {
 };
 constexpr KeyFact kKeys[] = {
 #define KEY(...) {__VA_ARGS__},
-#include "sysviews/facts/keys.def"
+#include "postgresql/keys.def"
 #undef KEY
 };
 

@@ -1,5 +1,6 @@
 #include "catalog/citext/citext.h"
 #include "functions/registry.h"
+#include "postgresql/extension_comments.h"
 #include "types/own/own_types.h"
 
 namespace aerolith {
@@ -149,7 +150,7 @@ std::vector<CastSpec> citext_casts() {
 AvailableExtension citext_extension() {
     return {"citext",
             "1.6",
-            "data type for case-insensitive character strings",
+            extension_comment::citext,
             citext_functions(),
             "citext",
             citext_operators(),

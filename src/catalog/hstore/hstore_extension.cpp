@@ -1,5 +1,6 @@
 #include "catalog/hstore/hstore.h"
 #include "functions/registry.h"
+#include "postgresql/extension_comments.h"
 #include "types/own/own_types.h"
 
 namespace aerolith {
@@ -117,7 +118,7 @@ std::vector<AvailableExtension::Operator> hstore_operators() {
 AvailableExtension hstore_extension() {
     return {"hstore",
             "1.8",
-            "data type for storing sets of (key, value) pairs",
+            extension_comment::hstore,
             hstore_functions(),
             "hstore",
             hstore_operators(),

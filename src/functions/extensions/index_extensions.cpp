@@ -1,18 +1,19 @@
 // Extensions that let indexes be what they could not be without them. They have no functions.
 #include "functions/extensions/extensions.h"
+#include "postgresql/extension_comments.h"
 
 namespace aerolith {
 
 AvailableExtension bloom_extension() {
-    return {"bloom", "1.0", "bloom access method - signature file based index", {}};
+    return {"bloom", "1.0", extension_comment::bloom, {}};
 }
 
 AvailableExtension btree_gin_extension() {
-    return {"btree_gin", "1.3", "support for indexing common datatypes in GIN", {}};
+    return {"btree_gin", "1.3", extension_comment::btree_gin, {}};
 }
 
 AvailableExtension btree_gist_extension() {
-    return {"btree_gist", "1.7", "support for indexing common datatypes in GiST", {}};
+    return {"btree_gist", "1.7", extension_comment::btree_gist, {}};
 }
 
 }  // namespace aerolith

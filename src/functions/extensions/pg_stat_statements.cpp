@@ -1,6 +1,7 @@
 // PostgreSQL 15 manual, F.32: the columns of its version 1.10, over what aerolith.statements has of each
 // node. Those of planning, blocks, WAL and JIT are 0.
 #include "functions/extensions/extensions.h"
+#include "postgresql/extension_comments.h"
 
 namespace aerolith {
 
@@ -27,7 +28,7 @@ FROM aerolith.statements GROUP BY userid, dbid, statement)";
     using type_oid::kOid, type_oid::kVoid;
     return {.name = "pg_stat_statements",
             .version = "1.10",
-            .comment = "track planning and execution statistics of all SQL statements executed",
+            .comment = extension_comment::pg_stat_statements,
             .functions = {{"pg_stat_statements_reset",
                            {},
                            kVoid,

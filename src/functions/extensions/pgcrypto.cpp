@@ -8,6 +8,7 @@
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
+#include "postgresql/extension_comments.h"
 
 /// Hashes by OpenSSL, those of passwords by libxcrypt.
 namespace aerolith {
@@ -115,7 +116,7 @@ AvailableExtension pgcrypto_extension() {
     constexpr Volatility kVolatile = Volatility::kVolatile;
     return {"pgcrypto",
             "1.3",
-            "cryptographic functions",
+            extension_comment::pgcrypto,
             {
                 {"digest", {kText, kText}, kBytea, "aerolith.hash($1, $2)"},
                 {"digest", {kBytea, kText}, kBytea, "aerolith.hash($1, $2)"},

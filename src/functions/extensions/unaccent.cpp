@@ -5,6 +5,7 @@
 #include "functions/full_text/dictionaries/templates.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
+#include "postgresql/extension_comments.h"
 #include "types/full_text/languages.h"
 #include "types/text/utf8.h"
 
@@ -71,7 +72,7 @@ AvailableExtension unaccent_extension() {
     AvailableExtension extension{
         "unaccent",
         "1.1",
-        "text search dictionary that removes accents",
+        extension_comment::unaccent,
         {{"unaccent", {kText}, kText, "aerolith.without_accents($1)", Volatility::kStable},
          {"unaccent",
           {fts::kRegdictionary, kText},

@@ -3,6 +3,7 @@
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
+#include "postgresql/extension_comments.h"
 
 /// The versions of UUIDs of RFC 4122.
 namespace aerolith {
@@ -59,7 +60,7 @@ AvailableExtension uuid_ossp_extension() {
     return {
         "uuid-ossp",
         "1.1",
-        "generate universally unique identifiers (UUIDs)",
+        extension_comment::uuid_ossp,
         {
             {"uuid_nil", {}, kUuid, "pg_catalog.uuid '00000000-0000-0000-0000-000000000000'"},
             {"uuid_ns_dns", {}, kUuid, "pg_catalog.uuid '6ba7b810-9dad-11d1-80b4-00c04fd430c8'"},

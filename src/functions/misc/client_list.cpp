@@ -65,7 +65,7 @@ struct SqlWord {
 };
 constexpr SqlWord kSqlWords[] = {
 #define KEYWORD(word, category, label) {word, category, label},
-#include "functions/tables/keywords.def"
+#include "postgresql/keywords.def"
 #undef KEYWORD
 };
 

@@ -14,7 +14,7 @@ struct SpecialWord {
 };
 constexpr SpecialWord kSpecialWords[] = {
 #define KEYWORD(word, category, label) {word, category},
-#include "functions/tables/keywords.def"
+#include "postgresql/keywords.def"
 #undef KEYWORD
 };
 static_assert(std::ranges::is_sorted(kSpecialWords, {}, &SpecialWord::word));

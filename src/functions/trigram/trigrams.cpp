@@ -8,6 +8,7 @@
 #include "functions/extensions/extensions.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
+#include "postgresql/extension_comments.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
@@ -98,7 +99,7 @@ AvailableExtension pg_trgm_extension() {
     return {
         "pg_trgm",
         "1.6",
-        "text similarity measurement and index searching based on trigrams",
+        extension_comment::pg_trgm,
         {{"similarity", {kText, kText}, type_oid::kFloat4, "aerolith.trigram_similarity($1, $2)"}}};
 }
 

@@ -35,7 +35,7 @@ struct Abbreviation {
 constexpr Abbreviation kAbbreviations[] = {
 #define AEROLITH_OFFSET(name, seconds) {name, seconds, {}},
 #define AEROLITH_ZONE(name, zone) {name, 0, zone},
-#include "types/tables/zone_abbreviations.def"
+#include "postgresql/zone_abbreviations.def"
 #undef AEROLITH_OFFSET
 #undef AEROLITH_ZONE
 };

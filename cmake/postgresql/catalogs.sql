@@ -1,0 +1,66 @@
+-- Rows of PostgreSQL's built-in catalogs.
+
+CALL emit('catalog_rows.def', $$
+    SELECT fixed_rows(relation, 'oid')
+    FROM unnest('{pg_am, pg_opfamily, pg_opclass, pg_amop, pg_amproc, pg_ts_parser, pg_conversion}'::regclass[]) relation
+    UNION ALL SELECT fixed_rows('pg_range', 'rngtypid')
+    UNION ALL SELECT 'FIXED_TABLE("pg_catalog", "pg_stat_slru")'
+    UNION ALL SELECT format('FIXED_ROW("%s%s\t2000-01-01 00:00:00+00")', name, repeat('\t0', 7)) FROM pg_stat_slru $$);
+
+-- KEY(oid, name, table, 'p' for primary or 'u' for unique, column numbers): the keys of the system tables.
+CALL emit('keys.def', $$
+    SELECT format('KEY(%s, "%s", %s, %L, "%s")', conindid, conname, conrelid, contype, array_to_string(conkey, ' '))
+    FROM pg_constraint WHERE contype IN ('p', 'u') ORDER BY conindid $$);
+
+-- OPERATOR(oid, name, left, right, result, function, commutator, negator, OperatorSpec::Kind)
+CALL emit('operators.def', $$
+    SELECT format('OPERATOR(%s, "%s", %s, %s, %s, %s, %s, %s, %s)', oid, oprname, oprleft, oprright, oprresult,
+                  oprcode::oid, oprcom, oprnegate,
+                  -- Geometric comparisons are approximate or compare areas, so the planner must not reason with them.
+                  CASE WHEN oprleft IN (SELECT oid FROM pg_type WHERE typcategory = 'G') THEN 'kOther'
+                       WHEN oprname = '=' THEN 'kEqual' WHEN oprname = '<>' THEN 'kNotEqual'
+                       WHEN oprname = '<' THEN 'kLess' WHEN oprname = '<=' THEN 'kLessEqual'
+                       WHEN oprname = '>' THEN 'kGreater' WHEN oprname = '>=' THEN 'kGreaterEqual'
+                       WHEN oprname IN ('~~', '!~~', '~~*', '^@') THEN 'kLike'
+                       WHEN oprname = '~' AND oprright = 'text'::regtype THEN 'kLike'
+                       WHEN oprname IN ('@>', '<@', '&&', '?', '?|', '?&', '@?', '@@')
+                            AND oprleft IN ('jsonb'::regtype, 'anyarray'::regtype) THEN 'kContains'
+                       WHEN oid = '@@(text, text)'::regoperator THEN 'kContains'
+                       ELSE 'kOther' END)
+    FROM pg_operator ORDER BY oid $$);
+
+-- CAST(source, target, context, method, function). AerolithDB lacks the types of extended statistics.
+CALL emit('casts.def', $$
+    SELECT format('CAST(%s, %s, %s, %s, %s)', castsource, casttarget,
+                  CASE castcontext WHEN 'i' THEN 'kImplicit' WHEN 'a' THEN 'kAssignment' ELSE 'kExplicit' END,
+                  CASE castmethod WHEN 'f' THEN 'kFunction' WHEN 'b' THEN 'kBinary' ELSE 'kInOut' END, castfunc)
+    FROM pg_cast WHERE castsource <> ALL ('{pg_ndistinct, pg_dependencies, pg_mcv_list}'::regtype[])
+    ORDER BY castsource, casttarget $$);
+
+-- KEYWORD(word, category as in pg_get_keywords(), may be a label without AS), sorted by word.
+CALL emit('keywords.def', $$
+    SELECT format('KEYWORD("%s", %L, %s)', word, catcode, barelabel::text) FROM pg_get_keywords() ORDER BY word $$);
+
+-- postgres_summary::NAME is the description of a setting.
+CALL emit('setting_summaries.h', $$
+    SELECT format('namespace aerolith::postgres_summary { inline constexpr char %s[] = %s; }', name, literal(short_desc))
+    FROM pg_settings WHERE name NOT LIKE '%.%' ORDER BY name $$);
+
+-- extension_comment::NAME is the comment on an extension, which pg_dump prints.
+CALL emit('extension_comments.h', $$
+    SELECT format('namespace aerolith::extension_comment { inline constexpr char %s[] = %s; }',
+                  replace(name, '-', '_'), literal(comment))
+    FROM pg_available_extensions
+    WHERE name IN ('bloom', 'btree_gin', 'btree_gist', 'citext', 'hstore', 'pg_stat_statements', 'pg_trgm', 'pgcrypto',
+                   'unaccent', 'uuid-ossp')
+    ORDER BY name $$);
+
+-- AEROLITH_OFFSET(abbreviation, seconds east of UTC): a fixed offset.
+-- AEROLITH_ZONE(abbreviation, zone): the offset of the zone at the timestamp in question.
+CALL emit('zone_abbreviations.def', $$
+    SELECT format(CASE WHEN field[2] ~ '^[-+]?\d' THEN 'AEROLITH_OFFSET("%s", %s)' ELSE 'AEROLITH_ZONE("%s", "%s")' END,
+                  lower(field[1]), field[2])
+    FROM regexp_matches(pg_read_file((SELECT setting FROM pg_config WHERE name = 'SHAREDIR') || '/timezonesets/Default'),
+                        '^(\w+)\s+(\S+)', 'gn') field
+    ORDER BY 1 $$);
+
