@@ -17,6 +17,7 @@ install -Dm644 aerolith.logrotate "$root/etc/logrotate.d/aerolith"
 install -Dm644 -t "$root/usr/share/aerolith" grafana-dashboard.json prometheus-alerts.yml
 install -Dm644 -t "$root/usr/share/doc/aerolith" ../docs/*.md
 install -Dm644 -t "$root/usr/share/doc/aerolith/pictures" ../docs/pictures/*
+./notices.sh "$root/usr/share/doc/aerolith"
 install -Dm755 -t "$root/DEBIAN" debian/{postinst,prerm,postrm}
 printf '%s\n' /etc/{default,logrotate.d}/aerolith >"$root/DEBIAN/conffiles"
 

@@ -28,6 +28,7 @@ stop() { kill $server; wait $server; server=; }
 
 port=$2
 apt install "${older#"$root"}"
+grep -q 'Permission to use' "$root/usr/share/doc/aerolith/notices/postgresql-15.txt"
 sed -i "s/^AEROLITH_PORT=.*/AEROLITH_PORT=$port/; s/^AEROLITH_OPTIONS=.*/AEROLITH_OPTIONS='--http-port 0'/" "$root/etc/default/aerolith"
 start
 sql "CREATE TABLE kept AS SELECT to_tsvector('english', 'the cats') AS words, timestamptz '2020-01-01 Asia/Tokyo'"

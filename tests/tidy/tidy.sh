@@ -103,5 +103,14 @@ rule "Tests wait for events and do not sleep (tests/harness/README.md)" "$(
 rule "Headers begin with #pragma once" "$(printf '%s\n' "${code[@]}" | grep '\.h$' \
     | xargs grep -L '^#pragma once')"
 
+rule "Files have at most 500 kB" "$({ git ls-files -zco --exclude-standard 2>/dev/null \
+    || find . \( -path ./build -o -path './data*' -o -name .git -o -name node_modules \) -prune -o -type f -print0; } \
+    | xargs -0 stat -c '%s %n' 2>/dev/null | awk '$1 > 500000 { print substr($0, length($1) + 2) ": " $1 " bytes" }')"
+
+rule "THIRD_PARTY.md lists every package that building or running needs" "$(grep -nE '^(build|run) ' packages.txt \
+    | while read -r place package _; do
+        grep -qF "\`$package\`" THIRD_PARTY.md || echo "packages.txt:${place%:*}: $package is not in THIRD_PARTY.md"
+    done)"
+
 echo "$passed passed, $failed failed"
 [[ $failed -eq 0 ]]
