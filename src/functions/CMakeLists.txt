@@ -4,3 +4,4 @@ aerolith_library(functions DEPENDS aerolith_types aerolith_parser pkg_pcre2 pkg_
 include(${CMAKE_SOURCE_DIR}/cmake/StopWords.cmake)
 aerolith_stop_words(${CMAKE_CURRENT_BINARY_DIR}/generated/stop_words.inc)
 target_include_directories(aerolith_functions PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
+target_link_libraries(aerolith_functions PRIVATE postgresql_facts)
