@@ -5,7 +5,7 @@
 using namespace aerolith::testing;
 
 int main(int argc, char** argv) {
-    constexpr int kMinComparedPercent = 1;
+    constexpr int kMinComparedPercent = 70;
     return run_twins(argc, argv, 20000, kMinComparedPercent, [](Twins& twins) {
         auto catalog = std::make_shared<CallSource::Catalog>(twins.ours(), twins.theirs());
         return [catalog](Choices& choices) { return CallSource(choices, *catalog).statement(); };

@@ -17,7 +17,7 @@ using namespace aerolith::testing;
 
 namespace {
 
-constexpr int kMinComparedPercent = 1;
+constexpr int kMinComparedPercent = 80;
 
 constexpr unsigned kSessions = 3;
 

@@ -15,7 +15,7 @@ using namespace aerolith::testing;
 
 namespace {
 
-constexpr int kMinComparedPercent = 1;
+constexpr int kMinComparedPercent = 15;
 
 /// The rows in no order, or what else was answered.
 std::string printed(const Answer& answer) {

@@ -5,7 +5,7 @@
 using namespace aerolith::testing;
 
 int main(int argc, char** argv) {
-    constexpr int kMinComparedPercent = 1;
+    constexpr int kMinComparedPercent = 70;
     return run_twins(argc, argv, 5000, kMinComparedPercent, [](Twins&) {
         return [](Choices& choices) { return PathSource(choices).statement(); };
     });

@@ -131,7 +131,7 @@ class ProgramSource {
 }  // namespace
 
 int main(int argc, char** argv) {
-    constexpr int kMinComparedPercent = 1;
+    constexpr int kMinComparedPercent = 65;
     return run_twins(argc, argv, 1500, kMinComparedPercent, [](Twins& twins) {
         twins.set_up(kTables);
         return [](Choices& choices) { return ProgramSource(choices).statements(); };

@@ -7,7 +7,7 @@
 using namespace aerolith::testing;
 
 int main(int argc, char** argv) {
-    constexpr int kMinComparedPercent = 1;
+    constexpr int kMinComparedPercent = 90;
     return run_twins(argc, argv, 20000, kMinComparedPercent, [&](Twins& twins) {
         for (const std::string& statement : QuerySource::setup()) twins.set_up(statement);
         // A run that nobody has seen yet must not fail by chance; a chosen one is exact.

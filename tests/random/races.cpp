@@ -12,7 +12,7 @@ using namespace aerolith::testing;
 
 namespace {
 
-constexpr int kMinComparedPercent = 1;
+constexpr int kMinComparedPercent = 60;
 
 constexpr const char* kSetUp = R"(
 DROP SCHEMA IF EXISTS race CASCADE; CREATE SCHEMA race; SET search_path = race;

@@ -16,7 +16,7 @@ using namespace aerolith::testing;
 namespace {
 
 /// Most statements fail, because other sessions have changed their tables.
-constexpr int kMinSucceededPercent = 1;
+constexpr int kMinSucceededPercent = 8;
 
 struct Counts {
     std::atomic<long> succeeded{0}, failed{0};

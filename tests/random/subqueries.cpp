@@ -89,7 +89,7 @@ class SubquerySource {
 }  // namespace
 
 int main(int argc, char** argv) {
-    constexpr int kMinComparedPercent = 1;
+    constexpr int kMinComparedPercent = 85;
     return run_twins(argc, argv, 2000, kMinComparedPercent, [&](Twins& twins) {
         twins.set_up(
             "CREATE TABLE o AS SELECT g id, nullif(g % 4, 3) a, nullif(g % 3, 1) b, nullif(chr(97 "

@@ -75,7 +75,7 @@ class TextSource {
 }  // namespace
 
 int main(int argc, char** argv) {
-    constexpr int kMinComparedPercent = 1;
+    constexpr int kMinComparedPercent = 95;
     return run_twins(argc, argv, 10000, kMinComparedPercent, [](Twins&) {
         return [](Choices& choices) { return TextSource(choices).statement(); };
     });
