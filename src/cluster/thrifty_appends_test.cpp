@@ -6,7 +6,7 @@ namespace aerolith {
 namespace {
 
 constexpr std::int64_t kMilli = 1'000'000;
-constexpr RaftNode kQuick = 2, kOther = 3;
+constexpr RaftNode kQuick = 2, kSlow = 3;
 
 RaftMessage append(RaftNode to, RaftIndex prev, RaftIndex commit, std::size_t count = 1,
                    std::size_t bytes = 10) {
@@ -31,14 +31,14 @@ struct Leader {
     std::vector<std::size_t> send(RaftIndex prev, RaftIndex commit, std::size_t count = 1,
                                   std::size_t bytes = 10) {
         ThriftyAppends::Outbox outbox;
-        for (const RaftNode to : {kQuick, kOther})
+        for (const RaftNode to : {kQuick, kSlow})
             outbox[to].push_back(append(to, prev, commit, count, bytes));
         thrifty.hold_back(outbox, 1, now += kMilli);
         return entries(outbox);
     }
     static std::vector<std::size_t> entries(ThriftyAppends::Outbox& outbox) {
         std::vector<std::size_t> counts;
-        for (const RaftNode to : {kQuick, kOther}) {
+        for (const RaftNode to : {kQuick, kSlow}) {
             counts.push_back(0);
             for (const RaftMessage& message : outbox[to])
                 counts.back() += std::get<AppendEntries>(message.body).entries.size();
@@ -56,10 +56,10 @@ TEST_CASE("entries go to the quickest at once, and to the others as one message 
     CHECK(leader.send(13, 13) == Counts{1, 0});
     SUBCASE("with what else they are told") {
         ThriftyAppends::Outbox outbox;
-        outbox[kOther].push_back(append(kOther, 14, 14, 0));
+        outbox[kSlow].push_back(append(kSlow, 14, 14, 0));
         leader.thrifty.hold_back(outbox, 1, leader.now);
-        REQUIRE(outbox[kOther].size() == 1);
-        const auto& joined = std::get<AppendEntries>(outbox[kOther][0].body);
+        REQUIRE(outbox[kSlow].size() == 1);
+        const auto& joined = std::get<AppendEntries>(outbox[kSlow][0].body);
         CHECK(joined.prev_index == 11);
         CHECK(joined.entries.size() == 3);
         CHECK(joined.commit == 14);
@@ -73,7 +73,7 @@ TEST_CASE("entries go to the quickest at once, and to the others as one message 
     SUBCASE("when all are asked, to see who is quick") {
         leader.now += 100 * kMilli;
         CHECK(leader.send(14, 14) == Counts{1, 4});
-        leader.thrifty.answered_in_time(kOther);
+        leader.thrifty.answered_in_time(kSlow);
         CHECK(leader.send(15, 15) == Counts{0, 1});
     }
 }
@@ -98,7 +98,7 @@ TEST_CASE("who is behind, gets much or is one of too few that are known waits fo
     CHECK(leader.send(5, 11) == Counts{1, 1});
     CHECK(leader.send(11, 11, 1, 1 << 20) == Counts{1, 1});
     ThriftyAppends::Outbox outbox;
-    outbox[kOther].push_back(append(kOther, 12, 12));
+    outbox[kSlow].push_back(append(kSlow, 12, 12));
     leader.thrifty.hold_back(outbox, 2, leader.now);
     CHECK(Leader::entries(outbox) == Counts{0, 1});
 }

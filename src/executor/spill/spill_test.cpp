@@ -15,7 +15,7 @@ namespace {
 const std::vector<Type> kTypes = {{type_oid::kInt4}, {type_oid::kText}, {type_oid::kBool}};
 
 /// number, its text, whether it is even; every seventh text is NULL.
-Chunk rows_of(const std::vector<std::int32_t>& numbers) {
+Chunk spill_rows(const std::vector<std::int32_t>& numbers) {
     Chunk chunk;
     for (const Type& type : kTypes) chunk.columns.emplace_back(type);
     for (std::int32_t number : numbers) {
@@ -65,7 +65,7 @@ class Fixture {
         ExternalSorter sorter(kTypes, space, eval, memory, bound);
         KeyBatch keys;
         for (std::size_t at = 0; at < count; at += 1000) {
-            Chunk chunk = rows_of(
+            Chunk chunk = spill_rows(
                 {numbers.begin() + static_cast<std::ptrdiff_t>(at),
                  numbers.begin() + static_cast<std::ptrdiff_t>(std::min(count, at + 1000))});
             keys.encode(encoder, {chunk.columns[0]}, chunk.size);
@@ -94,7 +94,7 @@ class Fixture {
 }  // namespace
 
 TEST_CASE("Encoded rows come back as they were, pieces in one chunk") {
-    Chunk first = rows_of({1, 7, 14, 49, 50, 2}), second = rows_of({3});
+    Chunk first = spill_rows({1, 7, 14, 49, 50, 2}), second = spill_rows({3});
     std::string bytes;
     encode_rows(first, 1, 4, bytes);
     encode_rows(second, 0, 1, bytes);
@@ -112,7 +112,7 @@ TEST_CASE("Encoded rows come back as they were, pieces in one chunk") {
 
 TEST_CASE("Rows cut short are an error") {
     std::string bytes;
-    encode_rows(rows_of({1, 2, 3}), 0, 3, bytes);
+    encode_rows(spill_rows({1, 2, 3}), 0, 3, bytes);
     Chunk out;
     for (const Type& type : kTypes) out.columns.emplace_back(type, 3);
     std::string_view in = std::string_view(bytes).substr(0, bytes.size() - 1);
