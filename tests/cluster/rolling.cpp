@@ -213,8 +213,8 @@ void upgrade_nodes(Cluster& cluster, Load& load, const Release& older, const Rel
 void check_no_rollback(Cluster& cluster, Load& load, const Release& older, const Release& newer) {
     stop_node(cluster, load, 2);
     older.start(cluster, 2);
-    expect(cluster.ends_by_itself(2, 120) &&
-               has_logged(cluster, 2, cluster.data(2) + "\" was written by a newer version"),
+    cluster.wait_for_exit(2);
+    expect(has_logged(cluster, 2, cluster.data(2) + "\" was written by a newer version"),
            "the older release did not reject an upgraded data directory");
     start_node(cluster, load, 2, newer);
 }

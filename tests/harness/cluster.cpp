@@ -137,6 +137,13 @@ void Cluster::signal(int node, int signal) {
     process = -1;
 }
 
+void Cluster::wait_for_exit(int node) {
+    pid_t& process = nodes_[static_cast<std::size_t>(node - 1)].process;
+    wait_until([&] { return waitpid(process, nullptr, WNOHANG) != 0; },
+               fmt::format("node {} keeps running", node));
+    process = -1;
+}
+
 void Cluster::wipe(int node) {
     for (const auto& entry : fs::directory_iterator(data(node))) {
         if (entry.path().filename() != "cluster") fs::remove_all(entry.path());

@@ -43,6 +43,8 @@ class Cluster {
     /// Throws when it ended though nobody asked it to.
     void expect_running(int node);
     void wait_until_it_answers(int node);
+    /// Waits until the node exits without having been signalled.
+    void wait_for_exit(int node);
     /// SIGKILL and SIGTERM end it, and this waits for that.
     void signal(int node, int signal);
     /// Everything it has stored is gone. REQUIRES: it does not run.

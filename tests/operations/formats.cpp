@@ -61,7 +61,7 @@ void expect_backup_rejected(const std::string& binary, const std::string& path,
     const std::string before = fingerprint(path);
     const auto server =
         start_server({.binary = binary, .options = {"-c", "aerolith.backup_to=file://" + path}});
-    await_truth([&] { return server->log_tail().find(age + " version") != std::string::npos; },
+    wait_until([&] { return server->log_tail().find(age + " version") != std::string::npos; },
                 [&] { return "the archiver reports no format error:\n" + server->log_tail(); });
     Client client(server->conninfo());
     for (const char* verb : {"RESTORE CLUSTER FROM", "BACKUP CLUSTER TO"}) {
