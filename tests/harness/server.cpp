@@ -131,6 +131,8 @@ class PostgresServer final : public ChildServer {
                 "-c",
                 "fsync=off",
                 "-c",
+                "jit=off",
+                "-c",
                 "timezone=UTC",
                 "-c",
                 "max_prepared_transactions=10"};

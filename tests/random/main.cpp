@@ -15,7 +15,7 @@ using namespace aerolith::testing;
 
 namespace {
 
-constexpr int kMinComparedPercent = 15;
+constexpr int kMinComparedPercent = 60;
 
 /// The rows in no order, or what else was answered.
 std::string printed(const Answer& answer) {
@@ -43,7 +43,7 @@ class Comparison {
         }
         StatementSource source(seed);
         for (int i = 1; i <= statements; ++i) {
-            compare(source.next(), seed, i);
+            if (!compare(source.next(), seed, i)) source.note_failure();
             if (i % 25 > 0) continue;
             for (const std::string& table : source.tables())
                 compare("SELECT * FROM " + table, seed, i);
@@ -60,12 +60,14 @@ class Comparison {
         return connection;
     }
 
-    void compare(const std::string& sql, unsigned seed, int number) {
+    /// Returns whether the statement succeeded. Throws if the servers disagree.
+    bool compare(const std::string& sql, unsigned seed, int number) {
         const Answer ours = ours_->execute(sql), theirs = theirs_->execute(sql);
         expect(same(ours, theirs),
                fmt::format("seed {}, statement {}: {}\nours: {}\nPostgreSQL: {}", seed, number, sql,
                            printed(ours), printed(theirs)));
         ++(ours.ok() ? counts_.compared : counts_.failed_on_both);
+        return ours.ok();
     }
 
     std::unique_ptr<Connection> ours_, theirs_;

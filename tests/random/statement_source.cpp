@@ -168,6 +168,7 @@ std::string StatementSource::alter(const std::string& table, Columns& columns) {
 }
 
 std::string StatementSource::transaction() {
+    if (is_aborted_) return end_aborted();
     if (before_.empty() || happens(0.3)) {
         before_.push_back(tables_);
         return before_.size() == 1 ? "BEGIN" : fmt::format("SAVEPOINT s{}", before_.size());
@@ -183,7 +184,22 @@ std::string StatementSource::transaction() {
     return undone ? "ROLLBACK" : "COMMIT";
 }
 
+void StatementSource::note_failure() {
+    tables_ = before_statement_;
+    is_aborted_ = !before_.empty();
+}
+
+std::string StatementSource::end_aborted() {
+    is_aborted_ = false;
+    tables_ = before_.back();
+    before_.pop_back();
+    return before_.empty() ? word({"ROLLBACK", "COMMIT"})
+                           : fmt::format("ROLLBACK TO s{}", before_.size() + 1);
+}
+
 std::string StatementSource::next() {
+    before_statement_ = tables_;
+    if (is_aborted_ && happens(0.8)) return end_aborted();
     if (tables_.size() < 2 || happens(0.04)) return create_table();
     auto& [table, columns] = *std::next(tables_.begin(), below(static_cast<int>(tables_.size())));
     const int kind = below(100);

@@ -14,6 +14,9 @@ class StatementSource {
     explicit StatementSource(unsigned seed) : random_(seed) {}
 
     std::string next();
+    /// Reports that the last statement failed, so that later ones do not rely on its effects and an aborted
+    /// transaction ends soon.
+    void note_failure();
     /// As far as is known.
     std::vector<std::string> tables() const;
 
@@ -40,9 +43,12 @@ class StatementSource {
     std::string alter(const std::string& table, Columns& columns);
     std::string alter_constraint(const std::string& table, const std::string& column);
     std::string transaction();
+    std::string end_aborted();
 
     std::mt19937 random_;
     Tables tables_;
+    Tables before_statement_;
+    bool is_aborted_ = false;
     int made_ = 0;
     std::vector<Tables> before_;  // the transaction, and each of its savepoints
 };

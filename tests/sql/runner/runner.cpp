@@ -12,6 +12,9 @@
 namespace aerolith::testing {
 namespace {
 
+/// Records that take longer are listed, for information only.
+constexpr std::chrono::seconds kSlowRecord{1};
+
 std::string join(const std::vector<std::string>& lines) {
     std::string text;
     for (const auto& line : lines) text += "        " + line + "\n";
@@ -69,7 +72,11 @@ void Runner::run_records() {
     for (const Record& record : script_.records) {
         if (!record.runs_on(server_.kind())) continue;
         if (record.kind == Record::Kind::kHalt) break;
+        const Stopwatch stopwatch;
         run_record(record);
+        if (const auto elapsed = stopwatch.elapsed(); elapsed > kSlowRecord)
+            fmt::print("slow        {:>6.2f} s  {}:{}\n", elapsed.count(), record.file,
+                       record.line);
         if (lost_) break;
     }
 }

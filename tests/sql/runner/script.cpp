@@ -36,6 +36,7 @@ class Reader {
         std::istringstream words(lines_[at_]);
         std::string word, argument;
         words >> word;
+        next_.line = at_ + 1;
         if (word == "skipif" || word == "onlyif") {
             if (!(words >> argument)) fail("which server?");
             (word == "skipif" ? next_.skip : next_.only).insert(argument);
@@ -85,7 +86,6 @@ class Reader {
 
     void read_sql(const std::string& word, std::istringstream& words) {
         next_.header = at_;
-        next_.line = at_ + 1;
         std::string mode;
         words >> mode;
         if (mode == "error") {
