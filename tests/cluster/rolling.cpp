@@ -179,16 +179,15 @@ void use_mixed_cluster(Cluster& cluster, int node) {
                         node));
     for (int each = 1; each <= kNodes; ++each)
         execute(cluster, each,
-                fmt::format("INSERT INTO of_{0} SELECT g * 10 + {1}, repeat(g::text, 400) FROM "
-                            "generate_series(1, 5000) g; "
+                fmt::format("INSERT INTO of_{0} SELECT g * 10 + {1}, repeat(g::text, 5400) FROM "
+                            "generate_series(1, 500) g; "
                             "DELETE FROM of_{0} WHERE id % 20 = {1}",
                             node, each));
     for (int each = 1; each <= kNodes; ++each)
-        execute(
-            cluster, each,
-            fmt::format(
-                "SELECT 1 / (count(*) = 7500)::int, 1 / (sum(length(text)) > 0)::int FROM of_{}",
-                node));
+        execute(cluster, each,
+                fmt::format(
+                    "SELECT 1 / (count(*) = 750)::int, 1 / (sum(length(text)) > 0)::int FROM of_{}",
+                    node));
     execute(cluster, node, fmt::format("DROP TABLE of_{}", node));
     execute(cluster, node, fmt::format("ALTER NODE {} SET (zone = 'a')", node));
     execute(cluster, node, "ALTER DATABASE postgres SET lock_timeout = '1min'");

@@ -62,7 +62,7 @@ void expect_backup_rejected(const std::string& binary, const std::string& path,
     const auto server =
         start_server({.binary = binary, .options = {"-c", "aerolith.backup_to=file://" + path}});
     wait_until([&] { return server->log_tail().find(age + " version") != std::string::npos; },
-                [&] { return "the archiver reports no format error:\n" + server->log_tail(); });
+               [&] { return "the archiver reports no format error:\n" + server->log_tail(); });
     Client client(server->conninfo());
     for (const char* verb : {"RESTORE CLUSTER FROM", "BACKUP CLUSTER TO"}) {
         const Answer answer =
@@ -83,8 +83,12 @@ void check_repositories(const std::string& binary) {
              .options = {"--simulate-next-release", "-c", "aerolith.backup_to=" + place, "-c",
                          "aerolith.archive_interval=100ms"}});
         Client client(server->conninfo());
+        const std::string show = fmt::format("SHOW BACKUPS IN '{}'", place);
+        wait_until([&] { return !client.connection().execute(show).rows.empty(); },
+                   [] { return std::string("the first backup was not taken"); });
+        const std::string before_commit = client.ask("SELECT date_trunc('milliseconds', now())");
         client.ask("CREATE TABLE archived AS SELECT 1");
-        await_archived(client, place, client.ask("SELECT now()"));
+        await_archived(client, place, before_commit);
     }
     expect_backup_rejected(binary, directory.path(), "a newer");
     std::ofstream(directory.path() + "/repository") << "AerolithDB backups 1\n"
