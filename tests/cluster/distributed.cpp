@@ -282,7 +282,8 @@ Answer run_with_fault(Cluster& cluster, const std::string& query, const char* fa
     ConnectionPtr connection = connect_forced(cluster, 1);
     wait_until([&] { return explain(*connection, kQueries[0]).nodes >= 2; },
                "a node takes no part in queries");
-    answer_of(*connection, kLittleMemory);
+    // With little memory a join is partitioned, but an aggregation falls back to one node.
+    if (query.find(" JOIN ") != std::string::npos) answer_of(*connection, kLittleMemory);
     const int victim = signal == SIGKILL ? 2 : 3;
     Failpoint pause(cluster.data(victim), failpoint);
     connection->send(query);

@@ -74,7 +74,6 @@ class Load {
     /// unexpected error of a client.
     void await_progress() {
         constexpr long kCommitsPerClient = 15;
-        constexpr std::chrono::minutes kHangTimeout{2};
         std::unique_lock lock(mutex_);
         const auto before = commits_;
         for (int client = 0; client < kClients; ++client) {
@@ -100,6 +99,7 @@ class Load {
         const int node = node_of(client);
         std::unique_ptr<Connection> connection;
         for (long number = client * 1000L; !stop.stop_requested(); ++number) {
+            pace_client();
             std::string problem = "cannot connect";
             if (!connection) connection = Connection::open(conninfo, &problem);
             if (connection) problem = transact(*connection, number);

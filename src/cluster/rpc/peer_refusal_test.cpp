@@ -3,6 +3,7 @@
 
 #include "cluster/cluster_version.h"
 #include "cluster/rpc/peer_cluster_for_test.h"
+#include "common/bytes.h"
 #include "runtime/random.h"
 
 namespace aerolith {
@@ -232,11 +233,13 @@ TEST_SUITE("peer network refuses") {
         cancel.mutable_cancel()->set_id(4);
         proto::Envelope message;
         message.mutable_message()->set_service(99);
+        std::string too_long;
+        append_big(too_long, static_cast<std::uint32_t>(kMaxEnvelopeBytes + 1));
         const std::string refused[] = {
             std::string("\xff\xff\xff\xff", 4),
             std::string("\0\0\x08\0", 4),
             encode_frame(message),
-            hello + std::string("\x04\0\0\1", 4),
+            hello + too_long,
             hello + std::string("\0\0\0\5hello", 9),
             hello + hello,
             hello + encode_frame(answer),

@@ -112,9 +112,6 @@ void PermutationRun::settle() {
                 continue;
             }
             std::string line = session.waiting + ": " + printed(*answer);
-            // A lock timeout proves a wait, even if the wait ended before the observer saw it.
-            if (session.fresh && answer->message == "canceling statement due to lock timeout")
-                lines_.push_back(session.waiting + ": waits");
             if (session.fresh)
                 lines_.push_back(line);
             else
