@@ -33,10 +33,15 @@ aerolith_suite(cluster.sql sql_runner --server cluster --binary ${server} ${repl
   ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 
 # Further configurations, each in three suites. `./dev test` runs one third, chosen by the commit; `--full` runs all.
+# The thirds differ in cost, so each configuration starts its rotation at another one.
+set(offset 0)
 function(configuration name)
-  foreach(third 0 1 2)
-    aerolith_suite(${name}.${third} sql_runner --binary ${server} --sample ${third}/3 ${ARGN} COST 100 LABELS third${third})
+  foreach(turn 0 1 2)
+    math(EXPR third "(${turn} + ${offset}) % 3")
+    aerolith_suite(${name}.${third} sql_runner --binary ${server} --sample ${third}/3 ${ARGN} COST 100 LABELS turn${turn})
   endforeach()
+  math(EXPR offset "${offset} + 1")
+  return(PROPAGATE offset)
 endfunction()
 set(corpus ${CMAKE_CURRENT_SOURCE_DIR}/pg)
 # Every sort and hash spills to disk. With --tiny-segments every scan builds and reads column segments of 100 rows.
