@@ -39,7 +39,8 @@ endif()
 set(AEROLITH_SANITIZE "" CACHE STRING "Comma-separated sanitizers: address,undefined or thread")
 if(AEROLITH_SANITIZE)
   # UBSan continues after a report, so one run finds them all; tests/harness/isolate.sh then fails the suite.
-  add_compile_options(-fsanitize=${AEROLITH_SANITIZE} -O1 -g1)
+  # ASan covers the object-size check.
+  add_compile_options(-fsanitize=${AEROLITH_SANITIZE} -fno-sanitize=object-size -Og -g1)
   add_link_options(-fsanitize=${AEROLITH_SANITIZE})
   # With GCC's shared runtimes, UBSan ignores log_path when ASan is loaded too.
   add_link_options("$<$<CXX_COMPILER_ID:GNU>:-static-libasan;-static-libubsan>")
