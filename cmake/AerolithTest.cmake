@@ -33,13 +33,12 @@ function(aerolith_test_target name)
   endif()
 endfunction()
 
-# aerolith_suite(<name> <program> <arguments> [COST <seconds>] [WAITS] [DISK] [LABELS <labels>] [ENVIRONMENT <name=value>])
+# aerolith_suite(<name> <program> <arguments> [COST <seconds>] [DISK] [LABELS <labels>] [ENVIRONMENT <name=value>])
 #   COST    approximate duration; the longest suites start first
-#   WAITS   the suite mostly waits, and is scheduled as half a core
 #   DISK    its data directories are on a real disk and not in memory
 #   LABELS  each label also gets a target suites_<label> that builds the programs of its suites
 function(aerolith_suite name program)
-  cmake_parse_arguments(S "WAITS;DISK" "COST" "LABELS;ENVIRONMENT" ${ARGN})
+  cmake_parse_arguments(S "DISK" "COST" "LABELS;ENVIRONMENT" ${ARGN})
   if(TARGET ${program})
     foreach(label ${S_LABELS})
       if(NOT TARGET suites_${label})
@@ -48,10 +47,6 @@ function(aerolith_suite name program)
       add_dependencies(suites_${label} ${program})
     endforeach()
     set(program $<TARGET_FILE:${program}>)
-  endif()
-  set(half_cores 2)
-  if(S_WAITS)
-    set(half_cores 1)
   endif()
   if(S_DISK)
     list(APPEND S_ENVIRONMENT AEROLITH_TEST_TMPFS=)
@@ -64,6 +59,6 @@ function(aerolith_suite name program)
     set(timeout 5400)
   endif()
   add_test(NAME ${name} COMMAND ${CMAKE_SOURCE_DIR}/tests/harness/isolate.sh ${program} ${S_UNPARSED_ARGUMENTS})
-  set_tests_properties(${name} PROPERTIES TIMEOUT ${timeout} PROCESSORS ${half_cores} COST ${S_COST} SKIP_RETURN_CODE 77
+  set_tests_properties(${name} PROPERTIES TIMEOUT ${timeout} COST ${S_COST} SKIP_RETURN_CODE 77
     LABELS "${S_LABELS}" ENVIRONMENT "${S_ENVIRONMENT}")
 endfunction()

@@ -6,4 +6,4 @@ file(GLOB cluster_specs CONFIGURE_DEPENDS *.spec)  # without lone_node/
 aerolith_suite(cluster.isolation isolation_runner --server cluster
   --binary ${server} ${cluster_specs} LABELS sanitize package
   ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
-aerolith_suite(oracle.isolation isolation_runner --server postgres ${CMAKE_CURRENT_SOURCE_DIR})
+aerolith_suite(oracle.isolation isolation_runner --server postgres ${CMAKE_CURRENT_SOURCE_DIR} COST 50)

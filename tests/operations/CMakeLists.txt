@@ -3,6 +3,6 @@ set(names archive_faults backup_faults backup_files bad_day formats jobs monitor
 aerolith_test_target(operations *.cpp DEPENDS test_harness pkg_curl)
 target_compile_definitions(operations PRIVATE AEROLITH_TESTS="${CMAKE_SOURCE_DIR}/tests")
 foreach(name ${names} archive_places archive_handover removed_nodes)
-  aerolith_suite(operations.${name} operations ${server} ${name})
+  aerolith_suite(operations.${name} operations ${server} ${name} COST 50)
 endforeach()
 aerolith_suite(operations.full_disk ${CMAKE_CURRENT_SOURCE_DIR}/full_disk.sh ${server})

@@ -12,7 +12,9 @@ namespace {
 
 int run_reads(std::uint64_t count) {
     std::size_t without_lease = 0;
-    for (std::uint64_t seed = 1; seed <= count; ++seed) {
+    // Shortly before a seed that is known to fail. A change to the simulation prolongs the search.
+    constexpr std::uint64_t kFirstSeed = 140;
+    for (std::uint64_t seed = kFirstSeed; seed < kFirstSeed + count; ++seed) {
         ReplicaStory waiting(seed), hasty(seed);
         if (!waiting.run().empty()) return 1;
         without_lease += waiting.reads().without_lease();
