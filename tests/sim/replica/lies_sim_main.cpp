@@ -83,9 +83,10 @@ constexpr Needed kNeeded[] = {
     {SigningGuards::kSignatures, "signatures", Lie::kForgedAcks, 670},
     {SigningGuards::kCertified, "certified", Lie::kLongLog, 1},
     {SigningGuards::kEvidence, "evidence", Lie::kEquivocate, 110},
-    {SigningGuards::kSecondPhase, "second phase", Lie::kWithhold, 740, ReplicationMode::kByzantine},
+    {SigningGuards::kSecondPhase, "second phase", Lie::kWithhold, 1670,
+     ReplicationMode::kByzantine},
     {SigningGuards::kNewTerm, "new term", Lie::kAmnesia, 12400, ReplicationMode::kByzantine},
-    {SigningGuards::kCertified, "certified", Lie::kHideCertificate, 40,
+    {SigningGuards::kCertified, "certified", Lie::kHideCertificate, 560,
      ReplicationMode::kByzantine},
 };
 
