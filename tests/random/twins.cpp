@@ -114,7 +114,8 @@ Twins::Comparison Twins::compare(const std::string& sql, bool retries) {
     if (!ours_->alive())
         throw std::runtime_error("the server ended, or did not answer: " + sql +
                                  our_server_->log_tail());
-    if (!ours.sqlstate.starts_with("XX")) {
+    // An internal error is a fault of ours unless PostgreSQL raises it with the same message.
+    if (!ours.sqlstate.starts_with("XX") || ours.summary() == theirs.summary()) {
         if (!ours.ok() && ours.sqlstate == theirs.sqlstate) return {Verdict::kSameError};
         if (is_no_answer(theirs)) return {Verdict::kSkipped};
         if (ours.ok() && printed(ours) == printed(theirs)) return {Verdict::kSameResult};
