@@ -15,12 +15,14 @@
 namespace aerolith {
 namespace {
 
-// Sanitizers have reports and signal stacks of their own.
+// A sanitizer reports faults itself, but a statement that overflows its stack must still recover.
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 constexpr bool kIsSanitized = true;
 #else
 constexpr bool kIsSanitized = false;
 #endif
+
+struct sigaction sanitizer_action {};
 
 void write_text(std::string_view text) {
     (void)!write(STDERR_FILENO, text.data(), text.size());
@@ -71,6 +73,10 @@ void on_fault(int signal, siginfo_t* info, void* context) {
         StatementMeter::report_overflow();
         return;
     }
+    if (kIsSanitized) {
+        sigaction(signal, &sanitizer_action, nullptr);  // The instruction faults again.
+        return;
+    }
     write_text("PANIC: ");
     write_text(sigdescr_np(signal));
     write_statement();
@@ -107,20 +113,24 @@ class SignalStack {
 }  // namespace
 
 void report_faults() {
-    if (kIsSanitized) return;
     void* frame = nullptr;
     backtrace(&frame, 1);  // loads what it needs, which a handler must not
     struct sigaction action {};
     action.sa_sigaction = on_fault;
     action.sa_flags = SA_SIGINFO | SA_ONSTACK;
+    if (kIsSanitized) {
+        sigaction(SIGSEGV, &action, &sanitizer_action);
+        return;
+    }
     for (int signal : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT})
         sigaction(signal, &action, nullptr);
 }
 
 void use_signal_stack() {
-    if (kIsSanitized) return;
+#if !defined(__SANITIZE_ADDRESS__)  // ASan gives each thread a signal stack.
     thread_local const SignalStack stack;
     (void)stack;
+#endif
 }
 
 }  // namespace aerolith

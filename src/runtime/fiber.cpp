@@ -94,7 +94,7 @@ struct Fiber::Context {
             char* base = static_cast<char*>(stack.sp) - kStackBytes - kGuardBytes;
             if (context->reserve_is_open) mprotect(base, kGuardBytes, PROT_NONE);
 #if defined(__SANITIZE_ADDRESS__)
-            __asan_unpoison_memory_region(base + kGuardBytes, kStackBytes);
+            __asan_unpoison_memory_region(base + kForbiddenBytes, kReserveBytes + kStackBytes);
 #endif
             stack_pool.give(base);
         }
@@ -122,7 +122,8 @@ struct Fiber::Context {
     void switch_in() {
 #if defined(__SANITIZE_ADDRESS__)
         void* fake_stack = nullptr;
-        __sanitizer_start_switch_fiber(&fake_stack, stack_base + kGuardBytes, kStackBytes);
+        __sanitizer_start_switch_fiber(&fake_stack, stack_base + kForbiddenBytes,
+                                       kReserveBytes + kStackBytes);
 #endif
 #if defined(__SANITIZE_THREAD__)
         tsan_outside = __tsan_get_current_fiber();
