@@ -11,6 +11,7 @@
 #include "parser/parser.h"
 #include "runtime/clock.h"
 #include "runtime/fault_report.h"
+#include "server/build_info.h"
 #include "server/http/routes.h"
 #include "server/instance_backend.h"
 #include "server/log.h"
@@ -20,7 +21,6 @@
 #include "sysviews/list.h"
 #include "wire/auth/hba_listing.h"
 #include "wire/wire_server.h"
-#include "server/build_info.h"
 
 namespace aerolith {
 
@@ -219,8 +219,8 @@ Status run_server(ServerOptions options) {
     pthread_sigmask(SIG_BLOCK, &signals, nullptr);
     umask(0077);
     start_log(options.log_level);
-    write_log(Severity::kLog,
-              fmt::format("AerolithDB " AEROLITH_VERSION " ({}), data in {}", build_description(), options.data_directory));
+    write_log(Severity::kLog, fmt::format("AerolithDB " AEROLITH_VERSION " ({}), data in {}",
+                                          build_description(), options.data_directory));
 
     report_faults();
     process_memory::set_limit(static_cast<std::int64_t>(memory_limit(options)));

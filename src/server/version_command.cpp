@@ -2,13 +2,14 @@
 
 #include <CLI/CLI.hpp>
 
-#include "server/commands.h"
 #include "server/build_info.h"
+#include "server/commands.h"
 
 namespace aerolith {
 
 void add_version_command(CLI::App& app, int&) {
-    static const std::string kVersion = fmt::format("AerolithDB " AEROLITH_VERSION " ({}), compatible with PostgreSQL 15", build_description());
+    static const std::string kVersion = fmt::format(
+        "AerolithDB " AEROLITH_VERSION " ({}), compatible with PostgreSQL 15", build_description());
     app.set_version_flag("--version", kVersion);
     app.add_subcommand("version", "Print the version and stop")->callback([] {
         fmt::print("{}\n", kVersion);

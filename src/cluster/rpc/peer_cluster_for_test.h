@@ -9,9 +9,9 @@
 
 #include "cluster/rpc/tls_peer_network.h"
 #include "common/timing_for_test.h"
+#include "harness/ports.h"
 #include "runtime/disk.h"
 #include "security/cluster_certificate.h"
-#include "harness/ports.h"
 
 namespace aerolith {
 

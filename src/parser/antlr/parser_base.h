@@ -74,7 +74,8 @@ class ParserBase : public antlr4::Parser {
     }
 
     // Not inlined, like consume(): the generated parser has thousands of calls to them.
-    [[gnu::noinline]] void enterRule(antlr4::ParserRuleContext* context, std::size_t state, std::size_t rule) final {
+    [[gnu::noinline]] void enterRule(antlr4::ParserRuleContext* context, std::size_t state,
+                                     std::size_t rule) final {
         if (guard_.exceeded()) [[unlikely]]
             guard_.fail();
         state_ = state;

@@ -1,14 +1,15 @@
 #include <doctest/doctest.h>
 
+#include <filesystem>
 #include <fstream>
 #include <sstream>
 #include <string>
-#include <filesystem>
 
 // The rules of expressions, targets and FROM decide on one token: prediction would cost more than
 // all the rest.
 TEST_CASE("hot grammar rules need no adaptive prediction") {
-    std::ifstream file(std::filesystem::canonical("/proc/self/exe").parent_path() / AEROLITH_GENERATED_SQL_PARSER);
+    std::ifstream file(std::filesystem::canonical("/proc/self/exe").parent_path() /
+                       AEROLITH_GENERATED_SQL_PARSER);
     std::stringstream content;
     content << file.rdbuf();
     const std::string source = content.str();
