@@ -1,6 +1,7 @@
 # Unity builds with stable batches. CMake's own batches are groups of N files, so one new file shifts all later batches.
 # Here a batch is a range of file names between two fixed split points, and a new file changes only the batch that covers it.
 option(AEROLITH_UNITY "Compile source files in batches" ON)
+set(CMAKE_UNITY_BUILD OFF)  # CMake must not merge the batches again.
 
 # aerolith_batches(<result> NAME <name> BASE <folder> SOURCES <files> [SPLIT_AT <prefixes>])
 # Sets <result> to the files to compile. SOURCES and the ascending SPLIT_AT are relative to BASE, a folder in src/ or tests/.

@@ -28,7 +28,7 @@ export TSAN_OPTIONS=$common:handle_abort=1:suppressions=$tests/tsan.supp:${TSAN_
 # `./dev package` tests another server binary than the one that the suites name.
 command=()
 for word; do
-    [[ $word == */aerolith && -f $word ]] && word=${AEROLITH_TEST_BINARY:-$word}
+    [[ $word == */aerolith && ! -d $word ]] && word=${AEROLITH_TEST_BINARY:-$word}
     command+=("$word")
 done
 
