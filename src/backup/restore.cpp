@@ -9,6 +9,7 @@
 #include "executor/catalog/large_object_store.h"
 #include "executor/catalog/system_sequences.h"
 #include "executor/rows/table_format.h"
+#include "runtime/failpoint.h"
 #include "txn/cluster_node.h"
 #include "txn/sequence_manager.h"
 #include "txn/unlogged_load.h"
@@ -321,6 +322,7 @@ class Restorer {
                 progress_.batches = done;
                 return job_.checkpoint(progress_);
             }));
+        TRY(failpoint("restore.data_written", run_.cancel));
         progress_.batches = batches.size();
         TRY(job_.save(progress_));
         TRY(replay_rows());

@@ -2,6 +2,7 @@
 
 #include "common/statement_boundary.h"
 #include "common/unmetered.h"
+#include "runtime/failpoint.h"
 #include "txn/cluster_node.h"
 
 namespace aerolith {
@@ -59,6 +60,7 @@ Status LastingJob::store(std::string progress, bool has_advanced) {
         next_checkpoint_ = Deadline::after(std::chrono::milliseconds(
             std::max(kLeastMilliseconds, stored_.progress.size() / kBytesPerMillisecond)));
     if (!stored.ok() && stored.error().state() == SqlState::kQueryCanceled) return stored;
+    if (has_advanced) TRY(failpoint("job.checkpoint_saved", *cancel_));
     return cancel_->check();
 }
 

@@ -44,6 +44,12 @@ class Failpoint {
                                      answer->summary());
     }
 
+    /// Waits until background work has reached the failpoint.
+    void wait_until_reached() const {
+        wait_until([&] { return std::filesystem::file_size(file_) > 0; },
+                   file_.string() + " is not reached");
+    }
+
     /// Disarms the failpoint and resumes all paused work. Idempotent.
     void release() {
         std::error_code ignored;

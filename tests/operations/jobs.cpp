@@ -1,9 +1,9 @@
 // Jobs are held at a known place, and there paused, cancelled or killed.
 #include <signal.h>
-#include <sys/stat.h>
 
 #include <filesystem>
 
+#include "harness/failpoint.h"
 #include "operations.h"
 
 namespace aerolith::testing {
@@ -190,47 +190,39 @@ void lose_node(const std::string& binary) {
     pause_and_resume(cluster.conninfo(other), kIndex);
 }
 
-/// While it lives, who opens the file for reading waits for good.
-class Trap {
-  public:
-    explicit Trap(fs::path file) : file_(std::move(file)) {
-        fs::rename(file_, aside_);
-        expect(mkfifo(file_.c_str(), 0600) == 0, "no fifo");
-    }
-    ~Trap() { fs::rename(aside_, file_); }
-
-  private:
-    const fs::path file_, aside_ = file_.parent_path().parent_path() / "aside";
-};
-
-std::string await_job(Client& client, const std::string& kind, int done) {
-    const std::string where =
-        fmt::format("FROM aerolith.jobs WHERE kind = '{}' AND state = 'running'", kind);
-    client.await_rows(fmt::format("SELECT done >= {} {}", done, where), "t");
-    return client.ask("SELECT job " + where);
+Failpoint arm(Client& client, const std::string& name) {
+    return Failpoint(client.ask("SHOW data_directory"), name);
 }
 
-/// It is held by its rests, of a quarter of a minute in all.
+std::string running_job(Client& client, const std::string& kind) {
+    return client.ask(
+        fmt::format("SELECT job FROM aerolith.jobs WHERE kind = '{}' AND state = 'running'", kind));
+}
+
+/// The statistics include rows that only the sample in the checkpoint still has.
 void restart_analysis(const std::string& binary) {
-    const auto server = start_server({.binary = binary, .options = {"-c", "autovacuum=on"}});
+    const auto server =
+        start_server({.binary = binary, .options = {"--failpoints", "-c", "autovacuum=on"}});
     Client before(server->conninfo());
+    Failpoint pause = arm(before, "job.checkpoint_saved");
     const auto set = [&](const std::string& setting) {
         before.ask("ALTER SYSTEM SET " + setting);
         before.ask("SELECT pg_reload_conf()");
     };
     set("default_statistics_target = 1");
-    set("autovacuum_vacuum_cost_delay = 100");
+    set("autovacuum_vacuum_cost_delay = 0");
     before.ask(
         "CREATE TABLE t (id int PRIMARY KEY, early text, late int);"
         "INSERT INTO t SELECT g, CASE WHEN g <= 70000 THEN 'early' END, g / 70000 FROM "
         "generate_series(1, 1200000) g");
     set("autovacuum_naptime = 1");
-    const std::string job = await_job(before, "AUTO ANALYZE", 90000);
+    pause.wait_until_reached();
+    const std::string job = running_job(before, "AUTO ANALYZE");
     before.ask("PAUSE JOB " + job);
     set("autovacuum_naptime = 3600");
-    set("autovacuum_vacuum_cost_delay = 0");
     before.ask("DELETE FROM t WHERE id <= 70000 OR id > 1199000");
     server->restart(true);
+    pause.release();
     Client client(server->conninfo());
     client.ask("RESUME JOB " + job);
     client.await_rows(state_of(job), "done");
@@ -281,7 +273,7 @@ void back_up_and_restore(const std::string& binary) {
     const TemporaryDirectory scratch;
     const std::string place = fmt::format("'file://{}'", scratch.path());
     const std::string in_order = "SET max_parallel_maintenance_workers = 0";
-    const auto source = start_server({.binary = binary});
+    const auto source = start_server({.binary = binary, .options = {"--failpoints"}});
     Client worker(source->conninfo()), before(source->conninfo());
     worker.ask(
         "CREATE TABLE big (id int PRIMARY KEY, filler text);"
@@ -289,30 +281,30 @@ void back_up_and_restore(const std::string& binary) {
         in_order);
     const std::string first =
         worker.connection().execute("BACKUP CLUSTER TO " + place).rows.at(0).at(0).value();
-    const auto layer = [&](auto number) {
-        return fmt::format("{}/layers/{}-{}", scratch.path(), first, number);
-    };
-    const auto layers = std::distance(fs::directory_iterator(scratch.path() + "/layers"), {});
 
-    std::optional<Trap> trap(std::in_place, layer(layers));
+    Failpoint backup_pause = arm(before, "backup.data_written");
     worker.ask("DELETE FROM big WHERE id > 49990");
     worker.connection().send("BACKUP CLUSTER TO " + place + " WITH (compare)");
-    std::string job = await_job(before, "BACKUP", 2);
+    backup_pause.wait_until_reached(worker.connection());
+    std::string job = running_job(before, "BACKUP");
     before.ask("DELETE FROM big WHERE id IN (1, 49990)");
-    trap.reset();
     source->restart(true);
+    backup_pause.release();
     Client(source->conninfo()).await_rows(state_of(job), "done");
 
-    const auto target = start_server({.binary = binary});
+    const auto target = start_server({.binary = binary, .options = {"--failpoints"}});
     Client restorer(target->conninfo()), watcher(target->conninfo());
-    trap.emplace(layer(layers));
+    Failpoint restore_pause = arm(watcher, "restore.data_written");
     restorer.ask(in_order);
     restorer.connection().send("RESTORE CLUSTER FROM " + place);
-    job = await_job(watcher, "RESTORE", 2);
-    trap.reset();
-    constexpr int kFirstOfRows = 3;  // behind the catalog's
-    expect(fs::remove(layer(kFirstOfRows)), "no such layer");
+    restore_pause.wait_until_reached(restorer.connection());
+    job = running_job(watcher, "RESTORE");
+    // Without this file, only a restore that resumes from its checkpoint succeeds.
+    constexpr int kFirstDataFile = 3;  // after the files of the catalog
+    expect(fs::remove(fmt::format("{}/layers/{}-{}", scratch.path(), first, kFirstDataFile)),
+           "no such layer");
     target->restart(true);
+    restore_pause.release();
     Client client(target->conninfo());
     client.await_rows(state_of(job), "done");
     client.expect_rows("SELECT count(*), min(id), max(id) FROM big", "49990|1|49990");
