@@ -9,9 +9,10 @@
 namespace aerolith {
 
 Digest digest_of(std::string_view bytes) {
+    // With EVP_sha256(), OpenSSL 3 looks up the implementation under a lock on every call.
+    static const EVP_MD* const kSha256 = EVP_MD_fetch(nullptr, "SHA256", nullptr);
     Digest digest;
-    ASSERT(EVP_Digest(bytes.data(), bytes.size(), digest.data(), nullptr, EVP_sha256(), nullptr) ==
-           1);
+    ASSERT(EVP_Digest(bytes.data(), bytes.size(), digest.data(), nullptr, kSha256, nullptr) == 1);
     return digest;
 }
 

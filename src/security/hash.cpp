@@ -5,6 +5,7 @@
 #include <openssl/hmac.h>
 
 #include "common/assert.h"
+#include "security/digest.h"
 
 namespace aerolith {
 
@@ -20,10 +21,8 @@ const unsigned char* octets(std::string_view bytes) {
 }  // namespace
 
 std::string sha256(std::string_view bytes) {
-    std::string digest(kSha256Bytes, '\0');
-    ASSERT(EVP_Digest(bytes.data(), bytes.size(), octets(digest), nullptr, EVP_sha256(), nullptr) ==
-           1);
-    return digest;
+    const Digest digest = digest_of(bytes);
+    return {digest.begin(), digest.end()};
 }
 
 std::string hmac_sha256(std::string_view key, std::string_view bytes) {

@@ -13,9 +13,12 @@ constexpr std::string_view kHexDigits = "0123456789abcdef";
 
 template <auto algorithm>
 Status digest(std::string_view bytes, std::string& out) {
+    // Otherwise OpenSSL 3 looks up the implementation under a lock for every value.
+    static const EVP_MD* const kFetched =
+        EVP_MD_fetch(nullptr, EVP_MD_get0_name(algorithm()), nullptr);
     unsigned char hash[EVP_MAX_MD_SIZE];
     unsigned int size = 0;
-    if (EVP_Digest(bytes.data(), bytes.size(), hash, &size, algorithm(), nullptr) != 1)
+    if (!kFetched || EVP_Digest(bytes.data(), bytes.size(), hash, &size, kFetched, nullptr) != 1)
         return Error(SqlState::kInternalError, "could not compute hash: unsupported");
     out.append(reinterpret_cast<const char*>(hash), size);
     return {};
