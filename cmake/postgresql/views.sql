@@ -1,8 +1,8 @@
 -- The system views that AerolithDB evaluates by PostgreSQL's own definitions.
 
 -- Returns the query of a view. The domains of information_schema become their base types, and the two helper
--- functions that take whole rows are inlined. Relations are qualified, because the query is bound with the search_path
--- of the reading session.
+-- functions that take whole rows are inlined. Relations are qualified, because pg_get_viewdef() may bind the query
+-- with the search_path of the session.
 CREATE FUNCTION portable_query(view_oid oid) RETURNS text LANGUAGE plpgsql AS $$
 DECLARE
     query text := btrim(regexp_replace(pg_get_viewdef(view_oid, true), '\s*\n\s*', ' ', 'g'), ' ;');

@@ -143,6 +143,8 @@ Result<LogicalPtr> bind_relation_ref(BindContext& context, const ast::RelationRe
         view->kind = RelationKind::kView;
         view->owner = kBootstrapRole;
         view->view_sql = table->view_sql;
+        // A user-defined operator or function on the reader's path must not replace a built-in one.
+        const ScopedValue path(context.environment.search_path, std::vector<Oid>{kPgCatalogSchema});
         return bind_view(context, view, ref, scope);
     };
     if (!ref.name.schema.empty()) {
