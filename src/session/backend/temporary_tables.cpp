@@ -1,5 +1,6 @@
 #include "session/backend/temporary_tables.h"
 
+#include "executor/statements/authorize.h"
 #include "executor/statements/drop_plan.h"
 #include "functions/text/text_functions.h"
 #include "session/backend/backend.h"
@@ -7,6 +8,12 @@
 namespace aerolith {
 
 Result<Oid> open_temporary_schema(Backend& backend) {
+    const DatabaseDescriptor* database = backend.catalog().find_database(backend.database_name());
+    if (database &&
+        !(authority_of(backend).on(backend.current_role(), *database) & privilege::kTemporary))
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied to create temporary tables in database \"{}\"",
+                     database->name);
     std::string name = backend.temporary_schema_name();
     const SchemaDescriptor* known = backend.catalog().find_schema(name);
     if (known && backend.catalog_state().has_temporary_schema()) return known->oid;

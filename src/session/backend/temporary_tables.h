@@ -7,7 +7,8 @@ namespace aerolith {
 
 class Backend;
 
-/// The schema of the session's temporary objects, made when there is none.
+/// Returns the schema for a new temporary object, and creates that schema on first use.
+/// 42501: the current role lacks the TEMPORARY privilege on the database.
 Result<Oid> open_temporary_schema(Backend& backend);
 /// ON COMMIT DELETE ROWS and DROP.
 Status end_temporary_tables(Backend& backend);
