@@ -57,6 +57,7 @@ class Load {
     void begin_restart(int node) {
         std::lock_guard lock(mutex_);
         restarting_ = down_ = node;
+        longest_ = {};
     }
 
     /// Lets the clients of the restarted node reconnect, and waits until they commit again.
@@ -68,6 +69,7 @@ class Load {
         await_progress();
         lock.lock();
         restarting_ = 0;
+        report_latency("longest transaction on the other nodes", longest_, std::chrono::seconds(3));
     }
 
     /// Waits until every client of a running node has committed more transactions. Throws the first
@@ -102,12 +104,15 @@ class Load {
             pace_client();
             std::string problem = "cannot connect";
             if (!connection) connection = Connection::open(conninfo, &problem);
+            const auto began = std::chrono::steady_clock::now();
             if (connection) problem = transact(*connection, number);
+            const auto elapsed = std::chrono::steady_clock::now() - began;
             if (!problem.empty()) connection.reset();
             std::unique_lock lock(mutex_);
             changed_.notify_all();
             if (problem.empty()) {
                 ++commits_[client];
+                if (node != restarting_) longest_ = std::max(longest_, elapsed);
             } else if (restarting_ == node) {
                 changed_.wait(lock, stop, [&] { return down_ != node; });
             } else if (failure_.empty()) {
@@ -121,6 +126,7 @@ class Load {
     std::condition_variable_any changed_;
     int restarting_ = 0, down_ = 0;  // node numbers; 0: none
     std::array<long, kClients> commits_{};
+    std::chrono::steady_clock::duration longest_{};  // since begin_restart()
     std::string failure_;
     std::vector<std::jthread> threads_;
 };
