@@ -181,6 +181,7 @@ Status PeerLink::received(proto::Envelope& envelope) {
 }
 
 Status PeerLink::greeted(const proto::Hello& hello) {
+    TRY(check_peer_version(hello, shared_.options));
     TRY(check_hello(hello, peer_, shared_.options));
     TRY(check_replication(hello, shared_.options));
     if (hello.refusal() == static_cast<std::uint32_t>(PeerRefusal::kRemoved))

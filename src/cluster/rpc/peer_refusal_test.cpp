@@ -73,8 +73,13 @@ class MutePeer {
   public:
     explicit MutePeer(const PeerNetworkOptions& options)
         : acceptor_(io_, {boost::asio::ip::address_v4::loopback(), options.listen.port}),
-          thread_([this, options] { run(options); }) {}
+          thread_([this, options] {
+              run(options);
+              is_closed_ = true;
+          }) {}
     ~MutePeer() { thread_.join(); }
+
+    bool is_closed() const { return is_closed_; }
 
   private:
     /// Until the other side closes.
@@ -92,6 +97,7 @@ class MutePeer {
 
     boost::asio::io_context io_;
     Tcp::acceptor acceptor_;
+    std::atomic<bool> is_closed_{false};
     std::thread thread_;
 };
 
@@ -193,6 +199,18 @@ TEST_SUITE("peer network refuses") {
             reports.mentions(fmt::format("it speaks versions 1 to {}", kOldestClusterVersion - 1)));
     }
 
+    TEST_CASE("a version mismatch, which the dialling node also reports") {
+        PeerClusterForTest cluster(2);
+        RefusalReports reports;
+        const PeerNetworkOptions upgraded = cluster.options(1);
+        upgraded.least_version->store(newest_cluster_version() + 1);
+        PeerForTest one(upgraded, {});
+        PeerForTest two(reports.watch(cluster.options(2)), cluster.book());
+        CHECK(reports.mentions(
+            fmt::format("it speaks versions {} to", newest_cluster_version() + 1)));
+        CHECK(!two.network.connected(1));
+    }
+
     TEST_CASE("nobody that also speaks our version, though it says more than we know") {
         PeerClusterForTest cluster(2);
         PeerForTest one(cluster.options(1), {});
@@ -268,14 +286,23 @@ TEST_SUITE("peer network refuses") {
     TEST_CASE("who falls silent") {
         PeerClusterForTest cluster(2);
         PeerForTest one(cluster.options_with_timeout(1), cluster.book());
-        RawPeer raw(cluster.options(2), one.network.port());
-        raw.send(encode_frame(hello_of(cluster.options(2))));
+        // After a stall the timeout can expire during the handshake or before the call: retry.
+        REQUIRE(eventually([&] {
+            RawPeer raw(cluster.options(2), one.network.port());
+            raw.send(encode_frame(hello_of(cluster.options(2))));
+            return !raw.read_all().empty();
+        }));
         CHECK(eventually([&] { return one.handler.messages().size() == 1; }));
         CHECK(one.handler.messages().at(0) == "2:disconnected");
 
-        MutePeer mute(cluster.options(2));
-        REQUIRE(eventually([&] { return one.network.connected(2); }));
-        auto answer = one.call(2, "a", Deadline::never());
+        Result<std::string> answer = std::string();
+        REQUIRE(eventually([&] {
+            const MutePeer mute(cluster.options(2));
+            if (!eventually([&] { return one.network.connected(2) || mute.is_closed(); }))
+                return false;
+            answer = one.call(2, "a", Deadline::never());
+            return answer.ok() || answer.error().message() != "node 2 is not connected";
+        }));
         REQUIRE(!answer.ok());
         CHECK(answer.error().state() == SqlState::kConnectionFailure);
         CHECK(answer.error().message() == "lost the connection to node 2");

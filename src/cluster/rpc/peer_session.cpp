@@ -111,6 +111,11 @@ Status PeerSession::received(proto::Envelope& envelope) {
 }
 
 Status PeerSession::greeted(const proto::Hello& hello) {
+    if (Status supported = check_peer_version(hello, shared_.options); !supported.ok()) {
+        // The peer fails the same check on this reply, so both nodes log the mismatch.
+        connection_->write(encode_frame(make_hello(shared_.options)));
+        return supported;
+    }
     TRY(check_hello(hello, node_, shared_.options));
     if (Status same = check_replication(hello, shared_.options); !same.ok()) {
         // It may have to follow this node to another mode.

@@ -78,12 +78,16 @@ Status check_replication(const proto::Hello& hello, const PeerNetworkOptions& op
                  hello.replication(), signed_name(options.replication));
 }
 
-Status check_hello(const proto::Hello& hello, RaftNode node, const PeerNetworkOptions& options) {
+Status check_peer_version(const proto::Hello& hello, const PeerNetworkOptions& options) {
     const std::uint32_t least = min_peer_version(options);
     if (hello.version_min() > newest_cluster_version() || hello.version_max() < least)
         return error(SqlState::kProtocolViolation,
                      "it speaks versions {} to {} of the protocol between nodes, not {} to {}",
                      hello.version_min(), hello.version_max(), least, newest_cluster_version());
+    return {};
+}
+
+Status check_hello(const proto::Hello& hello, RaftNode node, const PeerNetworkOptions& options) {
     if (hello.node() != node)
         return error(SqlState::kProtocolViolation,
                      "it says it is node {}, but its certificate is of node {}", hello.node(),

@@ -105,6 +105,8 @@ proto::Envelope make_hello(const PeerNetworkOptions& options);
 proto::Envelope make_refusal(const PeerNetworkOptions& options, PeerRefusal why);
 /// The node that a certificate of the cluster names.
 Result<RaftNode> node_of_certificate(const TlsSubject& subject, const std::string& cluster);
+/// Fails with 08P01 if this node and the sender of `hello` support no common cluster version.
+Status check_peer_version(const proto::Hello& hello, const PeerNetworkOptions& options);
 /// The Hello of the node whose certificate was shown.
 Status check_hello(const proto::Hello& hello, RaftNode node, const PeerNetworkOptions& options);
 /// Nodes of different modes do not talk to each other.
