@@ -2,6 +2,7 @@
 
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
+#include "runtime/timeout_scale.h"
 
 namespace aerolith {
 namespace {
@@ -59,7 +60,7 @@ BackupKeeper::~BackupKeeper() {
     is_stopping_.store(true);
     stop_backup_.cancel(CancelReason::kShutdown);
     service_->wake();
-    (void)wait(has_stopped_, Deadline::after(std::chrono::seconds(5)));
+    (void)wait(has_stopped_, Deadline::after(std::chrono::seconds(5) * failure_timeout_scale));
     stop_.cancel(CancelReason::kShutdown);
 }
 

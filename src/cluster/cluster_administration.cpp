@@ -2,6 +2,7 @@
 
 #include "cluster/shard_map.h"
 #include "runtime/jobs.h"
+#include "runtime/timeout_scale.h"
 
 namespace aerolith {
 
@@ -53,7 +54,7 @@ Result<bool> ClusterAdministration::await_leader(std::uint64_t group, RaftNode n
                                                  CancelToken* cancel) {
     const auto replica = groups_.find(group);
     if (!replica) return false;
-    const Deadline deadline = Deadline::after(kTransferLimit);
+    const Deadline deadline = Deadline::after(kTransferLimit * failure_timeout_scale);
     Deadline ask_at = Deadline::after({});
     while (!deadline.passed()) {
         const RaftNode leader = replica->leadership().leader;
@@ -104,7 +105,7 @@ Status ClusterAdministration::remove_node(RaftNode node, CancelToken* cancel) {
 }
 
 Status ClusterAdministration::take_out(RaftNode node, CancelToken* cancel) {
-    const Deadline deadline = Deadline::after(kRemovalLimit);
+    const Deadline deadline = Deadline::after(kRemovalLimit * failure_timeout_scale);
     bool asked = false;
     bool removed = false;
     while (!deadline.passed()) {
@@ -138,7 +139,7 @@ RaftNode ClusterAdministration::step_down() {
             return *refused || (leader != 0 && leader != replica->self());
         }
     };
-    const Deadline deadline = Deadline::after(kStepDownLimit);
+    const Deadline deadline = Deadline::after(kStepDownLimit * failure_timeout_scale);
     std::vector<Handover> handovers;
     for (auto& replica : groups_.all()) {
         if (replica->leadership().leader != replica->self()) continue;

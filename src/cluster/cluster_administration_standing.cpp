@@ -3,6 +3,7 @@
 
 #include "cluster/cluster_version.h"
 #include "runtime/jobs.h"
+#include "runtime/timeout_scale.h"
 
 namespace aerolith {
 
@@ -30,7 +31,7 @@ Result<bool> await(const std::function<bool()>& condition, Deadline deadline, Ca
 /// it has applied it.
 Status ClusterAdministration::stand(RaftNode node, StandingChange change, CancelToken* cancel) {
     TRY(membership_.check_known(node));
-    const Deadline deadline = Deadline::after(kStandingLimit);
+    const Deadline deadline = Deadline::after(kStandingLimit * failure_timeout_scale);
     auto ask = [&](RaftNode leader) -> Status {
         if (leader == node && change == StandingChange::kQuarantine) {
             TRY(membership_.check_quarantine(node));  // else it hands over for nothing
@@ -65,7 +66,8 @@ Result<bool> ClusterAdministration::drain_node(RaftNode node, CancelToken* cance
             job.progress(total - std::min(led, total), total);
             return led == 0;
         };
-        return await(leads_nothing, Deadline::after(kStandingLimit), cancel);
+        return await(leads_nothing, Deadline::after(kStandingLimit * failure_timeout_scale),
+                     cancel);
     });
 }
 
@@ -84,7 +86,7 @@ Status ClusterAdministration::end_quarantine(RaftNode node, CancelToken* cancel)
 Status ClusterAdministration::label_node(RaftNode node, const NodeLabels& changes,
                                          CancelToken* cancel) {
     TRY(membership_.check_known(node));
-    const Deadline deadline = Deadline::after(kStandingLimit);
+    const Deadline deadline = Deadline::after(kStandingLimit * failure_timeout_scale);
     auto ask = [&](RaftNode leader) {
         return membership_.ask_to_label(leader, node, changes, deadline, cancel);
     };
@@ -102,7 +104,7 @@ Status ClusterAdministration::upgrade(CancelToken* cancel) {
     auto may_upgrade = [this] { return membership_.check_upgrade().ok(); };
     TRY(await(may_upgrade, Deadline::after(kSeenLimit), cancel));
     TRY(membership_.check_upgrade());
-    const Deadline deadline = Deadline::after(kStandingLimit);
+    const Deadline deadline = Deadline::after(kStandingLimit * failure_timeout_scale);
     auto ask = [&](RaftNode leader) {
         return membership_.ask_to_upgrade(leader, deadline, cancel);
     };

@@ -2,6 +2,7 @@
 #include "cluster/commands/list.h"
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/raft/raft_guards.h"
+#include "runtime/timeout_scale.h"
 
 namespace aerolith {
 
@@ -156,7 +157,8 @@ Status ClusterMembership::hand_over(std::uint64_t group, RaftNode to, CancelToke
         answer->outcome = outcome;
         answer->given.set();
     });
-    if (wait(answer->given, Deadline::after(kHandOver), cancel) == WaitResult::kCancelled)
+    if (wait(answer->given, Deadline::after(kHandOver * failure_timeout_scale), cancel) ==
+        WaitResult::kCancelled)
         return cancel->error();
     if (!answer->given.is_set()) return does_not_lead();
     if (answer->outcome == RaftOutcome::kOk) return {};

@@ -1,6 +1,7 @@
 // What a node can prove of its log.
 #include "cluster/commands/list.h"
 #include "cluster/groups/part_transfer.h"
+#include "runtime/timeout_scale.h"
 #include "storage/mvcc_store.h"
 #include "txn/cluster_node.h"
 
@@ -39,7 +40,7 @@ Error too_large(std::string_view what, std::size_t limit) {
 }  // namespace
 
 Result<Receipt> ClusterNode::receipt(RaftIndex index, CancelToken& cancel) {
-    const Deadline deadline = Deadline::after(kReceiptLimit);
+    const Deadline deadline = Deadline::after(kReceiptLimit * failure_timeout_scale);
     for (;;) {
         Result<Receipt> receipt = await_answer<Receipt>(
             [&](auto then) { replica().receipt(index, std::move(then)); }, deadline, cancel);
@@ -65,9 +66,9 @@ Result<std::string> ClusterNode::writes_of_part(RaftReplica& group, const PartNa
         ByteReader reader(answer.parts[0].body);
         return std::string(TRY(StagePart::decode(reader)).writes);
     }
-    const RaftBytes bytes =
-        TRY(await_answer<RaftBytes>([&](auto then) { group.entry(part.index, std::move(then)); },
-                                    Deadline::after(kReceiptLimit), cancel));
+    const RaftBytes bytes = TRY(
+        await_answer<RaftBytes>([&](auto then) { group.entry(part.index, std::move(then)); },
+                                Deadline::after(kReceiptLimit * failure_timeout_scale), cancel));
     ByteReader reader(*bytes);
     if (TRY(reader.get<CommandKind>()) != CommandKind::kStagePart)
         return Error(SqlState::kDataCorrupted, "a part of the transaction is something else");
@@ -97,7 +98,7 @@ Result<Receipt> ClusterNode::row_receipt(std::string_view key, std::string table
     if (!version.found) return Error(SqlState::kUndefinedObject, "there is no row with this key");
     const auto index = TRY(await_answer<RaftIndex>(
         [&](auto then) { replica().find_commit(version.commit, std::move(then)); },
-        Deadline::after(kReceiptLimit), cancel));
+        Deadline::after(kReceiptLimit * failure_timeout_scale), cancel));
     Receipt receipt = TRY(this->receipt(index, cancel));
     if (receipt.data.empty()) return too_large("its entry in the log", Receipt::kMaxData);
     receipt.row = RowProof{std::move(table), std::string(key), 0, {}};

@@ -1,4 +1,5 @@
 #include "cluster/groups/part_service.h"
+#include "runtime/timeout_scale.h"
 
 namespace aerolith {
 
@@ -98,10 +99,11 @@ PartService::AttemptPtr PartService::attempt(const Part& part, bool sync) {
 Status PartService::complete(const Part& part, AttemptPtr& current, bool sync,
                              const std::function<bool()>& go_on) {
     const Deadline end = Deadline::after(kPartPatience);
-    Deadline leaderless = Deadline::after(kLeaderPatience);
+    Deadline leaderless = Deadline::after(kLeaderPatience * failure_timeout_scale);
     Deadline patience = Deadline::after(kAnswerPatience);
     while (!current || current->index == 0) {
-        if (leadership(part.group).leader != 0) leaderless = Deadline::after(kLeaderPatience);
+        if (leadership(part.group).leader != 0)
+            leaderless = Deadline::after(kLeaderPatience * failure_timeout_scale);
         if (!go_on() || leaderless.passed() || end.passed()) return no_group_leader(part.group);
         Event never;
         Event& answered = current ? current->answered : never;
