@@ -193,7 +193,7 @@ void rot(Cluster& cluster, const char* finder) {
 
 int main(int argc, char** argv) {
     const std::string binary = argc > 1 ? argv[1] : "build/release/aerolith";
-    Cluster cluster(binary, kNodes);
+    Cluster cluster(binary, kNodes, {kStableLeader});
     try {
         fill(cluster);
         agree(cluster);

@@ -88,7 +88,7 @@ void move_about(Cluster& cluster) {
 }
 
 void run(const std::string& binary) {
-    Cluster cluster(binary, kNodes);
+    Cluster cluster(binary, kNodes, {kStableLeader});
     (void)scalar(cluster, 1,
                  "CREATE TABLE event (id int PRIMARY KEY, body text) WITH (sharding = 'hash', "
                  "shards = 1, replicas = 3)");

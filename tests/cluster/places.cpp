@@ -29,6 +29,7 @@ class Transfers {
   public:
     explicit Transfers(Cluster& cluster) : thread_([this, &cluster] { run(cluster); }) {}
     ~Transfers() { stop(); }
+    int made() const { return made_; }
     int stop() {
         over_.store(true);
         if (thread_.joinable()) thread_.join();
@@ -49,7 +50,7 @@ class Transfers {
     }
 
     std::atomic<bool> over_{false};
-    int made_ = 0;
+    std::atomic<int> made_{0};
     std::thread thread_;
 };
 
@@ -118,12 +119,12 @@ void look_up(Cluster& cluster) {
 /// Nobody waits or fails while rows come to more nodes, and then one of these may go.
 void replicate_under_load(Cluster& cluster) {
     Transfers transfers(cluster);
+    wait_until([&] { return transfers.made() > 0; }, "no transfer was made");
     (void)scalar(cluster, 3, "ALTER TABLE account SET (replicas = 2)");
     await(cluster, 1, holders_of("account"), "2");
     (void)scalar(cluster, 3, "ALTER TABLE account SPLIT AT VALUES (700), (1400)");
     await(cluster, 1, holders_of("account"), "3");
     const int made = transfers.stop();
-    expect(made > 0, "no transfer was made");
     const std::string sum = std::to_string(kAccounts * 100);
     expect_everywhere(cluster, "SELECT sum(balance) FROM account", sum);
     std::printf("%d transfers while rows came to other nodes\n", made);

@@ -243,7 +243,8 @@ void run(const Release& older, const Release& newer, int rounds) {
     const TemporaryDirectory backups;
     const std::string before = fmt::format("'file://{}/before'", backups.path());
     const std::string after = fmt::format("'file://{}/after'", backups.path());
-    Cluster cluster(older.binary, kNodes);
+    Cluster cluster(older.binary, kNodes,
+                    {is_latency_benchmark() ? "--timeout-scale=1" : kStableLeader});
     execute(cluster, 1,
             fmt::format("CREATE TABLE account (id int PRIMARY KEY, balance int);"
                         "INSERT INTO account SELECT g, 0 FROM generate_series(1, {}) g",

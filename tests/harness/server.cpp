@@ -133,6 +133,8 @@ class PostgresServer final : public ChildServer {
                 "-c",
                 "jit=off",
                 "-c",
+                "autovacuum=off",
+                "-c",
                 "timezone=UTC",
                 "-c",
                 "max_prepared_transactions=10"};

@@ -85,7 +85,8 @@ void archive_places(const std::string& binary, const std::string&) {
     const TemporaryDirectory scratch;
     const std::string place = "file://" + scratch.path();
     Cluster cluster(binary, 4,
-                    {"-c", "aerolith.backup_to=" + place, "-c", "aerolith.archive_interval=300"});
+                    {kStableLeader, "-c", "aerolith.backup_to=" + place, "-c",
+                     "aerolith.archive_interval=300"});
     const int leader = cluster.await_leader(1), old = leader % 4 + 1, lost = old % 4 + 1;
     Client client(cluster.conninfo(leader)), reader(cluster.conninfo(leader));
     const auto expect_restored = [&](const std::string& query) {

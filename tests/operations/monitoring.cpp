@@ -170,7 +170,7 @@ void http_tells_the_truth(Cluster& cluster) {
 }  // namespace
 
 void monitoring(const std::string& binary, const std::string&) {
-    Cluster cluster(binary, 3, {"-c", "autovacuum_naptime=1"});
+    Cluster cluster(binary, 3, {kStableLeader, "-c", "autovacuum_naptime=1"});
     counts_add_up(cluster);
     statistics_keep_themselves(cluster);
     waits_are_seen(cluster);

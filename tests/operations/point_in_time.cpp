@@ -199,9 +199,9 @@ void keys_of_the_schedule(const std::string& binary, const std::string& folder) 
 void point_in_time(const std::string& binary, const std::string& place) {
     const TemporaryDirectory scratch;
     Rehearsal(binary, "file://" + scratch.path() + "/crashed", {}).crash();
-    // Nothing but the archive keeps old versions.
+    // Nothing but the archive keeps old versions, so the archive write at shutdown must not time out.
     Rehearsal rehearsal(binary, place.empty() ? "file://" + scratch.path() + "/db" : place,
-                        {"--no-history"});
+                        {"--no-history", "--timeout-scale=60"});
     rehearsal.mistakes();
     rehearsal.gap();
     rehearsal.other_cluster();

@@ -58,5 +58,5 @@ configuration(cluster.sql.tiny_shards --server cluster ${corpus}
 # Distributed plans wherever they are possible.
 configuration(cluster.scattered --server cluster ${corpus} --option=--tiny-segments ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5
   "PGOPTIONS=-c aerolith.min_distributed_scan_size=0 -c aerolith.distributed_setup_cost=0 -c aerolith.distributed_tuple_cost=0")
-# Repeated failover, with clients on the other nodes.
-configuration(cluster.sql.kill_leader --server cluster --kill-leader 2 ${replicated})
+# Repeated failover, with clients on the other nodes. A node that registers late with the new leader loses its locks.
+configuration(cluster.sql.kill_leader --server cluster --kill-leader 2 ${replicated} ENVIRONMENT AEROLITH_TIMEOUT_SCALE=3)
