@@ -98,7 +98,7 @@ class BeastServer final : public HttpServer {
             std::ranges::find(routes_, target.substr(0, target.find('?')), &HttpRoute::path);
         if (found == routes_.end()) return write(exchange, {404, "not found\n"});
         if (!found->waits) return write(exchange, answer_of(*found));
-        boost::asio::post(waiting_routes_, [this, exchange, found]() mutable {
+        boost::asio::post(waiting_routes_, [this, exchange = exchange, found]() mutable {
             boost::asio::post(loop_, [exchange = std::move(exchange), answer = answer_of(*found)] {
                 write(exchange, answer);
             });
