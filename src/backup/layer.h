@@ -24,6 +24,7 @@ class LayeredRows {
     };
 
     LayeredRows() = default;
+    // NOLINTNEXTLINE(performance-noexcept-move-constructor): moving a std::deque allocates
     LayeredRows(LayeredRows&&) = default;
     LayeredRows(const LayeredRows&) = delete;
 

@@ -15,7 +15,7 @@
 namespace aerolith {
 namespace {
 
-const std::string kHeadFile = "repository";
+constexpr char kHeadFile[] = "repository";
 constexpr std::string_view kHeadPrefix = "AerolithDB backups ";
 
 Error damaged_file(std::string_view file) {
@@ -66,6 +66,7 @@ std::string window_name(const ArchiveWindow& window) {
 std::optional<ArchiveWindow> window_of(const std::string& name) {
     ArchiveWindow window;
     std::uint64_t timeline = 0;
+    // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): 16 hex digits always fit
     const int found = std::sscanf(name.c_str(), "%16" SCNx64 "-%16" SCNx64 "-%16" SCNx64, &timeline,
                                   &window.from.value, &window.to.value);
     window.timeline = static_cast<std::int64_t>(timeline);
@@ -227,6 +228,7 @@ Result<std::string> Repository::read_listed(std::string_view folder,
     std::string_view packed = bytes;
     if (const std::size_t at = listed.name.find('@'); at != std::string::npos)
         packed = packed.substr(
+            // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): checksummed below
             std::min<std::size_t>(std::atoll(&listed.name[at + 1]), bytes.size()), listed.bytes);
     if (sha256(packed) != listed.checksum) return damaged_file(file);
     return unpack(packed, file);

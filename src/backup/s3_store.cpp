@@ -9,6 +9,7 @@ namespace aerolith {
 namespace {
 
 std::string environment(const char* name, std::string_view otherwise = {}) {
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): the server never modifies its environment
     const char* value = std::getenv(name);
     return std::string(value && *value ? value : otherwise);
 }

@@ -40,11 +40,13 @@ constexpr bool is_enumerator(CastMethod method) {
 #define OPTIONAL_MESSAGE(f) (map_presence(d.f, m.has_##f()) ? map(*d.f, *m.mutable_##f()) : void())
 #define LIST(f) map_list(d.f, *m.mutable_##f())
 // Defines the mapping of one alternative of StoredDescriptor.
+// NOLINTBEGIN(bugprone-macro-parentheses): Descriptor is a type
 #define KIND(Descriptor, f)                                       \
     void map(Descriptor& d, catalog_proto::StoredDescriptor& m) { \
         is_valid_ &= encodes_ || m.has_##f();                     \
         map(d, *m.mutable_##f());                                 \
     }
+// NOLINTEND(bugprone-macro-parentheses)
 
 /// Copies between descriptors and their messages. One list of members serves both directions;
 /// encoding never writes to the descriptor.
@@ -72,6 +74,7 @@ class DescriptorMapper {
     KIND(ConfigurationDescriptor, configuration_descriptor)
 
   private:
+    // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the caller copies it at once
     static const std::string& to_field(const std::string& member) { return member; }
     template <class T>
     static auto to_field(T member) {

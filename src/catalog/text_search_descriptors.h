@@ -43,6 +43,7 @@ struct ConfigurationDescriptor : ObjectHead {
 
     std::vector<Oid> needs() const {
         std::vector<Oid> all;
+        all.reserve(mappings.size());
         for (const fts::Mapping& mapping : mappings) all.push_back(mapping.dictionary);
         return all;
     }

@@ -229,7 +229,7 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
             if (evidence.ok()) gate_.accuse(std::move(evidence).value());
         }
         gate_.certified_at(from, frame.certified);
-        gate_.take(std::move(frame.statements));
+        gate_.take(frame.statements);
         gate_.take_backing(from, frame.backing);
     }
     hear_of_rest(from, frame);

@@ -12,6 +12,7 @@ namespace {
 constexpr std::uint8_t kVersion = 2;
 constexpr Family kFamilies[] = {Family::kRows, Family::kHistory, Family::kIntents, Family::kState};
 /// Above every key there is.
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): one small allocation at startup
 const std::string kEndOfKeys(16, '\xff');
 
 Error bad_transfer() {

@@ -15,6 +15,7 @@ namespace {
 
 std::atomic<std::int64_t> limit{INT64_MAX};
 std::atomic<bool> was_short{false};
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): the initializer is a constant
 std::atomic<std::chrono::steady_clock::time_point> last_with_room;
 
 void purge_allocator() {
@@ -34,6 +35,7 @@ std::int64_t resident_bytes() {
     char text[128] = {};
     long all = 0, resident = 0;
     if (pread(file, text, sizeof text - 1, 0) <= 0 ||
+        // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): written by the kernel
         std::sscanf(text, "%ld %ld", &all, &resident) != 2)
         return 0;
     return resident * page;

@@ -31,6 +31,7 @@ constexpr FunctionSpec by_format(FunctionSpec spec) {
     return stable(spec);
 }
 
+// NOLINTNEXTLINE(readability-identifier-naming): volatile is a keyword
 constexpr FunctionSpec volatile_(FunctionSpec spec) {
     spec.volatility = Volatility::kVolatile;
     return spec;

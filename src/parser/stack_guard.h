@@ -23,7 +23,7 @@ class StackGuard {
     [[noreturn]] static void fail();
 
   private:
-    [[gnu::always_inline]] static inline std::uintptr_t address() {
+    [[gnu::always_inline]] static std::uintptr_t address() {
         return reinterpret_cast<std::uintptr_t>(__builtin_frame_address(0));
     }
     std::uintptr_t limit_ = 0;

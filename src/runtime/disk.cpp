@@ -8,7 +8,7 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstring>
+#include <system_error>
 
 namespace aerolith {
 
@@ -21,7 +21,8 @@ Error disk_error(const char* what, const std::string& path) {
     if (code == ENOENT) state = SqlState::kUndefinedFile;
     if (code == EACCES || code == EPERM || code == EROFS) state = SqlState::kInsufficientPrivilege;
     if (code == EISDIR || code == ENOTDIR) state = SqlState::kWrongObjectType;
-    return error(state, "could not {} file \"{}\": {}", what, path, std::strerror(code));
+    return error(state, "could not {} file \"{}\": {}", what, path,
+                 std::generic_category().message(code));
 }
 
 class SystemFile final : public File {
@@ -150,6 +151,7 @@ class SystemDisk final : public Disk {
         std::unique_ptr<DIR, int (*)(DIR*)> stream(::opendir(directory.c_str()), &::closedir);
         if (!stream) return disk_error("open", directory);
         std::vector<std::string> names;
+        // NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread uses this stream
         while (dirent* entry = ::readdir(stream.get())) {
             std::string_view name = entry->d_name;
             if (name != "." && name != "..") names.emplace_back(name);

@@ -11,7 +11,7 @@ thread_local const WorkerPool* pool_of_thread = nullptr;
 
 }  // namespace
 
-WorkerPool::WorkerPool(std::string name, std::size_t threads) : name_(name.substr(0, 15)) {
+WorkerPool::WorkerPool(const std::string& name, std::size_t threads) : name_(name.substr(0, 15)) {
     std::lock_guard lock(mutex_);
     for (std::size_t i = 0; i < threads; ++i) add_thread();
     timer_thread_ = std::thread([this] { run_timers(); });

@@ -16,7 +16,7 @@ namespace aerolith {
 /// here.
 class WorkerPool final : public FiberExecutor {
   public:
-    WorkerPool(std::string name, std::size_t threads);
+    WorkerPool(const std::string& name, std::size_t threads);
     /// Runs what is queued, then joins.
     ~WorkerPool() override;
 

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstring>
+#include <system_error>
 
 namespace aerolith {
 
@@ -93,13 +93,14 @@ Status write_new_file(const std::string& path, const std::string& text, int mode
             .hint("Remove it first, or name another file.");
     }
     if (file < 0)
-        return error(SqlState::kIoError, "could not create file \"{}\": {}", path, strerror(errno));
+        return error(SqlState::kIoError, "could not create file \"{}\": {}", path,
+                     std::generic_category().message(errno));
     bool written = write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size());
     int failure = errno;
     close(file);
     if (!written)
         return error(SqlState::kIoError, "could not write file \"{}\": {}", path,
-                     strerror(failure));
+                     std::generic_category().message(failure));
     return {};
 }
 

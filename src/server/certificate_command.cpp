@@ -86,7 +86,7 @@ Status make_node(const NodeCertificateOptions& options) {
 }
 
 template <class Options>
-void run_with(CLI::App& command, std::shared_ptr<Options> options, int& exit_code,
+void run_with(CLI::App& command, const std::shared_ptr<Options>& options, int& exit_code,
               Status (*make)(const Options&)) {
     command.callback([options, make, &exit_code] {
         Status made = make(*options);

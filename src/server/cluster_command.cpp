@@ -157,7 +157,7 @@ Status run_recover(RecoveryOptions options) {
 }
 
 template <class Run>
-void run_command(CLI::App& command, int& exit_code, Run run) {
+void run_command(CLI::App& command, int& exit_code, const Run& run) {
     command.callback([run, &exit_code] {
         Status ran = run();
         if (ran.ok()) return;

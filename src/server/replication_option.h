@@ -12,6 +12,7 @@ void add_replication_option(CLI::App& command, Mode& mode) {
     command
         .add_option_function<std::string>(
             "--replication",
+            // NOLINTNEXTLINE(bugprone-optional-value-conversion): Mode need not be an optional
             [&mode](const std::string& name) { mode = *replication_mode_of(name); },
             "What nodes expect of each other, the same at all: crash (what they say is signed, and "
             "who lies is proven to have lied), byzantine (and lies of less than a third of them do "

@@ -5,9 +5,9 @@
 #include <unistd.h>
 
 #include <atomic>
-#include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <system_error>
 #include <vector>
 
 #include "server/log.h"
@@ -37,6 +37,7 @@ std::string own_program() {
 void close_files_on_exec() {
     std::error_code failure;
     for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd", failure)) {
+        // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): written by the kernel
         const int file = std::atoi(entry.path().filename().c_str());
         if (file > STDERR_FILENO) fcntl(file, F_SETFD, FD_CLOEXEC);
     }
@@ -57,11 +58,13 @@ bool restart_requested() {
 Error restart_process() {
     std::vector<std::string> arguments = own_arguments();
     std::vector<char*> pointers;
+    pointers.reserve(arguments.size() + 1);
     for (std::string& each : arguments) pointers.push_back(each.data());
     pointers.push_back(nullptr);
     close_files_on_exec();
     execv(own_program().c_str(), pointers.data());
-    return error(SqlState::kSystemError, "could not begin anew: {}", strerror(errno));
+    return error(SqlState::kSystemError, "could not begin anew: {}",
+                 std::generic_category().message(errno));
 }
 
 }  // namespace aerolith

@@ -185,7 +185,7 @@ void wait_for_stop(const ServerOptions& options, WireServer& wire, Instance& ins
             write_log(Severity::kLog, fmt::format("stopping: received {}",
                                                   signal == SIGINT ? "SIGINT" : "SIGTERM"));
             // A second one ends the process at once; the log makes that safe.
-            sigprocmask(SIG_UNBLOCK, &signals, nullptr);
+            pthread_sigmask(SIG_UNBLOCK, &signals, nullptr);
             return;
         }
         if (Status read = instance.reload_settings(); !read.ok())

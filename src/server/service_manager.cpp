@@ -12,6 +12,7 @@ namespace aerolith {
 
 void notify_service_manager() {
     constexpr std::string_view kReady = "READY=1";
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): the server never modifies its environment
     const char* path = std::getenv("NOTIFY_SOCKET");
     if (!path) return;
     sockaddr_un address{AF_UNIX};

@@ -25,6 +25,7 @@ Examples:
 SIGTERM or Ctrl-C stops cleanly; kill -9 loses nothing that was acknowledged.)";
 
 std::string default_data_directory() {
+    // NOLINTNEXTLINE(concurrency-mt-unsafe): the server never modifies its environment
     const char* home = std::getenv("HOME");
     return std::string(home ? home : ".") + "/.aerolith";
 }

@@ -6,6 +6,7 @@ namespace aerolith {
 Status CursorRows::add(const Chunk& rows) {
     if (!spool_) {
         std::vector<Type> types;
+        types.reserve(rows.columns.size());
         for (const Vector& column : rows.columns) types.push_back(column.type());
         spool_.emplace(std::move(types), temp_, memory_ / 2);
     }

@@ -176,7 +176,7 @@ Status SessionImpl::parse(std::string_view name, std::string_view sql,
         prepared->name = name;
         prepared->fixed_result = true;
         prepared->prepare_time = backend_.eval().clock_time();
-        backend_.prepared_statements().add(std::move(prepared));
+        backend_.prepared_statements().add(prepared);
         return {};
     };
     Status added = add();

@@ -114,6 +114,7 @@ class Session {
     /// What has come for LISTEN; nothing while a transaction runs.
     virtual std::vector<Notification> take_notifications() { return {}; }
     /// Called from any thread when something comes in; nullptr takes it away.
+    // NOLINTNEXTLINE(performance-unnecessary-value-param): overrides take ownership
     virtual void set_notification_listener(std::function<void()>) {}
     /// ParameterStatus messages of the start-up.
     virtual std::vector<std::pair<std::string, std::string>> reported_settings() const = 0;

@@ -31,9 +31,8 @@ SequenceOptions options_of(const SequenceDescriptor& sequence) {
 
 }  // namespace
 
-SessionEval::SessionEval(Backend& session) : session_(session), names_(make_object_names(session)) {
-    generator_.seed(std::random_device{}());
-}
+SessionEval::SessionEval(Backend& session)
+    : session_(session), names_(make_object_names(session)) {}
 
 SessionEval::~SessionEval() {
     ObjectNames::detach(*format_);

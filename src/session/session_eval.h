@@ -79,7 +79,7 @@ class SessionEval final : public EvalContext {
     /// for.
     Result<RelationPtr> locked_sequence(Oid oid);
     Backend& session_;
-    std::mt19937_64 generator_;
+    std::mt19937_64 generator_{std::random_device{}()};
     std::unique_ptr<ObjectNames> names_;
     FiberExecutor* pool_ = nullptr;
 };

@@ -43,6 +43,7 @@ class StoreLoad {
     using Put = std::function<bool(std::string_view key, std::string_view value)>;
     using Source = std::function<void(const Put& put)>;
     /// As put() for each, of some megabytes and at least one. Another thread may read the source, also twice, up to the end of the load.
+    // NOLINTNEXTLINE(performance-unnecessary-value-param): overrides take ownership
     virtual Status put_all(Family family, Source source) {
         Status status;
         source([&](std::string_view key, std::string_view value) {

@@ -12,6 +12,7 @@ std::vector<StoreFile> rocks_files(rocksdb::DB& db) {
     std::vector<rocksdb::LiveFileMetaData> live;
     db.GetLiveFilesMetaData(&live);
     std::vector<StoreFile> files;
+    files.reserve(live.size());
     for (const rocksdb::LiveFileMetaData& file : live)
         files.push_back({file.db_path + "/" + file.name, file.size});
     return files;

@@ -42,6 +42,7 @@ rocksdb::Options options_for(const StoreLoad::Source& source, rocksdb::Options o
 }
 
 /// `made`: only the disk is waited for from there on. A failure breaks the promise.
+// NOLINTBEGIN(performance-unnecessary-value-param): returning must release `made`
 rocksdb::Status write_table_file(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family,
                                  const std::string& path, StoreLoad::Source source,
                                  std::shared_ptr<std::promise<void>> made) {
@@ -60,6 +61,7 @@ rocksdb::Status write_table_file(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* f
     made->set_value();
     return status.ok() ? writer.Finish() : status;
 }
+// NOLINTEND(performance-unnecessary-value-param)
 
 void read_gathered(std::string_view entries, const StoreLoad::Put& put) {
     for (const char* at = entries.begin(); at < entries.end();) {

@@ -5,7 +5,7 @@
 namespace aerolith {
 
 /// The OID under which pg_rewrite has a view's rule: above those that objects get.
-inline constexpr Oid rule_of_view(Oid view) {
+constexpr Oid rule_of_view(Oid view) {
     constexpr Oid kRules = 0x80000000;
     return kRules | view;
 }

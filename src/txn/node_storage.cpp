@@ -208,7 +208,7 @@ NodeStorage::NodeStorage() = default;
 NodeStorage::~NodeStorage() = default;
 
 Result<std::unique_ptr<NodeStorage>> NodeStorage::open(const std::string& directory,
-                                                       NodeStorageOptions options,
+                                                       const NodeStorageOptions& options,
                                                        Runtime& runtime) {
     std::unique_ptr<NodeStorage> node(new NodeStorage());
     node->parts_ = std::make_unique<Parts>(runtime);
@@ -230,7 +230,7 @@ Result<std::unique_ptr<NodeStorage>> NodeStorage::open(const std::string& direct
 
 Result<std::unique_ptr<NodeStorage>> NodeStorage::open_over(std::unique_ptr<OrderedStore> store,
                                                             const std::string& directory,
-                                                            NodeStorageOptions options,
+                                                            const NodeStorageOptions& options,
                                                             Runtime& runtime) {
     std::unique_ptr<NodeStorage> node(new NodeStorage());
     node->parts_ = std::make_unique<Parts>(runtime);

@@ -81,12 +81,12 @@ class NodeStorage {
     /// Creates the directory on first start. Errors name what is wrong: another server runs in it,
     /// it is not ours, it was written by a newer version, the disk is full.
     static Result<std::unique_ptr<NodeStorage>> open(const std::string& directory,
-                                                     NodeStorageOptions options = {},
+                                                     const NodeStorageOptions& options = {},
                                                      Runtime& runtime = system_runtime());
     /// Over an ordered store of the caller's (the simulator's in-memory one).
     static Result<std::unique_ptr<NodeStorage>> open_over(std::unique_ptr<OrderedStore> store,
                                                           const std::string& directory,
-                                                          NodeStorageOptions options,
+                                                          const NodeStorageOptions& options,
                                                           Runtime& runtime);
     ~NodeStorage();
 

@@ -4,8 +4,9 @@
 #include <string>
 
 namespace date {
+// NOLINTNEXTLINE(readability-identifier-naming): a class of the date library
 class time_zone;
-}
+}  // namespace date
 
 namespace aerolith {
 

@@ -85,7 +85,7 @@ Status ConnectionClient::complete(std::string_view tag) {
 }
 
 Status ConnectionClient::empty_query() {
-    MessageWriter(channel_.output(), 'I');
+    write_empty_message(channel_.output(), 'I');
     return {};
 }
 
@@ -156,7 +156,7 @@ Status ConnectionClient::send_copy_data(std::string_view data) {
 }
 
 Status ConnectionClient::end_copy_out() {
-    MessageWriter(channel_.output(), 'c');
+    write_empty_message(channel_.output(), 'c');
     return {};
 }
 

@@ -25,6 +25,7 @@ class Pairs {
     }
     Datum finish(std::string& bytes) const {
         std::vector<std::pair<std::string_view, JsonbView>> members;
+        members.reserve(items_.size());
         for (const auto& [key, item] : items_) members.emplace_back(key, JsonbView(item));
         encode_jsonb_object(members, bytes);
         return {};
@@ -87,6 +88,7 @@ class HstoreReader {
         };
         Word word;
         for (; at_ < text_.size() && !ends(); ++at_) {
+            // NOLINTNEXTLINE(bugprone-inc-dec-in-conditions): && orders the accesses
             if (text_[at_] == '\\' && ++at_ == text_.size()) return unexpected();
             word.text += text_[at_];
         }

@@ -68,8 +68,9 @@ void PartService::propose_here(const std::shared_ptr<State>& state, std::uint64_
     ProposeOptions options;
     options.sync = sync;
     options.index = index.get();
-    replica->propose(std::move(entry), options,
-                     [index, then](const Status& status) { then(status.ok() ? *index : 0); });
+    replica->propose(
+        std::move(entry), options,
+        [index, then = std::move(then)](const Status& status) { then(status.ok() ? *index : 0); });
 }
 
 PartService::AttemptPtr PartService::attempt(const Part& part, bool sync) {

@@ -56,6 +56,7 @@ LibraftEntries::LibraftEntries(std::span<const RaftEntry> entries)
                      static_cast<raft_entry_type>(entries[i].kind),
                      {end, bytes.size()},
                      content_};
+        // NOLINTNEXTLINE(bugprone-not-null-terminated-result): binary data with a length
         std::memcpy(end, bytes.data(), bytes.size());
         end += aligned(bytes.size());
     }

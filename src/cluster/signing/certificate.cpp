@@ -28,6 +28,7 @@ Result<std::vector<SignedStatement>> read_statements(ByteReader& reader) {
     const auto count = TRY(reader.get<std::uint32_t>());
     if (count > kMaxStatements) return malformed_certificate();
     std::vector<SignedStatement> statements;
+    statements.reserve(count);
     for (std::uint32_t i = 0; i < count; ++i) statements.push_back(TRY(decode_statement(reader)));
     return statements;
 }

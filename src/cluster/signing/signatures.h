@@ -27,8 +27,8 @@ class Signatures {
 /// sign several statements in one go.
 class NodeSignatures final : public Signatures {
   public:
-    explicit NodeSignatures(SigningKey own, std::map<RaftNode, PublicKey> keys = {})
-        : own_(std::move(own)), keys_(std::move(keys)) {}
+    explicit NodeSignatures(const SigningKey& own, std::map<RaftNode, PublicKey> keys = {})
+        : own_(own), keys_(std::move(keys)) {}
 
     /// A node has shown a certificate of the cluster's authority with this key.
     void learn(RaftNode node, const PublicKey& key, std::string certificate_pem);

@@ -75,7 +75,7 @@ class SigningGate {
     RaftIndex last_index() const { return chain_.last_index(); }
 
     // --- From others
-    void take(std::vector<SignedStatement> statements);
+    void take(const std::vector<SignedStatement>& statements);
     /// The member says that it knows of a certificate up to here.
     void certified_at(RaftNode member, RaftIndex index) { told_[member] = index; }
     /// An encoded Backing, or nothing.

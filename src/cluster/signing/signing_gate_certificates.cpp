@@ -179,7 +179,7 @@ void SigningGate::prepare_own() {
     if (wants_confirmation()) {
         Statement said = statement_at(StatementKind::kCertAck, certificate_.index);
         said.configuration = members_at(certificate_.index);
-        prepared_.push_back(std::move(said));
+        prepared_.push_back(said);
     }
     if (leads_ && !votes_.contains({term_, self_})) prepared_.push_back(vote_for(self_));
 }

@@ -17,7 +17,7 @@ std::tuple<RaftNode, StatementKind, RaftTerm, RaftIndex> matter_of(const Stateme
 
 }  // namespace
 
-void SigningGate::take(std::vector<SignedStatement> statements) {
+void SigningGate::take(const std::vector<SignedStatement>& statements) {
     for (const SignedStatement& each : statements) {
         const Statement& said = each.statement;
         if (said.signer == self_ || convicted_.contains(said.signer)) continue;
@@ -56,6 +56,7 @@ void SigningGate::accuse(Evidence evidence) {
         convict(std::move(evidence));
 }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): try_emplace moves it
 void SigningGate::convict(Evidence evidence) {
     if (!guards(SigningGuards::kEvidence)) return;
     const RaftNode accused = evidence.accused();

@@ -41,9 +41,9 @@ bool SigningGate::has_said(RaftIndex index) const {
 /// A message of a term past is backed by nothing: the log it was about may be gone.
 void SigningGate::prepare(const RaftMessage& message) {
     if (!signs() || message.term != term_) return;
-    auto want = [this](Statement statement) {
+    auto want = [this](const Statement& statement) {
         if (std::ranges::find(prepared_, statement) == prepared_.end())
-            prepared_.push_back(std::move(statement));
+            prepared_.push_back(statement);
     };
     auto want_segment = [&](RaftIndex index) {
         if (chain_.head_at(index) && !segment(term_, index, self_))

@@ -76,17 +76,18 @@ Digest statement_hash(const Digest& context, const Statement& statement) {
 }
 
 std::vector<SignedStatement> sign_statements(const Digest& context, const Signatures& signatures,
-                                             std::vector<Statement> statements) {
+                                             const std::vector<Statement>& statements) {
     std::vector<SignedStatement> all;
     if (statements.empty()) return all;
     std::vector<Digest> leaves;
+    leaves.reserve(statements.size());
     for (const Statement& statement : statements)
         leaves.push_back(statement_hash(context, statement));
     const MerkleTree tree(leaves);
     const auto count = static_cast<std::uint32_t>(leaves.size());
     const Ed25519Signature signature = signatures.sign(signed_bytes(tree.root(), count));
     for (std::uint32_t i = 0; i < count; ++i)
-        all.push_back({std::move(statements[i]), tree.path(i), signature});
+        all.push_back({statements[i], tree.path(i), signature});
     return all;
 }
 

@@ -49,7 +49,7 @@ struct SignedStatement {
 };
 
 std::vector<SignedStatement> sign_statements(const Digest& context, const Signatures& signatures,
-                                             std::vector<Statement> statements);
+                                             const std::vector<Statement>& statements);
 bool is_genuine(const Digest& context, const Signatures& signatures,
                 const SignedStatement& statement);
 

@@ -34,6 +34,7 @@ Status AggregateFeed::add(const Chunk& rows, const std::vector<std::uint32_t>& g
                           const std::vector<std::byte*>& states) {
     if (!step_.filter && !step_.sorted() && !step_.call->distinct) {
         std::vector<Vector> arguments;
+        arguments.reserve(step_.arguments.size());
         for (const EvaluatorPtr& argument : step_.arguments)
             arguments.push_back(TRY(argument->evaluate(rows)));
         if (!step_.spec->skips_nulls || std::ranges::none_of(arguments, &Vector::has_nulls))
@@ -74,6 +75,7 @@ Status AggregateFeed::evaluate_arguments(Input& input) const {
 
 void AggregateFeed::drop_nulls(Input& input) {
     std::vector<VectorView> arguments;
+    arguments.reserve(input.arguments.size());
     for (const Vector& argument : input.arguments) arguments.push_back(argument.nulls_view());
     input.select([&](std::uint32_t row) {
         return std::ranges::none_of(arguments,
@@ -116,6 +118,7 @@ Status AggregateFeed::sort_later(const Input& input, const Selection& rows) {
                                                    context_.eval, context_.work_mem_bytes);
     }
     std::vector<Vector> order;
+    order.reserve(step_.order.size());
     for (const EvaluatorPtr& key : step_.order) order.push_back(TRY(key->evaluate(input.rows)));
     if (step_.call->distinct)
         order.insert(order.end(), input.arguments.begin(), input.arguments.end());

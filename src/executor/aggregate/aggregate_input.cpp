@@ -30,6 +30,7 @@ struct AggregateInput::WithValues final : RowSink {
         GroupTable& table = *TRY(next());
         if (input.groups_.empty()) return table.push_to_one_group(chunk);
         std::vector<Vector> values;
+        values.reserve(input.groups_.size());
         for (const EvaluatorPtr& group : input.groups_)
             values.push_back(TRY(group->evaluate(chunk)));
         for (std::size_t i = 0; i < values.size(); ++i) {

@@ -24,7 +24,7 @@ AggregateSteps::AggregateSteps(const std::vector<ExprPtr>& aggregates, ExecConte
         if (step.call->distinct) order.insert(order.end(), arguments.begin(), arguments.end());
         step.order_encoder = KeyEncoder(order);
         step.state_offset = state_bytes_;
-        state_bytes_ += (step.spec->state_size + 15) / 16 * 16;
+        state_bytes_ += (std::size_t{step.spec->state_size} + 15) / 16 * 16;
         steps_.push_back(std::move(step));
     }
 }

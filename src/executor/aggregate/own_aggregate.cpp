@@ -32,6 +32,7 @@ struct OwnAggregate::State {
     }
 };
 
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): the inner lambdas are only stored
 const AggregateSpec OwnAggregate::kSpec = [] {
     AggregateSpec spec;
     spec.state_size = sizeof(State);
@@ -73,6 +74,7 @@ Status OwnAggregate::resolve(Oid aggregate, const Expr& call, EvalContext& eval)
     if (!final_ && method.final != kInvalidOid) return missing(method.final);
 
     std::vector<Oid> types;
+    types.reserve(call.children.size());
     for (const ExprPtr& argument : call.children) types.push_back(argument->type.oid);
     const Type state{settled_type(method.state, routine->descriptor.input_types(), types)};
     types.insert(types.begin(), state.oid);

@@ -4,6 +4,7 @@ namespace aerolith {
 
 std::vector<Type> partial_types(const PhysicalAggregate& node) {
     std::vector<Type> types;
+    types.reserve(node.groups.size());
     for (const ExprPtr& group : node.groups) types.push_back(group->type);
     types.resize(types.size() + node.aggregates.size(), Type{type_oid::kBytea});
     return types;

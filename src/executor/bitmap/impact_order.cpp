@@ -99,7 +99,7 @@ std::span<const std::string_view> ImpactOrder::unseen(std::span<const std::strin
         unseen_.push_back(key);
         if (!notes) continue;
         seen_.insert(arena_.copy(key));
-        room_ -= std::min(room_, key.size() + 2 * sizeof key);
+        room_ -= std::min(room_, key.size() + 2 * sizeof(std::string_view));
     }
     return unseen_;
 }

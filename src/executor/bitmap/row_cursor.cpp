@@ -122,7 +122,7 @@ RowCursorPtr united_rows(std::vector<RowCursorPtr> parts) {
 }
 
 bool GatheredRows::add(std::string_view row, std::size_t& room) {
-    const std::size_t bytes = row.size() + sizeof row;
+    const std::size_t bytes = row.size() + sizeof(std::string_view);
     if (bytes > room) return false;
     room -= bytes;
     rows_.push_back(arena_.copy(row));

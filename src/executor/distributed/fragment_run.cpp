@@ -52,6 +52,7 @@ void each_node(const PhysicalNode& node, const std::function<void(const Physical
 const PhysicalNode& pipeline_of(const PhysicalNode& plan) {
     const bool on_top = plan.kind == PlanKind::kAggregate || plan.kind == PlanKind::kSort ||
                         plan.kind == PlanKind::kExchange;
+    // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the plan owns the argument
     return on_top ? plan.child() : plan;
 }
 

@@ -175,6 +175,7 @@ class SubscriptNode final : public Evaluator {
 
     Result<Vector> evaluate(const Chunk& chunk) override {
         std::vector<Vector> parts;
+        parts.reserve(children_.size());
         for (const EvaluatorPtr& child : children_) parts.push_back(TRY(child->evaluate(chunk)));
         Vector out(type_);
         for (std::size_t row = 0; row < chunk.size; ++row) {

@@ -95,6 +95,7 @@ class FunctionNode final : public Evaluator {
             TRY(context_.eval.check_interrupts());
             auto one = std::make_shared<Selection>(Selection{static_cast<std::uint32_t>(row)});
             std::vector<Vector> arguments;
+            arguments.reserve(arguments_.size());
             for (const Vector& argument : arguments_) arguments.push_back(argument.slice(one));
             out_.reset();
             TRY(call_function(function_, context_.eval, arguments, 1, out_));

@@ -13,6 +13,7 @@ class RowNode final : public Evaluator {
 
     Result<Vector> evaluate(const Chunk& chunk) override {
         std::vector<Vector> values;
+        values.reserve(fields_.size());
         for (const EvaluatorPtr& field : fields_) values.push_back(TRY(field->evaluate(chunk)));
         Vector out(type_, std::max<std::size_t>(1, chunk.size));
         for (std::size_t row = 0; row < chunk.size; ++row) {

@@ -42,6 +42,7 @@ class SubqueryNode final : public Evaluator {
         if (subquery_.correlations.empty()) return evaluate_uncorrelated(chunk);
         Vector out(type_);
         std::vector<Vector> outer;
+        outer.reserve(outer_.size());
         for (const EvaluatorPtr& evaluator : outer_)
             outer.push_back(TRY(evaluator->evaluate(chunk)));
         for (std::size_t row = 0; row < chunk.size; ++row) {

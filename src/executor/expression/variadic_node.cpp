@@ -17,6 +17,7 @@ class VariadicNode final : public Evaluator {
 
     Result<Vector> evaluate(const Chunk& chunk) override {
         std::vector<Vector> arguments;
+        arguments.reserve(children_.size());
         for (const EvaluatorPtr& child : children_)
             arguments.push_back(TRY(child->evaluate(chunk)));
         Vector out(type_, std::max<std::size_t>(1, chunk.size));

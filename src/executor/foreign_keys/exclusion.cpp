@@ -17,6 +17,7 @@ class Exclusion {
 
     Status check(const std::vector<Value>& row) const {
         std::vector<std::string> columns;
+        columns.reserve(constraint_.columns.size());
         for (std::int16_t number : constraint_.columns)
             columns.push_back(fmt::format("${} AS {}", columns.size() + 1,
                                           quoted_name(table_.column(number).name)));
@@ -49,6 +50,7 @@ class Exclusion {
     /// The columns of the index as k1, k2 ...
     std::string keys_of(std::string_view first, const std::string& from) const {
         std::vector<std::string> keys;
+        keys.reserve(index_.columns.size());
         for (const IndexColumn& column : index_.columns)
             keys.push_back(fmt::format("{} AS k{}", key_sql(column, table_), keys.size() + 1));
         return fmt::format("SELECT {}{} FROM {} WHERE {}", first, fmt::join(keys, ", "), from,

@@ -44,6 +44,7 @@ void lock_referenced_ahead(std::span<const ForeignKeyEvent> events, ExecContext&
             keys.push_back(std::move(*key));
     }
     std::vector<Transaction::RowToLock> rows;
+    rows.reserve(keys.size());
     for (const std::string& key : keys) rows.push_back({key, RowLockMode::kKeyShare});
     for (std::span<const Transaction::RowToLock> rest = rows; !rest.empty();) {
         const auto next = rest.first(std::min(rest.size(), kMostAhead));

@@ -232,6 +232,7 @@ NumberListPtr unite_numbers(std::span<NumberListPtr> lists) {
 struct NumberListMaker {
     NumberListPtr read(const std::string& term) const {
         std::vector<NumberListPtr> lists;
+        lists.reserve(index.parts.size());
         for (const PostingPart& part : index.parts)
             lists.push_back(std::make_unique<TermNumbers>(part, term, width, context));
         return unite_numbers(lists);
@@ -261,6 +262,7 @@ struct NumberListMaker {
             return rows ? NumberListPtr(std::make_unique<KnownNumbers>(*rows)) : read(query.term);
         }
         std::vector<NumberListPtr> lists;
+        lists.reserve(query.parts.size());
         for (const TermQuery& part : query.parts) lists.push_back(TRY(make(part)));
         if (query.kind != TermQuery::Kind::kAnd) return unite_numbers(lists);
         return NumberListPtr(std::make_unique<CommonNumbers>(std::move(lists)));

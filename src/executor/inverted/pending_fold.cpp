@@ -121,6 +121,7 @@ Status merge_runs(IndexId storage, ExecContext& context) {
     if (runs.parts.size() < 2) return {};
     PostingBlockWriter writer;
     std::vector<BlockSource> merged;
+    merged.reserve(runs.parts.size());
     for (const PostingPart& part : runs.parts) merged.push_back(take_blocks(part, context));
     TRY(merge_blocks(std::move(merged), writer));
     TRY(erase_postings(KeySpan::of_prefix(posting_prefix(storage, PostingKind::kRunEntry)),

@@ -215,6 +215,7 @@ Status RunBuilder::read(std::string_view first, std::string_view end, const Visi
             return one.row(one.starts.size() - 2) > next.row(0);
         }) != pieces_.end();
     std::vector<PieceReader> readers;
+    readers.reserve(pieces_.size());
     for (const Piece& piece : pieces_) readers.emplace_back(piece, first);
     std::vector<PieceReader*> heap;
     for (PieceReader& reader : readers)

@@ -38,6 +38,7 @@ class NestedLoopJoinOperator final : public Operator {
 
         Result<bool> push(Chunk& chunk) override {
             std::vector<Vector> outer;
+            outer.reserve(op.outer_.size());
             for (const EvaluatorPtr& evaluator : op.outer_)
                 outer.push_back(TRY(evaluator->evaluate(chunk)));
             const bool is_ahead = op.ahead_.is_of_use() && !outer.empty() && chunk.size > 1;

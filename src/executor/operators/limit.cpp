@@ -72,6 +72,7 @@ class LimitOperator final : public RenewableOperator {
         /// Rows after the last that compare equal to it.
         Result<std::size_t> extend_ties(const Chunk& chunk, std::size_t end) {
             std::vector<Vector> keys;
+            keys.reserve(ties.size());
             for (const EvaluatorPtr& tie : ties) keys.push_back(TRY(tie->evaluate(chunk)));
             if (end > 0 && last_key.empty()) encoder.encode(keys, end - 1, last_key);
             std::string key;

@@ -152,6 +152,7 @@ void ModifyBase::lock_entries_ahead(const Chunk& new_rows, const Vector& keys) {
     if (!context_.transaction.locks_are_remote()) return;
     const VectorView view = keys.view();
     std::vector<std::string_view> row_keys;
+    row_keys.reserve(new_rows.size);
     for (std::size_t row = 0; row < new_rows.size; ++row)
         row_keys.push_back(view.get<std::string_view>(row));
     writer_->lock_entries_ahead(new_rows, row_keys);

@@ -121,7 +121,7 @@ Error Router::no_partition(const Stop& stop, const Chunk& rows, std::size_t row)
                     failing_row(key, 0, context_.eval.format())));
 }
 
-Status Router::write(Stop& stop, Chunk rows, PushTarget& target) {
+Status Router::write(Stop& stop, const Chunk& rows, PushTarget& target) {
     if (!stop.inserter) {
         stop.order.emplace(table_, *stop.route.table);
         stop.inserter = std::make_unique<RowInserter>(*stop.route.insert, context_, &origin_);

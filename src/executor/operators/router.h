@@ -27,7 +27,7 @@ class Router {
     /// Says where each of `some` of the rows goes.
     Status find(Stop& stop, const Chunk& rows, Selection some, std::vector<Stop*>& found);
     Error no_partition(const Stop& stop, const Chunk& rows, std::size_t row);
-    Status write(Stop& stop, Chunk rows, PushTarget& target);
+    Status write(Stop& stop, const Chunk& rows, PushTarget& target);
 
     ExecContext& context_;
     RowOrigin origin_;

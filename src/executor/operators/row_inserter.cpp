@@ -13,6 +13,7 @@ RowInserter::RowInserter(const PhysicalInsert& node, ExecContext& context, RowOr
     }
     for (const auto& [position, value] : node.generated) keys_.add(position);
     std::vector<std::int16_t> updated;
+    updated.reserve(node.conflict_assignments.size());
     for (const auto& [position, value] : node.conflict_assignments)
         updated.push_back(node.row[position]);
     triggers_.set_updated(std::move(updated));
@@ -130,6 +131,7 @@ Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const
                 "duplicate constrained values.");
     }
     std::vector<Type> types;
+    types.reserve(node_.row.size());
     for (std::int16_t number : node_.row) types.push_back(node_.table->column(number).type);
     std::string_view keys[] = {conflict.row_key}, rows[] = {buffer_.view()};
     Chunk existing;

@@ -15,6 +15,7 @@ class RowInserter : protected ModifyBase {
     Status insert(Chunk rows, PushTarget& target);
 
   protected:
+    // NOLINTNEXTLINE(bugprone-derived-method-shadowing-base-method): never called through the base
     void end_statement();
 
   private:

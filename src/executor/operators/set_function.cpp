@@ -98,6 +98,7 @@ class SetFunctionOperator final : public Operator {
     Result<bool> run_batch(const Chunk& chunk, PushTarget& target) {
         const Runner& runner = runners_.front();
         std::vector<Vector> arguments;
+        arguments.reserve(runner.arguments.size());
         for (const EvaluatorPtr& argument : runner.arguments)
             arguments.push_back(TRY(argument->evaluate(chunk)));
         const auto source = runner.item->function->spec->open_batch(
@@ -130,6 +131,7 @@ class SetFunctionOperator final : public Operator {
                 auto repeat =
                     std::make_shared<Selection>(out.size, static_cast<std::uint32_t>(row));
                 std::vector<Vector> columns;
+                columns.reserve(chunk.columns.size());
                 for (const Vector& column : chunk.columns) columns.push_back(column.slice(repeat));
                 columns.insert(columns.end(), out.columns.begin(), out.columns.end());
                 out.columns = std::move(columns);

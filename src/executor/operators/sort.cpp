@@ -26,6 +26,7 @@ class SortFeed final : public RowSink {
     Result<bool> push(Chunk& chunk) override {
         TRY(eval_.check_interrupts());
         std::vector<Vector> values;
+        values.reserve(keys_.size());
         for (const EvaluatorPtr& key : keys_) values.push_back(TRY(key->evaluate(chunk)));
         if (divided_) values.push_back(Vector::constant(part_));
         batch_.encode(encoder_, values, chunk.size);

@@ -21,6 +21,7 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
         }
         for (const auto& [position, value] : node.generated) keys_.add(position);
         std::vector<std::int16_t> updated;
+        updated.reserve(node.assignments.size());
         for (const auto& [position, value] : node.assignments)
             updated.push_back(node.row[position]);
         triggers_.set_updated(std::move(updated));

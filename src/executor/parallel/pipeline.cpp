@@ -41,7 +41,7 @@ std::string shipped_rows(const RowStore& rows) {
 
 }  // namespace
 
-ParallelPipeline::ParallelPipeline(Divided divided, ExecContext& context)
+ParallelPipeline::ParallelPipeline(const Divided& divided, ExecContext& context)
     : divided_(divided), context_(context) {
     scope_.source = divided.pipeline.pipeline_source();
 }
@@ -126,6 +126,7 @@ void ParallelPipeline::order_remotely(const std::vector<RaftNode>& nodes) {
     for (const std::unique_ptr<HashJoinBuild>& build : builds_) bytes += build->table().bytes();
     if (nodes.empty() || bytes > kMostShippedBytes) return;
     std::vector<std::string> shipped;
+    shipped.reserve(builds_.size());
     for (const std::unique_ptr<HashJoinBuild>& build : builds_)
         shipped.push_back(shipped_rows(build->table().rows()));
     order_ = order_fragment(

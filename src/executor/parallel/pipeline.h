@@ -58,7 +58,7 @@ class ParallelPipeline {
         void add(const std::vector<NodeMeasurement>& measurements);
     };
 
-    ParallelPipeline(Divided divided, ExecContext& context);
+    ParallelPipeline(const Divided& divided, ExecContext& context);
     ~ParallelPipeline();
 
     /// false: this must be run the plain way (there is little to divide, or a hash table does not

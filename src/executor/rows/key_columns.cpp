@@ -15,6 +15,7 @@ bool same_image(const Value& left, const Value& right) {
         if constexpr (std::is_same_v<T, std::string_view>)
             return a == b;
         else
+            // NOLINTNEXTLINE(bugprone-suspicious-memory-comparison,bugprone-raw-memory-*): bitwise
             return std::memcmp(&a, &b, sizeof(T)) == 0;
     });
 }

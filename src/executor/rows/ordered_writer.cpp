@@ -32,6 +32,7 @@ Error OrderedWriter::duplicate(const IndexedRow& row, const std::vector<Value>& 
     }
     const RelationDescriptor& table = table_.format.table();
     std::vector<std::int16_t> columns;
+    columns.reserve(index_.columns.size());
     for (const IndexColumn& column : index_.columns) columns.push_back(column.number);
     const bool shown = table_.context.eval.may_show(table.oid, columns);
     const bool excludes = table.excludes(index_);

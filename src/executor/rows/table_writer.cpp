@@ -127,6 +127,7 @@ bool TableWriter::locks_ahead(std::size_t rows) const {
 void TableWriter::find_taken(const std::vector<std::string_view>& keys) {
     Transaction& transaction = context_.transaction;
     std::vector<Transaction::RowToLock> locks;
+    locks.reserve(keys.size());
     for (std::string_view key : keys) locks.push_back({key, RowLockMode::kShare});
     const SavepointId before = transaction.savepoint();
     const std::size_t locked = transaction.lock_ahead(locks);
@@ -190,6 +191,7 @@ void TableWriter::lock_entries_ahead(const Chunk& rows, const std::vector<std::s
             entries.push_back(std::move(entry.key));
         }
         std::vector<Transaction::RowToLock> locks;
+        locks.reserve(entries.size());
         for (const std::string& entry : entries) locks.push_back({entry, RowLockMode::kUpdate});
         // Behind one that has to be waited for nothing may be locked yet: another transaction that
         // inserts the same in the same order would get into a deadlock.

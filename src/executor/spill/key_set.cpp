@@ -124,6 +124,7 @@ Status KeySet::make_room() {
 
 Result<RowRun> KeySet::write_run() {
     std::vector<Probe> order;
+    order.reserve(memory_->size());
     for (std::uint32_t id = 0; id < memory_->size(); ++id)
         order.push_back({hash_key(memory_->key(id)), id});
     std::ranges::sort(order, [&](const Probe& a, const Probe& b) {
@@ -149,6 +150,7 @@ Result<RowRun> KeySet::write_run() {
 Status KeySet::merge_runs() {
     const std::size_t bytes = block_bytes();
     std::vector<RowRun> rows;
+    rows.reserve(runs_.size());
     for (Run& run : runs_) rows.push_back(std::move(run.rows));
     runs_.clear();
     TRY(reduce_runs(rows, kRunsAfterMerge, bytes, {kKeyColumnType}, temp_, eval_));

@@ -26,6 +26,7 @@ class KeyingTarget final : public PushTarget {
     Result<bool> push(Chunk& chunk) override {
         TRY(eval_.check_interrupts());
         std::vector<Vector> values;
+        values.reserve(evaluators_.size());
         for (const EvaluatorPtr& evaluator : evaluators_)
             values.push_back(TRY(evaluator->evaluate(chunk)));
         keys_.encode(encoder_, values, chunk.size);

@@ -68,6 +68,7 @@ Chunk RunMerger::take_batch() {
     out.size = batch_.size();
     for (std::size_t column = 0; column < types_.size(); ++column) {
         std::vector<VectorView> views;
+        views.reserve(sources_.size());
         for (const Chunk& source : sources_) views.push_back(source.columns[column].view());
         Vector values(types_[column], std::max<std::size_t>(batch_.size(), 1));
         dispatch_physical(values.physical(), [&]<class T>() { gather<T>(views, batch_, values); });

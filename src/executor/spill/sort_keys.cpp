@@ -6,7 +6,7 @@ namespace {
 /// Sorted in one go: about five milliseconds.
 constexpr std::size_t kSmallRange = 1 << 15;
 
-const SortEntry& median(const SortEntry& a, const SortEntry& b, const SortEntry& c) {
+SortEntry median(const SortEntry& a, const SortEntry& b, const SortEntry& c) {
     if (a < b) return b < c ? b : (a < c ? c : a);
     return a < c ? a : (b < c ? c : b);
 }

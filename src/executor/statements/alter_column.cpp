@@ -114,6 +114,7 @@ Status TableAlteration::drop_generated_from(const ast::AlterTableCommand& comman
                 what = fmt::format("column {} of {}", quoted_name(column.name), table);
     if (command.behavior != ast::DropBehavior::kCascade) {
         std::vector<std::string> lines;
+        lines.reserve(dependents.size());
         for (const std::string& name : dependents)
             lines.push_back(
                 fmt::format("column {} of {} depends on {}", quoted_name(name), table, what));

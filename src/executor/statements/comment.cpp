@@ -80,7 +80,7 @@ Status on_column(const ast::CommentStatement& statement, std::string text,
     return context.catalog_changed();
 }
 
-Status on_index(const ast::CommentStatement& statement, std::string text,
+Status on_index(const ast::CommentStatement& statement, const std::string& text,
                 StatementContext& context) {
     Catalog::IndexPlace place = TRY(find_index(relation_name(statement.object.name), context));
     TRY(require_owner(place, context));
@@ -100,7 +100,7 @@ Status on_large_object(const ast::CommentStatement& statement, std::string text,
     return LargeObjectStore(context).put(object);
 }
 
-Status on_constraint(const ast::CommentStatement& statement, std::string text,
+Status on_constraint(const ast::CommentStatement& statement, const std::string& text,
                      StatementContext& context) {
     RelationPtr table = TRY(find_relation(statement.object.on, context));
     TRY(require_owner(*table, context));
@@ -183,13 +183,13 @@ Result<std::string> execute_comment(const ast::Statement& syntax, StatementConte
             TRY(on_column(statement, std::move(text), context));
             break;
         case ast::ObjectType::kIndex:
-            TRY(on_index(statement, std::move(text), context));
+            TRY(on_index(statement, text, context));
             break;
         case ast::ObjectType::kLargeObject:
             TRY(on_large_object(statement, std::move(text), context));
             break;
         case ast::ObjectType::kTableConstraint:
-            TRY(on_constraint(statement, std::move(text), context));
+            TRY(on_constraint(statement, text, context));
             break;
         case ast::ObjectType::kDomainConstraint:
             TRY(on_domain_constraint(statement, std::move(text), context));

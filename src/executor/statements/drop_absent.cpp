@@ -80,7 +80,7 @@ class AbsentObject {
         return kind_.type == ObjectType::kFunction || kind_.type == ObjectType::kProcedure ||
                kind_.type == ObjectType::kRoutine || kind_.type == ObjectType::kAggregate;
     }
-    Status missing(SqlState state, std::string what, bool if_exists) {
+    Status missing(SqlState state, const std::string& what, bool if_exists) {
         if (!if_exists) return Error(state, what + " does not exist");
         context_.notice(Severity::kNotice, what + " does not exist, skipping");
         return {};

@@ -46,6 +46,7 @@ Status TableAlteration::merge_into(const ast::AlterTableCommand& command) {
         return {};
     }
     std::vector<ShardStart> starts;
+    starts.reserve(plan.ended.size());
     for (const std::string& key : plan.ended) starts.push_back({ShardStart::Group::kNone, key, {}});
     TRY(run_as_job("shard merge", table.name, [&](Job&) {
         return storage.cluster()->transactions().place_shards(starts, context_.cancel_token());

@@ -137,6 +137,7 @@ Result<std::optional<SchemaObject>> find_object(ObjectType type,
                                                                     : 0;
             if (!reference.arguments_given && function.kind == wrong_kind) continue;
             std::vector<Oid> all;
+            all.reserve(function.parameters.size());
             for (const FunctionParameter& parameter : function.parameters)
                 all.push_back(parameter.type);
             if (!reference.arguments_given || function.input_types() == types || all == types)

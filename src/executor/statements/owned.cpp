@@ -45,6 +45,7 @@ class Owned {
     /// Copies, which outlast changes of the catalog.
     static auto all(const auto& by_oid) {
         std::vector<std::decay_t<decltype(*by_oid.begin()->second)>> objects;
+        // NOLINTNEXTLINE(performance-inefficient-vector-operation): SharedMap has no size()
         for (const auto& [oid, object] : by_oid) objects.push_back(*object);
         return objects;
     }

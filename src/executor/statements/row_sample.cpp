@@ -369,6 +369,7 @@ Result<TableStatistics> RowSample::finish() {
         CommonTerms terms;
         if (classes_[i] && job_) terms = common_terms(rows_, i, *classes_[i], target);
         std::vector<SampledValue> joint;
+        joint.reserve(joint_places.size());
         for (const std::size_t place : joint_places) joint.push_back(rows_[place][i]);
         ColumnSample column;
         for (std::vector<SampledValue>& row : rows_) {

@@ -35,6 +35,7 @@ std::vector<std::uint32_t> finer(std::vector<std::uint32_t> slots, std::size_t c
 
 std::vector<std::uint32_t> even_slots(std::size_t count) {
     std::vector<std::uint32_t> slots;
+    slots.reserve(count);
     for (std::size_t i = 0; i < count; ++i)
         slots.push_back(static_cast<std::uint32_t>(i * kSlotCount / count));
     return slots;

@@ -96,6 +96,7 @@ std::vector<std::string> SortedEntries::choose_bounds(
     return bounds;
 }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): frees the unsorted entries on return
 GatheredEntries SortedEntries::sort_range(std::vector<GatheredEntries> shares) {
     constexpr std::size_t kComparisonsPerStop = 1 << 20;
     std::size_t count = 0, comparisons = 0;
@@ -126,6 +127,7 @@ Status SortedEntries::sort(std::deque<GatheredEntries> parts, const Crew& crew) 
     for (const GatheredEntries& part : parts) count_ += part.count_, bytes_ += part.bytes_;
     const std::vector<std::string> bounds = choose_bounds(parts);
     std::vector<unsigned __int128> heads;
+    heads.reserve(bounds.size());
     for (const std::string& bound : bounds) heads.push_back(head_of_key(bound));
     ranges_.resize(bounds.size() + 1);
     std::vector<std::vector<GatheredEntries>> dealt(parts.size());  // by part, by range
@@ -143,6 +145,7 @@ Status SortedEntries::sort(std::deque<GatheredEntries> parts, const Crew& crew) 
     return crew.run(ranges_.size(), [&](std::size_t range) {
         stop_point();
         std::vector<GatheredEntries> shares;
+        shares.reserve(dealt.size());
         for (std::vector<GatheredEntries>& part : dealt) shares.push_back(std::move(part[range]));
         ranges_[range] = sort_range(std::move(shares));
         return Status();

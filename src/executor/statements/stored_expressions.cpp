@@ -10,6 +10,7 @@ namespace {
 
 std::vector<std::string> column_names(const RelationDescriptor& relation) {
     std::vector<std::string> names;
+    names.reserve(relation.columns.size());
     for (const ColumnDescriptor& column : relation.columns) names.push_back(column.name);
     return names;
 }
@@ -18,7 +19,10 @@ std::vector<std::string> column_names(const RelationDescriptor& relation) {
 std::string longest_word(std::string_view name) {
     std::string longest, word;
     for (char c : name) {
-        word = std::isalnum(static_cast<unsigned char>(c)) || c == '_' ? word + c : std::string();
+        if (std::isalnum(static_cast<unsigned char>(c)) || c == '_')
+            word += c;
+        else
+            word.clear();
         if (word.size() > longest.size()) longest = word;
     }
     return longest;

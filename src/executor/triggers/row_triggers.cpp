@@ -33,6 +33,7 @@ struct TransitionRows {
 
 std::vector<Value> row_of(const Chunk& rows, std::size_t at) {
     std::vector<Value> row;
+    row.reserve(rows.columns.size());
     for (const Vector& column : rows.columns) row.push_back(column.value(at));
     return row;
 }
@@ -47,6 +48,7 @@ std::string_view operation_name(std::uint8_t operation) {
 std::vector<RowTypeField> trigger_fields(const RelationDescriptor& table,
                                          const std::vector<std::int16_t>& row) {
     std::vector<RowTypeField> fields;
+    fields.reserve(row.size());
     for (std::int16_t number : row)
         fields.push_back({table.column(number).name, table.column(number).type});
     return fields;

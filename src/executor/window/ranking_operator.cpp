@@ -35,6 +35,7 @@ class KeyChanges {
 std::vector<EvaluatorPtr> order_evaluators(const WindowSpecification& window,
                                            ExecContext& context) {
     std::vector<EvaluatorPtr> keys;
+    keys.reserve(window.order.size());
     for (const SortKey& key : window.order) keys.push_back(make_evaluator(*key.expr, context));
     return keys;
 }
@@ -64,6 +65,7 @@ class RankingOperator final : public Operator, PushTarget {
         TRY(partitions_.begin(chunk));
         if (has_peers_) TRY(peers_.begin(chunk));
         std::vector<Vector> made;
+        made.reserve(kinds_.size());
         for (std::size_t i = 0; i < kinds_.size(); ++i)
             made.emplace_back(Type{type_oid::kInt8}, chunk.size);
         for (std::size_t row = 0; row < chunk.size; ++row) {

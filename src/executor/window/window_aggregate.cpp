@@ -81,6 +81,7 @@ class WindowAggregateRun final : public WindowCallRun {
         }
         if (rows->empty()) return {};
         std::vector<Vector> arguments;
+        arguments.reserve(step_.arguments.size());
         for (std::size_t argument : step_.arguments)
             arguments.push_back(columns[argument].slice(rows));
         std::vector<std::byte*> targets(rows->size(), state_);

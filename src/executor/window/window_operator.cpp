@@ -120,6 +120,7 @@ class WindowOperator final : public Operator {
             if (rows == 0) return {};
             TRY(partition->finish());
             std::vector<std::unique_ptr<WindowCallRun>> calls;
+            calls.reserve(op.steps_.size());
             for (const WindowCallStep& step : op.steps_)
                 calls.push_back(run_window_call(step, *partition, frames, op.context_));
             SpoolCursor cursor(partition->rows());

@@ -74,6 +74,7 @@ Status concatenate_arrays(Bytes left_bytes, Bytes right_bytes, std::string& out)
     };
     auto sizes = [](const std::vector<ArrayDimension>& all) {
         std::vector<std::int32_t> result;
+        result.reserve(all.size());
         for (const ArrayDimension& dimension : all) result.push_back(dimension.size);
         return result;
     };

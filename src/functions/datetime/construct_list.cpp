@@ -75,6 +75,7 @@ Result<std::int32_t> numeric_offset(std::string_view name) {
             parts[1] = parts[0] % 100;
             parts[0] /= 100;
         }
+        // NOLINTNEXTLINE(bugprone-inc-dec-in-conditions): && orders the accesses
         if (at < text.size() && text[at++] != ':') {
             return error(SqlState::kInvalidParameterValue,
                          "invalid input syntax for type numeric time zone: \"{}\"", name);

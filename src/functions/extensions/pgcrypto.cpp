@@ -73,6 +73,7 @@ Status password_salt(std::string_view method, std::int32_t cost, std::string& ou
 
 Status password_hash(std::string_view password, std::string_view salt, std::string& out) {
     const bool is_blowfish = salt.starts_with("$2a$") || salt.starts_with("$2x$");
+    // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): hashing rejects a bad salt
     if (is_blowfish && std::atoi(std::string(salt.substr(4, 2)).c_str()) > kMostBlowfishCost)
         return not_supported(fmt::format("a Blowfish cost above {}", kMostBlowfishCost));
     if (salt.starts_with('_') ||

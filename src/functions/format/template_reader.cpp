@@ -333,6 +333,7 @@ class TemplateReader {
     Status year_with_comma(const TemplatePart& part) {
         int thousands = 0, units = 0, used = 0;
         std::string head(rest_.substr(0, 16));
+        // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): wraps as in PostgreSQL
         if (std::sscanf(head.c_str(), "%d,%03d%n", &thousands, &units, &used) < 2)
             return Error(SqlState::kInvalidDatetimeFormat, "invalid input string for \"Y,YYY\"");
         TRY(agree(part, moment_.year, std::int64_t{thousands} * 1000 + units));

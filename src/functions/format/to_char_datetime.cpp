@@ -202,7 +202,7 @@ class TemplatePrinter {
     }
     std::int64_t iso_day_of_year() const {
         std::int64_t weekday_number = weekday() == 0 ? 7 : static_cast<std::int64_t>(weekday());
-        return (iso_week(moment_.days).week - 1) * 7 + weekday_number;
+        return std::int64_t{iso_week(moment_.days).week - 1} * 7 + weekday_number;
     }
     std::int64_t julian() const {
         return (moment_.is_interval

@@ -127,11 +127,9 @@ Status overlaps(EvalContext&, std::span<const Vector> arguments, std::size_t cou
                 out.set_null(row);
             else
                 out.set(row, Datum::of<bool>(true));
-        } else if (to[early].is_null) {
-            out.set_null(row);
-        } else if (less(from[late], to[early])) {
+        } else if (!to[early].is_null && less(from[late], to[early])) {
             out.set(row, Datum::of<bool>(true));
-        } else if (to[late].is_null) {
+        } else if (to[early].is_null || to[late].is_null) {
             out.set_null(row);
         } else {
             out.set(row, Datum::of<bool>(false));

@@ -58,6 +58,7 @@ struct RegexNode {
 class RegexNodes {
   public:
     RegexNodes() = default;
+    // NOLINTNEXTLINE(performance-noexcept-move-constructor): moving a std::deque allocates
     RegexNodes(RegexNodes&&) = default;  // nodes stay where they are, a copy's would refer to them
 
     const RegexNode* add(RegexNode node);

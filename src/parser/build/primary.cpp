@@ -183,10 +183,10 @@ const ast::Expr* TreeBuilder::named(Cursor& c) {
         return make_cast(string_constant(token), literal_type, -1);
     }
     if (function_word && parts.size() == 1) syntax_error(first + 1);
-    return column_or_steps(std::move(parts), c, location);
+    return column_or_steps(parts, c, location);
 }
 
-const ast::Expr* TreeBuilder::column_or_steps(std::vector<std::string_view> parts, Cursor& c,
+const ast::Expr* TreeBuilder::column_or_steps(const std::vector<std::string_view>& parts, Cursor& c,
                                               int location) {
     auto* column = make<ast::ColumnRef>(location);
     column->parts = list(parts);

@@ -150,7 +150,8 @@ class TreeBuilder {
     const ast::Expr* keyword_expr(Cursor& c);
     const ast::Expr* typed_builtin(Cursor& c);
     const ast::Expr* typed_interval(Cursor& c);
-    const ast::Expr* column_or_steps(std::vector<std::string_view> parts, Cursor& c, int location);
+    const ast::Expr* column_or_steps(const std::vector<std::string_view>& parts, Cursor& c,
+                                     int location);
     const ast::Expr* with_steps(const ast::Expr* value, Cursor& c);
     const ast::Expr* case_expr(Cursor& c);
     const ast::Expr* array_literal(Cursor c, int location);

@@ -35,11 +35,11 @@ Result<Type> Binder::bind_type_name(const ast::TypeName& name) {
     return context_->names.bind_type_name(name);
 }
 
-Result<LogicalPtr> Binder::bind_copy_insert(RelationPtr table,
+Result<LogicalPtr> Binder::bind_copy_insert(const RelationPtr& table,
                                             const std::vector<std::int16_t>& columns,
                                             std::vector<OutputColumn>& inputs,
                                             std::vector<TableUse>& uses, const ast::Expr* where) {
-    return aerolith::bind_copy_insert(*context_, std::move(table), columns, inputs, uses, where);
+    return aerolith::bind_copy_insert(*context_, table, columns, inputs, uses, where);
 }
 
 Result<IndexExpressions> Binder::bind_index(const RelationDescriptor& table,

@@ -34,7 +34,8 @@ class Binder {
     Result<ExprPtr> bind_default(const ColumnDescriptor& column);
     Result<Type> bind_type_name(const ast::TypeName& name);
     /// Target columns, in table order, of a COPY or INSERT without a source: used by COPY FROM.
-    Result<LogicalPtr> bind_copy_insert(RelationPtr table, const std::vector<std::int16_t>& columns,
+    Result<LogicalPtr> bind_copy_insert(const RelationPtr& table,
+                                        const std::vector<std::int16_t>& columns,
                                         std::vector<OutputColumn>& inputs,
                                         std::vector<TableUse>& uses, const ast::Expr* where);
     /// Expressions and predicate of an index over the columns `row`.

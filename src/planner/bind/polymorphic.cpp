@@ -104,10 +104,11 @@ bool resolve_family(std::vector<Oid>& declared, Oid& result, std::span<const Oid
         if (seen == kInvalidOid || (is_array && declared[i] == nonarray_oid)) return false;
         if (element == kInvalidOid || element == seen) {
             element = seen;
-        } else if (!compatible) {
-            return false;
-        } else if (const CastSpec* cast = Registry::instance().find_cast(element, seen);
-                   !is_settled && cast && cast->context == CastContext::kImplicit) {
+            continue;
+        }
+        if (!compatible) return false;
+        if (const CastSpec* cast = Registry::instance().find_cast(element, seen);
+            !is_settled && cast && cast->context == CastContext::kImplicit) {
             element = seen;
         } else if (const CastSpec* back = Registry::instance().find_cast(seen, element);
                    !back || back->context != CastContext::kImplicit) {

@@ -247,6 +247,7 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
 Type set_column_type(Oid declared, const Signature& function,
                      const std::vector<ExprPtr>& arguments) {
     std::vector<Oid> actual;
+    actual.reserve(arguments.size());
     for (const ExprPtr& argument : arguments) actual.push_back(argument->type.oid);
     return {settled_type(declared, function.arguments, actual)};
 }

@@ -220,6 +220,7 @@ Result<LogicalPtr> RuleBinder::return_from(BoundStatement action, const LogicalM
     std::erase_if(row, [](const ScanColumn& column) { return column.number <= 0; });
     TRY(check_returning(action.fields, row));
     std::vector<ProjectItem> returned;
+    returned.reserve(row.size());
     for (std::size_t i = 0; i < row.size(); ++i)
         returned.push_back({{row[i].id}, make_column(action.fields[i].id, action.fields[i].type)});
     auto result = std::make_unique<LogicalProject>();

@@ -109,6 +109,7 @@ void Estimator::learn_numbers(const LogicalWindow& window) {
         const WindowKind kind = function->spec->kind;
         if (kind != WindowKind::kRowNumber && kind != WindowKind::kDenseRank) continue;
         std::vector<const Expr*> keys;
+        keys.reserve(window.window.partition.size());
         for (const ExprPtr& key : window.window.partition) keys.push_back(key.get());
         const double all = rows(window.child()), partitions = groups(keys, all);
         for (const SortKey& key : window.window.order) keys.push_back(key.expr.get());
@@ -270,15 +271,17 @@ double Estimator::rows(const LogicalOp& op) const {
         case LogicalKind::kJoin:
             return join_rows(static_cast<const LogicalJoin&>(op));
         case LogicalKind::kAggregate: {
+            const auto& aggregate = static_cast<const LogicalAggregate&>(op);
             std::vector<const Expr*> keys;
-            for (const ProjectItem& group : static_cast<const LogicalAggregate&>(op).groups)
-                keys.push_back(group.expr.get());
+            keys.reserve(aggregate.groups.size());
+            for (const ProjectItem& group : aggregate.groups) keys.push_back(group.expr.get());
             return keys.empty() ? 1 : groups(keys, rows(op.child()));
         }
         case LogicalKind::kDistinct: {
+            const auto& distinct = static_cast<const LogicalDistinct&>(op);
             std::vector<const Expr*> keys;
-            for (const ExprPtr& key : static_cast<const LogicalDistinct&>(op).keys)
-                keys.push_back(key.get());
+            keys.reserve(distinct.keys.size());
+            for (const ExprPtr& key : distinct.keys) keys.push_back(key.get());
             return groups(keys, rows(op.child()));
         }
         case LogicalKind::kLimit: {

@@ -260,6 +260,7 @@ double Estimator::selectivity(const Expr& condition) const {
 
 double Estimator::selectivity(const std::vector<ExprPtr>& conditions) const {
     std::vector<const Expr*> all;
+    all.reserve(conditions.size());
     for (const ExprPtr& condition : conditions) all.push_back(condition.get());
     double product = 1;
     for (double share : selectivities(all)) product *= share;

@@ -39,7 +39,8 @@ void Deparser::keyword(std::string_view text, int before, int after, int plus) {
         amount = kLimit + (amount - kLimit) / (kStep / 4);
         amount %= kLimit;
     }
-    out_.append(static_cast<std::size_t>(amount + plus), ' ');
+    amount += plus;
+    out_.append(static_cast<std::size_t>(amount), ' ');
     out_ += text;
     indent_ = std::max(indent_ + after, 0);
 }

@@ -59,6 +59,7 @@ bool same_form(const std::vector<Type>& types, const std::vector<Type>& others) 
 
 std::vector<Type> types_of(const std::vector<ExprPtr>& exprs) {
     std::vector<Type> types;
+    types.reserve(exprs.size());
     for (const ExprPtr& expr : exprs) types.push_back(expr->type);
     return types;
 }

@@ -46,6 +46,7 @@ bool same_value(const Value& left, const Value& right) {
     return dispatch_physical(type_info(left.type().oid).physical, [&]<class T>() {
         const T one = left.as<T>(), other = right.as<T>();
         if constexpr (std::is_floating_point_v<T>)
+            // NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): bitwise on purpose
             return std::memcmp(&one, &other, sizeof(T)) == 0;
         else
             return one == other;

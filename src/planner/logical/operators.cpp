@@ -9,12 +9,14 @@ ExprPtr clone_or_null(const ExprPtr& expr) {
 
 std::vector<ExprPtr> clone_all(const std::vector<ExprPtr>& exprs) {
     std::vector<ExprPtr> copies;
+    copies.reserve(exprs.size());
     for (const ExprPtr& expr : exprs) copies.push_back(clone_or_null(expr));
     return copies;
 }
 
 std::vector<AssignmentTarget> clone_all(const std::vector<AssignmentTarget>& targets) {
     std::vector<AssignmentTarget> copies;
+    copies.reserve(targets.size());
     for (const AssignmentTarget& target : targets)
         copies.push_back({target.number, clone_or_null(target.expr)});
     return copies;

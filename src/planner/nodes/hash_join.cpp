@@ -38,6 +38,7 @@ SlotNames PhysicalHashJoin::describe(Explainer& explainer, ExplainedNode& out) c
     explainer.add_notes(*this, hash);
     const SlotNames right = explainer.add(child(1), hash);
     std::vector<std::string> keys;
+    keys.reserve(left_keys.size());
     for (std::size_t i = 0; i < left_keys.size(); ++i)
         keys.push_back(fmt::format("({} = {})", print_expr(*left_keys[i], left),
                                    print_expr(*right_keys[i], right)));

@@ -25,6 +25,7 @@ SlotNames PhysicalSetFunction::describe(Explainer& explainer, ExplainedNode& out
     name_node(out, is_scan ? "Function Scan" : "ProjectSet");
     if (is_scan) name_target(out, "Function Name", only ? only->signature.name : alias, alias);
     std::vector<std::string> calls;
+    calls.reserve(items.size());
     for (const SetFunctionItem& item : items) {
         calls.push_back(item.function
                             ? fmt::format("{}({})", item.function->signature.name,

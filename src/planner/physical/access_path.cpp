@@ -103,6 +103,7 @@ class PathFinder {
         std::size_t prefix = at;
         if (at < key.size() && !path.range.last_is_array) add_range(key[at], path);
         std::vector<const Expr*> consumed;
+        consumed.reserve(path.consumed.size());
         for (std::size_t i : path.consumed) consumed.push_back(conditions_[i].get());
         for (double share : estimator_.selectivities(consumed)) path.selectivity *= share;
         for (std::size_t i = path.range.last_is_array ? key.size() : prefix; i < key.size(); ++i) {
@@ -230,7 +231,7 @@ void add_skip_paths(const LogicalScan& scan, const std::vector<ExprPtr>& conditi
              (index->storage != scan.table->storage || scan.table->sharding.is_hashed())))
             continue;
         const auto first = scan.statistics->columns.find(index->columns[0].number);
-        if (first == scan.statistics->columns.end() || first->second.distinct > kMostSkips / 2)
+        if (first == scan.statistics->columns.end() || first->second.distinct > kMostSkips / 2.0)
             continue;
         std::vector<KeyColumn> key = key_of(*index, expressions_of(scan, *index));
         key.erase(key.begin());
@@ -259,6 +260,7 @@ std::vector<AccessPath> single_paths(const LogicalScan& scan,
     PathFinder finder(scan, conditions, estimator);
     const RelationDescriptor& table = *scan.table;
     std::vector<KeyColumn> table_key;
+    table_key.reserve(table.key_columns.size());
     for (std::int16_t number : table.key_columns)
         table_key.push_back({number, false, false, table.column(number).type});
     paths.push_back(finder.find(table_key));

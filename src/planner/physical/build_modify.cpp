@@ -5,6 +5,7 @@ namespace {
 
 std::vector<ColumnId> ids_of(const std::vector<ScanColumn>& row) {
     std::vector<ColumnId> ids;
+    ids.reserve(row.size());
     for (const ScanColumn& column : row) ids.push_back(column.id);
     return ids;
 }

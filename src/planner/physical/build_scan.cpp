@@ -44,6 +44,7 @@ struct Choice {
 bool is_covered(const LogicalScan& scan, const AccessPath& path) {
     if (!path.index) return false;
     std::vector<std::int16_t> numbers;
+    numbers.reserve(scan.columns.size());
     for (const ScanColumn& column : scan.columns) numbers.push_back(column.number);
     return covers(*scan.table, *path.index, numbers);
 }

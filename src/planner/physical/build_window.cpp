@@ -4,6 +4,7 @@ namespace aerolith {
 
 PhysicalBuilder::Built PhysicalBuilder::build_window(const LogicalWindow& op) {
     std::vector<SortKey> keys;
+    keys.reserve(op.window.partition.size());
     for (const ExprPtr& expr : op.window.partition) keys.push_back({expr->clone(), false, false});
     for (const SortKey& key : op.window.order) keys.push_back(key.clone());
     Built child = build_sorted(op.child(), keys, {}, nullptr);

@@ -103,6 +103,7 @@ ExprPtr PhysicalBuilder::resolve(const Expr& expr, const Slots& slots) {
 std::vector<ExprPtr> PhysicalBuilder::resolve_all(const std::vector<ExprPtr>& exprs,
                                                   const Slots& slots) {
     std::vector<ExprPtr> resolved;
+    resolved.reserve(exprs.size());
     for (const ExprPtr& expr : exprs) resolved.push_back(resolve(*expr, slots));
     return resolved;
 }
@@ -183,6 +184,7 @@ PhysicalBuilder::Built PhysicalBuilder::build_filter(const LogicalFilter& op,
                                                      const WantedOrder& wanted) {
     if (op.child().kind == LogicalKind::kScan) {
         std::vector<ExprPtr> conditions;
+        conditions.reserve(op.conditions.size());
         for (const ExprPtr& condition : op.conditions) conditions.push_back(condition->clone());
         return build_scan(static_cast<const LogicalScan&>(op.child()), std::move(conditions),
                           wanted);

@@ -15,6 +15,7 @@ const Expr& same_values(const Expr& expr) {
     };
     const bool renames =
         expr.kind == ExprKind::kRelabel && stored(expr.type) == stored(expr.children[0]->type);
+    // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the plan owns the argument
     return renames ? same_values(*expr.children[0]) : expr;
 }
 

@@ -49,7 +49,6 @@ class ExprPrinter {
             case ExprKind::kIsNotNull:
                 return "(" + child(0) + " IS NOT NULL)";
             case ExprKind::kRelabel:
-                return "(" + child(0) + ")::" + format_type(expr.type);
             case ExprKind::kInOut:
             case ExprKind::kTypmod:
             case ExprKind::kArrayCast:

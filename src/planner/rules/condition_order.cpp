@@ -140,6 +140,7 @@ std::vector<ExprPtr> in_order(std::vector<PushedCondition> conditions) {
         return a.level != b.level ? a.level > b.level : a.cost < b.cost;
     });
     std::vector<ExprPtr> ordered;
+    ordered.reserve(places.size());
     for (Place& place : places) ordered.push_back(std::move(place.expr));
     return ordered;
 }

@@ -16,6 +16,7 @@ struct JoinGraph {
     /// By condition.
     std::vector<double> selectivities(const Estimator& estimator) const {
         std::vector<const Expr*> all;
+        all.reserve(conditions.size());
         for (const Condition& condition : conditions) all.push_back(condition.expr.get());
         return estimator.selectivities(all);
     }

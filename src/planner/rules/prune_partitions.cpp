@@ -20,6 +20,7 @@ ExprPtr truth(bool value) {
 }
 
 const Expr& bare(const Expr& expr) {
+    // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the plan owns the argument
     return expr.kind == ExprKind::kRelabel ? bare(*expr.children[0]) : expr;
 }
 
@@ -110,6 +111,7 @@ class Judge {
             case ExprKind::kAnd:
             case ExprKind::kOr: {
                 std::vector<ExprPtr> parts;
+                parts.reserve(bound.children.size());
                 for (const ExprPtr& part : bound.children) parts.push_back(gate(*part));
                 return make_expr(bound.kind, bound.type, std::move(parts));
             }
@@ -225,6 +227,7 @@ bool set_gate(const LogicalFilter& filter, LogicalScan& scan, EvalContext& eval)
         return copy;
     };
     std::vector<ExprPtr> conditions;
+    conditions.reserve(filter.conditions.size());
     for (const ExprPtr& condition : filter.conditions) conditions.push_back(prepared(*condition));
     ExprPtr gate = gate_of(*prepared(*scan.partition_condition), conditions);
     fold_expression(gate, eval);
@@ -242,6 +245,7 @@ bool prune(LogicalOp& op, EvalContext& eval) {
                set_gate(static_cast<const LogicalFilter&>(op), scan, eval);
     }
     std::vector<bool> is_void;
+    is_void.reserve(op.children.size());
     for (LogicalPtr& child : op.children) is_void.push_back(prune(*child, eval));
     switch (op.kind) {
         case LogicalKind::kFilter:

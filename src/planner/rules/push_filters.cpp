@@ -56,13 +56,12 @@ void push_into_join(LogicalPtr& op, Conditions conditions, int level) {
     bool keeps_right = join.join == JoinKind::kInner || join.join == JoinKind::kRight;
     for (PushedCondition& condition : conditions) {
         bool l = reads_any(*condition.expr, left), r = reads_any(*condition.expr, right);
-        if (is_volatile(*condition.expr))
-            above.push_back(std::move(condition));
-        else if (!r && keeps_left)
+        const bool movable = !is_volatile(*condition.expr);
+        if (movable && !r && keeps_left)
             to_left.push_back(std::move(condition));
-        else if (!l && r && keeps_right)
+        else if (movable && !l && r && keeps_right)
             to_right.push_back(std::move(condition));
-        else if (join.join == JoinKind::kInner)
+        else if (movable && join.join == JoinKind::kInner)
             stay.push_back(std::move(condition));
         else
             above.push_back(std::move(condition));
@@ -182,6 +181,7 @@ void push_into_arms(LogicalPtr& op, Conditions conditions, int level) {
     }
     for (std::size_t arm = 0; arm < op->children.size(); ++arm) {
         std::vector<ProjectItem> items;
+        items.reserve(append.columns.size());
         for (const OutputColumn& column : append.columns)
             items.push_back({column, make_column(append.inputs[arm][items.size()], column.type)});
         Conditions own;

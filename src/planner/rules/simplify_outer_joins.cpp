@@ -27,7 +27,6 @@ bool becomes_null(const Expr& expr, const Columns& missing) {
         case ExprKind::kInOut:
         case ExprKind::kTypmod:
         case ExprKind::kNot:
-            return child_does(expr.children.front());
         case ExprKind::kArrayCast:
             return child_does(expr.children.front());
         case ExprKind::kFunction:

@@ -46,6 +46,7 @@ Result<NodeClient> NodeClient::connect(const NodeClientOptions& options) {
 Result<NodeClient::Rows> NodeClient::query(const std::string& sql,
                                            const std::vector<std::string>& parameters) {
     std::vector<const char*> values;
+    values.reserve(parameters.size());
     for (const std::string& parameter : parameters) values.push_back(parameter.c_str());
     std::unique_ptr<PGresult, decltype(&PQclear)> result(
         PQexecParams(connection_.get(), sql.c_str(), static_cast<int>(values.size()), nullptr,

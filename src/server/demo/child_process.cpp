@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstring>
+#include <system_error>
 
 namespace aerolith {
 
@@ -22,12 +22,13 @@ constexpr std::size_t kMaxLineBytes = 64 * 1024;
     if (getppid() != parent) _exit(1);
     sigset_t none;
     sigemptyset(&none);
-    sigprocmask(SIG_SETMASK, &none, nullptr);
+    pthread_sigmask(SIG_SETMASK, &none, nullptr);
     int nothing = open("/dev/null", O_RDONLY);
     dup2(nothing, STDIN_FILENO);
     dup2(output, STDOUT_FILENO);
     dup2(output, STDERR_FILENO);
     std::vector<char*> pointers;
+    pointers.reserve(arguments.size() + 1);
     for (const std::string& each : arguments) pointers.push_back(const_cast<char*>(each.c_str()));
     pointers.push_back(nullptr);
     execv("/proc/self/exe", pointers.data());
@@ -39,7 +40,8 @@ constexpr std::size_t kMaxLineBytes = 64 * 1024;
 Result<ChildProcess> ChildProcess::start(const std::vector<std::string>& arguments) {
     int ends[2];
     if (pipe2(ends, O_CLOEXEC) != 0)
-        return error(SqlState::kSystemError, "could not make a pipe: {}", strerror(errno));
+        return error(SqlState::kSystemError, "could not make a pipe: {}",
+                     std::generic_category().message(errno));
     pid_t parent = getpid();
     pid_t process = fork();
     if (process == 0) become(arguments, ends[1], parent);
@@ -47,7 +49,8 @@ Result<ChildProcess> ChildProcess::start(const std::vector<std::string>& argumen
     close(ends[1]);
     if (process < 0) {
         close(ends[0]);
-        return error(SqlState::kSystemError, "could not start a process: {}", strerror(failure));
+        return error(SqlState::kSystemError, "could not start a process: {}",
+                     std::generic_category().message(failure));
     }
     fcntl(ends[0], F_SETFL, O_NONBLOCK);
     return ChildProcess(process, ends[0]);

@@ -64,7 +64,7 @@ class DemoRun {
         sigset_t watched;
         sigemptyset(&watched);
         for (int signal : {SIGINT, SIGTERM, SIGCHLD}) sigaddset(&watched, signal);
-        sigprocmask(SIG_BLOCK, &watched, nullptr);
+        pthread_sigmask(SIG_BLOCK, &watched, nullptr);
         signals_ = signalfd(-1, &watched, SFD_CLOEXEC | SFD_NONBLOCK);
     }
 

@@ -54,6 +54,7 @@ void write_statements(Instance::Parts& node, CancelToken& cancel, JsonWriter& js
         }
     }
     std::vector<const StatementRecord*> sums;
+    sums.reserve(by_fingerprint.size());
     for (const auto& [fingerprint, sum] : by_fingerprint) sums.push_back(&sum);
     std::ranges::sort(sums, std::greater(), &StatementRecord::total_nanos);
     sums.resize(std::min(sums.size(), kShown));

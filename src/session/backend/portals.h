@@ -17,7 +17,7 @@ class PreparedStatements {
     Result<PreparedPtr> find(std::string_view name) const;
     /// 42P05: there is one. The unnamed one is replaced instead.
     Status check_unused(std::string_view name) const;
-    void add(PreparedPtr prepared) { statements_[prepared->name] = prepared; }
+    void add(const PreparedPtr& prepared) { statements_[prepared->name] = prepared; }
     void close(std::string_view name) { statements_.erase(std::string(name)); }
     void close_all() { statements_.clear(); }
     const Map& all() const { return statements_; }

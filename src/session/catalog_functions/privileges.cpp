@@ -219,6 +219,7 @@ Result<Oid> registered_oid(Oid type, const Value& name, Backend& session) {
 }
 
 /// What is built in has the default privileges.
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): empty strings do not allocate
 const ObjectHead kBuiltIn{kInvalidOid, kPgCatalogSchema, "", kBootstrapRole, {}, ""};
 
 Result<Value> has_function_privilege(Backend& session, const std::vector<Value>& arguments) {

@@ -27,6 +27,7 @@ std::string shown_view(CatalogView& session, const RelationDescriptor& view, boo
     CatalogNames names = shown_names(session);
     PrintOptions options{names, session.eval().format(), pretty};
     std::vector<std::string> columns;
+    columns.reserve(view.columns.size());
     for (const ColumnDescriptor& column : view.columns) columns.push_back(column.name);
     Result<StoredSql> printed = print_query(view.view_sql, &columns, binding, options);
     return (printed.ok() ? printed->text : " " + view.view_sql) + ";";

@@ -84,7 +84,7 @@ bool CsvCopyReader::read_plain_record() {
         if (has_quotes &&
             field.text.find(field.quoted ? options_.escape : options_.quote) != rest.npos)
             return false;
-        rest.remove_prefix(field.text.size() + 2 * field.quoted);
+        rest.remove_prefix(field.text.size() + (field.quoted ? 2 : 0));
         if (rest.empty()) break;
         if (rest[0] != options_.delimiter) return false;
     }

@@ -27,6 +27,7 @@ class AnalyzerEval final : public RestrictedEval {
 
 void rest_for(const std::string& delay, CancelToken& cancel) {
     constexpr double kMostMicros = 100'000;
+    // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): an invalid delay means none
     const double micros = std::atof(delay.c_str()) * (delay.ends_with("us") ? 1 : 1000);
     if (!(micros > 0)) return;
     Event never;
@@ -115,6 +116,7 @@ bool AutoAnalyzer::is_due(const RelationDescriptor& table, const TableStatistics
         !parse_boolean_word(table.option("autovacuum_enabled")).value_or(true))
         return false;
     const auto number = [&](std::string_view name) {
+        // NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): validated when set
         return std::atof(parameter(table, name).c_str());
     };
     const double threshold = number("autovacuum_analyze_threshold") +

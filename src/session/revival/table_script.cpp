@@ -68,6 +68,7 @@ class ScriptWriter {
 
     void write() {
         std::vector<RelationPtr> tables;
+        tables.reserve(past_.tables.size());
         for (const RelationPtr& old : past_.tables) tables.push_back(named_.relation(old->oid));
         for (const RelationPtr& table : tables) create(*table);
         for (const RelationPtr& old : sequences_) create_sequence(*named_.relation(old->oid));

@@ -16,6 +16,7 @@ bool is_stored_alike(const Value& left, const Value& right) {
     return dispatch_physical(physical_of_type(left.type().oid), [&]<class T>() {
         const T one = left.as<T>(), other = right.as<T>();
         if constexpr (std::is_floating_point_v<T>)
+            // NOLINTNEXTLINE(bugprone-suspicious-memory-comparison): NaN is itself, and 0 is not -0
             return std::memcmp(&one, &other, sizeof one) == 0;
         else
             return one == other;

@@ -72,6 +72,7 @@ class ReturnedRows final : public SetSource {
   private:
     std::vector<Type> types() const {
         std::vector<Type> all;
+        all.reserve(fields.size());
         for (const RowTypeField& field : fields) all.push_back(field.type);
         return all;
     }
@@ -167,6 +168,7 @@ Result<Value> RoutineCalls::result_of(Activation& function, Type wanted) {
         if (program.columns.empty())
             return sql_.convert(function.value_of(program.outputs[0]), wanted);
         std::vector<Value> row;
+        row.reserve(program.outputs.size());
         for (std::uint32_t output : program.outputs) row.push_back(function.value_of(output));
         return record_of(program.columns, row, wanted);
     }
@@ -228,6 +230,7 @@ class RoutineCalls::DefinedRows final : public SetSource {
     Status next(EvalContext& context, Chunk& out) override {
         if (!rows_) {
             std::vector<RowTypeField> fields;
+            fields.reserve(out.columns.size());
             for (const Vector& column : out.columns)
                 fields.push_back({fmt::format("column{}", fields.size() + 1), column.type()});
             rows_ = TRY(calls_.rows_of(routine_, std::move(arguments_), std::move(fields)));
@@ -247,6 +250,7 @@ Result<std::unique_ptr<SetSource>> RoutineCalls::open(const Routine& routine,
     const std::vector<Oid> actual = types_of(arguments);
     const std::vector<Oid> declared = routine.descriptor.input_types();
     std::vector<RowTypeField> fields;
+    fields.reserve(routine.columns.size());
     for (const auto& [name, type] : routine.columns)
         fields.push_back({std::string(name), {settled_type(type, declared, actual)}});
     const Oid result = settled_type(routine.descriptor.result, declared, actual);

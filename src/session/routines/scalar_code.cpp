@@ -216,6 +216,7 @@ std::optional<ScalarCode::Sum> ScalarCode::as_sum() const {
         store(arguments[i], call.children[i]->type, values[i]);
     const Value value =
         TRY(sql.call(*call.call().function->routine, {values.data(), values.size()}, call.type));
+    // NOLINTNEXTLINE(clang-analyzer-core.CallAndMessage): only types with a width are compiled
     result = {value.is_null() ? 0 : number_of(value, *width_of(call.type.oid)), value.is_null()};
     return {};
 }

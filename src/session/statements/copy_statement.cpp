@@ -113,6 +113,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     TRY(check_readable(bound.tables));
     PhysicalPlanPtr plan = plan_query(std::move(bound.plan), bound.tables, session.eval());
     std::vector<CopyColumn> columns;
+    columns.reserve(numbers.size());
     for (std::int16_t number : numbers)
         columns.push_back({table->column(number).name, table->column(number).type});
     TRY(client.begin_copy_in(options.format == CopyFormat::kBinary, columns.size()));
@@ -209,6 +210,7 @@ Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptio
     BoundStatement bound = TRY(only_reads_locally(session) ? prepare_locally(bind, session)
                                                            : prepare_query(bind, session));
     std::vector<CopyColumn> columns;
+    columns.reserve(bound.fields.size());
     for (const ResultField& field : bound.fields) columns.push_back({field.name, field.type});
     PhysicalPlanPtr plan = plan_statement(bound, session.eval());
     CopyWriter writer(client, options, std::move(columns), session.format());

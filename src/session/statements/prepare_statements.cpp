@@ -56,7 +56,7 @@ Result<std::string> execute_prepare(const ast::Statement& syntax, std::string_vi
     prepared->declaration = text;
     prepared->fixed_result = true;
     prepared->prepare_time = session.eval().clock_time();
-    session.prepared_statements().add(std::move(prepared));
+    session.prepared_statements().add(prepared);
     return std::string("PREPARE");
 }
 

@@ -27,7 +27,8 @@ PackedBytes::PackedBytes(std::string_view& bytes)
     : count_(load_little<std::uint32_t>(bytes.data())),
       width_(load_little<std::uint32_t>(bytes.data() + 4)),
       bytes_(bytes.data() + 8) {
-    if (width_ == kVarying) starts_ = std::exchange(bytes_, bytes_ + (count_ + 1) * 4);
+    if (width_ == kVarying)
+        starts_ = std::exchange(bytes_, bytes_ + (count_ + 1) * sizeof(std::uint32_t));
     const char* end = count_ > 0 ? at(count_ - 1).end() : bytes_;
     bytes = {end, bytes.end()};
 }

@@ -67,7 +67,7 @@ struct Unpacker {
 
     void runs(std::uint32_t count) const {
         auto end_of = [this](std::uint32_t run) {
-            return load_little<std::uint32_t>(bytes + run * 4);
+            return load_little<std::uint32_t>(bytes + run * sizeof(std::uint32_t));
         };
         for (std::uint32_t i = 0; i < rows.count;) {
             const std::uint32_t run = *std::ranges::partition_point(
@@ -75,7 +75,9 @@ struct Unpacker {
             const std::uint32_t begin = run > 0 ? end_of(run - 1) : 0, end = end_of(run);
             std::uint32_t last = rows.picked ? i + 1 : std::min(rows.count, end - rows.from);
             while (rows.picked && last < rows.count && rows[last] - begin < end - begin) ++last;
-            const auto distance = load_little<std::uint64_t>(bytes + count * 4 + run * 8) - least;
+            const auto distance = load_little<std::uint64_t>(bytes + count * sizeof(std::uint32_t) +
+                                                             run * sizeof(std::uint64_t)) -
+                                  least;
             for (std::size_t at = i; at < last; ++at) put(at, distance);
             i = last;
         }
@@ -118,8 +120,9 @@ VECTORISED void unpack_integers(Head head, const char* __restrict bytes, BlockRo
 void write_runs(std::span<const std::int64_t> values, std::uint32_t runs, char* out) {
     for (std::uint32_t end = 1, run = 0; end <= values.size(); ++end) {
         if (end < values.size() && values[end] == values[end - 1]) continue;
-        store_little(out + run * 4, end);
-        store_little(out + runs * 4 + run++ * 8, values[end - 1]);
+        store_little(out + run * sizeof(std::uint32_t), end);
+        store_little(out + runs * sizeof(std::uint32_t) + run++ * sizeof(std::uint64_t),
+                     values[end - 1]);
     }
 }
 
@@ -147,7 +150,7 @@ void PackedIntegers::write(std::span<const std::int64_t> values, std::string& ou
     head.bytes = values.size() * head.bits / 8 + sizeof(std::uint64_t);
     std::uint32_t runs = 1;
     for (std::size_t i = 1; i < values.size(); ++i) runs += values[i] != values[i - 1];
-    if (2 * runs * kRunBytes < head.bytes) head.runs = runs, head.bytes = runs * kRunBytes;
+    if (2 * kRunBytes * runs < head.bytes) head.runs = runs, head.bytes = runs * kRunBytes;
     append_little(out, head);
     out.resize(out.size() + head.bytes);
     char* bytes = out.data() + out.size() - head.bytes;

@@ -28,11 +28,12 @@ SegmentJob::SegmentJob(Job job, Plan plan, const SegmentOptions& options, Wake w
       disk_(options.disk_bytes > 0 ? options.disk : nullptr),
       path_(fmt::format("{}/{}{}", options.directory, kBuildPrefix, job_.record().number)),
       program_(options.program) {
-    job_.steer_by([disk = disk_, mark = path_ + kPausedSuffix, wake](JobState state) {
-        if (disk && state == JobState::kPaused) (void)disk->open(mark, OpenMode::kCreate);
-        if (disk && state == JobState::kRunning) (void)disk->remove(mark);
-        wake();
-    });
+    job_.steer_by(
+        [disk = disk_, mark = path_ + kPausedSuffix, wake = std::move(wake)](JobState state) {
+            if (disk && state == JobState::kPaused) (void)disk->open(mark, OpenMode::kCreate);
+            if (disk && state == JobState::kRunning) (void)disk->remove(mark);
+            wake();
+        });
 }
 
 std::unique_ptr<SegmentJob> SegmentJob::begin(Plan plan, const SegmentOptions& options, Wake wake) {

@@ -76,7 +76,8 @@ class WatchedLoad final : public StoreLoad {
 
 class WatchedStore final : public OrderedStore {
   public:
-    WatchedStore(OrderedStore& store, const ForgetRows& forget) : store_(store), forget_(forget) {}
+    WatchedStore(OrderedStore& store, ForgetRows forget)
+        : store_(store), forget_(std::move(forget)) {}
 
     std::unique_ptr<StoreBatch> new_batch() override {
         return std::make_unique<WatchedBatch>(store_.new_batch());
@@ -129,7 +130,7 @@ class WatchedStore final : public OrderedStore {
 }  // namespace
 
 std::unique_ptr<OrderedStore> watch_store(OrderedStore& store, ForgetRows forget) {
-    return std::make_unique<WatchedStore>(store, forget);
+    return std::make_unique<WatchedStore>(store, std::move(forget));
 }
 
 }  // namespace aerolith

@@ -12,6 +12,7 @@ namespace {
 
 std::vector<std::string> texts(const std::vector<std::int16_t>& numbers) {
     std::vector<std::string> all;
+    all.reserve(numbers.size());
     for (std::int16_t number : numbers) all.push_back(std::to_string(number));
     return all;
 }
@@ -36,6 +37,7 @@ std::string operator_between(std::string_view name, Type left, Type right, Catal
 void set_exclusion_operators(RowBuilder& row, const ConstraintDescriptor& constraint,
                              const IndexDescriptor& index, CatalogView& session) {
     std::vector<std::string> oids;
+    oids.reserve(index.columns.size());
     for (const IndexColumn& column : index.columns)
         oids.push_back(
             operator_between(constraint.operators.empty() ? "=" : constraint.operators[oids.size()],

@@ -9,6 +9,7 @@ Status produce_pg_policy(SystemViewContext& context, const VirtualTable::Emit& e
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
         for (const PolicyDescriptor& policy : relation->policies) {
             std::vector<std::string> roles;
+            roles.reserve(policy.roles.size());
             for (Oid role : policy.roles) roles.push_back(std::to_string(role));
             if (roles.empty()) roles.emplace_back("0");  // PUBLIC
             row.set("oid", policy.oid).set("polname", policy.name).set("polrelid", oid);

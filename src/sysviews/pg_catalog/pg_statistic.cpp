@@ -1,3 +1,5 @@
+#include <cmath>
+
 #include "functions/registry.h"
 #include "session/system_view_context.h"
 #include "sysviews/distinct_share.h"
@@ -29,6 +31,7 @@ class StatisticRow {
             .set(at("staop"), operator_of(op, type_))
             .set(at("stacoll"), type_info(type_).collation);
         std::vector<std::string> texts;
+        texts.reserve(numbers.size());
         for (double number : numbers)
             texts.push_back(fmt::format("{}", static_cast<float>(number)));
         if (!texts.empty()) row_.set(at("stanumbers"), array_text(texts));
@@ -61,7 +64,7 @@ Status produce_pg_statistic(SystemViewContext& context, const VirtualTable::Emit
                 .set("staattnum", number)
                 .set("stainherit", relation->partition_key.has_value())
                 .set("stanullfrac", static_cast<float>(column.null_fraction));
-            row.set("stawidth", static_cast<std::int64_t>(column.average_width + 0.5))
+            row.set("stawidth", std::lround(column.average_width))
                 .set("stadistinct",
                      static_cast<float>(distinct_share(column.distinct, statistics->rows)));
             StatisticRow places(row, relation->column(number).type.oid, session.format());

@@ -1,3 +1,5 @@
+#include <cmath>
+
 #include "catalog/row_security.h"
 #include "session/system_view_context.h"
 #include "sysviews/distinct_share.h"
@@ -35,11 +37,12 @@ Status produce_pg_stats(SystemViewContext& context, const VirtualTable::Emit& em
             row.set("attname", relation->column(number).name)
                 .set("inherited", relation->partition_key.has_value())
                 .set("null_frac", static_cast<float>(column.null_fraction));
-            row.set("avg_width", static_cast<std::int64_t>(column.average_width + 0.5));
+            row.set("avg_width", std::lround(column.average_width));
             row.set("n_distinct",
                     static_cast<float>(distinct_share(column.distinct, statistics->rows)));
             if (!column.common_values.empty()) {
                 std::vector<std::string> frequencies;
+                frequencies.reserve(column.common_frequencies.size());
                 for (double frequency : column.common_frequencies)
                     frequencies.push_back(fmt::format("{}", static_cast<float>(frequency)));
                 row.set("most_common_vals", values_text(column.common_values, session.format()));

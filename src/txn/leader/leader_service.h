@@ -25,7 +25,10 @@ class LeaderService final : public PeerHandler {
   public:
     LeaderService(LeaderParts parts, PeerNetwork& network,
                   std::function<std::vector<RaftNode>()> members, LeaderTimes times)
-        : parts_(parts), network_(network), members_(std::move(members)), times_(times) {}
+        : parts_(std::move(parts)),
+          network_(network),
+          members_(std::move(members)),
+          times_(times) {}
 
     /// The group's leadership has changed.
     void changed(const Leadership& leadership);

@@ -154,7 +154,7 @@ bool LeaderTerm::drop_idle_sessions(RaftNode node) {
     return all;
 }
 
-void LeaderTerm::let_go_of(std::shared_ptr<LeaderTerm> self, RaftNode node) {
+void LeaderTerm::let_go_of(const std::shared_ptr<LeaderTerm>& self, RaftNode node) {
     self->replica_.propose(encode_entry(DropLocks{node}), {}, [self, node](const Status& written) {
         std::lock_guard lock(self->mutex_);
         if (written.ok()) self->let_go_of_.push_back(node);
@@ -223,6 +223,7 @@ bool LeaderTerm::install_locks(LeaderSession& session, const RegisteredSession& 
             continue;
         }
         std::vector<LockTag> rows;
+        rows.reserve(acquisition.locks.size());
         for (const LockName& lock : acquisition.locks) rows.push_back(lock.tag());
         if (locks_.claim_rows(session.owner, rows)) continue;
         for (const LockName& lock : acquisition.locks) {

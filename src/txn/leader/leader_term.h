@@ -60,7 +60,7 @@ class LeaderTerm {
     bool drop_idle_sessions(RaftNode node);
     /// The node is silent: writes down that its locks are free, so that it does not bring them to a
     /// later leader; upkeep() then frees them.
-    static void let_go_of(std::shared_ptr<LeaderTerm> self, RaftNode node);
+    static void let_go_of(const std::shared_ptr<LeaderTerm>& self, RaftNode node);
     /// What is due since then; waits for requests at work.
     void upkeep();
     /// Another node may lead: who waits here is sent away.

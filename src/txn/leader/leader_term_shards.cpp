@@ -191,6 +191,7 @@ void LeaderTerm::merge_small_shards(std::int64_t now) {
     auto merge = [&](const std::vector<Shard>& before) {
         const std::vector<std::string> joints = joints_alike(before, *joint);
         std::vector<ShardStart> starts;
+        starts.reserve(joints.size());
         for (const std::string& key : joints) starts.push_back({ShardStart::Group::kNone, key, {}});
         return place_shards(before, starts);
     };

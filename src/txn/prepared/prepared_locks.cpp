@@ -5,6 +5,7 @@
 
 namespace aerolith {
 
+// NOLINTNEXTLINE(bugprone-exception-escape): only bad_alloc, and the locks must not stay held
 PreparedLocks::~PreparedLocks() {
     for (const auto& [id, kept] : kept_) release(*kept);
 }

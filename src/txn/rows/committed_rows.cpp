@@ -10,6 +10,7 @@ namespace {
 /// Whoever can answer for any snapshot has all that there is.
 constexpr Timestamp kNewest{UINT64_MAX};
 /// Above all keys there are.
+// NOLINTNEXTLINE(bugprone-throwing-static-initialization): a short string does not allocate
 const std::string kEndOfKeys(8, '\xff');
 
 /// To drop a table is how one gives up rows whose nodes are lost: nobody is to wait for these any longer.

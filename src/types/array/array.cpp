@@ -184,6 +184,7 @@ Status array_assign(std::string_view bytes, const std::vector<std::int32_t>& sub
     if (dimensions.empty()) {
         builder.add_value(value);
         std::vector<ArrayDimension> made;
+        made.reserve(subscripts.size());
         for (std::int32_t subscript : subscripts) made.push_back({1, subscript});
         builder.finish(made, out);
         return {};

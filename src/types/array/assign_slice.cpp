@@ -27,6 +27,7 @@ void for_each_place(const std::vector<ArrayDimension>& dimensions,
                     const std::vector<ArrayBounds>& bounds,
                     const std::function<void(std::size_t)>& visit) {
     std::vector<std::int64_t> at;
+    at.reserve(bounds.size());
     for (const ArrayBounds& bound : bounds) at.push_back(bound.lower);
     for (;;) {
         std::size_t place = 0;

@@ -220,7 +220,7 @@ bool DateTimeReader::is_abbreviation(std::string_view letters) {
     std::string lower(letters);
     for (char& c : lower) c = static_cast<char>(c | 0x20);
     if (auto offset = abbreviation_offset(lower)) {
-        offset_ = *offset;
+        offset_ = offset;
         return true;
     }
     zone_ = abbreviated_zone(lower);

@@ -216,6 +216,7 @@ std::vector<const QueryNode*> TsQuery::lexemes() const {
     for (const QueryNode& node : nodes)
         if (node.op == Op::kLexeme) by_text[node.text] = &node;
     std::vector<const QueryNode*> all;
+    all.reserve(by_text.size());
     for (auto [text, node] : by_text) all.push_back(node);
     return all;
 }

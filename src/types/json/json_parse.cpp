@@ -57,6 +57,7 @@ class JsonReader {
     bool open(char bracket) {
         if (open_.size() == kMostJsonLevels) return fail(stack_depth_exceeded());
         open_.push_back({nodes_, 0, bracket == '{' ? '}' : ']'});
+        // NOLINTNEXTLINE(bugprone-string-constructor): an empty view marks the position
         add(bracket == '{' ? JsonKind::kObject : JsonKind::kArray, {at_++, 0});
         return true;
     }
@@ -102,6 +103,7 @@ class JsonReader {
     static bool is_punctuation(char c) {
         return std::string_view("{}[],:").find(c) != std::string_view::npos;
     }
+    // NOLINTNEXTLINE(bugprone-inc-dec-in-conditions): && orders the accesses
     bool take(char c) { return at_ < end_ && *at_ == c && ++at_; }
     template <bool (*fits)(char)>
     bool take_all() {
@@ -122,6 +124,7 @@ class JsonReader {
         add(*start == 't'   ? JsonKind::kTrue
             : *start == 'f' ? JsonKind::kFalse
                             : JsonKind::kNull,
+            // NOLINTNEXTLINE(bugprone-string-constructor): an empty view marks the position
             {start, 0});
         return true;
     }

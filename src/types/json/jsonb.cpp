@@ -15,6 +15,7 @@ constexpr std::size_t kItemsBetweenStops = 4096;
 
 void encode_object(const JsonTree& tree, std::string& out) {
     std::vector<const JsonMember*> members;
+    members.reserve(tree.members.size());
     for (const auto& member : tree.members) members.push_back(&member);
     std::stable_sort(members.begin(), members.end(),
                      [](auto* a, auto* b) { return compare_jsonb_keys(a->first, b->first) < 0; });

@@ -13,13 +13,13 @@ namespace {
 using namespace numeric_flags;
 
 struct PowersOfTen {
-    UInt128 small[39];
-    PowersOfTen() {
+    UInt128 small[39]{};
+    constexpr PowersOfTen() {
         small[0] = 1;
         for (int i = 1; i < 39; ++i) small[i] = small[i - 1] * 10;
     }
 };
-const PowersOfTen kPowers;
+constexpr PowersOfTen kPowers;
 
 BigInteger to_big(UInt128 value) {
     BigInteger big = static_cast<std::uint64_t>(value >> 64);

@@ -127,6 +127,7 @@ struct MultirangeType {
     /// Each range has bytes of its own, which stay where they are.
     static void store(const std::vector<std::string>& stored, std::string& bytes) {
         std::vector<Range> ranges;
+        ranges.reserve(stored.size());
         for (const std::string& range : stored) ranges.push_back(load_range(range));
         store_multirange(make_multirange(facts(), std::move(ranges)), bytes);
     }

@@ -94,10 +94,12 @@ class RowReader {
 
     Result<std::vector<std::optional<std::string>>> read(std::size_t count) {
         while (at_ < text_.size() && is_space(text_[at_])) ++at_;
+        // NOLINTNEXTLINE(bugprone-inc-dec-in-conditions): || orders the accesses
         if (at_ == text_.size() || text_[at_++] != '(')
             return malformed("Missing left parenthesis.");
         std::vector<std::optional<std::string>> fields;
         for (std::size_t i = 0; i < count; ++i) {
+            // NOLINTNEXTLINE(bugprone-inc-dec-in-conditions): || orders the accesses
             if (i > 0 && (at_ == text_.size() || text_[at_++] != ','))
                 return malformed("Too few columns.");
             fields.push_back(TRY(field()));

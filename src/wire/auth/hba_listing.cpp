@@ -15,6 +15,7 @@ std::string address_text(std::string_view bytes) {
 
 std::vector<std::string> texts_of(const std::vector<HbaRule::Word>& words) {
     std::vector<std::string> texts;
+    texts.reserve(words.size());
     for (const HbaRule::Word& word : words) texts.push_back(word.text);
     return texts;
 }

@@ -29,6 +29,7 @@ Result<ValueFormat> read_format(MessageReader& body) {
 Result<std::vector<ValueFormat>> read_formats(MessageReader& body) {
     auto count = static_cast<std::uint16_t>(TRY(body.int16()));
     std::vector<ValueFormat> formats;
+    formats.reserve(count);
     for (std::size_t i = 0; i < count; ++i) formats.push_back(TRY(read_format(body)));
     return formats;
 }

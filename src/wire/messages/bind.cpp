@@ -22,7 +22,7 @@ Status handle_bind(Conversation& conversation, MessageReader& body) {
     std::vector<ValueFormat> result_formats = TRY(read_formats(body));
     TRY(body.finish());
     TRY(conversation.session().bind(portal, statement, parameters, result_formats));
-    MessageWriter(conversation.output(), '2');
+    write_empty_message(conversation.output(), '2');
     return {};
 }
 

@@ -17,7 +17,7 @@ Status handle_close(Conversation& conversation, MessageReader& body) {
     } else {
         return error(SqlState::kProtocolViolation, "invalid CLOSE message subtype {}", int{what});
     }
-    MessageWriter(conversation.output(), '3');
+    write_empty_message(conversation.output(), '3');
     return {};
 }
 

@@ -9,7 +9,7 @@ namespace {
 Status describe_fields(Conversation& conversation,
                        const Session::StatementDescription& description) {
     if (!description.returns_rows) {
-        MessageWriter(conversation.output(), 'n');
+        write_empty_message(conversation.output(), 'n');
         return {};
     }
     return conversation.client().describe_rows(description.fields, description.formats);

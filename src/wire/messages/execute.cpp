@@ -14,7 +14,7 @@ Status handle_execute(Conversation& conversation, MessageReader& body) {
     const bool ends = conversation.channel().next_type() == kSyncMessage.type;
     bool suspended =
         TRY(conversation.session().execute(portal, max_rows, ends, conversation.client()));
-    if (suspended) MessageWriter(conversation.output(), 's');
+    if (suspended) write_empty_message(conversation.output(), 's');
     return {};
 }
 

@@ -11,11 +11,12 @@ Status handle_parse(Conversation& conversation, MessageReader& body) {
     std::string_view sql = TRY(body.text());
     auto count = static_cast<std::uint16_t>(TRY(body.int16()));
     std::vector<Oid> types;
+    types.reserve(count);
     for (std::size_t i = 0; i < count; ++i) types.push_back(static_cast<Oid>(TRY(body.int32())));
     TRY(body.finish());
     conversation.set_statement_text(sql);
     TRY(conversation.session().parse(statement, sql, types));
-    MessageWriter(conversation.output(), '1');
+    write_empty_message(conversation.output(), '1');
     return {};
 }
 

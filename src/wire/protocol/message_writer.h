@@ -56,4 +56,9 @@ class MessageWriter {
     std::size_t length_at_;
 };
 
+/// Appends a message that has a type and no body.
+inline void write_empty_message(std::string& out, char type) {
+    const MessageWriter message(out, type);
+}
+
 }  // namespace aerolith

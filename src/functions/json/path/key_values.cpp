@@ -22,7 +22,7 @@ std::size_t numeric_size(JsonbView number) {
     if (!value.is_zero()) {
         weight = numeric_weight(value).weight;
         int behind = (value.scale + kDigitsInOne - 1) / kDigitsInOne;
-        digits = static_cast<std::size_t>(weight + 1 + behind);
+        digits = static_cast<std::size_t>(std::int64_t{weight} + 1 + behind);
         if (value.scale == 0) {
             std::string text = numeric_text(value);
             std::size_t zeros = text.size() - 1 - text.find_last_not_of('0');

@@ -105,6 +105,7 @@ const std::vector<MomentTemplate>& iso_templates() {
             for (std::string_view time : kTimes) texts.push_back(fmt::format("{}{}", date, time));
         }
         std::vector<MomentTemplate> parsed;
+        parsed.reserve(texts.size());
         for (const std::string& text : texts) parsed.push_back(parse_template(text).value());
         return parsed;
     }();

@@ -166,6 +166,7 @@ Result<bool> contains(Use use) {
 Result<bool> unique_items(Use use) {
     if (use.value.kind() == JsonKind::kFalse) return true;
     std::vector<JsonbView> all;
+    all.reserve(use.instance.value.size());
     for (std::size_t i = 0; i < use.instance.value.size(); ++i)
         all.push_back(use.instance.value.item(i));
     auto is_before = [](JsonbView left, JsonbView right) {

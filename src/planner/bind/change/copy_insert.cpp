@@ -33,7 +33,7 @@ Status keep_copied(BindContext& context, const ast::Expr& where, LogicalInsert& 
 
 }  // namespace
 
-Result<LogicalPtr> bind_copy_insert(BindContext& context, RelationPtr table,
+Result<LogicalPtr> bind_copy_insert(BindContext& context, const RelationPtr& table,
                                     const std::vector<std::int16_t>& columns,
                                     std::vector<OutputColumn>& inputs, std::vector<TableUse>& uses,
                                     const ast::Expr* where) {

@@ -8,7 +8,7 @@ namespace aerolith {
 class BindContext;
 
 /// `inputs`: the columns that the stream is to fill. `where` may be null.
-Result<LogicalPtr> bind_copy_insert(BindContext& context, RelationPtr table,
+Result<LogicalPtr> bind_copy_insert(BindContext& context, const RelationPtr& table,
                                     const std::vector<std::int16_t>& columns,
                                     std::vector<OutputColumn>& inputs, std::vector<TableUse>& uses,
                                     const ast::Expr* where);

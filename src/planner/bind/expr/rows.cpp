@@ -231,6 +231,7 @@ Result<ExprPtr> compare_rows(BindContext& context, std::string_view name, std::v
     };
     if (name == "=" || name == "<>") {
         std::vector<ExprPtr> parts;
+        parts.reserve(left.size());
         for (std::size_t i = 0; i < left.size(); ++i) parts.push_back(TRY(compare(name, i)));
         if (parts.size() == 1) return std::move(parts.front());
         return make_expr(name == "=" ? ExprKind::kAnd : ExprKind::kOr, {type_oid::kBool},

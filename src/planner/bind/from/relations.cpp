@@ -66,7 +66,7 @@ Result<SelectOutput> bind_view_query(BindContext& context, const RelationDescrip
 
 }  // namespace
 
-LogicalPtr scan_table(BindContext& context, RelationPtr table, std::string_view alias,
+LogicalPtr scan_table(BindContext& context, const RelationPtr& table, std::string_view alias,
                       Scope& scope) {
     auto scan = std::make_unique<LogicalScan>();
     scan->table = table;

@@ -12,7 +12,7 @@ class BindContext;
 class Scope;
 
 /// Appends the table to those of the scope; add_table() makes it visible.
-LogicalPtr scan_table(BindContext& context, RelationPtr table, std::string_view alias,
+LogicalPtr scan_table(BindContext& context, const RelationPtr& table, std::string_view alias,
                       Scope& scope);
 /// `target`: the name is of this relation, which is to be changed, not read.
 Result<LogicalPtr> bind_relation_ref(BindContext& context, const ast::RelationRef& ref,

@@ -274,6 +274,7 @@ Status plan_aggregates(BindContext& context, SelectLevel& level) {
     replace_grouped_targets(level);
     TRY(level.each_output([&](ExprPtr& expr) { return replace_grouped(context, expr, level); }));
     std::vector<ExprPtr*> keys;
+    keys.reserve(level.groups.size());
     for (ProjectItem& group : level.groups) keys.push_back(&group.expr);
     plan_set_calls(context, keys, {}, level.plan);
     if (!level.grouping_sets.empty()) {

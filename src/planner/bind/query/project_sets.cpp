@@ -129,6 +129,7 @@ std::vector<ProjectItem> postpone_set_calls(BindContext& context, SelectLevel& l
 
 void project_sets(BindContext& context, std::vector<ProjectItem> targets, LogicalPtr& plan) {
     std::vector<ExprPtr*> exprs;
+    exprs.reserve(targets.size());
     for (ProjectItem& item : targets) exprs.push_back(&item.expr);
     plan_set_calls(context, exprs, {}, plan);
     auto project = std::make_unique<LogicalProject>();
@@ -139,6 +140,7 @@ void project_sets(BindContext& context, std::vector<ProjectItem> targets, Logica
 
 void plan_set_functions(BindContext& context, SelectLevel& level) {
     std::vector<ExprPtr*> exprs;
+    exprs.reserve(level.targets.size());
     for (ProjectItem& item : level.targets) exprs.push_back(&item.expr);
     plan_set_calls(context, exprs, {}, level.plan);
 }

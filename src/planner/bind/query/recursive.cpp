@@ -57,6 +57,7 @@ Result<SelectOutput> bind_recursive_union(BindContext& context, const ast::Selec
         record->branches.push_back({&select, right.record});
     }
     std::vector<Type> types;
+    types.reserve(left.columns.size());
     for (const OutputColumn& column : left.columns) types.push_back(column.type);
     SelectOutput output =
         TRY(combine_set_operation(context, select, std::move(left), std::move(right)));

@@ -198,6 +198,7 @@ Result<SelectOutput> SearchCycle::bind_next(const ast::SelectStatement& term, co
     // It hands on what the round before has had; in what is only to be printed nobody looks.
     const bool hands_on = !alias.empty() && !context_.recorder.is_on();
     std::vector<std::array<std::string_view, 2>> names;
+    names.reserve(added_.size());
     for (std::string_view name : added_) names.push_back({alias, name});
     std::vector<ast::ColumnRef> references(added_.size());
     std::vector<ast::Target> targets(term.targets.begin(), term.targets.end());

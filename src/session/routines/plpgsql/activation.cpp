@@ -208,6 +208,7 @@ Result<bool> FirstRows::push(Chunk& chunk) {
 
 std::vector<RowTypeField> fields_of(const Prepared& prepared) {
     std::vector<RowTypeField> fields;
+    fields.reserve(prepared.fields.size());
     for (const ResultField& field : prepared.fields) fields.push_back({field.name, field.type});
     return fields;
 }

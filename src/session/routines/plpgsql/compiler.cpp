@@ -140,6 +140,7 @@ SqlPtr Compiler::query(const std::string& text, Type wanted) {
 
 std::vector<SqlPtr> Compiler::expressions(const std::vector<Sql>& list) {
     std::vector<SqlPtr> made;
+    made.reserve(list.size());
     for (const Sql& sql : list) made.push_back(expression(sql));
     return made;
 }

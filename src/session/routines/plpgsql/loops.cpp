@@ -128,6 +128,7 @@ class QueryLoop final : public LoopStep {
             for (std::size_t at = 0; at < rows.size; ++at) {
                 found = true;
                 std::vector<Value> row;
+                row.reserve(rows.columns.size());
                 for (const Vector& column : rows.columns) row.push_back(column.value(at));
                 TRY(places.assign(function, fields, std::move(row)));
                 if (const std::optional<Flow> end = TRY(turn(function))) {

@@ -83,6 +83,7 @@ Result<bool> ResultRows::push(Chunk& chunk) {
     }
     for (std::size_t at = 0; at < chunk.size; ++at) {
         std::vector<Value> row;
+        row.reserve(chunk.columns.size());
         for (const Vector& column : chunk.columns) row.push_back(column.value(at));
         TRY(add(std::move(row)));
     }
