@@ -181,6 +181,11 @@ std::string option_text(const ast::Option& option) {
                                                       : std::string(option.text);
 }
 
+Status check_integer_option(std::string_view name, const std::string& text, int min, int max) {
+    TRY(number_value<int>({name, Parameter::Kind::kInteger, min, max}, text));
+    return {};
+}
+
 Status check_reset(ast::List<ast::Option> options) {
     for (const ast::Option& option : options) {
         if (option.type != ast::Option::Type::kNone)

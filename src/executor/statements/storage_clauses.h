@@ -20,6 +20,8 @@ struct StorageClauses {
 std::string option_text(const ast::Option& option);
 /// Of one that is on or off; its name alone means on.
 bool option_is_on(const ast::Option& option);
+/// Returns 22023 unless `text`, the value of option `name`, is an integer from `min` to `max`.
+Status check_integer_option(std::string_view name, const std::string& text, int min, int max);
 /// 42601 for options of RESET (...) that have values.
 Status check_reset(ast::List<ast::Option> options);
 

@@ -29,7 +29,7 @@ std::string index_part_name(const ast::IndexElement& element) {
 Status check_class_options(ast::List<ast::Option> options, const IndexDescriptor& index,
                            std::string_view name) {
     constexpr SqlState kState = SqlState::kInvalidParameterValue;
-    constexpr std::int64_t kLongestSignature = 2024;
+    constexpr int kLongestSignature = 2024;
     for (const ast::Option& option : options) {
         if (index.method != "gist") return error(kState, "operator class {} has no options", name);
         if (option.name != "siglen")
@@ -37,10 +37,7 @@ Status check_class_options(ast::List<ast::Option> options, const IndexDescriptor
         if (&option != &options[0])
             return Error(kState, "parameter \"siglen\" specified more than once");
         const std::string value = TRY(option_value(option));
-        if (const auto size = std::atoll(value.c_str()); size < 1 || size > kLongestSignature)
-            return error(kState, "value {} out of bounds for option \"siglen\"", value)
-                .detail(
-                    fmt::format("Valid values are between \"1\" and \"{}\".", kLongestSignature));
+        TRY(check_integer_option(option.name, value, 1, kLongestSignature));
     }
     return {};
 }
