@@ -13,10 +13,8 @@ Error wrong_state(const RelationDescriptor& table, const ColumnDescriptor& colum
                  column.name, table.name, problem);
 }
 
-}  // namespace
-
-RelationPtr identity_sequence(const RelationDescriptor& table, const ColumnDescriptor& column,
-                              StatementContext& context) {
+RelationPtr find_identity_sequence(const RelationDescriptor& table, const ColumnDescriptor& column,
+                                   StatementContext& context) {
     for (Oid used : column.default_uses) {
         RelationPtr sequence = context.catalog().relation(used);
         if (sequence && sequence->sequence && sequence->sequence->is_identity &&
@@ -24,6 +22,14 @@ RelationPtr identity_sequence(const RelationDescriptor& table, const ColumnDescr
             return sequence;
     }
     return nullptr;
+}
+
+}  // namespace
+
+Result<RelationPtr> identity_sequence(const RelationDescriptor& table,
+                                      const ColumnDescriptor& column, StatementContext& context) {
+    if (RelationPtr sequence = find_identity_sequence(table, column, context)) return sequence;
+    return wrong_state(table, column, "does not own an identity sequence");
 }
 
 Status check_identity_type(const ColumnDescriptor& column) {
@@ -39,7 +45,7 @@ Status retype_identity(const ast::TypeName& type, const RelationDescriptor& tabl
     ast::Option as;
     as.name = "as";
     as.type_name = &type;
-    return change_sequence({&as, 1}, identity_sequence(table, column, context), context);
+    return change_sequence({&as, 1}, TRY(identity_sequence(table, column, context)), context);
 }
 
 Status add_identity(const ast::AlterTableCommand& command, RelationDescriptor& table,
@@ -59,12 +65,16 @@ Status set_identity(const ast::AlterTableCommand& command, const RelationDescrip
     if (!column.identity) return wrong_state(table, column, "is not an identity column");
     std::vector<ast::Option> options;
     for (const ast::Option& option : command.options) {
+        if (option.name == "owned_by" || option.name == "as")
+            return error(SqlState::kSyntaxError, "sequence option \"{}\" not supported here",
+                         option.name)
+                .at(option.location);
         if (option.name == "generated")
             column.identity = option.text == "always" ? 'a' : 'd';
         else
             options.push_back(option);
     }
-    RelationPtr sequence = identity_sequence(table, column, context);
+    RelationPtr sequence = find_identity_sequence(table, column, context);
     if (options.empty() || !sequence) return {};
     return change_sequence(options, sequence, context);
 }
@@ -79,7 +89,7 @@ Status drop_identity(const ast::AlterTableCommand& command, RelationDescriptor& 
                                    column.name, table.name));
         return {};
     }
-    RelationPtr sequence = identity_sequence(table, column, context);
+    RelationPtr sequence = find_identity_sequence(table, column, context);
     column.identity = 0;
     column.default_sql.clear();
     column.default_uses.clear();

@@ -17,9 +17,9 @@ Status drop_identity(const ast::AlterTableCommand& command, RelationDescriptor& 
 
 /// 22023 unless it is of a type that sequences count in.
 Status check_identity_type(const ColumnDescriptor& column);
-/// Null: the column is no identity.
-RelationPtr identity_sequence(const RelationDescriptor& table, const ColumnDescriptor& column,
-                              StatementContext& context);
+/// Returns the sequence of an identity column, or 55000 if the column owns none.
+Result<RelationPtr> identity_sequence(const RelationDescriptor& table,
+                                      const ColumnDescriptor& column, StatementContext& context);
 /// The sequence of an identity column follows it to another type.
 Status retype_identity(const ast::TypeName& type, const RelationDescriptor& table,
                        const ColumnDescriptor& column, StatementContext& context);

@@ -7,6 +7,19 @@
 namespace aerolith {
 namespace {
 
+Status link_to_column(RelationDescriptor& relation, Oid table, std::int16_t column,
+                      StatementContext& context) {
+    SequenceDescriptor& sequence = *relation.sequence;
+    if (const RelationPtr owner = context.catalog().relation(sequence.owner_table);
+        owner && sequence.is_identity)
+        return Error(SqlState::kFeatureNotSupported, "cannot change ownership of identity sequence")
+            .detail(fmt::format("Sequence \"{}\" is linked to table \"{}\".", relation.name,
+                                owner->name));
+    sequence.owner_table = table;
+    sequence.owner_column = column;
+    return {};
+}
+
 Status set_owner(ast::List<ast::Option> options, RelationDescriptor& sequence,
                  StatementContext& context) {
     for (const ast::Option& option : options) {
@@ -14,8 +27,7 @@ Status set_owner(ast::List<ast::Option> options, RelationDescriptor& sequence,
         std::vector<std::string_view> parts;
         for (const ast::Identifier& part : option.names) parts.push_back(part.name);
         if (parts.size() == 1 && parts[0] == "none") {
-            sequence.sequence->owner_table = kInvalidOid;
-            sequence.sequence->owner_column = 0;
+            TRY(link_to_column(sequence, kInvalidOid, 0, context));
             continue;
         }
         if (parts.size() < 2)
@@ -33,8 +45,7 @@ Status set_owner(ast::List<ast::Option> options, RelationDescriptor& sequence,
         if (table->schema != sequence.schema)
             return Error(SqlState::kObjectNotInPrerequisiteState,
                          "sequence must be in same schema as table it is linked to");
-        sequence.sequence->owner_table = table->oid;
-        sequence.sequence->owner_column = column->number;
+        TRY(link_to_column(sequence, table->oid, column->number, context));
     }
     return {};
 }

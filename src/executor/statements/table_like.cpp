@@ -47,7 +47,8 @@ Status TableLike::add_columns(TableBuilder& builder) {
         if (includes(ast::kLikeStorage)) copy.storage = column.storage;
         if (includes(ast::kLikeCompression)) copy.compression = column.compression;
         if (column.identity && includes(ast::kLikeIdentity)) {
-            SequenceDescriptor options = *identity_sequence(*model_, column, context_)->sequence;
+            const RelationPtr source = TRY(identity_sequence(*model_, column, context_));
+            SequenceDescriptor options = *source->sequence;
             options.generation = 0;
             options.restart.reset();
             TRY(builder.add_owned_sequence(copy, options));
