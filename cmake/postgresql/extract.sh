@@ -17,7 +17,7 @@ trap 'rm -rf "$work"' EXIT
 cd "$work"
 
 "${run[@]}" "$binaries/initdb" -D data -U postgres -A reject -E UTF8 --no-locale --no-sync > /dev/null
-cat "$here"/{emit,catalogs,views,conformance}.sql |
+cat "$here"/{emit,catalogs,access,views,conformance}.sql |
     "${run[@]}" "$binaries/postgres" --single -j -F -D data -c exit_on_error=on -c jit=off -c log_checkpoints=off \
         -c "aerolith.version=$version" postgres > /dev/null
 

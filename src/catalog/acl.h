@@ -31,6 +31,7 @@ struct AclItem {
 };
 using Acl = std::vector<AclItem>;
 
+/// Stored by value in BuiltInAcl: add new kinds at the end.
 enum class AclKind : std::uint8_t {
     kTable,
     kSequence,
@@ -55,6 +56,16 @@ struct DefaultAcl {
     Acl acl;
 
     bool operator==(const DefaultAcl&) const = default;
+};
+
+/// The access list of a built-in object after a GRANT or REVOKE; see built_in_access.h.
+struct BuiltInAcl {
+    std::uint8_t kind = 0;  // an AclKind
+    Oid object = kInvalidOid;
+    std::int16_t column = 0;
+    Acl acl;
+
+    bool operator==(const BuiltInAcl&) const = default;
 };
 
 /// Every privilege there is for the kind.

@@ -1,6 +1,9 @@
 #include "catalog/authority.h"
 
 #include <cctype>
+
+#include "catalog/built_in_access.h"
+#include "catalog/row_security.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -13,6 +16,11 @@ bool Authority::is_superuser(Oid role) const {
 bool Authority::bypasses_row_security(Oid role) const {
     const RoleDescriptor* found = catalog_.role(role);
     return found && (found->superuser || found->bypass_row_security);
+}
+
+bool Authority::has_attribute(Oid role, bool RoleDescriptor::*attribute) const {
+    const RoleDescriptor* found = catalog_.role(role);
+    return found && (found->superuser || found->*attribute);
 }
 
 bool Authority::reaches(Oid role, Oid group, bool inheriting, int depth) const {
@@ -52,7 +60,13 @@ Privileges Authority::granted(Oid role, const Acl& acl, AclKind kind) const {
     for (const AclItem& item : acl) {
         if (item.grantee == kInvalidOid || acts_as(role, item.grantee)) sum |= item.granted;
     }
-    return sum;
+    if (kind != AclKind::kTable && kind != AclKind::kSequence && kind != AclKind::kSchema)
+        return sum;
+    const bool is_schema = kind == AclKind::kSchema;
+    constexpr Privileges kWrites = privilege::kInsert | privilege::kUpdate | privilege::kDelete;
+    if (acts_as(role, kReadAllDataRole)) sum |= is_schema ? privilege::kUsage : privilege::kSelect;
+    if (acts_as(role, kWriteAllDataRole)) sum |= is_schema ? privilege::kUsage : kWrites;
+    return sum & all_privileges(kind);
 }
 
 Privileges Authority::grantable(Oid role, const Acl& acl, Oid owner, AclKind kind) const {
@@ -69,17 +83,65 @@ Privileges Authority::on(Oid role, const RelationDescriptor& relation) const {
     return granted(role, effective_acl(relation.acl, kind, relation.owner), kind);
 }
 
-bool Authority::may_use_type(Oid role, Oid type) const {
-    const TypeInfo* info = find_type(type);
-    const bool is_array = info && info->is_array();
-    const TypePtr own = catalog_.types().find(is_array ? info->element : type);
-    return !own ||
-           (granted(role, effective_acl(own->acl, AclKind::kType, own->owner), AclKind::kType) &
-            privilege::kUsage) != 0;
+bool Authority::has_any(Oid role, const std::optional<Acl>& acl, AclKind kind, Oid owner) const {
+    return granted(role, effective_acl(acl, kind, owner), kind) != 0;
+}
+
+Status Authority::require_execute(Oid role, Oid function) const {
+    constexpr AclKind kKind = AclKind::kFunction;
+    if (const RoutinePtr own = catalog_.routines().find(function)) {
+        const FunctionDescriptor& routine = own->descriptor;
+        if (has_any(role, routine.acl, kKind, routine.owner)) return {};
+        return error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
+                     routine.aggregate     ? "aggregate"
+                     : own->is_procedure() ? "procedure"
+                                           : "function",
+                     routine.name);
+    }
+    // SQL cannot name an internal function, so the server has chosen it and its arguments.
+    if (is_internal_function(function)) return {};
+    const std::optional<Acl> acl = built_in_acl(catalog_, kKind, function);
+    if (function < kFirstUserOid && (!acl || granted(role, *acl, kKind))) return {};
+    const BuiltInFunction* built_in = find_built_in_function(function);
+    if (!built_in)
+        return error(SqlState::kUndefinedFunction, "function with OID {} does not exist", function);
+    return error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
+                 built_in->kind == 'a' ? "aggregate" : "function", built_in->signature->name);
+}
+
+Status Authority::require_type(Oid role, Oid type) const {
+    constexpr AclKind kKind = AclKind::kType;
+    if (const TypeInfo* info = find_type(type); info && info->is_array()) type = info->element;
+    const TypePtr own = catalog_.types().find(type);
+    if (own ? has_any(role, own->acl, kKind, own->owner)
+            : has_any(role, built_in_acl(catalog_, kKind, type), kKind, kBootstrapRole))
+        return {};
+    return error(SqlState::kInsufficientPrivilege, "permission denied for type {}",
+                 format_type({type}));
+}
+
+Status Authority::require(Oid role, AclKind kind, Oid object) const {
+    if (is_superuser(role)) return {};
+    if (kind == AclKind::kFunction) return require_execute(role, object);
+    if (kind == AclKind::kType) return require_type(role, object);
+    if (kind == AclKind::kSchema) {
+        const SchemaDescriptor* schema = catalog_.schema(object);
+        if (schema && (on(role, *schema) & privilege::kUsage)) return {};
+        return error(SqlState::kInsufficientPrivilege, "permission denied for schema {}",
+                     schema ? schema->name : std::to_string(object));
+    }
+    ASSERT(kind == AclKind::kLanguage);
+    const Language& language = *find_language(object);
+    if (language.is_trusted &&
+        has_any(role, built_in_acl(catalog_, kind, object), kind, kBootstrapRole))
+        return {};
+    return error(SqlState::kInsufficientPrivilege, "permission denied for language {}",
+                 language.name);
 }
 
 Privileges Authority::on_column(Oid role, const RelationDescriptor& relation,
                                 std::int16_t column) const {
+    if (column <= 0) return 0;  // system columns have only the table's privileges
     const ColumnDescriptor& found = relation.column(column);
     return found.acl ? granted(role, *found.acl, AclKind::kColumn) : Privileges{0};
 }
@@ -87,6 +149,18 @@ Privileges Authority::on_column(Oid role, const RelationDescriptor& relation,
 Privileges Authority::on(Oid role, const SchemaDescriptor& schema) const {
     return granted(role, effective_acl(schema.acl, AclKind::kSchema, schema.owner),
                    AclKind::kSchema);
+}
+
+Privileges Authority::on(Oid role, const SchemaDescriptor& schema,
+                         std::string_view temporary) const {
+    if (schema.name != temporary) return on(role, schema);
+    const bool creates = on(role, *catalog_.databases().at(database_)) & privilege::kTemporary;
+    return creates ? all_privileges(AclKind::kSchema) : privilege::kUsage;
+}
+
+bool Authority::reads_all_of(Oid role, const RelationDescriptor& table) const {
+    return (on(role, table) & privilege::kSelect) && !has_row_security(table, role, *this) &&
+           require(role, AclKind::kSchema, table.schema).ok();
 }
 
 Privileges Authority::on(Oid role, const DatabaseDescriptor& database) const {

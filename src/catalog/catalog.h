@@ -15,15 +15,12 @@ namespace aerolith {
 
 /// OIDs every database has (PostgreSQL's).
 inline constexpr Oid kBootstrapRole = 10;
-inline constexpr Oid kDatabaseOwnerRole = 6171;    // whoever owns the database is its member
-inline constexpr Oid kReadAllSettingsRole = 3374;  // pg_read_all_settings
-inline constexpr Oid kReadAllStatsRole = 3375;     // pg_read_all_stats
-inline constexpr Oid kCheckpointRole = 4544;       // pg_checkpoint
 inline constexpr Oid kPgCatalogSchema = 11;
 inline constexpr Oid kPublicSchema = 2200;
 inline constexpr Oid kInformationSchema = 13000;
 inline constexpr Oid kAerolithSchema = 13001;
 inline constexpr Oid kTemplate1Database = 1;
+inline constexpr Oid kTemplate0Database = 4;
 inline constexpr Oid kPostgresDatabase = 5;
 
 /// Tells apart what two objects were at the same place in memory: a copy is another one.

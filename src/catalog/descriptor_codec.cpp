@@ -130,6 +130,10 @@ class DescriptorMapper {
         VALUE(oid), VALUE(role), VALUE(schema), VALUE(object_type), MESSAGE(acl);
     }
 
+    void map(BuiltInAcl& d, catalog_proto::BuiltInAcl& m) {
+        VALUE(kind), VALUE(object), VALUE(column), MESSAGE(acl);
+    }
+
     void map(ExtensionDescriptor& d, catalog_proto::ExtensionDescriptor& m) {
         VALUE(oid), VALUE(name), VALUE(schema), VALUE(owner), VALUE(comment), LIST(members);
     }
@@ -142,6 +146,7 @@ class DescriptorMapper {
 
     void map(SchemaDescriptor& d, catalog_proto::SchemaDescriptor& m) {
         VALUE(oid), VALUE(name), VALUE(owner), OPTIONAL_MESSAGE(acl), VALUE(comment);
+        LIST(built_in_acls);
     }
 
     void map(Membership& d, catalog_proto::Membership& m) {
@@ -153,7 +158,7 @@ class DescriptorMapper {
     void map(RoleDescriptor& d, catalog_proto::RoleDescriptor& m) {
         VALUE(oid), VALUE(name), VALUE(superuser), VALUE(inherit), VALUE(create_role);
         VALUE(create_database), VALUE(can_login), VALUE(replication), VALUE(bypass_row_security);
-        VALUE(connection_limit), VALUE(password), VALUE(valid_until), LIST(member_of);
+        VALUE(connection_limit), VALUE(password), OPTIONAL_VALUE(valid_until), LIST(member_of);
         VALUE(comment), LIST(settings);
     }
 

@@ -34,10 +34,11 @@ auto tie_all(Members&... all) {
     }
 MEMBERS(AclItem, d.grantee, d.grantor, d.granted, d.grantable)
 MEMBERS(DefaultAcl, d.oid, d.role, d.schema, d.object_type, d.acl)
+MEMBERS(BuiltInAcl, d.kind, d.object, d.column, d.acl)
 MEMBERS(ExtensionDescriptor, d.oid, d.name, d.schema, d.owner, d.comment, d.members)
 MEMBERS(DatabaseDescriptor, d.oid, d.name, d.owner, d.allow_connections, d.is_template,
         d.connection_limit, d.acl, d.comment, d.settings, d.plpgsql, d.default_acls, d.extensions)
-MEMBERS(SchemaDescriptor, d.oid, d.name, d.owner, d.acl, d.comment)
+MEMBERS(SchemaDescriptor, d.oid, d.name, d.owner, d.acl, d.comment, d.built_in_acls)
 MEMBERS(Membership, d.role, d.grantor, d.admin)
 MEMBERS(RoleSettings, d.database, d.settings)
 MEMBERS(RoleDescriptor, d.oid, d.name, d.superuser, d.inherit, d.create_role, d.create_database,

@@ -61,6 +61,8 @@ struct SchemaDescriptor {
     Oid owner = kInvalidOid;
     std::optional<Acl> acl;
     std::string comment;
+    /// Only in pg_catalog, for all built-in objects of the database; sorted by kind, object, column.
+    std::vector<BuiltInAcl> built_in_acls = {};
 };
 
 struct Membership {
@@ -86,8 +88,8 @@ struct RoleDescriptor {
     bool replication = false;
     bool bypass_row_security = false;
     std::int32_t connection_limit = -1;
-    std::string password;     // SCRAM-SHA-256 verifier, empty: none
-    std::string valid_until;  // timestamptz text, empty: for ever
+    std::string password;                     // SCRAM-SHA-256 verifier or MD5 hash, empty: none
+    std::optional<std::int64_t> valid_until;  // a timestamptz; nullopt: for ever
     std::vector<Membership> member_of;
     std::string comment;
     std::vector<RoleSettings> settings;  // in the order of their databases

@@ -32,8 +32,8 @@ struct VirtualTable {
     Status (*produce)(SystemViewContext& context, const Emit& emit) = nullptr;
     /// A view over other system tables instead of a row source; empty: none.
     std::string view_sql;
-    /// Nobody else may read it.
-    bool for_superusers = false;
+    /// Whether pg_class lists it as a view, however its rows are computed.
+    bool is_view = false;
 };
 
 /// All virtual tables, set once at start before the first session (an inversion: sysviews lies

@@ -121,6 +121,7 @@ struct ExecContext {
     CountTable* counts = nullptr;          // null: scans are not counted
     TransactionCounts* changes = nullptr;  // null: nor is what plans write
     Oid database = kInvalidOid;
+    Oid role = kInvalidOid;  // the current user; invalid outside of a session
     TraceContext trace;
     const ParallelScope* scope = nullptr;  // in a worker
     const KeySpan* part = nullptr;         // in a worker: what `scope->source` reads now

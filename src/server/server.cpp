@@ -146,10 +146,12 @@ Result<std::unique_ptr<HttpServer>> start_http(const ServerOptions& options,
                                                const std::atomic<Instance*>& instance) {
     const int port = options.http_port.value_or(kDefaultHttpPort);
     if (port == 0) return std::unique_ptr<HttpServer>();
-    auto started = HttpServer::start(options.http_listen, port, http_routes(instance));
+    auto started =
+        HttpServer::start(options.http_listen, port, http_routes(instance, !options.no_console));
     if (started.ok()) {
-        write_log(Severity::kLog, fmt::format("console, /metrics, /health and /ready on {} port {}",
-                                              options.http_listen, port));
+        write_log(Severity::kLog,
+                  fmt::format("{}/metrics, /health and /ready on {} port {}",
+                              options.no_console ? "" : "console, ", options.http_listen, port));
     } else if (!options.http_port) {
         write_log(Severity::kWarning, started.error().message() + "; see --http-port");
         return std::unique_ptr<HttpServer>();

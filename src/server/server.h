@@ -19,6 +19,7 @@ struct ServerOptions {
                                    // for a socket
     std::string http_listen = "127.0.0.1";
     std::optional<int> http_port;       // 0: none; nothing: kDefaultHttpPort, if it is free
+    bool no_console = false;            // only /metrics, /health and /ready
     std::vector<std::string> settings;  // "name=value"
     std::string certificate_file;
     std::string key_file;

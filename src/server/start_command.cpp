@@ -54,8 +54,10 @@ void add_network_options(CLI::App& command, ServerOptions& options) {
         ->check(CLI::Range(0, 65535));
     command
         .add_option("--http-listen", options.http_listen,
-                    "IP address for that; it asks nobody for a password")
+                    "IP address of the HTTP port, which has no TLS")
         ->capture_default_str();
+    command.add_flag("--no-console", options.no_console,
+                     "Serve only /metrics, /health and /ready on the HTTP port");
     auto* certificate = command.add_option(
         "--certificate", options.certificate_file,
         "Certificate in PEM form: turns TLS on (`aerolith cert` makes one); read again on SIGHUP");

@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <mutex>
+#include <set>
 
 #include "session/session.h"
 #include "storage/fields.h"
@@ -20,6 +21,7 @@ struct Activity {
     std::int64_t state_change = 0;
     std::string state = "idle";
     std::string query;
+    std::set<std::string> exported_snapshots;   ///< of the open transaction
     std::atomic<std::uint64_t> fingerprint{0};  ///< of the statement that runs; needs no mutex
 };
 

@@ -78,6 +78,20 @@ bool ClusterSessions::does_any_other(CancelToken& cancel, const auto&... fields)
     });
 }
 
+bool ClusterSessions::own_has_exported(Oid database, const std::string& snapshot) {
+    const std::lock_guard lock(parts_.sessions_mutex);
+    return std::ranges::any_of(parts_.sessions, [&](const auto& session) {
+        Activity& activity = *session.second.activity;
+        const std::lock_guard inner(activity.mutex);
+        return activity.database == database && activity.exported_snapshots.contains(snapshot);
+    });
+}
+
+bool ClusterSessions::has_exported(Oid database, const std::string& snapshot, CancelToken& cancel) {
+    return own_has_exported(database, snapshot) ||
+           does_any_other(cancel, SessionRequest::kHasExported, database, snapshot);
+}
+
 bool ClusterSessions::cancel_job(std::uint64_t number, CancelToken& cancel) {
     return jobs().cancel(number) || does_any_other(cancel, SessionRequest::kCancelJob, number);
 }
@@ -168,6 +182,13 @@ Result<std::string> ClusterSessions::answer_report(SessionRequest what, std::str
             std::uint64_t number = 0;
             request(number);
             answer(jobs().cancel(number));
+            break;
+        }
+        case SessionRequest::kHasExported: {
+            Oid database = kInvalidOid;
+            std::string snapshot;
+            request(database, snapshot);
+            answer(request.finish().ok() && own_has_exported(database, snapshot));
             break;
         }
         case SessionRequest::kSteerJob: {

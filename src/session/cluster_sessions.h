@@ -17,8 +17,9 @@ namespace aerolith {
 //   request = kind(u8) [process id(i32) of kCancel and kTerminate
 //                       | count(u32) CountReset* of kResetCounts
 //                       | StatementRecord::Key of kResetStatements | number(u64) of kCancelJob
-//                       | number(u64) JobState(u8) of kSteerJob]
-//   answer  = kCancel, kTerminate, of jobs: there was such a one(u8) | of resets: nothing
+//                       | number(u64) JobState(u8) of kSteerJob
+//                       | database(u32) name of kHasExported]
+//   answer  = kCancel, kTerminate, kHasExported, of jobs: there was such a one(u8) | of resets: nothing
 //           | of the others: count(u32) and so many of their records
 enum class SessionRequest : std::uint8_t {
     kList = 1,
@@ -35,7 +36,8 @@ enum class SessionRequest : std::uint8_t {
     kResetStatements = 12,
     kCancelJob = 13,
     kSteerJob = 14,
-    kTransactions = 15
+    kTransactions = 15,
+    kHasExported = 16
 };
 
 struct TransactionRecord : TransactionInfo {
@@ -59,6 +61,8 @@ class ClusterSessions final : public SessionRequests {
     std::optional<ActivityRecord> find(std::int32_t process_id, CancelToken& cancel);
     /// False: there is no such session.
     bool stop(std::int32_t process_id, CancelReason reason, CancelToken& cancel);
+    /// Returns whether an open transaction in the database has exported the snapshot of that name.
+    bool has_exported(Oid database, const std::string& snapshot, CancelToken& cancel);
 
     // What all nodes do and count, by node (cluster_reports.cpp).
     template <class Record>
@@ -89,6 +93,7 @@ class ClusterSessions final : public SessionRequests {
     Result<std::string> answer(std::string_view request) override;
     std::vector<ActivityRecord> own();
     std::vector<EncryptedSession> own_encrypted();
+    bool own_has_exported(Oid database, const std::string& snapshot);
     bool stop_own(std::int32_t process_id, CancelReason reason);
     std::vector<ActivityRecord> ask_for_list(RaftNode node, CancelToken& cancel);
     std::vector<RaftNode> other_nodes() const;

@@ -79,7 +79,7 @@ Result<Value> SessionImpl::call_function(Oid oid, std::span<const ParameterValue
         portal.statement->parameters = signature.arguments;
         TRY(decode_parameters(arguments, portal));
         portal.statement =
-            TRY(backend_.constraints().internal_statement(call_text(signature), portal.parameters));
+            TRY(backend_.constraints().cached_statement(call_text(signature), portal.parameters));
         TRY(run_query(portal, false, keeper, backend_));
         TRY(check_end());
         return transaction_.state() == TransactionState::kImplicit ? transaction_.commit()

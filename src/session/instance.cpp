@@ -13,6 +13,7 @@
 #include "executor/catalog/system_sequences.h"
 #include "executor/statements/row_copy.h"
 #include "jobs/job_keeper.h"
+#include "security/md5_password.h"
 #include "session/instance_parts.h"
 #include "session/jobs/job_session.h"
 #include "session/monitor/disk_reserve.h"
@@ -22,6 +23,7 @@
 #include "txn/data_directory.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/removal_note.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
 
@@ -112,29 +114,17 @@ Status Instance::Parts::bootstrap() {
     CatalogStore shared(*transaction, kInvalidOid);
     TRY(shared.put(role));
     TRY(shared.claim_name(ObjectClass::kRole, kInvalidOid, role.name, role.oid));
-    // Roles PostgreSQL has from the start.
-    for (auto [oid, name] : {std::pair<Oid, const char*>(3373, "pg_monitor"),
-                             {kReadAllSettingsRole, "pg_read_all_settings"},
-                             {kReadAllStatsRole, "pg_read_all_stats"},
-                             {3377, "pg_stat_scan_tables"},
-                             {4200, "pg_signal_backend"},
-                             {kCheckpointRole, "pg_checkpoint"},
-                             {4569, "pg_read_server_files"},
-                             {4570, "pg_write_server_files"},
-                             {4571, "pg_execute_server_program"},
-                             {kDatabaseOwnerRole, "pg_database_owner"},
-                             {6181, "pg_read_all_data"},
-                             {6182, "pg_write_all_data"}}) {
+    for (const auto& [oid, name] : kPredefinedRoles) {
         RoleDescriptor predefined;
         predefined.oid = oid;
         predefined.name = name;
-        if (predefined.name == "pg_monitor")
-            predefined.member_of = {
-                {3374, kBootstrapRole}, {3375, kBootstrapRole}, {3377, kBootstrapRole}};
+        if (oid == kMonitorRole)
+            predefined.member_of = {{kReadAllSettingsRole, kBootstrapRole},
+                                    {kReadAllStatsRole, kBootstrapRole},
+                                    {kStatScanTablesRole, kBootstrapRole}};
         TRY(shared.put(predefined));
         TRY(shared.claim_name(ObjectClass::kRole, kInvalidOid, predefined.name, oid));
     }
-    constexpr Oid kTemplate0Database = 4;
     for (auto [oid, name, comment] :
          {std::tuple(kTemplate1Database, "template1", "default template for new databases"),
           std::tuple(kTemplate0Database, "template0", "unmodifiable empty database"),
@@ -418,13 +408,25 @@ Result<bool> Instance::Parts::await_roles(const SessionOptions& asked) {
         "has with PGOPTIONS='-c read_from=local'; see also: aerolith cluster status");
 }
 
+/// Returns an empty string once VALID UNTIL has passed.
+static std::string valid_password(const RoleDescriptor& role) {
+    const std::int64_t now = system_clock().wall_micros() - kUnixMicrosAt2000;
+    return role.valid_until && *role.valid_until < now ? std::string() : role.password;
+}
+
 Result<std::optional<Instance::Credentials>> Instance::credentials(const SessionOptions& asked) {
     TRY(parts_->await_roles(asked));
     CatalogPtr catalog = TRY(parts_->catalog(kPostgresDatabase));
     const RoleDescriptor* found = catalog->find_role(asked.user);
     if (!found) return std::optional<Credentials>();
-    return std::optional(
-        Credentials{found->password, found->can_login, found->superuser, found->valid_until});
+    return std::optional(Credentials{valid_password(*found), found->can_login, found->superuser});
+}
+
+Result<bool> Instance::may_monitor(std::string_view user, std::string_view password) {
+    const CatalogPtr catalog = TRY(parts_->catalog(kPostgresDatabase));
+    const RoleDescriptor* role = catalog->find_role(user);
+    return matches_password(role ? valid_password(*role) : "", user, password) && role->can_login &&
+           Authority(*catalog, kInvalidOid).acts_as(role->oid, kMonitorRole);
 }
 
 Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
@@ -497,7 +499,15 @@ void Instance::Parts::enter(BackendProcess& process, std::int32_t cancel_key) {
 
 Status Instance::Parts::within_limits(const RoleDescriptor& role,
                                       const DatabaseDescriptor& database) {
-    if (role.superuser || (role.connection_limit < 0 && database.connection_limit < 0)) return {};
+    if (role.superuser) return {};
+    const std::int64_t reserved = std::min<std::int64_t>(
+        setting_files->integer("superuser_reserved_connections"), options.max_connections - 1);
+    if (const std::lock_guard lock(sessions_mutex);
+        std::ssize(this->sessions) > options.max_connections - reserved)
+        return Error(SqlState::kTooManyConnections,
+                     "remaining connection slots are reserved for non-replication superuser "
+                     "connections");
+    if (role.connection_limit < 0 && database.connection_limit < 0) return {};
     CancelToken never;
     const std::vector<ActivityRecord> sessions = cluster_sessions.list(never);
     const auto exceeds = [&](std::int32_t limit, Oid ActivityRecord::*of, Oid who) {

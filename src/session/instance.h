@@ -62,12 +62,14 @@ class Instance {
 
     /// What authentication needs of a role; nullopt: there is none.
     struct Credentials {
-        std::string password_verifier;  // SCRAM-SHA-256$..., empty: none
+        std::string password_verifier;  // SCRAM-SHA-256$... or md5...; empty: none, or expired
         bool can_login = false;
         bool superuser = false;
-        std::string valid_until;
     };
     Result<std::optional<Credentials>> credentials(const SessionOptions& asked);
+    /// Returns whether the password is that of a role with LOGIN that is a superuser or has the
+    /// privileges of pg_monitor. Uses this node's catalog, so it also answers without a leader.
+    Result<bool> may_monitor(std::string_view user, std::string_view password);
 
     /// After authentication. Fails as PostgreSQL does: 3D000 database "x" does not exist, 28000
     /// role is not permitted to log in, 53300 too many connections.

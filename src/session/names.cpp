@@ -3,8 +3,10 @@
 #include <optional>
 #include <sstream>
 
+#include "catalog/built_in_access.h"
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
+#include "executor/statements/authorize.h"
 #include "functions/registry.h"
 #include "functions/text/text_functions.h"
 #include "functions/type_functions.h"
@@ -19,14 +21,6 @@ namespace aerolith {
 namespace {
 
 constexpr Oid kRegoperator = 2204;
-
-template <class Functions>
-const Signature* find_signature(const Functions& functions, Oid oid) {
-    for (const auto& function : functions) {
-        if (function.spec->oid == oid) return &function.signature;
-    }
-    return nullptr;
-}
 
 /// `types`: those in the text's brackets, if it has some.
 Result<Oid> find_function(std::string_view text, const std::string& name,
@@ -133,7 +127,9 @@ class SessionNames final : public ObjectNames {
 
   private:
     Result<std::vector<std::string>> split(std::string_view text, Named what = Named::kInSchema) {
-        return split_name(text, what, session_.database_name());
+        std::vector<std::string> parts = TRY(split_name(text, what, session_.database_name()));
+        if (parts.size() > 1) TRY(require_schema_usage(parts[parts.size() - 2], session_));
+        return parts;
     }
     std::string quoted(std::string_view name) const {
         return quoted_name(name, session_.format().quotes_all_names);
@@ -212,8 +208,10 @@ class SessionNames final : public ObjectNames {
         if (syntax.ok()) {
             BindEnvironment environment = session_.bind_environment();
             ParameterTypes parameters;
-            const Result<Type> found = Binder(environment, parameters).bind_type_name(**syntax);
+            Result<Type> found = Binder(environment, parameters).bind_type_name(**syntax);
             if (found.ok()) return found->oid;
+            if (found.error().state() == SqlState::kInsufficientPrivilege)
+                return found.take_error().at(-1);
         }
         return error(SqlState::kUndefinedObject, "type \"{}\" does not exist", text);
     }
@@ -235,12 +233,8 @@ std::unique_ptr<ObjectNames> make_object_names(Backend& session) {
 }
 
 const Signature* function_signature_of(Oid oid) {
-    const Registry& registry = Registry::instance();
-    if (const ScalarFunction* scalar = registry.scalar(oid)) return &scalar->signature;
-    if (const Signature* aggregate = find_signature(registry.all_aggregates(), oid))
-        return aggregate;
-    if (const Signature* window = find_signature(registry.all_windows(), oid)) return window;
-    return find_signature(registry.all_sets(), oid);
+    const BuiltInFunction* function = find_built_in_function(oid);
+    return function ? function->signature : nullptr;
 }
 
 std::string function_name(Oid oid) {

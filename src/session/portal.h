@@ -15,6 +15,14 @@ namespace aerolith {
 
 class PlanInstance;
 
+/// Describes a statement that the server wrote to enforce a constraint; see InternalQueries.
+struct GeneratedFor {
+    std::vector<Oid> tables;  ///< empty: a user's statement
+    /// The statement is a SELECT of the server's own, for which the current role needs no privilege
+    /// on `tables`.
+    bool only_inspects = false;
+};
+
 /// A parsed statement with, for queries, its result shape and a plan for the catalog it was made
 /// for.
 struct Prepared {
@@ -23,7 +31,6 @@ struct Prepared {
     std::optional<RawStatement> raw;  // nullopt: the empty query
     bool is_query = false;            // SELECT, INSERT, UPDATE, DELETE
     bool fixed_result = false;  // its columns have been promised: a new plan may not change them
-    bool internal = false;      // the system's own: no privileges are asked
     bool from_sql = false;      // PREPARE, for pg_prepared_statements
     std::int64_t prepare_time = 0;
     std::vector<Oid> parameters;
@@ -38,6 +45,10 @@ struct Prepared {
     std::shared_ptr<PlanInstance> instance;  // of its last run
     std::vector<TableUse> tables;
     std::vector<RelationAccess> accesses;
+    std::vector<ObjectAccess> objects;
+    /// The result of check_privileges(), valid as long as the plan. If it failed, the plan is empty.
+    std::optional<Error> denial;
+    GeneratedFor generated;
     PastReads past_reads = PastReads::kStatement;
     std::shared_ptr<const Expr> as_of;
     std::vector<RoutinePtr> routines;  // that the plan calls

@@ -6,6 +6,7 @@
 
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
+#include "executor/statements/authorize.h"
 #include "runtime/fiber.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
@@ -161,8 +162,10 @@ Result<std::int64_t> SessionEval::next_identity(Oid oid) {
                      "cannot execute nextval() in a read-only transaction");
     }
     SequenceId id{oid, relation->sequence->generation};
-    return session_.storage().sequences().nextval(session_.sequence_cache(), id,
-                                                  options_of(*relation->sequence), relation->name);
+    const std::int64_t value = TRY(session_.storage().sequences().nextval(
+        session_.sequence_cache(), id, options_of(*relation->sequence), relation->name));
+    last_sequence_ = oid;
+    return value;
 }
 
 Result<std::int64_t> SessionEval::currval(Oid oid) {
@@ -175,14 +178,18 @@ Result<std::int64_t> SessionEval::currval(Oid oid) {
 }
 
 Result<std::int64_t> SessionEval::lastval() {
-    if (std::optional<std::int64_t> last = session_.sequence_cache().last()) return *last;
+    const RelationPtr relation = session_.catalog().relation(last_sequence_);
+    if (const auto last = session_.sequence_cache().last(); last && relation) {
+        TRY(require(*relation, privilege::kUsage | privilege::kSelect));
+        return *last;
+    }
     return Error(SqlState::kObjectNotInPrerequisiteState,
                  "lastval is not yet defined in this session");
 }
 
 Result<std::int64_t> SessionEval::setval(Oid oid, std::int64_t value, bool is_called) {
+    TRY(require(*TRY(sequence(oid)), privilege::kUpdate));
     RelationPtr relation = TRY(locked_sequence(oid));
-    TRY(require(*relation, privilege::kUpdate));
     if (session_.transaction().read_only() && !relation->temporary) {
         return Error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute setval() in a read-only transaction");
@@ -213,6 +220,7 @@ Result<Oid> SessionEval::relation_oid(std::string_view text) {
         return table ? table->oid : kInvalidOid;
     };
     if (parts.size() >= 2) {
+        TRY(require_schema_usage(parts[parts.size() - 2], session_));
         const SchemaDescriptor* schema = catalog.find_schema(parts[parts.size() - 2]);
         if (!schema)
             return error(SqlState::kUndefinedTable, "relation \"{}.{}\" does not exist",

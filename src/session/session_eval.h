@@ -82,6 +82,7 @@ class SessionEval final : public EvalContext {
     std::mt19937_64 generator_{std::random_device{}()};
     std::unique_ptr<ObjectNames> names_;
     FiberExecutor* pool_ = nullptr;
+    Oid last_sequence_ = kInvalidOid;  // of lastval()
 };
 
 }  // namespace aerolith

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <boost/unordered/unordered_flat_map.hpp>
 
+#include "catalog/built_in_access.h"
+#include "common/scoped_value.h"
 #include "common/version.h"
 #include "postgresql/setting_summaries.h"
 #include "session/setting_values.h"
@@ -81,10 +83,13 @@ bool is_of_session(const SettingSpec& spec) {
 }
 
 bool is_restricted(const SettingSpec& spec) {
-    return spec.name == "data_directory" || spec.name == "config_file" || spec.name == "hba_file" ||
-           spec.name == "ident_file" || spec.name == "unix_socket_directories" ||
-           spec.name == "aerolith.backup_to" || spec.name == "aerolith.backup_key_file" ||
-           spec.name == "aerolith.backup_passphrase_file";
+    static const auto restricted = [] {
+        std::set<const SettingSpec*> all;
+        for (const SettingSpec& known : kSettings)
+            if (setting_rule(known.name) != BuiltInRule::kPublic) all.insert(&known);
+        return all;
+    }();
+    return restricted.contains(&spec);
 }
 
 bool is_listed(const SettingSpec& spec) {
@@ -158,6 +163,11 @@ Status Settings::assign(const SettingSpec& spec, std::string value) {
     return {};
 }
 
+void Settings::assign_earlier(const SettingSpec& spec, std::string value) {
+    const ScopedValue restoring(is_restoring_, true);
+    assign(spec, std::move(value)).value();
+}
+
 Status Settings::check_may_set(const SettingSpec& spec) const {
     auto refused = [&](std::string_view why) {
         return error(SqlState::kCantChangeRuntimeParam, "parameter \"{}\" cannot be {}", spec.name,
@@ -175,7 +185,7 @@ Status Settings::check_may_set(const SettingSpec& spec) const {
         default:
             break;
     }
-    if (!is_for_superusers(spec) || value("is_superuser") == "on") return {};
+    if (!is_for_superusers(spec) || is_superuser()) return {};
     return error(SqlState::kInsufficientPrivilege, "permission denied to set parameter \"{}\"",
                  spec.name);
 }
@@ -194,12 +204,13 @@ Status Settings::set(const SettingSpec& spec, std::string_view value, bool is_lo
     const bool was_set =
         is_local ? set_by_session_.contains(&spec) : !set_by_session_.insert(&spec).second;
     if (in_transaction_) history_.push_back({&spec, std::move(before), is_local, was_set});
-    return {};
+    return spec.name == "session_authorization" ? set(*find("role"), "none", is_local) : Status();
 }
 
 Status Settings::reset(const SettingSpec& spec) {
     TRY(check_may_set(spec));
-    return restore(spec);
+    TRY(restore(spec));
+    return spec.name == "session_authorization" ? set(*find("role"), "none", false) : Status();
 }
 
 Status Settings::restore(const SettingSpec& spec) {
@@ -225,6 +236,7 @@ void Settings::reset_all() {
             (spec->context == SettingContext::kUser || spec->context == SettingContext::kSuperuser))
             changed.push_back(spec);
     }
+    const ScopedValue restoring(is_restoring_, true);
     for (const SettingSpec* spec : changed) restore(*spec).value();
 }
 
@@ -264,7 +276,7 @@ SettingSource Settings::source(const SettingSpec& spec) const {
 Result<std::string> try_setting(std::string_view name, std::optional<std::string_view> value,
                                 bool is_superuser) {
     Settings trial;
-    trial.set_internal("is_superuser", is_superuser ? "on" : "off");
+    trial.is_superuser = [&] { return is_superuser; };
     FormatSettings format;
     trial.on_change = [&format](const SettingSpec& spec, std::string& given) -> Status {
         TRY(apply_format_setting(spec, given, format));
@@ -272,7 +284,8 @@ Result<std::string> try_setting(std::string_view name, std::optional<std::string
     };
     const SettingSpec* spec = trial.find_or_declare(name);
     if (!spec) return no_such_setting(name);
-    if (!is_of_session(*spec)) return not_supported("this setting for other sessions");
+    if (!is_of_session(*spec) && spec->name != "role")
+        return not_supported("this setting for other sessions");
     TRY(value ? trial.set(*spec, *value, false) : trial.reset(*spec));
     return std::string(spec->name);
 }
@@ -292,7 +305,7 @@ void Settings::end_transaction(bool committed) {
         else
             restore.try_emplace(change.spec, change.before);
     }
-    for (auto& [spec, value] : restore) assign(*spec, value).value();
+    for (auto& [spec, value] : restore) assign_earlier(*spec, value);
     history_.clear();
     in_transaction_ = false;
 }
@@ -311,8 +324,7 @@ void Settings::rollback_to(std::size_t depth) {
             set_by_session_.insert(change.spec);
         else
             set_by_session_.erase(change.spec);
-        // A value that was valid before stays so.
-        assign(*change.spec, change.before).value();
+        assign_earlier(*change.spec, change.before);
     }
 }
 

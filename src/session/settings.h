@@ -111,12 +111,17 @@ class Settings {
     /// Raised when a value changes, for settings the session acts on; it may put the value in
     /// canonical form.
     std::function<Status(const SettingSpec&, std::string&)> on_change;
+    /// Returns whether `on_change` is called for an earlier value, which it must not reject.
+    bool is_restoring() const { return is_restoring_; }
+    /// Decides whether the settings of superusers may be changed.
+    std::function<bool()> is_superuser = [] { return false; };
 
   private:
     Status check_may_set(const SettingSpec& spec) const;
     Result<std::string> checked(const SettingSpec& spec, std::string_view value) const;
     Status restore(const SettingSpec& spec);
     Status assign(const SettingSpec& spec, std::string value);
+    void assign_earlier(const SettingSpec& spec, std::string value);
 
     /// Those that are not what every session begins with.
     std::map<std::string, std::string, std::less<>> values_;
@@ -135,6 +140,7 @@ class Settings {
     };
     std::vector<Change> history_;
     bool in_transaction_ = false;
+    bool is_restoring_ = false;
 };
 
 /// Fails as SET would in a new session. The name as it is spelt.

@@ -17,17 +17,6 @@ constexpr TableSource kTableSources[] = {
 #undef SOURCE
 };
 
-/// What PostgreSQL 15 does not let PUBLIC read.
-constexpr std::string_view kForSuperusers[] = {
-    "pg_authid",         "pg_backend_memory_contexts",
-    "pg_config",         "pg_file_settings",
-    "pg_hba_file_rules", "pg_ident_file_mappings",
-    "pg_largeobject",    "pg_replication_origin_status",
-    "pg_shadow",         "pg_shmem_allocations",
-    "pg_statistic",      "pg_statistic_ext_data",
-    "pg_subscription",   "pg_user_mapping",
-};
-
 struct KeyFact {
     Oid oid;
     std::string_view name;
@@ -106,8 +95,7 @@ void install_system_views() {
         table.name = fact.name;
         for (const ColumnFact& column : fact.columns)
             table.columns.push_back({std::string(column.name), column.type});
-        table.for_superusers =
-            table.schema == "pg_catalog" && std::ranges::binary_search(kForSuperusers, table.name);
+        table.is_view = fact.kind == 'v';
         attach_source(table);
         tables.push_back(std::move(table));
     }

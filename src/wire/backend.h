@@ -12,10 +12,9 @@ namespace aerolith {
 
 /// What authentication needs of a role.
 struct RoleCredentials {
-    std::string password_verifier;  // SCRAM-SHA-256$..., empty: none
+    std::string password_verifier;  // SCRAM-SHA-256$... or md5...; empty: none, or expired
     bool can_login = false;
     bool superuser = false;
-    std::string valid_until;
 };
 
 /// What the wire needs of the database. Called on fibers of the io threads.

@@ -24,6 +24,7 @@ struct WireShared {
     WireBackend& backend;
     std::string mock_secret;
     std::atomic<int> connections{0};
+    std::atomic<int> sessions{0};  // connections that have logged in
     std::atomic<bool> stopping{false};
 
     std::shared_ptr<const HbaRules> rules() const {

@@ -76,7 +76,7 @@ class StartUp {
     }
 
     Result<std::unique_ptr<Session>> open_session(StartUpPacket packet) {
-        if (shared_.connections.load() > shared_.options.max_connections) return too_many_clients();
+        if (shared_.sessions.load() >= shared_.options.max_connections) return too_many_clients();
         if (packet.minor_version > 0 || !packet.unknown_options.empty()) negotiate(packet);
         peer_.set_stage(FrameStage::kAuthentication);
         TRY(authenticate(peer_, shared_, packet.session));

@@ -78,7 +78,9 @@ Status WireServer::Parts::bind() {
 
 void WireServer::Parts::accept(IoThread& thread, Transport::Socket socket, PeerAddress address) {
     int most = shared.options.max_connections + kConnectionsBesideSessions;
-    if (shared.stopping.load() || shared.connections.load() >= most) return;
+    if (shared.stopping.load()) return;
+    // Clients that never log in must not keep out those that would.
+    if (shared.connections.load() >= most && !Connection::evict_oldest_login(thread)) return;
     std::make_shared<Connection>(thread, shared, std::move(socket), std::move(address))->start();
 }
 

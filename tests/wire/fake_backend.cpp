@@ -112,10 +112,10 @@ Result<bool> FakeSession::execute(std::string_view, std::uint64_t, bool, Client&
 }
 
 Result<std::optional<RoleCredentials>> FakeBackend::credentials(const SessionOptions& asked) {
-    if (asked.user == "postgres") return std::optional(RoleCredentials{"", true, true, ""});
+    if (asked.user == "postgres") return std::optional(RoleCredentials{"", true, true});
     if (asked.user != "ann") return std::optional<RoleCredentials>();
     static const std::string verifier = ScramVerifier::from_password("secret").print();
-    return std::optional(RoleCredentials{verifier, true, false, ""});
+    return std::optional(RoleCredentials{verifier, true, false});
 }
 
 Result<std::unique_ptr<Session>> FakeBackend::start_session(SessionOptions options,

@@ -22,17 +22,17 @@ class Exclusion {
             columns.push_back(fmt::format("${} AS {}", columns.size() + 1,
                                           quoted_name(table_.column(number).name)));
         std::vector<Value> key;
-        if (TRY(queries_.run_internal(
-                keys_of("", fmt::format("(SELECT {}) t", fmt::join(columns, ", "))), row, &key)) ==
-                0 ||
+        if (TRY(queries_.inspect(
+                {table_.oid}, keys_of("", fmt::format("(SELECT {}) t", fmt::join(columns, ", "))),
+                row, &key)) == 0 ||
             std::ranges::any_of(key, &Value::is_null))
             return {};
         std::string claimed = index_prefix(index_.storage), same;
         for (std::size_t i = 0; i < key.size(); ++i) {
             if (constraint_.operators[i] == "=")
                 append_key_value(key[i].type().oid, key[i].datum(), claimed);
-            same += fmt::format(" AND one.k{0} = ${0} AND other.k{0} {1} ${0}", i + 1,
-                                constraint_.operators[i]);
+            same += fmt::format(" AND one.k{0} {1} ${0} AND other.k{0} {2} ${0}", i + 1,
+                                operator_at(i, "="), operator_at(i, constraint_.operators[i]));
         }
         TRY(queries_.claim(claimed));
         return find_pair(same, std::move(key), "conflicting key value violates", "existing key");
@@ -41,12 +41,17 @@ class Exclusion {
     Status verify() const {
         std::string conflict;
         for (std::size_t i = 0; i < index_.columns.size(); ++i)
-            conflict +=
-                fmt::format(" AND other.k{0} {1} one.k{0}", i + 1, constraint_.operators[i]);
+            conflict += fmt::format(" AND other.k{0} {1} one.k{0}", i + 1,
+                                    operator_at(i, constraint_.operators[i]));
         return find_pair(conflict, {}, "could not create", "key");
     }
 
   private:
+    std::string operator_at(std::size_t column, std::string_view name) const {
+        const Type type = index_.columns[column].type;
+        return qualified_operator(name, type, type, queries_.catalog());
+    }
+
     /// The columns of the index as k1, k2 ...
     std::string keys_of(std::string_view first, const std::string& from) const {
         std::vector<std::string> keys;
@@ -66,7 +71,7 @@ class Exclusion {
             "SELECT * FROM ({0}) one, ({0}) other WHERE one.place <> other.place{1} LIMIT 1", rows,
             conditions);
         std::vector<Value> pair;
-        if (TRY(queries_.run_internal(sql, std::move(parameters), &pair)) == 0) return {};
+        if (TRY(queries_.inspect({table_.oid}, sql, std::move(parameters), &pair)) == 0) return {};
         const std::size_t width = pair.size() / 2;
         return error(SqlState::kExclusionViolation, "{} exclusion constraint \"{}\"", failure,
                      constraint_.name)

@@ -7,6 +7,7 @@
 #include "executor/rows/table_format.h"
 #include "executor/triggers/row_triggers.h"
 #include "functions/text/text_functions.h"
+#include "types/own/own_types.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -18,15 +19,14 @@ std::string table_name(const std::string& schema, const RelationDescriptor& tabl
            quoted_name(table.name);
 }
 
-/// "a" = $1 AND "b" = $2
-std::string match(const RelationDescriptor& table, const std::vector<std::int16_t>& columns,
-                  std::size_t first = 1) {
-    std::string text;
-    for (std::size_t i = 0; i < columns.size(); ++i) {
-        text += fmt::format("{}{} = ${}", i ? " AND " : "",
-                            quoted_name(table.column(columns[i]).name), first + i);
-    }
-    return text;
+/// Returns the equality of column `i` of a foreign or unique key.
+std::string key_equality(const ForeignKeyUse& use, std::size_t i, const Catalog& catalog) {
+    const ConstraintDescriptor& constraint = use.constraint();
+    const Type own = use.table->column(constraint.columns[i]).type;
+    const Type other = constraint.kind == 'f'
+                           ? use.referenced->column(constraint.referenced_columns[i]).type
+                           : own;
+    return qualified_operator("=", own, other, catalog);
 }
 
 std::string names_of(const RelationDescriptor& table, const std::vector<std::int16_t>& columns) {
@@ -57,6 +57,16 @@ struct Check {
     const RelationDescriptor& table = *use.table;
     const RelationDescriptor& referenced = *use.referenced;
 
+    /// "a" = $1 AND "b" = $2
+    std::string match(const RelationDescriptor& of, const std::vector<std::int16_t>& columns,
+                      std::size_t first = 1) const {
+        std::string text;
+        for (std::size_t i = 0; i < columns.size(); ++i)
+            text += fmt::format("{}{} {} ${}", i ? " AND " : "",
+                                quoted_name(of.column(columns[i]).name),
+                                key_equality(use, i, queries.catalog()), first + i);
+        return text;
+    }
     std::string find_referenced() const {
         return fmt::format("SELECT 1 FROM {} x WHERE {} FOR KEY SHARE OF x",
                            table_name(use.referenced_schema, referenced),
@@ -66,7 +76,7 @@ struct Check {
         std::string sql =
             fmt::format("SELECT 1 FROM {} x WHERE {} LIMIT 1 FOR KEY SHARE OF x",
                         table_name(use.table_schema, table), match(table, constraint.columns));
-        return TRY(queries.run_internal(sql, event.key)) > 0;
+        return TRY(queries.run_as_owner(table, sql, event.key)) > 0;
     }
 
     /// "(a, b)=(1, 2) ", or nothing where the user may not see it.
@@ -101,7 +111,7 @@ struct Check {
     }
 
     Status referencing(bool at_commit) const {
-        if (TRY(queries.finds_and_locks(find_referenced(), event.key))) return {};
+        if (TRY(queries.finds_and_locks(referenced, find_referenced(), event.key))) return {};
         // By the end of the transaction the row may have changed again.
         if (at_commit && !TRY(referencing_exists())) return {};
         return missing();
@@ -115,17 +125,17 @@ struct Check {
         const std::string sql =
             fmt::format("SELECT 1 FROM {} x WHERE {} LIMIT 2", table_name(use.table_schema, table),
                         match(table, constraint.columns));
-        if (TRY(queries.run_internal(sql, event.key)) < 2) return {};
+        if (TRY(queries.inspect({table.oid}, sql, event.key)) < 2) return {};
+        const std::string shown = shown_key(table, constraint.columns);
         return error(SqlState::kUniqueViolation,
                      "duplicate key value violates unique constraint \"{}\"", constraint.name)
-            .detail(fmt::format("Key ({})=({}) already exists.",
-                                names_of(table, constraint.columns), texts_of(event.key, settings)))
+            .detail(shown.empty() ? "" : fmt::format("Key {}already exists.", shown))
             .table(use.table_schema, table.name)
             .constraint(constraint.name);
     }
 
     Status run(const std::string& sql, std::vector<Value> parameters) const {
-        TRY(queries.run_internal(sql, std::move(parameters)));
+        TRY(queries.run_as_owner(table, sql, std::move(parameters)));
         return {};
     }
 
@@ -135,7 +145,7 @@ struct Check {
     }
     Status no_action() const {
         if (!TRY(referencing_exists())) return {};
-        if (TRY(queries.run_internal(find_referenced(), event.key)) > 0) return {};
+        if (TRY(queries.run_as_owner(referenced, find_referenced(), event.key)) > 0) return {};
         return still_referenced();
     }
     Status set_columns(std::string_view value, bool on_delete) const {
@@ -207,6 +217,21 @@ bool can_wait(const ForeignKeyEvent& event) {
 
 }  // namespace
 
+std::string qualified_operator(std::string_view name, Type left, Type right,
+                               const Catalog& catalog) {
+    const Oid type = base_type(left).oid;
+    const TypePtr own = type == base_type(right).oid ? catalog.types().find(type) : nullptr;
+    // Only extensions define base types, together with their operators.
+    if (own && own->kind == 'b')
+        for (const auto& [oid, candidate] : catalog.operators()) {
+            const OperatorDescriptor& op = candidate->descriptor;
+            if (op.name == name && op.left == type && op.right == type && op.schema == own->schema)
+                return fmt::format("OPERATOR({}.{})", quoted_name(catalog.schema(op.schema)->name),
+                                   name);
+        }
+    return fmt::format("OPERATOR(pg_catalog.{})", name);
+}
+
 Status settle_foreign_key(const ForeignKeyEvent& event, InternalQueries& queries,
                           const FormatSettings& settings, bool at_commit) {
     if (event.kind == ForeignKeyEvent::Kind::kTrigger) return fire_trigger(*event.trigger, queries);
@@ -257,7 +282,7 @@ Status settle_foreign_keys(ExecContext& context) {
         if (event.kind == ForeignKeyEvent::Kind::kTrigger) {
             const TriggerEvent& trigger = *event.trigger;
             if (context.internal->is_deferred(trigger_of(trigger)))
-                context.internal->defer(std::move(event));
+                TRY(context.internal->defer(std::move(event)));
             else
                 TRY(fire_trigger(trigger, *context.internal));
             for (ForeignKeyEvent& more : context.internal->take_events())
@@ -266,7 +291,7 @@ Status settle_foreign_keys(ExecContext& context) {
         }
         if (!TRY(held.renew(event))) continue;
         if (can_wait(event) && context.internal->is_deferred(event.use.constraint())) {
-            context.internal->defer(std::move(event));
+            TRY(context.internal->defer(std::move(event)));
             continue;
         }
         TRY(settle_foreign_key(event, *context.internal, context.eval.format(), false));
@@ -291,11 +316,14 @@ Status verify_unique_key(const ForeignKeyUse& use, InternalQueries& queries,
     const std::string sql =
         fmt::format("SELECT {0} FROM {1} WHERE {2} GROUP BY {0} HAVING count(*) > 1 LIMIT 1",
                     columns, table_name(use.table_schema, *use.table), filled);
-    if (TRY(queries.run_internal(sql, {}, &twice)) == 0) return {};
+    if (TRY(queries.inspect({use.table->oid}, sql, {}, &twice)) == 0) return {};
     return error(SqlState::kUniqueViolation, "could not create unique index \"{}\"",
                  constraint.name)
-        .detail(fmt::format("Key ({})=({}) is duplicated.",
-                            names_of(*use.table, constraint.columns), texts_of(twice, settings)))
+        .detail(queries.may_show(use.table->oid, constraint.columns)
+                    ? fmt::format("Key ({})=({}) is duplicated.",
+                                  names_of(*use.table, constraint.columns),
+                                  texts_of(twice, settings))
+                    : "Duplicate keys exist.")
         .table(use.table_schema, use.table->name)
         .constraint(constraint.name);
 }
@@ -311,9 +339,10 @@ Status verify_foreign_key(const ForeignKeyUse& use, InternalQueries& queries,
     for (std::size_t i = 0; i < constraint.columns.size(); ++i) {
         std::string column = "c." + quoted_name(use.table->column(constraint.columns[i]).name);
         key += (i ? ", " : "") + column;
-        join += fmt::format(
-            "{}p.{} = {}", i ? " AND " : "",
-            quoted_name(use.referenced->column(constraint.referenced_columns[i]).name), column);
+        join +=
+            fmt::format("{}p.{} {} {}", i ? " AND " : "",
+                        quoted_name(use.referenced->column(constraint.referenced_columns[i]).name),
+                        key_equality(use, i, queries.catalog()), column);
         filled += fmt::format("{}{} IS NOT NULL",
                               i ? constraint.match_type == 'f' ? " OR " : " AND " : "", column);
     }
@@ -322,13 +351,17 @@ Status verify_foreign_key(const ForeignKeyUse& use, InternalQueries& queries,
         table_name(use.table_schema, *use.table), filled,
         table_name(use.referenced_schema, *use.referenced), join);
     std::vector<Value> missing;
-    if (TRY(queries.run_internal(sql, {}, &missing)) == 0) return {};
+    if (TRY(queries.inspect({use.table->oid, use.referenced->oid}, sql, {}, &missing)) == 0)
+        return {};
+    const std::string shown =
+        queries.may_show(use.table->oid, constraint.columns)
+            ? fmt::format("({})=({}) ", names_of(*use.table, constraint.columns),
+                          texts_of(missing, settings))
+            : "";
     return error(SqlState::kForeignKeyViolation,
                  "insert or update on table \"{}\" violates foreign key constraint \"{}\"",
                  use.table->name, constraint.name)
-        .detail(fmt::format("Key ({})=({}) is not present in table \"{}\".",
-                            names_of(*use.table, constraint.columns), texts_of(missing, settings),
-                            use.referenced->name))
+        .detail(fmt::format("Key {}is not present in table \"{}\".", shown, use.referenced->name))
         .table(use.table_schema, use.table->name)
         .constraint(constraint.name);
 }

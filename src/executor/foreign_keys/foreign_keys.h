@@ -46,12 +46,22 @@ class InternalQueries {
     /// Waits for who changes the constraint's tables, and puts in place what they are now. False:
     /// there is no such constraint any more.
     virtual Result<bool> hold(ForeignKeyUse& use) = 0;
-    /// Rows returned or changed. Sees everything committed and all writes so far.
-    virtual Result<std::uint64_t> run_internal(std::string_view sql, std::vector<Value> parameters,
-                                               std::vector<Value>* first_row = nullptr) = 0;
-    /// Whether a query that locks what it finds finds something: above READ COMMITTED among what
-    /// the transaction sees.
-    virtual Result<bool> finds_and_locks(std::string_view sql, std::vector<Value> parameters) = 0;
+    /// Runs a check or an action of a foreign key as the owner of `table`, with that role's
+    /// privileges, on all rows of the table. Returns the number of rows returned or changed. Sees
+    /// everything committed and all writes so far. Only pg_catalog is searched for names.
+    virtual Result<std::uint64_t> run_as_owner(const RelationDescriptor& table,
+                                               std::string_view sql,
+                                               std::vector<Value> parameters) = 0;
+    /// The same for a query that locks what it finds: returns whether it found a row, above READ
+    /// COMMITTED among those that the transaction sees.
+    virtual Result<bool> finds_and_locks(const RelationDescriptor& table, std::string_view sql,
+                                         std::vector<Value> parameters) = 0;
+    /// Runs a SELECT that validates a constraint, as the current role. It may read all of `tables`;
+    /// any other object is checked as usual. Returns the number of rows. The caller must not show
+    /// `first_row` to a role that may not read it.
+    virtual Result<std::uint64_t> inspect(std::vector<Oid> tables, std::string_view sql,
+                                          std::vector<Value> parameters,
+                                          std::vector<Value>* first_row = nullptr) = 0;
     /// `outer`: of the statement that it stands in. It sees none of the transaction's writes.
     virtual Status run_past(const PastQuery& query, const ExecContext& outer,
                             PushTarget& target) = 0;
@@ -61,7 +71,8 @@ class InternalQueries {
     virtual std::vector<ForeignKeyEvent> take_events() = 0;
     /// Whether checks of this constraint wait for the end of the transaction.
     virtual bool is_deferred(const ConstraintDescriptor& constraint) = 0;
-    virtual void defer(ForeignKeyEvent event) = 0;
+    /// Fails with 42501 in a security-restricted operation: the caller's role would run the event.
+    virtual Status defer(ForeignKeyEvent event) = 0;
     /// Whether an error may tell the user what is in these columns of a table.
     virtual bool may_show(Oid relation, std::span<const std::int16_t> columns) = 0;
     /// Calls the trigger's function if its WHEN holds.
@@ -71,6 +82,11 @@ class InternalQueries {
                                const Chunk& after) = 0;
     virtual bool is_deferred(const TriggerDescriptor& trigger) = 0;
 };
+
+/// Returns "OPERATOR(schema.name)" for generated SQL that compares values of these types: the
+/// operator of an extension's type, or else the built-in one. No user can substitute another.
+std::string qualified_operator(std::string_view name, Type left, Type right,
+                               const Catalog& catalog);
 
 /// Checks and actions of the statement's changes, at its end; those that wait go to the
 /// transaction.

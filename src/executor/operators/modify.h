@@ -77,13 +77,13 @@ class ModifyBase {
     std::int32_t deleter_ = 0;  // what xmax of a written row is
     const RowPace pace_{true, context_};
     std::unique_ptr<Router> router_;  // if the node has a route
+    /// Checks that are the statement's, not the table's.
+    Status check_as_named(RowCheck::Kind kind, Triggers::Operation operation,
+                          const Chunk& rows) const;
 
   private:
     Status move_row(std::string_view key, const Chunk& before, const Chunk& after,
                     const Chunk* extra, PushTarget& target);
-    /// Checks that are the statement's, not the table's.
-    Status check_as_named(RowCheck::Kind kind, Triggers::Operation operation,
-                          const Chunk& rows) const;
     Status check_partition(Triggers::Operation operation, const Chunk& rows) const;
     Status push_returned(Chunk input, std::vector<Vector> system, const Chunk* extra,
                          PushTarget& target);

@@ -138,6 +138,8 @@ Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const
     TRY(writer_->format().decode(keys, rows, 1, node_.row, types, existing));
     TRY(OverflowReader(*node_.table, node_.row, context_.transaction)
             .read_latest(existing, {&latest, 1}));
+    // Before any expression of the statement sees the row: an error or a notice could print it.
+    TRY(check_as_named(RowCheck::Kind::kPolicyOfOldRow, Change::kUpdate, existing));
     Chunk both = existing;
     both.columns.insert(both.columns.end(), proposed.columns.begin(), proposed.columns.end());
     if (conflict_where_) {

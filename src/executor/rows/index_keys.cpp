@@ -14,6 +14,9 @@ Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
     Parser parser;
     BindEnvironment environment{
         context_.catalog ? *context_.catalog : nothing, {}, {}, context_.eval, parser};
+    environment.role = context_.role != kInvalidOid ? context_.role : table_->owner;
+    environment.database_oid = context_.database;
+    environment.constrained_tables = {table_->oid};
     ParameterTypes parameters({}, false);
     std::vector<ScanColumn> row;
     for (const ColumnDescriptor& column : table_->columns) {

@@ -44,6 +44,18 @@ Status revoke_abandoned(Oid grantor, Privileges lost, Oid owner, bool cascade, A
     return {};
 }
 
+/// The grantor's options must not depend on the grantee's, or neither could be revoked.
+Status check_not_circular(const AclChange& change, Oid grantee, Oid owner, Acl acl) {
+    if (change.grantor == owner) return {};
+    Privileges lost = 0;
+    for (AclItem& item : acl)
+        if (item.grantee == grantee) lost |= std::exchange(item.grantable, Privileges{0});
+    TRY(revoke_abandoned(grantee, lost, owner, true, acl));
+    if (!(change.privileges & ~options_of(acl, change.grantor, owner))) return {};
+    return Error(SqlState::kInvalidGrantOperation,
+                 "grant options cannot be granted back to your own grantor");
+}
+
 }  // namespace
 
 Status apply_change(const AclChange& change, Oid owner, Acl& acl) {
@@ -55,7 +67,8 @@ Status apply_change(const AclChange& change, Oid owner, Acl& acl) {
         };
         auto item = find();
         if (change.is_grant) {
-            if (change.grant_option && grantee == owner) continue;
+            if (!change.privileges) continue;
+            if (change.grant_option) TRY(check_not_circular(change, grantee, owner, acl));
             if (item == acl.end()) item = acl.insert(acl.end(), {grantee, change.grantor, 0, 0});
             item->granted |= change.privileges;
             if (change.grant_option) item->grantable |= change.privileges;

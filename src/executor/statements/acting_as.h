@@ -5,6 +5,18 @@
 
 namespace aerolith {
 
+/// Values of StatementContext::role_pinned_by().
+inline constexpr std::string_view kRestrictedOperation = "security-restricted operation",
+                                  kDefinerFunction = "security-definer function";
+
+/// Fails with 42501 inside ActingAs, where no object may be left behind in the caller's session.
+/// `action` completes "cannot ...".
+inline Status check_unrestricted(std::string_view action, StatementContext& context) {
+    if (context.role_pinned_by() != kRestrictedOperation) return {};
+    return error(SqlState::kInsufficientPrivilege, "cannot {} within {}", action,
+                 kRestrictedOperation);
+}
+
 /// CURRENT_USER is another role while it lives, SET ROLE is refused, and no setting lasts. What the owner of a table has
 /// written is evaluated as the owner: else it would have the rights of whoever maintains the table.
 class ActingAs {
@@ -12,7 +24,7 @@ class ActingAs {
     ActingAs(Oid role, StatementContext& context)
         : context_(context),
           before_(context.current_role()),
-          pinned_(context.role_pinned_by(), "security-restricted operation") {
+          pinned_(context.role_pinned_by(), kRestrictedOperation) {
         if (role != before_) context_.become(role);
     }
     ~ActingAs() {

@@ -119,6 +119,7 @@ class AggregateMaker {
     Result<std::pair<const ScalarFunction*, Oid>> find(const std::string& option_key,
                                                        const std::vector<Oid>& arguments) {
         const QualifiedName name = TRY(option_name(*option(option_key)));
+        TRY(require_schema_usage(name.schema, context_));
         std::pair<const ScalarFunction*, Oid> best{nullptr, kInvalidOid};
         std::size_t most_exact = 0;
         for (const ScalarFunction* candidate : functions_named(name, context_)) {

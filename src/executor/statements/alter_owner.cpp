@@ -5,15 +5,28 @@
 #include "parser/ast/alter_object.h"
 
 namespace aerolith {
+namespace {
+
+Status require_database_owner_change(StatementContext& context) {
+    if (authority_of(context).has_attribute(context.current_role(),
+                                            &RoleDescriptor::create_database))
+        return {};
+    return Error(SqlState::kInsufficientPrivilege, "permission denied to change owner of database");
+}
+
+}  // namespace
 
 /// Relations change owners by ALTER TABLE.
 Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::AlterOwnerStatement>();
     std::string_view name = statement.object.name.base();
-    auto change = [&](const auto& object) -> Status {
+    const Oid wanted = TRY(role_of(*statement.owner, context))->oid;
+    auto change = [&](const auto& object, Status (*require_creator)(StatementContext&)) -> Status {
+        if (object.owner == wanted) return {};
         TRY(require_owner(object, context));
         auto changed = object;
         changed.owner = TRY(new_owner(*statement.owner, context));
+        TRY(require_creator(context));
         change_owner(changed.acl, object.owner, changed.owner);
         TRY(context.store().put(changed));
         return context.catalog_changed();
@@ -22,14 +35,14 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
         const SchemaDescriptor* schema = context.catalog().find_schema(name);
         if (!schema)
             return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name);
-        TRY(change(*schema));
+        TRY(change(*schema, require_create_in_database));
         return std::string("ALTER SCHEMA");
     }
     if (statement.object_type == ast::ObjectType::kDatabase) {
         const DatabaseDescriptor* database = context.catalog().find_database(name);
         if (!database)
             return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
-        TRY(change(*database));
+        TRY(change(*database, require_database_owner_change));
         return std::string("ALTER DATABASE");
     }
     if (statement.object_type == ast::ObjectType::kLargeObject) {
@@ -44,8 +57,10 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
     if (!is_schema_object(statement.object_type))
         return not_supported("changing the owner of this kind of object");
     const SchemaObject object = TRY(get_object(statement.object_type, statement.object, context));
+    if (object.head.owner == wanted) return alter_tag(statement.object_type);
     TRY(require_owner_of(object.head, object.kind, context));
     const Oid owner = TRY(new_owner(*statement.owner, context));
+    TRY(require_may_receive(owner, object.head.schema, context));
     const bool is_trigger = statement.object_type == ast::ObjectType::kEventTrigger;
     if ((is_trigger || statement.object_type == ast::ObjectType::kForeignDataWrapper) &&
         !authority_of(context).is_superuser(owner))

@@ -96,6 +96,7 @@ Status TableAlteration::verify_references() {
     std::set<Oid> verified;
     for (const ForeignKeyUse& use : uses) {
         if (use.table->partition_key) continue;  // each partition checks its own rows
+        const ActingAs owner(use.table->owner, context_);
         if (use.constraint().validated && verified.insert(use.constraint().oid).second)
             TRY(verify_foreign_key(use, context_.internal_queries(), context_.eval().format()));
     }

@@ -298,7 +298,10 @@ void TableAlteration::mark_dropped(RelationDescriptor& table, std::int16_t numbe
 }
 
 Status TableAlteration::change_owner(const ast::AlterTableCommand& command) {
-    Oid owner = TRY(new_owner(*command.owner, context_));
+    Oid owner = TRY(role_of(*command.owner, context_))->oid;
+    if (owner == table_->owner) return {};
+    TRY(new_owner(*command.owner, context_));
+    TRY(require_may_receive(owner, table_->schema, context_));
     std::vector<RelationPtr> owned{table_};
     for (const auto& [oid, relation] : context_.catalog().relations()) {
         if (relation->sequence && relation->sequence->owner_table == table_->oid)
@@ -362,6 +365,7 @@ Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementC
         skip_notice("relation", statement.relation.name, context);
         return std::string("ALTER TABLE");
     }
+    TRY(require_owner(*relation, context));  // before it can keep others waiting
     if (says_view && relation->kind != RelationKind::kView)
         return error(SqlState::kWrongObjectType, "\"{}\" is not a view", relation->name);
     TRY(require_unused(*relation, "ALTER TABLE", context));

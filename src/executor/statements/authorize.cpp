@@ -1,7 +1,7 @@
 #include "executor/statements/authorize.h"
 
+#include "catalog/built_in_access.h"
 #include "executor/statements/names.h"
-#include "types/type_info.h"
 
 namespace aerolith {
 
@@ -13,6 +13,18 @@ namespace {
 
 Error not_owner(std::string_view kind, std::string_view name) {
     return error(SqlState::kInsufficientPrivilege, "must be owner of {} {}", kind, name);
+}
+
+Status require_create_as(Oid role, const SchemaDescriptor& schema, CatalogView& context) {
+    if (authority_of(context).on(role, schema, context.temporary_schema_name()) &
+        privilege::kCreate)
+        return {};
+    return error(SqlState::kInsufficientPrivilege, "permission denied for schema {}", schema.name);
+}
+
+Result<const RoleDescriptor*> role_with_oid(Oid oid, CatalogView& context) {
+    if (const RoleDescriptor* role = context.catalog().role(oid)) return role;
+    return error(SqlState::kUndefinedObject, "invalid role OID: {}", oid);
 }
 
 }  // namespace
@@ -44,9 +56,41 @@ Status require_owner(const DatabaseDescriptor& database, StatementContext& conte
 
 Status require_create(Oid schema, StatementContext& context) {
     const SchemaDescriptor* found = context.catalog().schema(schema);
-    if (!found || authority_of(context).on(context.current_role(), *found) & privilege::kCreate)
-        return {};
-    return error(SqlState::kInsufficientPrivilege, "permission denied for schema {}", found->name);
+    TRY(require_existing_role(context));
+    return found ? require_create_as(context.current_role(), *found, context) : Status();
+}
+
+Status require_create_in_database(StatementContext& context) {
+    TRY(require_existing_role(context));
+    const DatabaseDescriptor& database = *context.catalog().databases().at(context.database());
+    if (authority_of(context).on(context.current_role(), database) & privilege::kCreate) return {};
+    return error(SqlState::kInsufficientPrivilege, "permission denied for database {}",
+                 database.name);
+}
+
+Status require_schema_usage(std::string_view schema, CatalogView& context) {
+    const SchemaDescriptor* found =
+        schema.empty() ? nullptr : context.catalog().find_schema(schema);
+    if (!found || found->name == context.temporary_schema_name()) return {};
+    return authority_of(context).require(context.current_role(), AclKind::kSchema, found->oid);
+}
+
+Status require_may_receive(Oid owner, Oid schema, StatementContext& context) {
+    const SchemaDescriptor* found = context.catalog().schema(schema);
+    if (!found || authority_of(context).is_superuser(context.current_role())) return {};
+    return require_create_as(owner, *found, context);
+}
+
+Status require_language(std::string_view name, CatalogView& context) {
+    const Language* language = find_language(name);
+    if (!language) return {};
+    return authority_of(context).require(context.current_role(), AclKind::kLanguage, language->oid);
+}
+
+Status require_existing_role(CatalogView& context) {
+    if (context.catalog().role(context.current_role())) return {};
+    return error(SqlState::kUndefinedObject, "role {} was concurrently dropped",
+                 context.current_role());
 }
 
 Status require_privilege(const RelationDescriptor& relation, Privileges needed,
@@ -58,8 +102,8 @@ Status require_privilege(const RelationDescriptor& relation, Privileges needed,
 Result<const RoleDescriptor*> role_of(const ast::RoleSpec& spec, StatementContext& context) {
     using Type = ast::RoleSpec::Type;
     if (spec.type == Type::kCurrentRole || spec.type == Type::kCurrentUser)
-        return context.catalog().role(context.current_role());
-    if (spec.type == Type::kSessionUser) return context.catalog().role(context.session_role());
+        return role_with_oid(context.current_role(), context);
+    if (spec.type == Type::kSessionUser) return role_with_oid(context.session_role(), context);
     const RoleDescriptor* role =
         spec.type == Type::kName ? context.catalog().find_role(spec.name) : nullptr;
     if (role) return role;
@@ -96,10 +140,7 @@ void change_owner(std::optional<Acl>& acl, Oid before, Oid after) {
 }
 
 Status require_usage(Oid type, StatementContext& context) {
-    if (authority_of(context).may_use_type(context.current_role(), type)) return {};
-    const TypeInfo& info = type_info(type);
-    return error(SqlState::kInsufficientPrivilege, "permission denied for type {}",
-                 format_type({info.is_array() ? info.element : type}));
+    return authority_of(context).require(context.current_role(), AclKind::kType, type);
 }
 
 }  // namespace aerolith

@@ -13,6 +13,16 @@ Status require_owner(const SchemaDescriptor& schema, StatementContext& context);
 Status require_owner(const DatabaseDescriptor& database, StatementContext& context);
 /// CREATE on a schema: "permission denied for schema s".
 Status require_create(Oid schema, StatementContext& context);
+/// CREATE on the current database: "permission denied for database d".
+Status require_create_in_database(StatementContext& context);
+/// USAGE on the schema that qualifies a name, unless `schema` is empty or names none.
+Status require_schema_usage(std::string_view schema, CatalogView& context);
+/// 42501 unless the current role may give an object of the schema to `owner`, who needs CREATE there.
+Status require_may_receive(Oid owner, Oid schema, StatementContext& context);
+/// USAGE on a language, unless there is none of that name.
+Status require_language(std::string_view name, CatalogView& context);
+/// 42704 if the current role has been dropped, so that it cannot own a new object.
+Status require_existing_role(CatalogView& context);
 /// A privilege on a whole relation: "permission denied for table t".
 Status require_privilege(const RelationDescriptor& relation, Privileges needed,
                          StatementContext& context);

@@ -1,6 +1,7 @@
 #include "executor/statements/check_access.h"
 
-#include "catalog/virtual_table.h"
+#include "catalog/built_in_access.h"
+#include "catalog/row_security.h"
 #include "executor/statements/authorize.h"
 
 namespace aerolith {
@@ -36,28 +37,76 @@ bool is_allowed(Oid role, const RelationDescriptor& relation, const RelationAcce
            (authority.on(role, relation) & privilege::kDelete);
 }
 
-Status check_system_table(Oid oid) {
-    const VirtualTable* table = VirtualTables::find(oid);
-    if (!table || !table->for_superusers) return {};
-    return error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
-                 table->view_sql.empty() ? "table" : "view", table->name);
+Status check_relation(Oid role, const RelationAccess& access, const Catalog& catalog,
+                      const Authority& authority) {
+    const auto check = [&](const RelationDescriptor& relation) -> Status {
+        if (is_allowed(role, relation, access, authority)) return {};
+        return permission_denied(relation);
+    };
+    if (const RelationPtr relation = catalog.relation(access.relation)) return check(*relation);
+    if (const VirtualTable* table = VirtualTables::find(access.relation))
+        return check(system_relation(*table, catalog));
+    return error(SqlState::kInsufficientPrivilege, "permission denied for relation with OID {}",
+                 access.relation);
+}
+
+Error history_denied(const RelationDescriptor& table, std::string reason) {
+    return error(SqlState::kInsufficientPrivilege,
+                 "permission denied to read the history of table {}", table.name)
+        .detail(std::move(reason));
 }
 
 }  // namespace
 
-Status check_access(const std::vector<RelationAccess>& accesses, StatementContext& context) {
-    Authority authority = authority_of(context);
-    for (const RelationAccess& access : accesses) {
-        Oid role = access.role != kInvalidOid ? access.role : context.current_role();
-        if (authority.is_superuser(role)) continue;
-        RelationPtr relation = context.catalog().relation(access.relation);
-        if (!relation) {
-            TRY(check_system_table(access.relation));
-            continue;
-        }
-        if (!is_allowed(role, *relation, access, authority)) return permission_denied(*relation);
+Status check_privileges(std::span<const RelationAccess> relations,
+                        std::span<const ObjectAccess> objects, CatalogView& context) {
+    const Authority authority = authority_of(context);
+    const Oid user = context.current_role();
+    for (const RelationAccess& access : relations) {
+        const Oid role = access.role != kInvalidOid ? access.role : user;
+        if (!authority.is_superuser(role))
+            TRY(check_relation(role, access, context.catalog(), authority));
+    }
+    if (authority.is_superuser(user)) return {};
+    for (const ObjectAccess& access : objects)
+        TRY(authority.require(user, access.kind, access.object));
+    return {};
+}
+
+Status check_history_access(std::span<const RelationAccess> relations, Oid reader,
+                            CatalogView& context) {
+    const Authority authority = authority_of(context);
+    if (authority.is_superuser(reader)) return {};
+    for (const RelationAccess& access : relations) {
+        const RelationPtr table = context.catalog().relation(access.relation);
+        const VirtualTable* system = table ? nullptr : VirtualTables::find(access.relation);
+        if (system && system->name == "pg_largeobject")
+            return history_denied(system_relation(*system, context.catalog()),
+                                  "Only superusers may read old versions of large objects.");
+        if (!table || !table->has_rows()) continue;
+        if (!authority.owns(reader, table->owner) && !authority.acts_as(reader, kReadHistoryRole))
+            return history_denied(
+                *table, "Only its owner and members of pg_read_history may read old versions.");
+        if (!is_allowed(reader, *table, access, authority)) return permission_denied(*table);
+        if (!table->temporary) TRY(authority.require(reader, AclKind::kSchema, table->schema));
+        if (has_row_security(*table, reader, authority))
+            return history_denied(*table, "Row-level security applies to the role.");
     }
     return {};
+}
+
+Status check_snapshot_access(std::span<const RelationAccess> relations, Timestamp snapshot,
+                             StatementContext& context) {
+    for (Oid reader : context.history_readers(snapshot))
+        TRY(check_history_access(relations, reader, context));
+    return {};
+}
+
+Status check_access(const BoundStatement& statement, StatementContext& context) {
+    ASSERT(statement.is_executable);
+    TRY(check_privileges(statement.accesses, statement.objects, context));
+    const std::optional<Timestamp> snapshot = context.transaction().fixed_snapshot();
+    return snapshot ? check_snapshot_access(statement.accesses, *snapshot, context) : Status();
 }
 
 }  // namespace aerolith

@@ -6,6 +6,7 @@
 #include "executor/statements/large_object.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
+#include "executor/statements/role_rights.h"
 #include "executor/statements/table_parts.h"
 
 namespace aerolith {
@@ -65,6 +66,7 @@ Status on_column(const ast::CommentStatement& statement, std::string text,
     std::string_view column_name = owner.base();
     owner.parts = owner.parts.first(owner.parts.size() - 1);
     if (owner.parts.empty()) return Error(SqlState::kSyntaxError, "column name must be qualified");
+    TRY(require_schema_usage(relation_name(owner).schema, context));
     if (const TypePtr type = composite_named(relation_name(owner), context)) {
         TRY(require_owner_of(*type, "relation", context));
         TypeDescriptor changed = *type;
@@ -159,6 +161,7 @@ Status on_named(const ast::CommentStatement& statement, std::string text,
     } else {
         const RoleDescriptor* role = context.catalog().find_role(name);
         if (!role) return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", name);
+        TRY(check_may_comment(*role, context));
         RoleDescriptor changed = *role;
         changed.comment = std::move(text);
         TRY(context.store().put(changed));

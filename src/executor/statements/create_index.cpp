@@ -43,6 +43,7 @@ Result<std::string> execute_create_index(const ast::Statement& syntax, Statement
         statement.concurrently ? RelationLockMode::kShareUpdateExclusive : RelationLockMode::kShare,
         context));
     TRY(require_owner(*table, context));
+    TRY(require_create(table->schema, context));
     TRY(require_unused(*table, "CREATE INDEX", context));
     if (!statement.name.empty()) {
         bool taken = context.catalog().find_index(table->schema, statement.name).index ||

@@ -1,7 +1,6 @@
 #include "parser/ast/database.h"
 
 #include "catalog/system_domains.h"
-#include "executor/foreign_keys/foreign_keys.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/handlers.h"
@@ -23,8 +22,9 @@ Status outside_block(std::string_view command, StatementContext& context) {
 }
 
 Status require_database_creator(StatementContext& context) {
-    const RoleDescriptor* self = context.catalog().role(context.current_role());
-    if (self && (self->superuser || self->create_database)) return {};
+    if (authority_of(context).has_attribute(context.current_role(),
+                                            &RoleDescriptor::create_database))
+        return {};
     return Error(SqlState::kInsufficientPrivilege, "permission denied to create database");
 }
 
@@ -57,14 +57,54 @@ Status refuse_prepared(const DatabaseDescriptor& database, StatementContext& con
 
 /// They may be at other nodes, which do not say when they have gone: it looks for five seconds.
 Status end_sessions(Oid database, StatementContext& context) {
-    const std::string sql = fmt::format(
-        "SELECT pg_catalog.pg_terminate_backend(pid) FROM pg_catalog.pg_stat_activity WHERE datid "
-        "= {}",
-        database);
-    InternalQueries& queries = context.internal_queries();
+    TRY(context.terminate_sessions_in(database));
     constexpr int kTries = 500;
     for (int tried = 0; tried < kTries && context.sessions_in(database) > 0; ++tried)
-        TRY(queries.run_internal(tried == 0 ? sql : "SELECT pg_catalog.pg_sleep(0.01)", {}));
+        TRY(context.eval().sleep(0.01));
+    return {};
+}
+
+/// Returns whether the database has relations, functions, types or large objects.
+Result<bool> has_objects(const Catalog& contents, Oid database, StatementContext& context) {
+    bool found = contents.relations().begin() != contents.relations().end() ||
+                 !contents.databases().at(database)->extensions.empty();
+    contents.for_each_object([&](const auto& each) { found |= !is_system_domain(each.oid); });
+    TRY(LargeObjectStore(context, database).for_each([&](const LargeObjectDescriptor&) {
+        found = true;
+        return Status();
+    }));
+    return found;
+}
+
+/// Stores the database with the schemas, privileges and default privileges of its template.
+Status copy_template(Oid source, DatabaseDescriptor database, StatementContext& context) {
+    const std::shared_ptr<Catalog> contents =
+        TRY(CatalogStore(context.transaction(), source)
+                .load(context.storage().transactions().visible()));
+    const auto found = contents->databases().find(source);
+    if (found == contents->databases().end())
+        return error(SqlState::kInvalidCatalogName,
+                     "template database \"template{}\" does not exist",
+                     source == kTemplate1Database ? 1 : 0);
+    const DatabaseDescriptor& model = *found->second;
+    if (!model.is_template && !authority_of(context).owns(context.current_role(), model.owner))
+        return error(SqlState::kInsufficientPrivilege, "permission denied to copy database \"{}\"",
+                     model.name);
+    if (TRY(has_objects(*contents, source, context)))
+        return not_supported(
+                   fmt::format(
+                       "copying the tables, functions and types of template database \"{}\"",
+                       model.name))
+            .hint("Use TEMPLATE template0, and create the objects in the new database.");
+    database.default_acls = model.default_acls;
+    database.plpgsql = model.plpgsql;
+    TRY(context.store().put(database));
+    CatalogStore inside(context.transaction(), database.oid);
+    for (const auto& [oid, schema] : contents->schemas()) {
+        if (schema->name.starts_with(kTemporarySchema)) continue;
+        TRY(inside.put(*schema));
+        TRY(inside.claim_name(ObjectClass::kSchema, kInvalidOid, schema->name, oid));
+    }
     return {};
 }
 
@@ -78,6 +118,7 @@ Result<std::string> execute_create_database(const ast::Statement& syntax,
     DatabaseDescriptor database;
     database.name = statement.name;
     database.owner = context.current_role();
+    Oid source = kTemplate1Database;
     for (const ast::Option& option : statement.options) {
         if (option.type == ast::Option::Type::kNone || apply_database_option(option, database))
             continue;
@@ -85,10 +126,14 @@ Result<std::string> execute_create_database(const ast::Statement& syntax,
             const RoleDescriptor* owner = context.catalog().find_role(option.text);
             if (!owner)
                 return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", option.text);
+            if (!authority_of(context).is_member(context.current_role(), owner->oid))
+                return error(SqlState::kInsufficientPrivilege, "must be member of role \"{}\"",
+                             owner->name);
             database.owner = owner->oid;
         } else if (option.name == "template") {
             if (option.text != "template0" && option.text != "template1")
                 return not_supported("a template other than template1", option.location);
+            if (option.text == "template0") source = kTemplate0Database;
         } else if (option.name == "encoding") {
             if (!is_utf8_name(option.text) && option.integer != 6)
                 return not_supported("an encoding other than UTF8", option.location);
@@ -113,20 +158,7 @@ Result<std::string> execute_create_database(const ast::Statement& syntax,
                                         database.oid))) {
         return error(SqlState::kDuplicateDatabase, "database \"{}\" already exists", database.name);
     }
-    TRY(context.store().put(database));
-    // A new database begins as template1 does: with the system's schemas and public.
-    CatalogStore inside(context.transaction(), database.oid);
-    for (Oid oid : {kPgCatalogSchema, kPublicSchema, kInformationSchema, kAerolithSchema}) {
-        SchemaDescriptor schema;
-        schema.oid = oid;
-        schema.name = oid == kPublicSchema        ? "public"
-                      : oid == kPgCatalogSchema   ? "pg_catalog"
-                      : oid == kInformationSchema ? "information_schema"
-                                                  : "aerolith";
-        give_initial_rights(schema);
-        TRY(inside.put(schema));
-        TRY(inside.claim_name(ObjectClass::kSchema, kInvalidOid, schema.name, oid));
-    }
+    TRY(copy_template(source, std::move(database), context));
     TRY(context.catalog_changed());
     return std::string("CREATE DATABASE");
 }

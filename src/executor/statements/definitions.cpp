@@ -1,7 +1,8 @@
 #include "executor/statements/definitions.h"
 
+#include "catalog/built_in_access.h"
+#include "executor/statements/authorize.h"
 #include "functions/registry.h"
-#include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "planner/deparse/catalog_names.h"
 
@@ -68,7 +69,8 @@ std::vector<const ScalarFunction*> functions_named(const QualifiedName& name,
                                                    StatementContext& context) {
     std::vector<const ScalarFunction*> found;
     for (const ScalarFunction* function : Registry::instance().scalars(name.name))
-        if (function->signature.schema == (name.schema == "pg_catalog" ? "" : name.schema))
+        if (function->signature.schema == (name.schema == "pg_catalog" ? "" : name.schema) &&
+            !is_internal_function(function->spec->oid))
             found.push_back(function);
     const RoutineScope scope{context.catalog(), context.search_path()};
     for (const RoutinePtr& routine : scope.named(name.schema, name.name))
@@ -87,6 +89,7 @@ Error no_such_function(const QualifiedName& name, std::span<const Oid> arguments
 Result<const ScalarFunction*> exact_function(const QualifiedName& name,
                                              const std::vector<Oid>& arguments,
                                              StatementContext& context) {
+    TRY(require_schema_usage(name.schema, context));
     for (const ScalarFunction* function : functions_named(name, context))
         if (function->signature.arguments == arguments) return function;
     return no_such_function(name, arguments, context);
@@ -96,10 +99,8 @@ Status check_usable(const ScalarFunction& function, StatementContext& context) {
     if (function.signature.returns_set)
         return error(SqlState::kDatatypeMismatch, "function {} returns a set",
                      describe_routine(function.routine->descriptor));
-    BindEnvironment environment = context.bind_environment();
-    ParameterTypes parameters;
-    TRY(Binder(environment, parameters).coercer().use_function(function.spec->oid));
-    return {};
+    return authority_of(context).require(context.current_role(), AclKind::kFunction,
+                                         function.spec->oid);
 }
 
 }  // namespace aerolith

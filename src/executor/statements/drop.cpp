@@ -147,7 +147,9 @@ Result<std::string> drop_objects(const ast::DropStatement& statement, StatementC
             return error(SqlState::kWrongObjectType, "\"{}\" is an aggregate function",
                          written_name(reference.name))
                 .hint("Use DROP AGGREGATE to drop aggregate functions.");
-        TRY(require_owner_of((*object)->head, (*object)->kind, context));
+        const SchemaDescriptor* schema = context.catalog().schema((*object)->head.schema);
+        if (!schema || !authority_of(context).owns(context.current_role(), schema->owner))
+            TRY(require_owner_of((*object)->head, (*object)->kind, context));
         TRY(check_not_of_extension((*object)->head.oid, (*object)->text(), context));
         found.push_back(std::move(**object));
     }

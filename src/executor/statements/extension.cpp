@@ -42,6 +42,12 @@ Status install(const AvailableExtension& source, std::string_view schema,
         return error(SqlState::kInsufficientPrivilege,
                      "permission denied to create extension \"{}\"", source.name)
             .hint("Must have CREATE privilege on current database to create this extension.");
+    // The other extensions are trusted, as in PostgreSQL.
+    if (source.name == "pg_stat_statements" &&
+        !authority_of(context).is_superuser(context.current_role()))
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied to create extension \"{}\"", source.name)
+            .hint("Must be superuser to create this extension.");
     ast::RelationName name;
     name.schema = schema;
     name.name = source.name;

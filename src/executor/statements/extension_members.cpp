@@ -2,6 +2,8 @@
 
 #include <boost/algorithm/string/replace.hpp>
 
+#include "catalog/built_in_access.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
 #include "executor/statements/rule.h"
@@ -15,6 +17,15 @@ namespace {
 std::string member_body(const AvailableExtension::Function& source, std::string_view schema) {
     return boost::replace_all_copy(fmt::format("SELECT {}", source.expression), "@extschema@",
                                    quoted_name(schema));
+}
+
+/// Returns whether the expression is a call of a built-in function that PUBLIC may not execute.
+bool calls_administration(std::string_view expression) {
+    return std::ranges::any_of(built_in_functions(), [&](const BuiltInFunction& function) {
+        return function_rule(function.oid) == BuiltInRule::kSuperuser &&
+               expression.starts_with(
+                   fmt::format("{}.{}(", function.signature->schema, function.signature->name));
+    });
 }
 
 Status move_member_name(const SchemaObject& member, const SchemaDescriptor& to,
@@ -103,6 +114,11 @@ class MemberMaker {
         for (std::string_view column : source.columns)
             function.parameters.push_back({std::string(column), type_oid::kText, 'o', {}});
         function.body = member_body(source, context_.catalog().schema(schema_)->name);
+        if (calls_administration(source.expression)) {
+            // It takes the place of the built-in function, so that EXECUTE on it alone suffices.
+            function.security_definer = true;
+            function.acl = Acl{{kBootstrapRole, kBootstrapRole, privilege::kExecute, 0}};
+        }
         TRY(add(function));
         functions_[{source.name, source.arguments}] = function.oid;
         return {};
@@ -150,6 +166,8 @@ class MemberMaker {
     Status add_view(const AvailableExtension::View& source) {
         const std::string name =
             quoted_name(context_.catalog().schema(schema_)->name) + "." + quoted_name(source.name);
+        const ActingAs undoes_settings(context_.current_role(), context_);
+        TRY(context_.eval().set_setting("search_path", "pg_catalog", true));
         for (const RawStatement& raw : TRY(Parser().parse(fmt::format(
                  "CREATE VIEW {0} AS {1}; GRANT SELECT ON {0} TO PUBLIC", name, source.query)))) {
             Result<std::string> done = find_utility(raw.kind)(*raw.statement, context_);

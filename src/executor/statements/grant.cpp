@@ -2,6 +2,7 @@
 
 #include "executor/statements/acl_change.h"
 #include "executor/statements/authorize.h"
+#include "executor/statements/built_in_objects.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/large_object.h"
@@ -51,7 +52,11 @@ class Grant {
                     place.index) {
                     return error(SqlState::kWrongObjectType, "\"{}\" is an index", name.name);
                 }
-                Result<RelationPtr> found = find_relation(name, context_);
+                const VirtualTable* system = TRY(find_system_table(name, context_));
+                Result<RelationPtr> found = system
+                                                ? std::make_shared<const RelationDescriptor>(
+                                                      system_relation(*system, context_.catalog()))
+                                                : find_relation(name, context_);
                 if (!found.ok()) return without_position(found.take_error());
                 RelationPtr relation = *found;
                 if (statement_.object_type == ast::ObjectType::kSequence && !relation->sequence) {
@@ -78,6 +83,8 @@ class Grant {
             case ast::ObjectType::kLargeObject:
                 return on_large_object(TRY(lock_large_object(object, context_)));
             default: {
+                if (const auto found = TRY(find_built_in(statement_.object_type, object, context_)))
+                    return on_built_in({*found});
                 if (!is_schema_object(statement_.object_type))
                     return not_supported("privileges on this kind of object", object.location);
                 return on_object(TRY(get_object(statement_.object_type, object, context_)));
@@ -127,7 +134,12 @@ class Grant {
             if (!schema)
                 return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
                              object.name.base());
+            TRY(require_schema_usage(schema->name, context_));
+            const SchemaPtr kept =
+                context_.catalog().schemas().at(schema->oid);  // over the changes
             if (is_schema_object(statement_.object_type)) {
+                if (statement_.object_type != ast::ObjectType::kProcedure)
+                    TRY(on_built_in(built_in_functions_of(schema->oid)));
                 std::vector<SchemaObject> inside;
                 for (const auto& [oid, routine] : context_.catalog().routines())
                     if (routine->descriptor.schema == schema->oid)
@@ -148,6 +160,10 @@ class Grant {
                 if (relation->schema == schema->oid && relation->sequence.has_value() == sequences)
                     inside.push_back(relation);
             }
+            for (const VirtualTable& table : VirtualTables::all())
+                if (!sequences && table.schema == schema->name)
+                    inside.push_back(std::make_shared<const RelationDescriptor>(
+                        system_relation(table, context_.catalog())));
             for (const RelationPtr& relation : inside) TRY(on_relation(*relation));
         }
         return {};
@@ -243,6 +259,29 @@ class Grant {
             object, [&](ObjectHead& head) { head.acl = acl; }, context_);
     }
 
+    Status on_built_in(const std::vector<BuiltInObject>& objects) {
+        if (objects.empty()) return {};
+        SchemaDescriptor holder = *context_.catalog().schema(kPgCatalogSchema);
+        for (const auto& [kind, oid, word, name] : objects) {
+            std::optional<Acl> acl = built_in_acl(context_.catalog(), kind, oid);
+            TRY(change_acl(acl, kind, kBootstrapRole, effective_acl(acl, kind, kBootstrapRole),
+                           TRY(whole_privileges(kind, word)), name,
+                           error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
+                                 word, name)));
+            set_built_in_acl(holder, kind, oid, 0, acl);
+        }
+        TRY(context_.store().put(holder));
+        return context_.catalog_changed();
+    }
+
+    Status put_system_relation(const RelationDescriptor& relation) {
+        SchemaDescriptor holder = *context_.catalog().schema(kPgCatalogSchema);
+        set_built_in_acl(holder, AclKind::kTable, relation.oid, 0, relation.acl);
+        for (const ColumnDescriptor& column : relation.columns)
+            set_built_in_acl(holder, AclKind::kColumn, relation.oid, column.number, column.acl);
+        return context_.store().put(holder);
+    }
+
     Status on_large_object(LargeObjectDescriptor object) {
         constexpr AclKind kKind = AclKind::kLargeObject;
         const Privileges wanted = TRY(whole_privileges(kKind, "large object"));
@@ -292,7 +331,8 @@ class Grant {
             TRY(change_acl(column.acl, AclKind::kColumn, relation.owner, options, privileges,
                            column.name, permission_denied(relation)));
         }
-        TRY(context_.store().put(changed));
+        TRY(changed.oid < kFirstUserOid ? put_system_relation(changed)
+                                        : context_.store().put(changed));
         return context_.catalog_changed();
     }
 
@@ -324,11 +364,7 @@ Result<std::string> execute_grant_role(const ast::Statement& syntax, StatementCo
             RoleDescriptor member = *TRY(role_of(spec, context));
             auto found = std::ranges::find(member.member_of, group_oid, &Membership::role);
             if (statement.is_grant) {
-                if (authority_of(context).is_member(group_oid, member.oid) &&
-                    !context.catalog().role(group_oid)->superuser) {
-                    return error(SqlState::kInvalidGrantOperation,
-                                 "role \"{}\" is a member of role \"{}\"", group_name, member.name);
-                }
+                TRY(check_membership(*context.catalog().role(group_oid), member, context));
                 if (found != member.member_of.end() && (!statement.admin_option || found->admin)) {
                     context.notice(Severity::kNotice,
                                    fmt::format("role \"{}\" is already a member of role \"{}\"",

@@ -39,7 +39,7 @@ Result<BoundStatement> bind_and_lock(const std::function<Result<BoundStatement>(
 Result<BoundStatement> prepare_query(const std::function<Result<BoundStatement>()>& bind,
                                      StatementContext& context) {
     BoundStatement bound = TRY(bind_and_lock(bind, context));
-    TRY(check_access(bound.accesses, context));
+    TRY(check_access(bound, context));
     TRY(check_readable(bound.tables));
     TRY(context.transaction().begin_statement());
     return bound;

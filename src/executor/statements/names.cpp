@@ -5,7 +5,8 @@
 namespace aerolith {
 
 Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& context) {
-    if (name.schema == "pg_temp") return context.temporary_schema();
+    if (name.schema == "pg_temp" || name.schema == context.temporary_schema_name())
+        return context.temporary_schema();
     if (!name.schema.empty()) {
         const SchemaDescriptor* schema = context.catalog().find_schema(name.schema);
         if (!schema)
@@ -18,6 +19,9 @@ Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& con
                 .detail("System catalog modifications are currently disallowed.");
         }
         TRY(require_create(schema->oid, context));
+        if (schema->name.starts_with(kTemporarySchema))
+            return Error(SqlState::kInvalidTableDefinition,
+                         "cannot create relations in temporary schemas of other sessions");
         return schema->oid;
     }
     for (Oid schema : context.search_path()) {
@@ -57,6 +61,7 @@ Result<Catalog::IndexPlace> find_index(const ast::RelationName& name, StatementC
     const Catalog& catalog = context.catalog();
     Catalog::IndexPlace place;
     if (!name.schema.empty()) {
+        TRY(require_schema_usage(name.schema, context));
         const SchemaDescriptor* schema = catalog.find_schema(name.schema);
         if (schema) place = catalog.find_index(schema->oid, name.name);
     } else {
@@ -133,6 +138,7 @@ Result<RelationPtr> lock_indexed(const ast::RelationName& name, RelationLockMode
             .detail(fmt::format("This operation is not supported for {}s.",
                                 relation_kind_name(relation->kind)));
     }
+    TRY(require_owner(*relation, context));  // before it can keep others waiting
     return lock_found(relation, name, mode, context, false);
 }
 

@@ -116,6 +116,8 @@ std::string alter_tag(ObjectType type) {
 Result<std::optional<SchemaObject>> find_object(ObjectType type,
                                                 const ast::ObjectReference& reference,
                                                 StatementContext& context) {
+    if (reference.name.qualified())
+        TRY(require_schema_usage(QualifiedName(reference.name).schema, context));
     if (type == ObjectType::kOperator) return find_operator_object(reference, context);
     if (is_text_search_type(type)) return find_own_text_search(type, reference.name, context);
     if (type == ObjectType::kCast) return find_cast_object(reference, context);

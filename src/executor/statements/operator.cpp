@@ -1,3 +1,4 @@
+#include "executor/statements/authorize.h"
 #include "executor/statements/definitions.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
@@ -141,10 +142,12 @@ Result<std::string> execute_create_operator(const ast::Statement& syntax,
                          .detail("Postfix operators are not supported.");
     std::vector<Oid> arguments{op.left, op.right};
     std::erase(arguments, kInvalidOid);
+    for (Oid type : arguments) TRY(require_usage(type, context));
     const ScalarFunction* function =
         TRY(exact_function(TRY(option_name(*function_name)), arguments, context));
     if (function->signature.returns_set) return not_supported("an operator that returns a set");
     TRY(check_usable(*function, context));
+    TRY(require_usage(function->signature.result, context));
     op.function = function->spec->oid;
     op.result = function->signature.result;
     op.commutator = TRY(partner(commutator, op.right, op.left, context));

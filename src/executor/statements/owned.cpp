@@ -155,8 +155,16 @@ class Owned {
                     changed |= TRY(changes(extension.owner, none));
             if (changed) TRY(context_.store().put(database));
         }
-        for (SchemaDescriptor& schema : all(context_.catalog().schemas()))
-            if (TRY(changes(schema.owner, schema.acl))) TRY(context_.store().put(schema));
+        for (SchemaDescriptor& schema : all(context_.catalog().schemas())) {
+            bool changed = TRY(changes(schema.owner, schema.acl));
+            for (BuiltInAcl& entry : schema.built_in_acls) {
+                Oid owner = kBootstrapRole;
+                std::optional<Acl> acl = entry.acl;
+                changed |= TRY(changes(owner, acl));
+                entry.acl = std::move(*acl);
+            }
+            if (changed) TRY(context_.store().put(schema));
+        }
         for (RelationDescriptor& relation : all(context_.catalog().relations())) {
             bool changed = false;
             for (ColumnDescriptor& column : relation.columns) {

@@ -186,7 +186,8 @@ Result<RelationPtr> find_row_where(const RelationDescriptor& table, const std::s
                     CatalogNames{context.catalog(), {}}.relation(table.oid), condition);
     const ActingAs owner(table.owner, context);
     std::vector<Value> row;
-    if (TRY(context.internal_queries().run_internal(sql, {}, &row)) == 0) return RelationPtr();
+    if (TRY(context.internal_queries().inspect({table.oid}, sql, {}, &row)) == 0)
+        return RelationPtr();
     return context.catalog().relation(static_cast<Oid>(row[0].as<std::int32_t>()));
 }
 

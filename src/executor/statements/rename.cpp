@@ -146,6 +146,10 @@ Status rename_schema(const ast::RenameStatement& statement, StatementContext& co
         return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
                      statement.object.name.base());
     TRY(require_owner(*schema, context));
+    TRY(require_create_in_database(context));
+    if (statement.new_name.starts_with("pg_"))
+        return error(SqlState::kReservedName, "unacceptable schema name \"{}\"", statement.new_name)
+            .detail("The prefix \"pg_\" is reserved for system schemas.");
     if (context.catalog().find_schema(statement.new_name))
         return error(SqlState::kDuplicateSchema, "schema \"{}\" already exists",
                      statement.new_name);
@@ -184,6 +188,8 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
         const SchemaObject object =
             TRY(get_object(statement.object_type, statement.object, context));
         TRY(require_owner_of(object.head, object.kind, context));
+        if (object.object_class != ObjectClass::kType)
+            TRY(require_create(object.head.schema, context));
         TRY(check_no_rule_names({object.head.oid}, "rename", context));
         TRY(move_object(object, object.head.schema, statement.new_name, context));
         return alter_tag(statement.object_type);
@@ -206,6 +212,7 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
         Catalog::IndexPlace place = TRY(find_index(statement.relation, context, true));
         if (place.index) {
             TRY(require_owner(place, context));
+            TRY(require_create(place.table->schema, context));
             TRY(context.transaction().lock_relation(place.table->oid,
                                                     RelationLockMode::kShareUpdateExclusive));
             TRY(rename_index(place, statement.new_name, context));
@@ -214,6 +221,7 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
     }
     const RelationPtr relation = TRY(lock_owned(statement.relation, statement.if_exists, context));
     if (!relation) return alter_tag(statement.object_type);
+    if (!of_relation) TRY(require_create(relation->schema, context));
     if (of_relation)
         TRY(rename_in_family(relation, statement, context));
     else
@@ -231,6 +239,9 @@ Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
                      statement.new_schema);
     const Oid target = schema->oid;
     TRY(require_create(target, context));
+    if (schema->name.starts_with(kTemporarySchema))
+        return Error(SqlState::kFeatureNotSupported,
+                     "cannot move objects into or out of temporary schemas");
     if (statement.object_type == ast::ObjectType::kExtension) {
         TRY(move_extension(statement.object.name.base(), target, context));
         return alter_tag(statement.object_type);

@@ -1,16 +1,12 @@
 #include "parser/ast/role.h"
 
 #include "executor/statements/authorize.h"
-#include "executor/statements/default_privileges.h"
-#include "executor/statements/drop_plan.h"
-#include "executor/statements/extension.h"
 #include "executor/statements/handlers.h"
-#include "executor/statements/large_object.h"
 #include "executor/statements/names.h"
-#include "executor/statements/objects.h"
+#include "executor/statements/role_dependents.h"
 #include "executor/statements/role_rights.h"
 #include "parser/ast/grant.h"
-#include "planner/deparse/catalog_names.h"
+#include "security/md5_password.h"
 #include "security/scram.h"
 #include "types/type_info.h"
 
@@ -21,54 +17,6 @@ Result<const RoleDescriptor*> role_named(const ast::RoleSpec& spec, StatementCon
     if (spec.type == ast::RoleSpec::Type::kPublic)
         return error(SqlState::kReservedName, "role name \"public\" is reserved");
     return role_of(spec, context);
-}
-
-/// Objects of this database that stand in the way of dropping a role, the older first.
-Result<std::vector<std::string>> objects_of(Oid role, StatementContext& context) {
-    std::multimap<Oid, std::string> found;
-    auto mentions = [&](const std::optional<Acl>& acl) {
-        return acl && std::ranges::any_of(*acl, [&](const AclItem& item) {
-                   return item.grantee == role || item.grantor == role;
-               });
-    };
-    auto add = [&](Oid object, Oid owner, const std::optional<Acl>& acl, const std::string& what) {
-        if (owner == role)
-            found.emplace(object, "owner of " + what);
-        else if (mentions(acl))
-            found.emplace(object, "privileges for " + what);
-    };
-    DropPlan names(context);
-    for (const auto& [oid, database] : context.catalog().databases())
-        add(oid, database->owner, database->acl, "database " + quoted_name(database->name));
-    for (const auto& [oid, schema] : context.catalog().schemas())
-        add(oid, schema->owner, schema->acl, "schema " + quoted_name(schema->name));
-    for (const auto& [oid, relation] : context.catalog().relations()) {
-        add(oid, relation->owner, relation->acl, names.describe(*relation));
-        for (const PolicyDescriptor& policy : relation->policies)
-            if (std::ranges::find(policy.roles, role) != policy.roles.end())
-                found.emplace(policy.oid,
-                              fmt::format("target of policy {} on {}", quoted_name(policy.name),
-                                          names.describe(*relation)));
-        for (const ColumnDescriptor& column : relation->columns) {
-            if (mentions(column.acl))
-                found.emplace(
-                    oid, fmt::format("privileges for column {} of {}", quoted_name(column.name),
-                                     names.describe(*relation)));
-        }
-    }
-    for (const DefaultAcl& entry : default_acls(context))
-        add(entry.oid, entry.role, entry.acl, describe(entry, context.catalog()));
-    for (const ExtensionDescriptor& extension : extensions_of(context))
-        add(extension.oid, extension.owner, {}, "extension " + extension.name);
-    for (const SchemaObject& object : all_objects(context))
-        add(object.head.oid, object.head.owner, object.head.acl, object.text());
-    TRY(LargeObjectStore(context).for_each([&](const LargeObjectDescriptor& object) -> Status {
-        add(object.oid, object.owner, object.acl, fmt::format("large object {}", object.oid));
-        return {};
-    }));
-    std::vector<std::string> lines;
-    for (auto& [oid, line] : found) lines.push_back(std::move(line));
-    return lines;
 }
 
 Status check_not_reserved(std::string_view name) {
@@ -122,9 +70,9 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
         role.connection_limit = static_cast<std::int32_t>(option.integer);
     } else if (option.name == "validUntil") {
         std::string bytes;
-        TRY(type_info(type_oid::kTimestamptz)
-                .parse(option.text, -1, context.eval().format(), bytes));
-        role.valid_until = option.text;
+        const Datum until = TRY(type_info(type_oid::kTimestamptz)
+                                    .parse(option.text, -1, context.eval().format(), bytes));
+        role.valid_until = until.as<std::int64_t>();
     } else if (option.name == "password") {
         if (option.type == ast::Option::Type::kNone) {
             role.password.clear();
@@ -132,7 +80,7 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
             context.notice(Severity::kNotice,
                            "empty string is not a valid password, clearing password");
             role.password.clear();
-        } else if (ScramVerifier::parse(option.text)) {
+        } else if (ScramVerifier::parse(option.text) || is_md5_password(option.text)) {
             role.password = option.text;
         } else {
             role.password = ScramVerifier::from_password(option.text).print();
@@ -141,6 +89,7 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
         for (const ast::RoleSpec& spec : entry.roles) {
             const RoleDescriptor* group = TRY(role_named(spec, context));
             TRY(check_may_grant(*group, context));
+            TRY(check_membership(*group, role, context));
             role.member_of.push_back({group->oid, context.current_role(), false});
         }
     } else if (names_members(entry)) {
@@ -205,6 +154,10 @@ Status rename_role(std::string_view name, std::string_view new_name, StatementCo
     TRY(require_role_creator(context, "rename"));
     TRY(context.store().release_name(ObjectClass::kRole, kInvalidOid, role.name));
     role.name = new_name;
+    if (is_md5_password(role.password)) {  // salted with the old name
+        role.password.clear();
+        context.notice(Severity::kNotice, "MD5 password cleared because of role rename");
+    }
     TRY(context.store().put(role));
     return context.catalog_changed();
 }
@@ -213,7 +166,10 @@ Result<std::string> execute_drop_role(const ast::Statement& syntax, StatementCon
     const auto& statement = syntax.as<ast::DropRoleStatement>();
     TRY(require_role_creator(context, "drop"));
     for (const ast::RoleSpec& spec : statement.roles) {
-        if (spec.type == ast::RoleSpec::Type::kName && !context.catalog().find_role(spec.name)) {
+        if (spec.type != ast::RoleSpec::Type::kName)
+            return Error(SqlState::kInvalidParameterValue,
+                         "cannot use special role specifier in DROP ROLE");
+        if (!context.catalog().find_role(spec.name)) {
             if (!statement.if_exists)
                 return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", spec.name);
             context.notice(Severity::kNotice,
@@ -223,20 +179,12 @@ Result<std::string> execute_drop_role(const ast::Statement& syntax, StatementCon
         const RoleDescriptor* role = TRY(role_named(spec, context));
         if (role->oid == context.current_role())
             return Error(SqlState::kObjectInUse, "current user cannot be dropped");
-        if (role->oid == kBootstrapRole) {
-            return error(SqlState::kDependentObjectsStillExist,
-                         "cannot drop role {} because it is required by the database system",
-                         role->name);
-        }
+        if (role->oid == context.session_role())
+            return Error(SqlState::kObjectInUse, "session user cannot be dropped");
         if (role->superuser && !authority_of(context).is_superuser(context.current_role())) {
             return Error(SqlState::kInsufficientPrivilege, "must be superuser to drop superusers");
         }
-        if (std::vector<std::string> lines = TRY(objects_of(role->oid, context)); !lines.empty()) {
-            return error(SqlState::kDependentObjectsStillExist,
-                         "role \"{}\" cannot be dropped because some objects depend on it",
-                         role->name)
-                .detail(dependency_lines(lines));
-        }
+        TRY(check_no_dependents(*role, context));
         for (const auto& [oid, other] : context.catalog().roles()) {
             if (std::ranges::find(other->member_of, role->oid, &Membership::role) ==
                 other->member_of.end())

@@ -57,6 +57,7 @@ class RoutineMaker {
             function_.has_standard_body = true;
         }
         if (function_.language.empty()) return invalid("no language specified").take_error();
+        TRY(require_language(function_.language, context_));
         if (function_.language != "sql" && function_.language != "plpgsql") {
             return error(SqlState::kUndefinedObject, "language \"{}\" does not exist",
                          function_.language)
@@ -315,6 +316,7 @@ Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor
             function.parallel = option.text[0];
             return {};
         case OptionKind::kSetting:
+            if (option.set->name == "role") return not_supported("SET role for a function");
             return change_settings(function.settings, *option.set, context);
         case OptionKind::kTransform:
             return not_supported("TRANSFORM");

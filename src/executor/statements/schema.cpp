@@ -64,19 +64,8 @@ Result<std::string> execute_create_schema(const ast::Statement& syntax, Statemen
                      "CREATE SCHEMA IF NOT EXISTS cannot include schema elements");
     SchemaDescriptor schema;
     schema.owner = context.current_role();
-    if (statement.owner && statement.owner->type == ast::RoleSpec::Type::kName) {
-        const RoleDescriptor* owner = context.catalog().find_role(statement.owner->name);
-        if (!owner)
-            return error(SqlState::kUndefinedObject, "role \"{}\" does not exist",
-                         statement.owner->name);
-        schema.owner = owner->oid;
-    }
-    const DatabaseDescriptor* database = context.catalog().find_database(context.database_name());
-    if (database &&
-        !(authority_of(context).on(context.current_role(), *database) & privilege::kCreate)) {
-        return error(SqlState::kInsufficientPrivilege, "permission denied for database {}",
-                     database->name);
-    }
+    if (statement.owner) schema.owner = TRY(role_of(*statement.owner, context))->oid;
+    TRY(require_create_in_database(context));
     if (!authority_of(context).is_member(context.current_role(), schema.owner)) {
         return error(SqlState::kInsufficientPrivilege, "must be member of role \"{}\"",
                      context.catalog().role(schema.owner)->name);

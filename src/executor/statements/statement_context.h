@@ -78,6 +78,8 @@ class StatementContext : public CatalogView {
     virtual void become(Oid role) = 0;
     /// What does not let the session change its role, as an error calls it; empty: nothing.
     virtual std::string_view& role_pinned_by() = 0;
+    /// Returns the roles that chose this snapshot with AS OF SYSTEM TIME in the transaction.
+    virtual std::vector<Oid> history_readers(Timestamp snapshot) = 0;
     /// How often the transaction has changed a setting; those behind so many changes can be undone.
     virtual std::size_t setting_changes() = 0;
     virtual void undo_settings(std::size_t kept) = 0;
@@ -85,6 +87,8 @@ class StatementContext : public CatalogView {
     virtual JobOrigin job_origin() = 0;
     /// Sessions connected to a database.
     virtual int sessions_in(Oid database) = 0;
+    /// Signals them to end. Fails with 42501, and ends none, unless the current role may end all.
+    virtual Status terminate_sessions_in(Oid database) = 0;
 
     /// Fails when the body of a function cannot be read (check_function_bodies).
     virtual Status check_routine(const FunctionDescriptor& function) = 0;

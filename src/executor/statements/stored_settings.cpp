@@ -3,6 +3,7 @@
 #include "common/wait_event.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
+#include "executor/statements/role_rights.h"
 #include "parser/ast/database.h"
 #include "parser/ast/role.h"
 
@@ -10,14 +11,13 @@ namespace aerolith {
 namespace {
 
 Status check_may_set(const RoleDescriptor& role, StatementContext& context) {
-    const RoleDescriptor& self = *context.catalog().role(context.current_role());
-    if (role.name.starts_with("pg_"))
-        return error(SqlState::kReservedName, "role name \"{}\" is reserved", role.name)
-            .detail("Cannot alter reserved roles.");
-    if (self.superuser) return {};
+    const Authority authority = authority_of(context);
+    const Oid self = context.current_role();
+    TRY(check_not_predefined(role));
+    if (authority.is_superuser(self)) return {};
     if (role.superuser)
         return Error(SqlState::kInsufficientPrivilege, "must be superuser to alter superusers");
-    if (self.create_role || self.oid == role.oid) return {};
+    if (authority.has_attribute(self, &RoleDescriptor::create_role) || self == role.oid) return {};
     return Error(SqlState::kInsufficientPrivilege, "permission denied");
 }
 

@@ -223,6 +223,7 @@ Status TableBuilder::finish_references() {
 
 Status TableBuilder::set_default(ColumnDescriptor& column, const ast::Expr& expr) {
     BindEnvironment environment = context_.bind_environment();
+    environment.purpose = BindPurpose::kDescribe;
     ParameterTypes parameters({}, false);
     Binder binder(environment, parameters);
     ExprPtr bound = TRY(binder.bind_table_expression(expr, nullptr, {}, ExprPlace::kDefault));
@@ -332,6 +333,7 @@ Status TableBuilder::add_constraint(const ast::Constraint& syntax, std::string_v
 
 Status TableBuilder::add_check(const ast::Constraint& syntax, std::string_view column) {
     BindEnvironment environment = context_.bind_environment();
+    environment.purpose = BindPurpose::kDescribe;
     ParameterTypes parameters({}, false);
     Binder binder(environment, parameters);
     ExprPtr bound = TRY(binder.bind_table_expression(*syntax.expr, &table_, table_columns(table_),

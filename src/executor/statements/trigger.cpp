@@ -119,9 +119,14 @@ Result<std::string> execute_create_trigger(const ast::Statement& syntax,
     TRY(require_privilege(*relation, privilege::kTrigger, context));
     const RelationPtr table =
         TRY(lock_table_or_view(statement.table, RelationLockMode::kShareRowExclusive, context));
+    if (table->partition_key && statement.each_row)
+        for (const RelationPtr& partition : descendants_of(table->oid, context.catalog()))
+            TRY(require_privilege(*partition, privilege::kTrigger, context));
     TriggerDescriptor trigger;
     trigger.name = statement.name;
     trigger.function = TRY(trigger_function(statement.function, context));
+    TRY(authority_of(context).require(context.current_role(), AclKind::kFunction,
+                                      trigger.function));
     trigger.timing = static_cast<char>(statement.timing);
     trigger.each_row = statement.each_row;
     trigger.events =

@@ -104,6 +104,7 @@ Result<std::string> execute_truncate(const ast::Statement& syntax, StatementCont
         if (statement.restart_identity) {
             for (const auto& [oid, sequence] : context.catalog().relations()) {
                 if (!sequence->sequence || sequence->sequence->owner_table != table->oid) continue;
+                TRY(require_owner(*sequence, context));
                 RelationDescriptor restarted = *sequence;
                 context.forget_sequence_on_commit(oid, restarted.sequence->generation);
                 restarted.sequence->generation = TRY(context.new_oid());

@@ -315,7 +315,7 @@ Status check_stored_values(const TypeDescriptor& domain, StatementContext& conte
                                       check.sql, name, format_type(domain.base));
             const std::string sql =
                 fmt::format("SELECT 1 FROM ONLY {} x WHERE {} LIMIT 1", table, broken);
-            if (TRY(context.internal_queries().run_internal(sql, {})) == 0) continue;
+            if (TRY(context.internal_queries().inspect({relation->oid}, sql, {})) == 0) continue;
             return error(
                 domain.not_null ? SqlState::kNotNullViolation : SqlState::kCheckViolation,
                 "column \"{}\" of table \"{}\" contains {}", column.name, relation->name,

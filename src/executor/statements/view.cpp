@@ -85,7 +85,7 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
     const BoundStatement bound = TRY(bind_and_lock(
         [&] {
             BindEnvironment environment = context.bind_environment();
-            environment.ignores_policies = true;
+            environment.purpose = BindPurpose::kDescribe;
             return bind_statement(*statement.query, environment, {});
         },
         context));

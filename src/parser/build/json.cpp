@@ -43,6 +43,7 @@ ast::FunctionCall* TreeBuilder::json_call(std::string_view name,
                                           int location) {
     auto* call = make<ast::FunctionCall>(location);
     call->name = {list(std::vector<std::string_view>{"aerolith", arena_.copy(name)}), location};
+    call->sql_syntax = true;
     std::vector<ast::FunctionArgument> all;
     all.reserve(arguments.size());
     for (const ast::Expr* argument : arguments) all.push_back({argument, {}, argument->location});

@@ -20,6 +20,13 @@ enum class PastReads : std::uint8_t {
     kStatement,  ///< the same, but the outermost one tells the moment of the whole statement
 };
 
+/// What becomes of a bound statement.
+enum class BindPurpose : std::uint8_t {
+    kExecute,
+    /// It is only inspected or printed. Policies and EXECUTE are left out, so check_access() rejects it.
+    kDescribe,
+};
+
 /// What binding needs of its surroundings. References have to outlive the binding only.
 struct BindEnvironment {
     const Catalog& catalog;
@@ -30,7 +37,7 @@ struct BindEnvironment {
     Parser& parser;
     /// What pg_temp stands for.
     std::string temporary_schema = {};
-    /// Whose privileges on schemas count; invalid: nobody's.
+    /// The current user; an invalid OID has only the privileges of PUBLIC.
     Oid role = kInvalidOid;
     Oid database_oid = kInvalidOid;
     /// What a table's rows take in the store, for tables that ANALYZE has not seen.
@@ -41,8 +48,10 @@ struct BindEnvironment {
     double segment_bytes = 0;
     /// Functions whose calls stand for the expression that is bound, the outermost first.
     std::vector<Oid> inlined = {};
-    /// Of what is only looked at, and of the checks of constraints, which have to see all rows.
-    bool ignores_policies = false;
+    BindPurpose purpose = BindPurpose::kExecute;
+    /// Of SQL that the server wrote to enforce a constraint: the tables whose policies do not apply,
+    /// because the constraint covers all their rows. Other tables keep their policies.
+    std::vector<Oid> constrained_tables = {};
     /// See BoundStatement::positioned.
     bool is_for_cursor = false;
     /// No constraint may count on rows that are about to leave.

@@ -54,7 +54,7 @@ Result<RelationPtr> Binder::find_relation(const ast::RelationName& name, bool mi
 
 void Binder::record_form() {
     context_->recorder.start();
-    context_->policies.ignore();
+    context_->uses.describe_only();
     context_->coercer.keep_form();
 }
 

@@ -36,6 +36,15 @@ struct RelationAccess {
     std::set<std::int16_t> selected, inserted, updated;  // columns
 };
 
+/// A function that a statement calls or a schema that it names. It is checked as the current user,
+/// also inside a view or a rule.
+struct ObjectAccess {
+    AclKind kind = AclKind::kFunction;
+    Oid object = kInvalidOid;
+
+    bool operator==(const ObjectAccess&) const = default;
+};
+
 /// A query or data change with all names and types settled.
 struct BoundStatement {
     LogicalPtr plan;
@@ -44,6 +53,8 @@ struct BoundStatement {
     ast::StatementKind kind = ast::StatementKind::kSelect;
     std::vector<TableUse> tables;
     std::vector<RelationAccess> accesses;
+    std::vector<ObjectAccess> objects;
+    bool is_executable = true;  // false if it was bound for BindPurpose::kDescribe
     std::vector<Oid> parameters;
     /// Of a cursor's query: the tables that WHERE CURRENT OF can change. Behind `fields` the plan has
     /// a column for each, the ctid of its row.

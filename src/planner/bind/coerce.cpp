@@ -174,7 +174,7 @@ Result<const ScalarFunction*> Coercer::use_function(Oid oid) const {
     const ScalarFunction* function = scope_.catalog.function(oid);
     if (!function)
         return error(SqlState::kUndefinedFunction, "function with OID {} does not exist", oid);
-    if (function->routine) TRY(scope_.use(*function->routine));
+    TRY(scope_.use(*function));
     return function;
 }
 

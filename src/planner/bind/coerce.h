@@ -4,7 +4,7 @@
 #include <span>
 #include <string_view>
 
-#include "catalog/catalog.h"
+#include "catalog/authority.h"
 #include "common/result.h"
 #include "functions/function.h"
 #include "parser/ast/expressions.h"
@@ -40,14 +40,14 @@ struct CatalogScope {
     const std::vector<Oid>& search_path;
     /// Of a function that an expression is to call: it has to be kept as long as that, and may be
     /// refused.
-    std::function<Status(const Routine&)> use;
+    std::function<Status(const ScalarFunction&)> use;
 };
 
-/// For CatalogScope::use, where nobody's rights count.
-inline auto keep_in(std::vector<RoutinePtr>& routines) {
-    return [&routines](const Routine& routine) {
-        routines.push_back(routine.shared_from_this());
-        return Status();
+/// Returns a CatalogScope::use for conversions outside of a statement's binding.
+inline auto keep_in(std::vector<RoutinePtr>& routines, Authority authority, Oid role) {
+    return [&routines, authority, role](const ScalarFunction& function) {
+        if (function.routine) routines.push_back(function.routine->shared_from_this());
+        return authority.require(role, AclKind::kFunction, function.spec->oid);
     };
 }
 

@@ -22,6 +22,12 @@ struct ResolvedCall {
     /// Trailing arguments from this one on are VARIADIC elements to gather into an array; -1: none.
     int variadic_from = -1;
     Oid variadic_element = kInvalidOid;
+
+    Oid oid() const {
+        if (scalar) return scalar->spec->oid;
+        if (aggregate) return aggregate->spec->oid;
+        return set ? set->spec->oid : window->spec->oid;
+    }
 };
 
 /// Where functions and operators that somebody has made are looked for.

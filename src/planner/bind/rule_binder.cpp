@@ -348,7 +348,7 @@ Result<BoundStatement> RuleBinder::finish(BoundStatement bound, bool has_with) {
 Result<RuleDescriptor> RuleBinder::complete(RuleDescriptor rule, const RelationPtr& table,
                                             BindEnvironment environment) {
     environment.variables = nullptr;
-    environment.ignores_policies = true;
+    environment.purpose = BindPurpose::kDescribe;
     ParameterTypes parameters({}, false);
     BindContext context(environment, parameters);
     std::vector<NameLookup::Named> named;

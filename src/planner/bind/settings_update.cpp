@@ -22,6 +22,9 @@ Result<std::optional<BoundStatement>> bind_settings_update(BindContext& context,
         assignment.value->kind == ast::ExprKind::kSetToDefault)
         return not_supported("this change of pg_settings", assignment.target.location);
 
+    context.uses.access(VirtualTables::find("pg_catalog", table.name)->oid).needed |=
+        privilege::kUpdate;
+
     const std::string_view alias = update->relation->alias.name;
     const std::string_view column[] = {alias.empty() ? table.name : alias, "name"};
     ast::ColumnRef name;

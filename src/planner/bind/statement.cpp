@@ -10,6 +10,7 @@ namespace aerolith {
 
 Result<BoundStatement> bind_whole(BindContext& context, const ast::Statement& statement) {
     if (auto query = TRY(bind_settings_update(context, statement))) return std::move(*query);
+    const auto deferred = context.uses.defer_checks();
     BoundStatement bound;
     if (const auto* select = statement.try_as<ast::SelectStatement>()) {
         const auto afresh = context.ctes.forget_top();
@@ -33,6 +34,8 @@ Result<BoundStatement> bind_whole(BindContext& context, const ast::Statement& st
     bound.kind = statement.kind;
     bound.tables = context.uses.tables();
     bound.accesses = context.uses.accesses();
+    bound.objects = context.uses.objects();
+    bound.is_executable = context.uses.is_executable();
     bound.routines = context.uses.routines();
     bound.as_of = std::move(context.top.as_of);
     bound.next_column = context.next_column();

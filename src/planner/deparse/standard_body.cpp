@@ -87,7 +87,7 @@ class BodyPrinter {
           names_arguments_(names_arguments),
           is_return_(is_return(function.body)) {
         environment_.variables = &arguments_;
-        environment_.ignores_policies = true;
+        environment_.purpose = BindPurpose::kDescribe;
         environment_.past_reads = PastReads::kNone;  // they would be printed without their time
     }
 
@@ -171,7 +171,7 @@ Result<std::set<ObjectUse>> uses_of_body(const FunctionDescriptor& function,
                                          BindEnvironment environment) {
     ArgumentNames arguments(function);
     environment.variables = &arguments;
-    environment.ignores_policies = true;
+    environment.purpose = BindPurpose::kDescribe;
     const CatalogNames names{environment.catalog, {}};
     const FormatSettings format;
     std::set<ObjectUse> uses;

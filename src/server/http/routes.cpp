@@ -22,28 +22,41 @@ HttpAnswer cluster_status(Instance& instance) {
     return {200, status_json(instance.parts()), "application/json"};
 }
 
+HttpAnswer console_page(Instance&) {
+    return {200, std::string(kConsolePage), "text/html; charset=utf-8"};
+}
+
+HttpAnswer after_login(Instance& instance, const HttpLogin& login,
+                       HttpAnswer (*answer)(Instance&)) {
+    const Result<bool> allowed =
+        login.user.empty() ? Result<bool>(false) : instance.may_monitor(login.user, login.password);
+    if (!allowed.ok()) return {503, "could not read the roles\n"};
+    if (*allowed) return answer(instance);
+    return {401, "log in with the password of a superuser or of a member of pg_monitor\n"};
+}
+
 }  // namespace
 
-std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance) {
-    const auto when_open = [&instance](HttpAnswer (*answer)(Instance&)) {
-        return [&instance, answer] {
+std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance, bool with_console) {
+    const auto when_open = [&instance](HttpAnswer (*answer)(Instance&), bool needs_login) {
+        return [&instance, answer, needs_login](const HttpLogin& login) {
             Instance* open = instance.load();
-            return open ? answer(*open) : HttpAnswer{503, "the database system is starting up\n"};
+            if (!open) return HttpAnswer{503, "the database system is starting up\n"};
+            return needs_login ? after_login(*open, login, answer) : answer(*open);
         };
     };
-    return {
-        {"/",
-         [] {
-             return HttpAnswer{200, std::string(kConsolePage), "text/html; charset=utf-8"};
-         }},
+    std::vector<HttpRoute> routes{
         {"/health",
-         [] {
+         [](const HttpLogin&) {
              return HttpAnswer{200, "alive\n"};
          }},
-        {"/ready", when_open(readiness)},
-        {"/metrics", when_open(scraped_metrics)},
-        {"/status.json", when_open(cluster_status), true},
+        {"/ready", when_open(readiness, false)},
+        {"/metrics", when_open(scraped_metrics, false)},
     };
+    if (!with_console) return routes;
+    routes.push_back({"/", when_open(console_page, true), true});
+    routes.push_back({"/status.json", when_open(cluster_status, true), true});
+    return routes;
 }
 
 }  // namespace aerolith

@@ -10,7 +10,7 @@ namespace aerolith {
 
 /// What the HTTP port answers (docs/monitoring.md). `instance`: null until the data is open; both
 /// outlive the routes.
-std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance);
+std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance, bool with_console);
 
 /// Prometheus' text exposition format, version 0.0.4.
 std::string prometheus_text(std::vector<NodeMetric> metrics);

@@ -7,6 +7,7 @@
 #include "runtime/fiber.h"
 #include "session/backend/temporary_tables.h"
 #include "session/cancel_timer.h"
+#include "session/catalog_functions/signals.h"
 #include "session/names.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/statement_run.h"
@@ -22,6 +23,7 @@ Backend::Backend(Instance::Parts& node, SessionOptions options, Oid database, Oi
     settings_.on_valid_change = [this](const SettingSpec& spec, const std::string& value) {
         return setting_changed(spec, value);
     };
+    settings_.is_superuser = [this] { return roles_.is_superuser(); };
 }
 
 Backend::~Backend() {
@@ -39,7 +41,8 @@ Backend::~Backend() {
 }
 
 Status Backend::setting_changed(const SettingSpec& spec, const std::string& value) {
-    if (!role_pinned_by_.empty() && (spec.name == "role" || spec.name == "session_authorization"))
+    if (!role_pinned_by_.empty() && !settings_.is_restoring() &&
+        (spec.name == "role" || spec.name == "session_authorization"))
         return error(SqlState::kInsufficientPrivilege, "cannot set parameter \"{}\" within {}",
                      spec.name, role_pinned_by_);
     if (spec.name == "role") return roles_.set_role(value);
@@ -50,7 +53,8 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
         catalog_.resolve_search_path();
     }
     // Before the session's first statement it is taken on trust, as in PostgreSQL.
-    if (spec.name == "default_text_search_config" && transaction_.is_open() && catalog_.current()) {
+    if (spec.name == "default_text_search_config" && transaction_.is_open() && catalog_.current() &&
+        !settings_.is_restoring()) {
         const Result<std::vector<std::string>> name =
             split_name(value, Named::kInSchema, database_name());
         if (!name.ok() ||
@@ -115,6 +119,7 @@ ExecContext Backend::exec_context(const Snapshot& snapshot) {
     context.fragments = &process_.node.fragments;
     context.folder = process_.node.folder.get();
     context.database = process_.database;
+    context.role = process_.role;
     context.trace = process_.trace();
     if (settings_.hot().counts_tables) {
         context.counts = &process_.node.counts;
@@ -153,6 +158,17 @@ JobOrigin Backend::job_origin() {
 int Backend::sessions_in(Oid database) {
     return static_cast<int>(std::ranges::count(process_.node.cluster_sessions.list(cancel_token()),
                                                database, &ActivityRecord::database));
+}
+
+Status Backend::terminate_sessions_in(Oid database) {
+    ClusterSessions& nodes = process_.node.cluster_sessions;
+    std::vector<ActivityRecord> sessions = nodes.list(cancel_token());
+    std::erase_if(sessions, [&](const ActivityRecord& it) { return it.database != database; });
+    for (const ActivityRecord& session : sessions)
+        TRY(check_may_stop(*this, session.role, CancelReason::kAdministrator));
+    for (const ActivityRecord& session : sessions)
+        nodes.stop(session.process_id, CancelReason::kAdministrator, cancel_token());
+    return {};
 }
 
 Status Backend::commit_beside(const CatalogChange& change, CancelToken* cancel) {

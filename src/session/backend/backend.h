@@ -79,6 +79,9 @@ class Backend final : public StatementContext {
     Oid session_role() override { return roles_.session_role(); }
     void become(Oid role) override { roles_.borrow(role); }
     std::string_view& role_pinned_by() override { return role_pinned_by_; }
+    std::vector<Oid> history_readers(Timestamp snapshot) override {
+        return transaction_.history_readers(snapshot);
+    }
     std::size_t setting_changes() override { return settings_.savepoint_depth(); }
     void undo_settings(std::size_t kept) override;
     Result<Oid> new_oid() override;
@@ -104,6 +107,7 @@ class Backend final : public StatementContext {
     Result<SettingChange> read_setting(const ast::SetStatement& statement) override;
     JobOrigin job_origin() override;
     int sessions_in(Oid database) override;
+    Status terminate_sessions_in(Oid database) override;
     Status check_routine(const FunctionDescriptor& function) override;
     bool take_table(Oid table) override { return tables_in_use_.take(table); }
 

@@ -1,5 +1,6 @@
 #include "session/backend/constraint_queries.h"
 
+#include "executor/statements/acting_as.h"
 #include "executor/statements/referencing.h"
 #include "executor/triggers/row_triggers.h"
 #include "session/backend/backend.h"
@@ -40,12 +41,39 @@ class GuardedReads {
     Transaction& transaction_;
 };
 
+/// Makes the owner of a table the current user for a foreign key's check or action. Settings that a
+/// trigger changes meanwhile last, as in PostgreSQL.
+class AsTableOwner {
+  public:
+    AsTableOwner(const RelationDescriptor& table, Backend& backend)
+        : backend_(backend),
+          caller_(backend.current_role()),
+          viewer_(backend.roles().keep_as_viewer()),
+          pinned_(backend.role_pinned_by()) {
+        if (backend.role_pinned_by().empty()) backend.role_pinned_by() = kDefinerFunction;
+        if (table.owner != caller_) backend.become(table.owner);
+    }
+    ~AsTableOwner() {
+        if (backend_.current_role() != caller_) backend_.become(caller_);
+    }
+    AsTableOwner(const AsTableOwner&) = delete;
+
+  private:
+    Backend& backend_;
+    const Oid caller_;
+    const ScopedValue<Oid> viewer_;
+    const ScopedValue<std::string_view> pinned_;
+};
+
 }  // namespace
 
-Result<PreparedPtr> ConstraintQueries::internal_statement(std::string_view sql,
-                                                          const std::vector<Value>& parameters) {
+Result<PreparedPtr> ConstraintQueries::cached_statement(std::string_view sql,
+                                                        const std::vector<Value>& parameters,
+                                                        GeneratedFor generated) {
     std::vector<Oid> types;
     std::string key(sql);
+    for (Oid table : generated.tables)
+        key += fmt::format(" {}{}", generated.only_inspects ? 'i' : 'o', table);
     for (const Value& value : parameters) {
         types.push_back(value.type().oid);
         key += fmt::format(" {}", value.type().oid);
@@ -58,7 +86,8 @@ Result<PreparedPtr> ConstraintQueries::internal_statement(std::string_view sql,
     prepared->text = sql;
     prepared->kind = statements.front().kind;
     prepared->parameters = std::move(types);
-    prepared->is_query = prepared->internal = true;
+    prepared->is_query = true;
+    prepared->generated = std::move(generated);
     TRY(plan_prepared(*prepared, backend_));
     constexpr std::size_t kMost = 256;
     if (internal_statements_.size() >= kMost) internal_statements_.clear();
@@ -83,28 +112,37 @@ Result<bool> ConstraintQueries::hold(ForeignKeyUse& use) {
 }
 
 /// Above READ COMMITTED too rows that others committed meanwhile count for a constraint.
-Result<std::uint64_t> ConstraintQueries::run_internal(std::string_view sql,
-                                                      std::vector<Value> parameters,
-                                                      std::vector<Value>* first_row) {
-    return run_internal_at(std::nullopt, sql, std::move(parameters), first_row);
+Result<std::uint64_t> ConstraintQueries::run_as_owner(const RelationDescriptor& table,
+                                                      std::string_view sql,
+                                                      std::vector<Value> parameters) {
+    const AsTableOwner owner(table, backend_);
+    return run_at(std::nullopt, {{table.oid}}, sql, std::move(parameters), nullptr);
 }
 
-Result<bool> ConstraintQueries::finds_and_locks(std::string_view sql,
+Result<std::uint64_t> ConstraintQueries::inspect(std::vector<Oid> tables, std::string_view sql,
+                                                 std::vector<Value> parameters,
+                                                 std::vector<Value>* first_row) {
+    return run_at(std::nullopt, {std::move(tables), true}, sql, std::move(parameters), first_row);
+}
+
+Result<bool> ConstraintQueries::finds_and_locks(const RelationDescriptor& table,
+                                                std::string_view sql,
                                                 std::vector<Value> parameters) {
     std::optional<Timestamp> timestamp;
     if (backend_.transaction().isolation() != IsolationLevel::kReadCommitted)
         timestamp = backend_.transaction().snapshot().timestamp;
+    const AsTableOwner owner(table, backend_);
     GuardedReads reads(backend_.transaction());
-    reads.found = TRY(run_internal_at(timestamp, sql, std::move(parameters), nullptr)) > 0;
+    reads.found = TRY(run_at(timestamp, {{table.oid}}, sql, std::move(parameters), nullptr)) > 0;
     return reads.found;
 }
 
 /// Without a timestamp it sees all that there is once the tables are locked.
-Result<std::uint64_t> ConstraintQueries::run_internal_at(std::optional<Timestamp> timestamp,
-                                                         std::string_view sql,
-                                                         std::vector<Value> parameters,
-                                                         std::vector<Value>* first_row) {
-    PreparedPtr prepared = TRY(internal_statement(sql, parameters));
+Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timestamp,
+                                                GeneratedFor generated, std::string_view sql,
+                                                std::vector<Value> parameters,
+                                                std::vector<Value>* first_row) {
+    PreparedPtr prepared = TRY(cached_statement(sql, parameters, std::move(generated)));
     StatementRun run = TRY(StatementRun::begin(*prepared, backend_));
     Snapshot snapshot = backend_.transaction().advance_command();
     snapshot.timestamp = timestamp.value_or(backend_.storage().transactions().visible());
@@ -153,8 +191,10 @@ Chunk ConstraintQueries::fire_quietly(const TriggerCall& call, const Chunk* befo
     return backend_.routines().fire_quietly(call, before, after);
 }
 
-void ConstraintQueries::defer(ForeignKeyEvent event) {
+Status ConstraintQueries::defer(ForeignKeyEvent event) {
+    TRY(check_unrestricted("fire deferred trigger", backend_));
     deferred_.add(std::move(event));
+    return {};
 }
 
 Status ConstraintQueries::settle_deferred(bool all) {

@@ -20,23 +20,27 @@ class ConstraintQueries final : public InternalQueries {
     explicit ConstraintQueries(Backend& backend) : backend_(backend) {}
 
     const Catalog& catalog() override;
-    Result<std::uint64_t> run_internal(std::string_view sql, std::vector<Value> parameters,
-                                       std::vector<Value>* first_row) override;
-    Result<bool> finds_and_locks(std::string_view sql, std::vector<Value> parameters) override;
+    Result<std::uint64_t> run_as_owner(const RelationDescriptor& table, std::string_view sql,
+                                       std::vector<Value> parameters) override;
+    Result<bool> finds_and_locks(const RelationDescriptor& table, std::string_view sql,
+                                 std::vector<Value> parameters) override;
+    Result<std::uint64_t> inspect(std::vector<Oid> tables, std::string_view sql,
+                                  std::vector<Value> parameters,
+                                  std::vector<Value>* first_row) override;
     Status run_past(const PastQuery& query, const ExecContext& outer, PushTarget& target) override;
     bool is_deferred(const ConstraintDescriptor& constraint) override;
     Result<bool> hold(ForeignKeyUse& use) override;
     Status claim(std::string_view key) override;
     bool may_show(Oid relation, std::span<const std::int16_t> columns) override;
     std::vector<ForeignKeyEvent> take_events() override;
-    void defer(ForeignKeyEvent event) override;
+    Status defer(ForeignKeyEvent event) override;
     Result<TriggerOutcome> fire(const TriggerCall& call) override;
     Chunk fire_quietly(const TriggerCall& call, const Chunk* before, const Chunk& after) override;
     bool is_deferred(const TriggerDescriptor& trigger) override;
 
-    /// For which no privileges are asked; kept for the next time.
-    Result<PreparedPtr> internal_statement(std::string_view sql,
-                                           const std::vector<Value>& parameters);
+    /// Plans SQL that the server wrote, and keeps it for the next time.
+    Result<PreparedPtr> cached_statement(std::string_view sql, const std::vector<Value>& parameters,
+                                         GeneratedFor generated = {});
     void forget_statements() { internal_statements_.clear(); }
 
     DeferredChecks& deferred() { return deferred_; }
@@ -48,9 +52,9 @@ class ConstraintQueries final : public InternalQueries {
     }
 
   private:
-    Result<std::uint64_t> run_internal_at(std::optional<Timestamp> timestamp, std::string_view sql,
-                                          std::vector<Value> parameters,
-                                          std::vector<Value>* first_row);
+    Result<std::uint64_t> run_at(std::optional<Timestamp> timestamp, GeneratedFor generated,
+                                 std::string_view sql, std::vector<Value> parameters,
+                                 std::vector<Value>* first_row);
 
     Backend& backend_;
     std::map<std::string, PreparedPtr, std::less<>> internal_statements_;

@@ -110,26 +110,25 @@ Result<CatalogPtr> SessionCatalog::at(Timestamp moment) {
 
 void SessionCatalog::resolve_search_path() {
     search_path_.clear();
+    const std::string own = temporary_schema_name();
     bool has_catalog = false;
     std::string name;
     bool quoted = false;
     auto add = [&] {
         if (name.empty()) return;
         const RoleDescriptor* role = catalog_->role(process_.role);
-        std::string wanted = name == "$user" && role ? role->name
-                             : name == "pg_temp"     ? temporary_schema_name()
-                                                     : name;
+        std::string wanted = name == "$user" && role ? role->name : name == "pg_temp" ? own : name;
         name.clear();
         const SchemaDescriptor* schema = catalog_->find_schema(wanted);
         // A schema one may not use is not searched.
-        if (schema && (Authority(*catalog_, process_.database).on(process_.role, *schema) &
+        if (schema && (Authority(*catalog_, process_.database).on(process_.role, *schema, own) &
                        privilege::kUsage)) {
             has_catalog = has_catalog || schema->oid == kPgCatalogSchema;
             search_path_.push_back(schema->oid);
         }
     };
     const SchemaDescriptor* temporary =
-        has_temporary_schema_ ? catalog_->find_schema(temporary_schema_name()) : nullptr;
+        has_temporary_schema_ ? catalog_->find_schema(own) : nullptr;
     char before = 0;
     for (char c : settings_.value("search_path")) {
         const bool is_doubled = std::exchange(before, c) == '"' && c == '"' && !quoted;

@@ -11,41 +11,49 @@ void SessionRoles::borrow(Oid role) {
     catalog_.resolve_search_path();
 }
 
-void SessionRoles::become(Oid role) {
-    borrow(role);
+void SessionRoles::apply_roles() {
+    borrow(chosen_role_ != kInvalidOid ? chosen_role_ : session_role_);
     if (process_.client)
         process_.client->parameter_status("is_superuser", settings_.value("is_superuser"));
 }
 
-Status SessionRoles::set_role(std::string_view name) {
-    if (!catalog_.current()) return {};
-    if (name == "none") {
-        become(session_role_);
-        return {};
-    }
-    const RoleDescriptor* role = catalog_.current()->find_role(name);
-    if (!role) return error(SqlState::kInvalidParameterValue, "role \"{}\" does not exist", name);
-    if (!Authority(*catalog_.current(), process_.database).is_member(session_role_, role->oid)) {
+Result<Oid> SessionRoles::role_named(const std::string& name) {
+    if (!catalog_.current()) TRY(catalog_.load());  // a setting of the login
+    if (const auto taken = taken_.find(name); taken != taken_.end() && settings_.is_restoring())
+        return taken->second;
+    if (const RoleDescriptor* role = catalog_.current()->find_role(name)) return role->oid;
+    return error(SqlState::kInvalidParameterValue, "role \"{}\" does not exist", name);
+}
+
+Status SessionRoles::set_role(const std::string& name) {
+    if (name == "none" && !catalog_.current()) return {};
+    const Oid role = name == "none" ? kInvalidOid : TRY(role_named(name));
+    if (role != kInvalidOid && !settings_.is_restoring() &&
+        !Authority(*catalog_.current(), process_.database).is_member(session_role_, role)) {
         return error(SqlState::kInsufficientPrivilege, "permission denied to set role \"{}\"",
                      name);
     }
-    become(role->oid);
+    chosen_role_ = taken_[name] = role;
+    apply_roles();
     return {};
 }
 
-Status SessionRoles::set_session_authorization(std::string_view name) {
+Status SessionRoles::set_session_authorization(const std::string& name) {
     if (!catalog_.current()) return {};
-    const RoleDescriptor* role = catalog_.current()->find_role(name);
-    if (!role) return error(SqlState::kInvalidParameterValue, "role \"{}\" does not exist", name);
-    if (role->oid != login_role_ &&
+    const Oid role = TRY(role_named(name));
+    if (role != login_role_ && !settings_.is_restoring() &&
         !Authority(*catalog_.current(), process_.database).is_superuser(login_role_)) {
-        return Error(SqlState::kInsufficientPrivilege,
-                     "permission denied to set session authorization");
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied to set session authorization \"{}\"", name);
     }
-    session_role_ = role->oid;
-    settings_.set_internal("role", "none");
-    become(role->oid);
+    session_role_ = taken_[name] = role;
+    apply_roles();
     return {};
+}
+
+bool SessionRoles::is_superuser() const {
+    if (!catalog_.current()) return settings_.boolean("is_superuser");
+    return Authority(*catalog_.current(), process_.database).is_superuser(process_.role);
 }
 
 bool SessionRoles::may_see(const SettingSpec& spec) const {
@@ -63,13 +71,15 @@ Result<std::string> SessionRoles::shown_setting(const SettingSpec& spec) const {
 bool SessionRoles::may_show(Oid relation, std::span<const std::int16_t> columns) {
     const RelationPtr table = catalog_.current()->relation(relation);
     const Authority authority(*catalog_.current(), process_.database);
-    if (!table) return true;
-    if (has_row_security(*table, process_.role, authority)) return false;
-    if (authority.on(process_.role, *table) & privilege::kSelect) return true;
-    return std::ranges::all_of(columns, [&](std::int16_t column) {
-        return column > 0 &&
-               (authority.on_column(process_.role, *table, column) & privilege::kSelect);
-    });
+    const auto may_read = [&](Oid role) {
+        if (has_row_security(*table, role, authority)) return false;
+        if (authority.on(role, *table) & privilege::kSelect) return true;
+        return std::ranges::all_of(columns, [&](std::int16_t column) {
+            return authority.on_column(role, *table, column) & privilege::kSelect;
+        });
+    };
+    // A table that the catalog lacks is being created by the current role.
+    return !table || (may_read(process_.role) && (viewer_ == kInvalidOid || may_read(viewer_)));
 }
 
 }  // namespace aerolith

@@ -18,6 +18,7 @@ SessionSettings::SessionSettings(BackendProcess& process) : process_(process) {
 
 Status SessionSettings::start(const DatabaseDescriptor& database, const RoleDescriptor& role) {
     TRY(set_initial("session_authorization", process_.options.user));
+    set_internal("is_superuser", role.superuser ? "on" : "off");
     set_internal("data_directory", process_.node.options.data_directory);
     set_internal("port", std::to_string(process_.node.options.port));
     set_internal("listen_addresses", process_.node.options.listen_address);
@@ -38,8 +39,9 @@ Status SessionSettings::start(const DatabaseDescriptor& database, const RoleDesc
         if (in == kInvalidOid) take(settings, SettingSource::kRole);
         if (in == database.oid) take(settings, SettingSource::kRoleInDatabase);
     }
-    set_internal("is_superuser", role.superuser ? "on" : "off");
     for (const auto& [name, value] : process_.options.settings) {
+        // As in PostgreSQL, the session always begins as the role that logged in.
+        if (same_setting_word(name, "session_authorization")) continue;
         Status taken = set_initial(name, value);
         if (!taken.ok()) return taken.take_error().severity(Severity::kFatal);
     }

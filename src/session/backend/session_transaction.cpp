@@ -1,5 +1,6 @@
 #include "session/backend/session_transaction.h"
 
+#include "catalog/authority.h"
 #include "common/assert.h"
 #include "common/scoped_value.h"
 #include "session/backend/backend.h"
@@ -54,6 +55,11 @@ void SessionTransaction::finish(bool committed) noexcept {
     BackendProcess& process = backend_.process();
     backend_.settings().end_transaction(committed);
     savepoints_.clear();
+    history_readers_.clear();
+    if (std::exchange(has_exported_, false)) {
+        const std::lock_guard lock(process.activity->mutex);
+        process.activity->exported_snapshots.clear();
+    }
     large_objects_.clear();
     forgotten_sequences_.clear();
     backend_.constraints().end_transaction();
@@ -66,11 +72,35 @@ void SessionTransaction::finish(bool committed) noexcept {
     backend_.statistics().end_transaction(committed);
 }
 
+std::vector<Oid> SessionTransaction::history_readers(Timestamp snapshot) const {
+    std::vector<Oid> roles;
+    for (auto at = history_readers_.lower_bound({snapshot.value, kInvalidOid});
+         at != history_readers_.end() && at->first == snapshot.value; ++at)
+        roles.push_back(at->second);
+    return roles;
+}
+
+Status SessionTransaction::check_not_in_past(std::string_view action) const {
+    const Authority authority(backend_.catalog(), backend_.database());
+    for (Oid reader : history_readers(transaction_->snapshot().timestamp))
+        if (!authority.is_superuser(reader))
+            return error(SqlState::kInsufficientPrivilege,
+                         "permission denied to {} after AS OF SYSTEM TIME", action);
+    return {};
+}
+
+void SessionTransaction::note_export(std::string snapshot) {
+    has_exported_ = true;
+    Activity& activity = *backend_.process().activity;
+    const std::lock_guard lock(activity.mutex);
+    activity.exported_snapshots.insert(std::move(snapshot));
+}
+
 Status SessionTransaction::ready_to_commit() {
     TRY(hold_cursors(backend_));
     backend_.portals().close_unholdable();
-    TRY(end_temporary_tables(backend_));
-    return backend_.constraints().settle_deferred(true);
+    TRY(backend_.constraints().settle_deferred(true));
+    return end_temporary_tables(backend_);
 }
 
 Status SessionTransaction::commit() {

@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -67,6 +68,18 @@ class SessionTransaction {
     void release(std::size_t position);
     std::size_t savepoint_depth() const { return savepoints_.size(); }
 
+    /// Records that `role` chose the moment with AS OF SYSTEM TIME. Until the transaction ends, every
+    /// read at that moment is checked as that role, too.
+    void note_history_reader(Timestamp moment, Oid role) {
+        history_readers_.emplace(moment.value, role);
+    }
+    std::vector<Oid> history_readers(Timestamp snapshot) const;
+    /// For reads without a plan. Fails with 42501 if a role other than a superuser chose the current
+    /// snapshot. `action` completes "permission denied to ...".
+    Status check_not_in_past(std::string_view action) const;
+    /// Lets other sessions import the snapshot of that name until the transaction ends.
+    void note_export(std::string snapshot);
+
     OpenLargeObjects& large_objects() { return large_objects_; }
     void forget_on_commit(SequenceId sequence) { forgotten_sequences_.push_back(sequence); }
     /// Where in a cluster's log the last transaction that wrote is; 0: nowhere, or unknown.
@@ -102,6 +115,8 @@ class SessionTransaction {
     std::vector<SequenceId> forgotten_sequences_;
     OpenLargeObjects large_objects_;
     std::uint64_t last_log_index_ = 0;
+    std::set<std::pair<std::uint64_t, Oid>> history_readers_;
+    bool has_exported_ = false;
 };
 
 }  // namespace aerolith

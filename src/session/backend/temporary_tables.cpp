@@ -1,13 +1,43 @@
 #include "session/backend/temporary_tables.h"
 
+#include "executor/rows/table_writer.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/drop_plan.h"
-#include "functions/text/text_functions.h"
+#include "executor/statements/referencing.h"
+#include "executor/statements/table_rewrite.h"
 #include "session/backend/backend.h"
 
 namespace aerolith {
+namespace {
+
+/// ON COMMIT DELETE ROWS. As with TRUNCATE, no rule, trigger, policy or foreign key action applies.
+Status empty_table(const RelationPtr& table, Backend& backend) {
+    for (const ForeignKeyUse& use : referencing_constraints(*table, backend.catalog()))
+        if (use.table->on_commit != 'd')
+            return Error(SqlState::kFeatureNotSupported,
+                         "unsupported ON COMMIT and foreign key combination")
+                .detail(fmt::format("Table \"{}\" references \"{}\", but they do not have the same "
+                                    "ON COMMIT setting.",
+                                    use.table->name, table->name));
+    const ActingAs owner(table->owner, backend);  // index expressions are evaluated
+    const std::unique_ptr<ExecContext> context = backend.make_exec_context();
+    TableWriter writer(table, *context);
+    return scan_rows(table, backend,
+                     [&](const Chunk& rows, const std::string_view* keys) -> Status {
+                         for (std::size_t row = 0; row < rows.size; ++row) {
+                             TRY(backend.transaction().lock_row(keys[row], RowLockMode::kUpdate));
+                             TRY(writer.erase(keys[row], rows, row));
+                         }
+                         return {};
+                     });
+}
+
+}  // namespace
 
 Result<Oid> open_temporary_schema(Backend& backend) {
+    TRY(require_existing_role(backend));
+    TRY(check_unrestricted("create temporary table", backend));
     const DatabaseDescriptor* database = backend.catalog().find_database(backend.database_name());
     if (database &&
         !(authority_of(backend).on(backend.current_role(), *database) & privilege::kTemporary))
@@ -28,8 +58,6 @@ Result<Oid> open_temporary_schema(Backend& backend) {
     schema.oid = TRY(backend.new_oid());
     schema.name = name;
     schema.owner = kBootstrapRole;
-    // Whatever role the session takes on; the tables have owners of their own.
-    schema.acl = Acl{{kInvalidOid, kBootstrapRole, privilege::kUsage | privilege::kCreate, 0}};
     TRY(backend.store().claim_name(ObjectClass::kSchema, kInvalidOid, schema.name, schema.oid));
     TRY(backend.store().put(schema));
     TRY(backend.catalog_changed());
@@ -54,11 +82,7 @@ Status end_temporary_tables(Backend& backend) {
         if (relation->schema != schema->oid || relation->on_commit == 'p') continue;
         (relation->on_commit == 'c' ? dropped : emptied).push_back(relation);
     }
-    for (const RelationPtr& table : emptied)
-        TRY(backend.constraints().run_internal(
-            fmt::format("DELETE FROM ONLY {}.{}", quoted_name(backend.temporary_schema_name()),
-                        quoted_name(table->name)),
-            {}, nullptr));
+    for (const RelationPtr& table : emptied) TRY(empty_table(table, backend));
     if (dropped.empty()) return {};
     DropPlan plan(backend);
     for (const RelationPtr& table : dropped) plan.add_relation(table);

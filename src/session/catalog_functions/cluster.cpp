@@ -1,5 +1,4 @@
 #include "executor/rows/table_format.h"
-#include "functions/misc/ask_catalog.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "txn/cluster_node.h"
@@ -8,9 +7,7 @@
 namespace aerolith {
 namespace {
 
-/// Only a superuser may, and only where there is a cluster.
-Result<ClusterNode*> cluster_for(Backend& session, std::string_view function) {
-    TRY(require_superuser(session, function));
+Result<ClusterNode*> cluster_for(Backend& session) {
     ClusterNode* cluster = session.storage().cluster();
     if (!cluster)
         return error(SqlState::kObjectNotInPrerequisiteState, "this node is in no cluster")
@@ -25,7 +22,7 @@ Result<RaftNode> node_number(const Value& argument) {
 }
 
 Result<Value> transfer_leadership(Backend& session, const std::vector<Value>& arguments) {
-    ClusterNode* cluster = TRY(cluster_for(session, "transfer_leadership"));
+    ClusterNode* cluster = TRY(cluster_for(session));
     const bool of_group = arguments.size() == 2;
     const auto group =
         of_group ? static_cast<std::uint64_t>(arguments[0].as<std::int64_t>()) : kLocalGroup;
@@ -35,16 +32,16 @@ Result<Value> transfer_leadership(Backend& session, const std::vector<Value>& ar
 }
 
 Result<Value> drain_node(Backend& session, const std::vector<Value>& arguments) {
-    ClusterNode* cluster = TRY(cluster_for(session, "drain_node"));
+    ClusterNode* cluster = TRY(cluster_for(session));
     const RaftNode node = TRY(node_number(arguments[0]));
     return Value::boolean(TRY(cluster->administration().drain_node(node, &session.cancel_token())));
 }
 
 using NodeVerb = Status (ClusterAdministration::*)(RaftNode, CancelToken*);
 
-template <FunctionName name, NodeVerb verb>
+template <NodeVerb verb>
 Result<Value> change_node(Backend& session, const std::vector<Value>& arguments) {
-    ClusterNode* cluster = TRY(cluster_for(session, name.value));
+    ClusterNode* cluster = TRY(cluster_for(session));
     const RaftNode node = TRY(node_number(arguments[0]));
     ClusterAdministration administration = cluster->administration();
     TRY((administration.*verb)(node, &session.cancel_token()));
@@ -52,7 +49,7 @@ Result<Value> change_node(Backend& session, const std::vector<Value>& arguments)
 }
 
 Result<Value> label_node(Backend& session, const std::vector<Value>& arguments) {
-    ClusterNode* cluster = TRY(cluster_for(session, "label_node"));
+    ClusterNode* cluster = TRY(cluster_for(session));
     const RaftNode node = TRY(node_number(arguments[0]));
     const NodeLabels changes = TRY(parse_labels(arguments[1].as<std::string_view>()));
     TRY(cluster->administration().label_node(node, changes, &session.cancel_token()));
@@ -60,14 +57,14 @@ Result<Value> label_node(Backend& session, const std::vector<Value>& arguments) 
 }
 
 Result<Value> set_replication(Backend& session, const std::vector<Value>& arguments) {
-    ClusterNode* cluster = TRY(cluster_for(session, "set_replication"));
+    ClusterNode* cluster = TRY(cluster_for(session));
     TRY(cluster->administration().set_replication(arguments[0].as<std::string_view>(),
                                                   &session.cancel_token()));
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
 Result<Value> upgrade(Backend& session, const std::vector<Value>&) {
-    ClusterNode* cluster = TRY(cluster_for(session, "upgrade"));
+    ClusterNode* cluster = TRY(cluster_for(session));
     TRY(cluster->administration().upgrade(&session.cancel_token()));
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
@@ -78,16 +75,18 @@ Result<Value> last_commit(Backend& session, const std::vector<Value>&) {
         {type_oid::kInt8}, static_cast<std::int64_t>(session.transaction_state().last_log_index()));
 }
 
-/// Anybody has receipts of what is theirs; an entry of others shows what they wrote.
+/// An entry holds whole rows, also those that triggers wrote, so only a superuser gets its data. The
+/// others get its hash, which is all that verification needs.
 Result<Value> receipt(Backend& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = session.storage().cluster();
     std::uint64_t index = session.transaction_state().last_log_index();
     if (!arguments.empty()) {
-        cluster = TRY(cluster_for(session, "receipt"));
+        cluster = TRY(cluster_for(session));
         index = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
     }
     if (!cluster || index == 0) return Value::null({type_oid::kJson});
-    const Receipt receipt = TRY(cluster->receipt(index, session.cancel_token()));
+    Receipt receipt = TRY(cluster->receipt(index, session.cancel_token()));
+    if (!session.roles().is_superuser()) receipt.data.clear();
     return Value::of<std::string_view>({type_oid::kJson}, receipt_to_json(receipt));
 }
 
@@ -133,9 +132,12 @@ Result<std::string> row_key(Backend& session, const RelationPtr& table,
     return key;
 }
 
-/// The transaction's entry shows what else it wrote.
+/// The proof needs the transaction's whole entry, so EXECUTE alone is not enough.
 Result<Value> row_receipt(Backend& session, const std::vector<Value>& arguments) {
-    ClusterNode* cluster = TRY(cluster_for(session, "row_receipt"));
+    if (!session.roles().is_superuser())
+        return Error(SqlState::kInsufficientPrivilege,
+                     "must be superuser to get the receipt of a row");
+    ClusterNode* cluster = TRY(cluster_for(session));
     const Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     const RelationPtr table = session.catalog().relation(oid);
     if (!table || table->kind != RelationKind::kTable || table->storage == 0)
@@ -151,12 +153,10 @@ Result<Value> row_receipt(Backend& session, const std::vector<Value>& arguments)
 constexpr CatalogFunction kClusterCalls[] = {
     {"aerolith.transfer_leadership", transfer_leadership},
     {"aerolith.drain_node", drain_node},
-    {"aerolith.remove_node", change_node<"remove_node", &ClusterAdministration::remove_node>},
-    {"aerolith.resume_node", change_node<"resume_node", &ClusterAdministration::resume_node>},
-    {"aerolith.quarantine_node",
-     change_node<"quarantine_node", &ClusterAdministration::quarantine_node>},
-    {"aerolith.end_quarantine",
-     change_node<"end_quarantine", &ClusterAdministration::end_quarantine>},
+    {"aerolith.remove_node", change_node<&ClusterAdministration::remove_node>},
+    {"aerolith.resume_node", change_node<&ClusterAdministration::resume_node>},
+    {"aerolith.quarantine_node", change_node<&ClusterAdministration::quarantine_node>},
+    {"aerolith.end_quarantine", change_node<&ClusterAdministration::end_quarantine>},
     {"aerolith.label_node", label_node},
     {"aerolith.set_replication", set_replication},
     {"aerolith.upgrade", upgrade},

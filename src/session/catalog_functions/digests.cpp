@@ -7,20 +7,17 @@ namespace aerolith {
 namespace {
 
 Result<Value> take_digests(Backend& session, const std::vector<Value>&) {
-    TRY(require_superuser(session, "take_digests"));
     const std::uint64_t index = TRY(session.storage().take_digests(session.cancel_token()));
     return Value::int8(static_cast<std::int64_t>(index));
 }
 
 Result<Value> scrub(Backend& session, const std::vector<Value>&) {
-    TRY(require_superuser(session, "scrub"));
     const std::uint64_t rows = TRY(session.storage().run_scrub(session.cancel_token()));
     TRY(check_inverted_indexes(session));
     return Value::int8(static_cast<std::int64_t>(rows));
 }
 
 Result<Value> cancel_scrub(Backend& session, const std::vector<Value>&) {
-    TRY(require_superuser(session, "cancel_scrub"));
     return Value::boolean(session.storage().cancel_scrub());
 }
 

@@ -12,7 +12,6 @@ std::size_t descend(std::size_t depth) {
 
 /// What must end only the statement that it happens to.
 Result<Value> fail(Backend& session, const std::vector<Value>& arguments) {
-    TRY(require_superuser(session, "fail"));
     const auto how = arguments[0].datum().as<std::string_view>();
     if (how == "assertion") UNREACHABLE();
     if (how == "exception") return Value::int8(std::vector<int>().at(session.search_path().size()));
@@ -23,7 +22,6 @@ Result<Value> fail(Backend& session, const std::vector<Value>& arguments) {
 }
 
 Result<Value> fail_allocations(Backend& session, const std::vector<Value>& arguments) {
-    TRY(require_superuser(session, "fail_allocations"));
     session.process().meter.fail_every(arguments[0].datum().as<std::int64_t>());
     return arguments[0];
 }

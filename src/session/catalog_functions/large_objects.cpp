@@ -31,6 +31,7 @@ bool asks_no_privileges(Backend& session) {
 }
 
 Status require(const LargeObjectDescriptor& object, Privileges needed, Backend& session) {
+    TRY(session.transaction_state().check_not_in_past("use a large object"));
     if (asks_no_privileges(session)) return {};
     constexpr AclKind kKind = AclKind::kLargeObject;
     const Acl acl = effective_acl(object.acl, kKind, object.owner);
@@ -255,7 +256,6 @@ Error file_error(const Error& cause, std::string_view failed, std::string_view p
 }
 
 Result<Value> lo_import(Backend& session, const ObjectArguments& arguments) {
-    TRY(require_superuser(session, "lo_import"));
     TRY(require_writable("lo_import", session));
     const auto path = arguments[0].as<std::string_view>();
     Result<std::unique_ptr<File>> file = open_server_file(path, true);
@@ -276,12 +276,11 @@ Result<Value> lo_import(Backend& session, const ObjectArguments& arguments) {
 }
 
 Result<Value> lo_export(Backend& session, const ObjectArguments& arguments) {
-    TRY(require_superuser(session, "lo_export"));
     const Oid oid = object_oid(arguments[0]);
     const auto path = arguments[1].as<std::string_view>();
     LargeObjectStore objects(session);
     const Snapshot snapshot = session.transaction().snapshot();
-    TRY(objects.get(snapshot, oid));
+    TRY(require(TRY(objects.get(snapshot, oid)), privilege::kSelect, session));
     const Result<std::unique_ptr<File>> file = open_server_file(path, false);
     if (!file.ok()) return file_error(file.error(), "create", path);
     for (std::int64_t at = 0;; at += kPiece) {

@@ -2,7 +2,6 @@
 
 #include <map>
 
-#include "executor/statements/authorize.h"
 #include "session/backend/backend.h"
 
 namespace aerolith {
@@ -43,11 +42,6 @@ const CallByName& calls() {
 }
 
 }  // namespace
-
-Status require_superuser(Backend& session, std::string_view function) {
-    if (authority_of(session).is_superuser(session.current_role())) return {};
-    return error(SqlState::kInsufficientPrivilege, "permission denied for function {}", function);
-}
 
 Result<Value> call_catalog_function(Backend& session, std::string_view name,
                                     const std::vector<Value>& arguments) {

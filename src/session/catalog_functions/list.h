@@ -25,9 +25,6 @@ inline Value no_text() {
     return Value::null({type_oid::kText});
 }
 
-/// 42501 "permission denied for function f" for who is no superuser.
-Status require_superuser(Backend& session, std::string_view function);
-
 Result<Value> call_catalog_function(Backend& session, std::string_view name,
                                     const std::vector<Value>& arguments);
 

@@ -1,3 +1,4 @@
+#include "catalog/built_in_access.h"
 #include "catalog/row_security.h"
 #include "functions/registry.h"
 #include "session/backend/backend.h"
@@ -90,13 +91,12 @@ bool answer_for(Backend& session, const std::vector<Question>& questions, Oid ro
                   authority(session).grantable(role, acl, owner, kind));
 }
 
-/// Everybody reads the system's tables, but for some.
-Value system_answer(const VirtualTable& table, const std::vector<Question>& questions,
-                    Backend& session, Oid role) {
-    constexpr auto kAll = static_cast<Privileges>(~0);
-    if (authority(session).is_superuser(role)) return Value::boolean(answer(questions, kAll, kAll));
-    const Privileges granted = table.for_superusers ? Privileges{0} : privilege::kSelect;
-    return Value::boolean(answer(questions, granted, Privileges{0}));
+/// Returns a relation of any kind, system tables included; null if there is none.
+RelationPtr relation_with_acl(Backend& session, Oid oid) {
+    if (RelationPtr relation = session.catalog().relation(oid)) return relation;
+    const VirtualTable* table = VirtualTables::find(oid);
+    if (!table) return nullptr;
+    return std::make_shared<const RelationDescriptor>(system_relation(*table, session.catalog()));
 }
 
 Result<Value> has_relation_privilege(Backend& session, const std::vector<Value>& arguments,
@@ -105,9 +105,7 @@ Result<Value> has_relation_privilege(Backend& session, const std::vector<Value>&
     Oid oid = TRY(relation_of(session, split.rest[0]));
     std::vector<Question> questions =
         TRY(parse_questions(split.rest[1].as<std::string_view>(), allowed));
-    RelationPtr relation = session.catalog().relation(oid);
-    if (const VirtualTable* table = VirtualTables::find(oid); table && !relation)
-        return system_answer(*table, questions, session, split.role);
+    const RelationPtr relation = relation_with_acl(session, oid);
     if (!relation) return Value::null({type_oid::kBool});
     AclKind kind = acl_kind(*relation);
     return Value::boolean(answer_for(session, questions, split.role,
@@ -133,9 +131,7 @@ Result<Value> has_column_privilege(Backend& session, const std::vector<Value>& a
     Oid oid = TRY(relation_of(session, split.rest[0]));
     std::vector<Question> questions = TRY(
         parse_questions(split.rest[2].as<std::string_view>(), all_privileges(AclKind::kColumn)));
-    RelationPtr relation = session.catalog().relation(oid);
-    if (const VirtualTable* table = VirtualTables::find(oid); table && !relation)
-        return system_answer(*table, questions, session, split.role);
+    const RelationPtr relation = relation_with_acl(session, oid);
     if (!relation) return Value::null({type_oid::kBool});
     const ColumnDescriptor* column = nullptr;
     if (split.rest[1].type().oid == type_oid::kInt2) {
@@ -163,9 +159,7 @@ Result<Value> has_any_column_privilege(Backend& session, const std::vector<Value
     Oid oid = TRY(relation_of(session, split.rest[0]));
     std::vector<Question> questions = TRY(
         parse_questions(split.rest[1].as<std::string_view>(), all_privileges(AclKind::kColumn)));
-    RelationPtr relation = session.catalog().relation(oid);
-    if (const VirtualTable* table = VirtualTables::find(oid); table && !relation)
-        return system_answer(*table, questions, session, split.role);
+    const RelationPtr relation = relation_with_acl(session, oid);
     if (!relation) return Value::null({type_oid::kBool});
     Acl acl = effective_acl(relation->acl, acl_kind(*relation), relation->owner);
     for (const ColumnDescriptor& column : relation->columns) {
@@ -196,6 +190,10 @@ Result<Value> has_schema_privilege(Backend& session, const std::vector<Value>& a
     const SchemaDescriptor* schema =
         is_oid(name) ? session.catalog().schema(oid_of(name))
                      : session.catalog().find_schema(name.as<std::string_view>());
+    if (schema && schema->name == session.temporary_schema_name())
+        return Value::boolean(answer(TRY(parse_questions(split.rest[1].as<std::string_view>(),
+                                                         all_privileges(AclKind::kSchema))),
+                                     authority(session).on(split.role, *schema, schema->name), 0));
     return answer_on(schema, AclKind::kSchema, "schema", SqlState::kInvalidSchemaName, session,
                      split);
 }
@@ -218,15 +216,17 @@ Result<Oid> registered_oid(Oid type, const Value& name, Backend& session) {
     return ObjectNames::of(session.format())->find(type, name.as<std::string_view>());
 }
 
-/// What is built in has the default privileges.
-// NOLINTNEXTLINE(bugprone-throwing-static-initialization): empty strings do not allocate
-const ObjectHead kBuiltIn{kInvalidOid, kPgCatalogSchema, "", kBootstrapRole, {}, ""};
+ObjectHead head_of_built_in(Backend& session, AclKind kind, Oid oid) {
+    return {oid, kPgCatalogSchema, "", kBootstrapRole, built_in_acl(session.catalog(), kind, oid),
+            ""};
+}
 
 Result<Value> has_function_privilege(Backend& session, const std::vector<Value>& arguments) {
     const Arguments split = TRY(split_arguments(session, arguments, 2));
     const Oid oid = TRY(registered_oid(type_oid::kRegprocedure, split.rest[0], session));
     const RoutinePtr own = session.catalog().routines().find(oid);
-    const ObjectHead* function = own ? &own->descriptor : oid < kFirstUserOid ? &kBuiltIn : nullptr;
+    const ObjectHead built_in = head_of_built_in(session, AclKind::kFunction, oid);
+    const ObjectHead* function = own ? &own->descriptor : oid < kFirstUserOid ? &built_in : nullptr;
     return answer_on(function, AclKind::kFunction, "function", SqlState::kUndefinedFunction,
                      session, split);
 }
@@ -238,15 +238,31 @@ Result<Value> has_type_privilege(Backend& session, const std::vector<Value>& arg
     const bool is_array = info && info->is_array();
     const TypePtr own =
         info ? session.catalog().types().find(is_array ? info->element : info->oid) : nullptr;
-    const ObjectHead* type = own ? own.get() : info ? &kBuiltIn : nullptr;
+    const ObjectHead built_in = head_of_built_in(session, AclKind::kType,
+                                                 !info      ? kInvalidOid
+                                                 : is_array ? info->element
+                                                            : info->oid);
+    const ObjectHead* type = own ? own.get() : info ? &built_in : nullptr;
     return answer_on(type, AclKind::kType, "type", SqlState::kUndefinedObject, session, split);
 }
 
-/// Languages and tablespaces are everybody's to use.
-template <Privileges allowed>
-Result<Value> has_common_privilege(Backend&, const std::vector<Value>& arguments) {
-    TRY(parse_questions(arguments.back().as<std::string_view>(), allowed));
-    return Value::boolean(true);
+Result<Value> has_language_privilege(Backend& session, const std::vector<Value>& arguments) {
+    const Arguments split = TRY(split_arguments(session, arguments, 2));
+    const Value& name = split.rest[0];
+    const Language* language =
+        is_oid(name) ? find_language(oid_of(name)) : find_language(name.as<std::string_view>());
+    const ObjectHead head =
+        head_of_built_in(session, AclKind::kLanguage, language ? language->oid : kInvalidOid);
+    return answer_on(language ? &head : nullptr, AclKind::kLanguage, "language",
+                     SqlState::kUndefinedObject, session, split);
+}
+
+/// Tablespaces have the default privileges, which cannot be changed.
+Result<Value> has_tablespace_privilege(Backend& session, const std::vector<Value>& arguments) {
+    const Arguments split = TRY(split_arguments(session, arguments, 2));
+    const ObjectHead head = head_of_built_in(session, AclKind::kTablespace, kInvalidOid);
+    return answer_on(&head, AclKind::kTablespace, "tablespace", SqlState::kUndefinedObject, session,
+                     split);
 }
 
 Result<Value> has_role(Backend& session, const std::vector<Value>& arguments) {
@@ -317,11 +333,11 @@ constexpr CatalogFunction kPrivilegeFunctions[] = {
     {"has_column_privilege", has_column_privilege},
     {"has_database_privilege", has_database_privilege},
     {"has_function_privilege", has_function_privilege},
-    {"has_language_privilege", has_common_privilege<privilege::kUsage>},
+    {"has_language_privilege", has_language_privilege},
     {"has_schema_privilege", has_schema_privilege},
     {"has_sequence_privilege", has_sequence_privilege},
     {"has_table_privilege", has_table_privilege},
-    {"has_tablespace_privilege", has_common_privilege<privilege::kCreate>},
+    {"has_tablespace_privilege", has_tablespace_privilege},
     {"has_type_privilege", has_type_privilege},
     {"pg_has_role", has_role},
     {"pg_get_userbyid", user_name_by_oid},

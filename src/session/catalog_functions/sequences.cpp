@@ -1,4 +1,3 @@
-#include "catalog/authority.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/run/local_reads.h"
@@ -23,17 +22,14 @@ Result<SequenceState> state_of(Backend& session, const RelationDescriptor& relat
     return storage.sequences().state(id, options);
 }
 
-/// NULL before the first nextval() and for who may not read it.
+/// NULL before the first nextval().
 Result<Value> sequence_last_value(Backend& session, const std::vector<Value>& arguments) {
     RelationPtr relation =
         session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
     if (!relation || !relation->sequence) return Value::null({type_oid::kInt8});
-    Authority authority(session.catalog(), session.database());
-    bool readable =
-        authority.on(session.current_role(), *relation) & (privilege::kSelect | privilege::kUsage);
-    SequenceState state = TRY(state_of(session, *relation));
-    return readable && state.is_called ? Value::int8(state.last_value)
-                                       : Value::null({type_oid::kInt8});
+    TRY(session.eval().require(*relation, privilege::kSelect | privilege::kUsage));
+    const SequenceState state = TRY(state_of(session, *relation));
+    return state.is_called ? Value::int8(state.last_value) : Value::null({type_oid::kInt8});
 }
 
 /// Column by column of SELECT * FROM a_sequence: last_value, log_cnt, is_called.

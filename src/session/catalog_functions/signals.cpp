@@ -1,12 +1,12 @@
+#include "session/catalog_functions/signals.h"
+
 #include "catalog/authority.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 
 namespace aerolith {
-namespace {
 
 Status check_may_stop(Backend& session, Oid owner, CancelReason reason) {
-    constexpr Oid kSignalBackendRole = 4200;
     const bool cancels = reason == CancelReason::kUserRequest;
     const Authority authority(session.catalog(), session.database());
     const Oid role = session.current_role();
@@ -20,6 +20,8 @@ Status check_may_stop(Backend& session, Oid owner, CancelReason reason) {
                  "must be a member of the role whose {} or member of pg_signal_backend",
                  cancels ? "query is being canceled" : "process is being terminated");
 }
+
+namespace {
 
 template <CancelReason reason>
 Result<Value> stop_session(Backend& session, const std::vector<Value>& arguments) {

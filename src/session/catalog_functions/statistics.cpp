@@ -58,19 +58,16 @@ Result<Value> clear_snapshot(Backend& session, const std::vector<Value>& argumen
 }
 
 Result<Value> reset_database(Backend& session, const std::vector<Value>& arguments) {
-    TRY(require_superuser(session, "pg_stat_reset"));
     session.statistics().reset(kInvalidOid);
     return nothing_to_do(session, arguments);
 }
 
 Result<Value> reset_relation(Backend& session, const std::vector<Value>& arguments) {
-    TRY(require_superuser(session, "pg_stat_reset_single_table_counters"));
     if (oid_at(arguments, 0) != kInvalidOid) session.statistics().reset(oid_at(arguments, 0));
     return nothing_to_do(session, arguments);
 }
 
 Result<Value> reset_statements(Backend& session, const std::vector<Value>& arguments) {
-    TRY(require_superuser(session, "pg_stat_statements_reset"));
     session.parts().cluster_sessions.reset_statements(
         {oid_at(arguments, 0), oid_at(arguments, 1),
          static_cast<std::uint64_t>(arguments[2].as<std::int64_t>())});

@@ -8,7 +8,9 @@ namespace aerolith {
 namespace {
 
 Status check_role(bool for_reading, Backend& session) {
-    if (Authority(session.catalog(), session.database()).is_superuser(session.current_role()))
+    if (Authority(session.catalog(), session.database())
+            .acts_as(session.current_role(),
+                     for_reading ? kReadServerFilesRole : kWriteServerFilesRole))
         return {};
     return error(SqlState::kInsufficientPrivilege,
                  "must be superuser or have privileges of the pg_{}_server_files role to COPY {} a "

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "executor/statements/acting_as.h"
 #include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 
@@ -22,18 +23,15 @@ class RoutineCalls::Caller {
             settings_.emplace_back(spec, session_.settings().value(spec->name));
             (void)session_.settings().set(*spec, setting.substr(equals + 1), true);
         }
-        if (function.security_definer) session_.role_pinned_by() = "security-definer function";
+        if (is_definer_ && pinned_by_.empty()) session_.role_pinned_by() = kDefinerFunction;
     }
     ~Caller() {
         session_.role_pinned_by() = pinned_by_;
         for (auto at = settings_.rbegin(); at != settings_.rend(); ++at)
             if (!session_.settings().was_set_since(depth_, *at->first))
                 (void)session_.settings().set(*at->first, at->second, true);
-        if (session_.current_role() == role_) return;
-        if (is_definer_)
-            session_.become(role_);
-        else
-            session_.roles().become(role_);
+        // SET ROLE in any other function lasts, like every SET.
+        if (is_definer_ && session_.current_role() != role_) session_.become(role_);
     }
     Caller(const Caller&) = delete;
     Caller& operator=(const Caller&) = delete;

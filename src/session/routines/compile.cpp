@@ -87,13 +87,12 @@ class SqlBody final : public plpgsql::Step {
         return Flow::kReturn;
     }
 
-    /// Before there is a call. What has to do with who calls it, or is not supported, is said then.
+    /// Before there is a call. What is not supported is reported by the call.
     Status check(Activation& function) {
         PreparedPtr last = std::make_shared<Prepared>();
         for (const plpgsql::SqlPtr& statement : statements) {
             Result<PreparedPtr> prepared = statement->prepare(function);
-            if (!prepared.ok() && (prepared.error().state() == SqlState::kInsufficientPrivilege ||
-                                   prepared.error().state() == SqlState::kFeatureNotSupported))
+            if (!prepared.ok() && prepared.error().state() == SqlState::kFeatureNotSupported)
                 return {};
             last = TRY(std::move(prepared));
         }

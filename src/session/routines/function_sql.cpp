@@ -271,7 +271,9 @@ Result<FunctionSql::Fetched> FunctionSql::move(const std::string& cursor, std::s
 Coercer FunctionSql::coercer(ParameterTypes& parameters) {
     return {session_.eval(),
             parameters,
-            {session_.catalog(), session_.search_path(), keep_in(cast_functions_)}};
+            {session_.catalog(), session_.search_path(),
+             keep_in(cast_functions_, {session_.catalog(), session_.database()},
+                     session_.current_role())}};
 }
 
 Result<Value> FunctionSql::convert(Value value, Type to) {

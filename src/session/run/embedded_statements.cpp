@@ -1,6 +1,7 @@
 #include "session/run/embedded_statements.h"
 
 #include "common/scoped_value.h"
+#include "executor/statements/check_access.h"
 #include "parser/ast/copy.h"
 #include "parser/ast/create_table.h"
 #include "session/backend/backend.h"
@@ -58,6 +59,8 @@ Result<std::uint64_t> run_embedded(Prepared& prepared, const std::vector<Value>&
                      tag.substr(0, tag.find(' ')));
     }
     const std::optional<Snapshot>& callers = backend.frame().snapshot;
+    if (reads_as_caller && callers)
+        TRY(check_snapshot_access(prepared.accesses, callers->timestamp, backend));
     ExecContext* context = reads_as_caller && callers ? &run.open_at(*callers) : TRY(run.open({}));
     context->variables = &variables;
     if (rows) context->ctes = *rows;

@@ -2,6 +2,7 @@
 
 #include "executor/catalog/past_catalog.h"
 #include "executor/rows/table_format.h"
+#include "executor/statements/check_access.h"
 #include "parser/ast/create_table.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/explain.h"
@@ -33,7 +34,9 @@ Status convert_result(BoundStatement& bound, Type wanted, BindEnvironment& envir
     if (field.type == wanted || wanted.oid == type_oid::kRecord) return {};
     ParameterTypes parameters({}, false);
     const Coercer coercer(environment.eval, parameters,
-                          {environment.catalog, environment.search_path, keep_in(bound.routines)});
+                          {environment.catalog, environment.search_path,
+                           keep_in(bound.routines, {environment.catalog, environment.database_oid},
+                                   environment.role)});
     // What SQL has no assignment for, PL/pgSQL converts through its text when it has the value.
     if (!coercer.can_coerce(field.type.oid, wanted.oid, CastContext::kAssignment)) return {};
     if (bound.plan->kind == LogicalKind::kProject) {
@@ -104,8 +107,11 @@ Status plan_prepared(Prepared& prepared, Backend& backend) {
     const SessionEval::Away away = backend.away();
     BindEnvironment environment = backend.bind_environment();
     environment.variables = prepared.variables;
-    environment.ignores_policies = prepared.internal;
-    if (prepared.internal) environment.detaching = Detaching::kLeftOut;
+    if (!prepared.generated.tables.empty()) {
+        environment.constrained_tables = prepared.generated.tables;
+        environment.search_path = {kPgCatalogSchema};
+        environment.detaching = Detaching::kLeftOut;
+    }
     environment.is_for_cursor = prepared.is_for_cursor;
     environment.past_reads = prepared.past_reads;
     BoundStatement bound = TRY(bind_statement(*prepared.raw->statement, environment,
@@ -120,10 +126,20 @@ Status plan_prepared(Prepared& prepared, Backend& backend) {
     prepared.positioned = bound.positioned;
     prepared.returns_rows = bound.returns_rows;
     prepared.tables = bound.tables;
-    prepared.accesses = bound.accesses;
+    prepared.accesses = std::move(bound.accesses);
+    prepared.objects = std::move(bound.objects);
+    if (prepared.generated.only_inspects)
+        std::erase_if(prepared.accesses, [&](const RelationAccess& access) {
+            return std::ranges::count(prepared.generated.tables, access.relation) > 0;
+        });
     prepared.routines = std::move(bound.routines);
     prepared.as_of = std::shared_ptr<const Expr>(std::move(bound.as_of));
-    prepared.plan = plan_statement(bound, backend.eval());
+    Status allowed = check_privileges(prepared.accesses, prepared.objects, backend);
+    // Planning evaluates immutable functions, so a statement that is denied is not planned.
+    prepared.plan = allowed.ok() ? plan_statement(bound, backend.eval())
+                                 : plan_query(std::make_unique<LogicalEmpty>(), {}, backend.eval());
+    prepared.denial.reset();
+    if (!allowed.ok()) prepared.denial = allowed.take_error();
     prepared.catalog_number = backend.catalog().number();
     prepared.catalog_version =
         backend.catalog_state().has_own_changes() ? 0 : backend.catalog().version();
@@ -151,6 +167,7 @@ Status plan_for_past(Prepared& prepared, Timestamp moment, Backend& backend) {
     const ScopedValue may_change(prepared.fixed_result, false);
     const ScopedValue<CatalogPtr> newest = catalog.replaced_by(std::move(past));
     TRY(plan_prepared(prepared, backend));
+    if (prepared.denial) return prepared.denial->clone();
     if (same_types(told, prepared.fields)) return {};
     return Error(prepared.as_of ? SqlState::kFeatureNotSupported : SqlState::kSerializationFailure,
                  "a column cannot be shown as it was: its type was another one then");

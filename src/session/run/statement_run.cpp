@@ -56,7 +56,11 @@ Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend) {
         transaction.isolation() == IsolationLevel::kSerializable && !transaction.fixed_snapshot())
         TRY(transaction.begin_statement());
     TRY(run.plan_and_hold_tables());
-    if (!prepared.internal) TRY(check_access(prepared.accesses, backend));
+    // Another node may have granted the privilege a moment ago.
+    if (prepared.denial && backend.catalog_state().was_behind()) TRY(run.plan_and_hold_tables());
+    if (prepared.denial) return prepared.denial->clone();
+    if (const std::optional<Timestamp> snapshot = backend.transaction().fixed_snapshot())
+        TRY(check_snapshot_access(prepared.accesses, *snapshot, backend));
     if (prepared.plan->constant_error) return prepared.plan->constant_error->clone();
     if (backend.transaction().read_only() && !prepared.plan->read_only) {
         return error(SqlState::kReadOnlySqlTransaction,
@@ -123,14 +127,25 @@ Result<Snapshot> StatementRun::take_snapshot() {
                : transaction.begin_statement(newest_);
 }
 
+Result<Timestamp> StatementRun::choose_moment(const std::vector<Value>& parameters) {
+    const Timestamp moment = TRY(system_time(*prepared_, parameters, *backend_));
+    TRY(check_history_access(prepared_->accesses, backend_->current_role(), *backend_));
+    backend_->transaction_state().note_history_reader(moment, backend_->current_role());
+    return moment;
+}
+
 Result<ExecContext*> StatementRun::open(std::vector<Value> parameters) {
     SessionCatalog& catalog = backend_->catalog_state();
     Snapshot snapshot = follower_snapshot_ ? *follower_snapshot_ : TRY(take_snapshot());
+    // The snapshot may have waited for changes of the catalog: system tables show them, and a REVOKE
+    // at another node applies.
+    if (!follower_snapshot_ && !catalog.is_newest()) {
+        TRY(catalog.load());
+        TRY(check_privileges(prepared_->accesses, prepared_->objects, *backend_));
+    }
     if (prepared_->as_of)
-        snapshot = TRY(backend_->transaction().snapshot_as_of(
-            TRY(system_time(*prepared_, parameters, *backend_)), Reach::kRetainedTables));
-    // System tables show what the snapshot has waited for.
-    if (!follower_snapshot_ && !catalog.has_own_changes()) TRY(catalog.load());
+        snapshot = TRY(backend_->transaction().snapshot_as_of(TRY(choose_moment(parameters)),
+                                                              Reach::kRetainedTables));
     if (prepared_->as_of ||
         (backend_->transaction().fixed_snapshot() && prepared_->plan->read_only))
         TRY(plan_for_past(*prepared_, snapshot.timestamp, *backend_));
@@ -141,7 +156,7 @@ Result<ExecContext*> StatementRun::open(std::vector<Value> parameters) {
 
 Status StatementRun::run_within(const ExecContext& outer, PushTarget& target) {
     const std::vector<Value>& parameters = outer.variables ? *outer.variables : outer.parameters;
-    const Timestamp moment = TRY(system_time(*prepared_, parameters, *backend_));
+    const Timestamp moment = TRY(choose_moment(parameters));
     const PastSnapshot past = TRY(backend_->transaction().look_back(moment));
     TRY(plan_for_past(*prepared_, moment, *backend_));
     TRY(check_readable(prepared_->tables));

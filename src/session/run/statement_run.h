@@ -49,6 +49,8 @@ class StatementRun {
     /// It asks no other node: neither for its snapshot nor for table locks.
     bool reads_from_follower() const;
     Result<Snapshot> take_snapshot();
+    /// Evaluates AS OF SYSTEM TIME. Fails with 42501 unless the current role may read the history.
+    Result<Timestamp> choose_moment(const std::vector<Value>& parameters);
 
     Backend* backend_;
     Prepared* prepared_ = nullptr;

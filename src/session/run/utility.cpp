@@ -1,6 +1,8 @@
 #include "session/run/utility.h"
 
 #include "common/scoped_value.h"
+#include "executor/statements/acting_as.h"
+#include "parser/ast/cursor.h"
 #include "parser/ast/unsupported.h"
 #include "planner/bind/variables.h"
 #include "runtime/fiber.h"
@@ -21,6 +23,20 @@ std::string command_words(ast::StatementKind kind) {
         words += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
     }
     return words;
+}
+
+/// A security-restricted operation must not change what later statements of the session mean.
+Status check_leaves_no_state(const ast::Statement& statement, Backend& backend) {
+    using enum ast::StatementKind;
+    constexpr std::pair<ast::StatementKind, std::string_view> kActions[] = {
+        {kPrepare, "execute PREPARE"},   {kDeallocate, "execute DEALLOCATE"},
+        {kClosePortal, "execute CLOSE"}, {kDiscard, "execute DISCARD"},
+        {kListen, "execute LISTEN"},     {kUnlisten, "execute UNLISTEN"}};
+    for (const auto& [kind, action] : kActions)
+        if (kind == statement.kind) return check_unrestricted(action, backend);
+    const auto* cursor = statement.try_as<ast::DeclareCursorStatement>();
+    return cursor && cursor->hold ? check_unrestricted("create a cursor WITH HOLD", backend)
+                                  : Status();
 }
 
 /// Those that a client has bound, for the query of CREATE TABLE AS.
@@ -77,11 +93,12 @@ Result<std::string> run_utility(const RawStatement& raw, std::string_view text, 
         return execute_transaction(statement, backend);
     if (statement.kind == ast::StatementKind::kUnsupported)
         return not_supported(statement.as<ast::UnsupportedStatement>().name);
-    if (needs_newest_catalog(statement) && !only_reads_locally(backend))
+    if (needs_newest_catalog(statement, backend) && !only_reads_locally(backend))
         TRY(backend.storage().transactions().catch_up(backend.cancel_token()));
     TRY(backend.catalog_state().load());
     backend.eval().set_statement_time(backend.eval().clock_time());
     if (SessionStatementHandler handler = find_session_statement(statement.kind)) {
+        TRY(check_leaves_no_state(statement, backend));
         const SessionEval::Away away = backend.away();
         return handler(statement, text, backend, client);
     }

@@ -109,7 +109,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     TRY(session.transaction().lock_relation(table->oid, RelationLockMode::kRowExclusive));
     TRY(session.refresh_catalog());
     BoundStatement bound = TRY(bind_and_lock(bind, session));
-    TRY(check_access(bound.accesses, session));
+    TRY(check_access(bound, session));
     TRY(check_readable(bound.tables));
     PhysicalPlanPtr plan = plan_query(std::move(bound.plan), bound.tables, session.eval());
     std::vector<CopyColumn> columns;
@@ -186,6 +186,7 @@ Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
     bound.tables.push_back({table, TableAccess::kRead});
     RelationAccess& access = bound.accesses.emplace_back();
     access.relation = table->oid;
+    access.needed = privilege::kSelect;
     for (const ScanColumn& column : scan->columns) access.selected.insert(column.number);
     bound.plan = std::move(scan);
     return bound;
@@ -195,7 +196,7 @@ Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
 Result<BoundStatement> prepare_locally(const std::function<Result<BoundStatement>()>& bind,
                                        Backend& session) {
     BoundStatement bound = TRY(bind());
-    TRY(check_access(bound.accesses, session));
+    TRY(check_access(bound, session));
     TRY(check_readable(bound.tables));
     TRY(session.transaction().begin_statement(session.storage().transactions().visible()));
     return bound;
@@ -232,7 +233,13 @@ Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptio
 Result<std::string> execute_copy(const ast::Statement& syntax, std::string_view, Backend& session,
                                  Client& client) {
     const auto& statement = syntax.as<ast::CopyStatement>();
-    if (statement.is_program) return not_supported("COPY with a program of the server");
+    if (statement.is_program) {
+        if (!authority_of(session).acts_as(session.current_role(), kExecuteServerProgramRole))
+            return Error(SqlState::kInsufficientPrivilege,
+                         "must be superuser or have privileges of the pg_execute_server_program "
+                         "role to COPY to or from an external program");
+        return not_supported("COPY with a program of the server");
+    }
     CopyOptions options =
         TRY(read_copy_options(statement, *session.settings().hot().client_encoding));
     std::unique_ptr<CopyFile> file;

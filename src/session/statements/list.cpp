@@ -12,15 +12,20 @@ struct SessionStatementEntry {
     Looks looks = Looks::kAtCatalog;
 };
 
-bool names_role(const ast::Statement& statement) {
-    const std::string_view name = statement.as<ast::SetStatement>().name;
-    return name == "role" || name == "session_authorization";
+/// Returns whether SET or SHOW of this setting depends on what the current role may do.
+bool depends_on_roles(const ast::Statement& statement, Backend& session) {
+    const auto* show = statement.try_as<ast::ShowStatement>();
+    const std::string_view name = show ? show->name : statement.as<ast::SetStatement>().name;
+    if (!show && (name == "role" || name == "session_authorization")) return true;
+    const SettingSpec* spec = find_setting(name);
+    if (!spec || session.settings().hot().reads_without_leader) return false;
+    return show ? is_restricted(*spec) : spec->context == SettingContext::kSuperuser;
 }
 
 constexpr SessionStatementEntry kSessionStatements[] = {
     {ast::StatementKind::kSet, execute_set, Looks::kAtRoles},
     {ast::StatementKind::kAlterSystem, execute_alter_system},
-    {ast::StatementKind::kShow, execute_show, Looks::kAtSession},
+    {ast::StatementKind::kShow, execute_show, Looks::kAtRoles},
     {ast::StatementKind::kPrepare, execute_prepare},
     {ast::StatementKind::kExecute, execute_execute},
     {ast::StatementKind::kDeallocate, execute_deallocate, Looks::kAtSession},
@@ -54,10 +59,10 @@ SessionStatementHandler find_session_statement(ast::StatementKind kind) {
     return entry ? entry->handler : nullptr;
 }
 
-bool needs_newest_catalog(const ast::Statement& statement) {
+bool needs_newest_catalog(const ast::Statement& statement, Backend& session) {
     const SessionStatementEntry* entry = find_entry(statement.kind);
     if (!entry || entry->looks == Looks::kAtCatalog) return true;
-    return entry->looks == Looks::kAtRoles && names_role(statement);
+    return entry->looks == Looks::kAtRoles && depends_on_roles(statement, session);
 }
 
 }  // namespace aerolith

@@ -7,6 +7,8 @@
 #include "parser/ast/maintenance.h"
 #include "parser/ast/prepare.h"
 #include "parser/ast/transaction.h"
+#include "planner/bind/views/simple_view.h"
+#include "runtime/stack_depth.h"
 #include "session/run/local_reads.h"
 #include "session/run/prepare.h"
 #include "session/run/queries.h"
@@ -303,12 +305,50 @@ Result<std::string> execute_close(const ast::Statement& syntax, std::string_view
 
 namespace {
 
+bool is_lockable(const RelationDescriptor& relation) {
+    return relation.kind == RelationKind::kTable || relation.kind == RelationKind::kView;
+}
+
 /// Who may read may keep a table from being dropped; other locks are for those who may change it.
-bool may_lock(const RelationDescriptor& table, RelationLockMode mode, Backend& session) {
+bool may_lock(Oid role, const RelationDescriptor& table, RelationLockMode mode, Backend& session) {
     Privileges any = privilege::kUpdate | privilege::kDelete | privilege::kTruncate;
     if (mode == RelationLockMode::kAccessShare) any = privilege::kSelect;
     if (mode == RelationLockMode::kRowExclusive) any |= privilege::kInsert;
-    return authority_of(session).on(session.current_role(), table) & any;
+    return authority_of(session).on(role, table) & any;
+}
+
+/// Locks a table with its descendants, or a view with the relations that it reads. `views` are those
+/// that lead to it.
+Status lock_as(Oid role, const RelationPtr& relation, bool only,
+               const ast::LockStatement& statement, std::vector<Oid> views, Backend& session) {
+    const auto mode = static_cast<RelationLockMode>(statement.mode);
+    if (!may_lock(role, *relation, mode, session)) return permission_denied(*relation);
+    // As for a SELECT there, the snapshot has to do.
+    if (mode == RelationLockMode::kAccessShare && only_reads_locally(session)) return {};
+    std::vector<RelationPtr> family{relation};
+    if (!only)
+        std::ranges::move(descendants_of(relation->oid, session.catalog()),
+                          std::back_inserter(family));
+    for (const RelationPtr& table : family) {
+        LockOutcome outcome = TRY(session.transaction().lock_relation(
+            table->oid, mode, statement.no_wait ? WaitPolicy::kNoWait : WaitPolicy::kBlock));
+        if (outcome == LockOutcome::kNotAvailable)
+            return error(SqlState::kLockNotAvailable, "could not obtain lock on relation \"{}\"",
+                         table->name);
+    }
+    if (relation->kind != RelationKind::kView) return {};
+    TRY(check_stack_depth());
+    views.push_back(relation->oid);
+    const Oid reader = reader_of(*relation);
+    std::set<Oid> sources;
+    for (const ObjectUse& use : relation->depends_on) sources.insert(use.relation);
+    for (Oid oid : sources) {
+        const RelationPtr source = session.catalog().relation(oid);
+        if (source && is_lockable(*source) && std::ranges::count(views, oid) == 0)
+            TRY(lock_as(reader != kInvalidOid ? reader : session.current_role(), source, false,
+                        statement, views, session));
+    }
+    return {};
 }
 
 }  // namespace
@@ -321,23 +361,11 @@ Result<std::string> execute_lock(const ast::Statement& syntax, std::string_view,
                      "LOCK TABLE can only be used in transaction blocks");
     for (const ast::RelationRef* ref : statement.relations) {
         RelationPtr relation = TRY(find_relation(ref->name, session));
-        if (relation->kind != RelationKind::kTable)
-            return error(SqlState::kWrongObjectType, "\"{}\" is not a table", relation->name);
-        auto mode = static_cast<RelationLockMode>(statement.mode);
-        if (!may_lock(*relation, mode, session)) return permission_denied(*relation);
-        // As for a SELECT there, the snapshot has to do.
-        if (mode == RelationLockMode::kAccessShare && only_reads_locally(session)) continue;
-        std::vector<RelationPtr> family{relation};
-        if (!ref->only)
-            std::ranges::move(descendants_of(relation->oid, session.catalog()),
-                              std::back_inserter(family));
-        for (const RelationPtr& table : family) {
-            LockOutcome outcome = TRY(session.transaction().lock_relation(
-                table->oid, mode, statement.no_wait ? WaitPolicy::kNoWait : WaitPolicy::kBlock));
-            if (outcome == LockOutcome::kNotAvailable)
-                return error(SqlState::kLockNotAvailable,
-                             "could not obtain lock on relation \"{}\"", table->name);
-        }
+        if (!is_lockable(*relation))
+            return error(SqlState::kWrongObjectType, "cannot lock relation \"{}\"", relation->name)
+                .detail(fmt::format("This operation is not supported for {}s.",
+                                    relation_kind_name(relation->kind)));
+        TRY(lock_as(session.current_role(), relation, ref->only, statement, {}, session));
     }
     return std::string("LOCK TABLE");
 }

@@ -1,4 +1,5 @@
 #include "executor/expression/evaluator.h"
+#include "executor/statements/authorize.h"
 #include "parser/ast/call.h"
 #include "session/routines/routine_calls.h"
 #include "session/statements/session_statements.h"
@@ -39,6 +40,7 @@ Status prepare_call(Prepared& prepared, Backend& session) {
 Result<std::string> execute_do(const ast::Statement& syntax, std::string_view, Backend& session,
                                Client&) {
     const auto& statement = syntax.as<ast::DoStatement>();
+    TRY(require_language(statement.language.empty() ? "plpgsql" : statement.language, session));
     TRY(session.transaction().begin_statement());
     TRY(session.routines().run_block(statement.language, statement.body));
     return std::string("DO");

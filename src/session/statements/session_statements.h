@@ -15,7 +15,7 @@ using SessionStatementHandler = Result<std::string> (*)(const ast::Statement& st
 SessionStatementHandler find_session_statement(ast::StatementKind kind);
 /// Whether the statement has to see what others have committed to the catalog; of the others the
 /// session itself knows enough, so that nobody has to be asked.
-bool needs_newest_catalog(const ast::Statement& statement);
+bool needs_newest_catalog(const ast::Statement& statement, Backend& session);
 /// Rows that SHOW, EXPLAIN, EXECUTE and FETCH will return, for Describe.
 void describe_session_statement(const ast::Statement& statement, Backend& session,
                                 Session::StatementDescription& description);

@@ -152,7 +152,10 @@ static Result<std::optional<std::string>> value_to_keep(const ast::SetStatement&
 Result<SettingChange> Backend::read_setting(const ast::SetStatement& statement) {
     SettingChange change;
     change.value = TRY(value_to_keep(statement, *this));
-    change.name = TRY(try_setting(statement.name, change.value, settings_.boolean("is_superuser")));
+    change.name = TRY(try_setting(statement.name, change.value, roles_.is_superuser()));
+    if (change.name == "role" && change.value && *change.value != "none" &&
+        !catalog().find_role(*change.value))
+        notice(Severity::kNotice, fmt::format("role \"{}\" does not exist", *change.value));
     return change;
 }
 

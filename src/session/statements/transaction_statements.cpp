@@ -3,6 +3,8 @@
 #include <charconv>
 
 #include "common/assert.h"
+#include "common/bytes.h"
+#include "security/secure_random.h"
 #include "session/backend/backend.h"
 
 namespace aerolith {
@@ -86,7 +88,12 @@ Result<std::string> export_snapshot(Backend& backend) {
         return Error(SqlState::kActiveSqlTransaction,
                      "cannot export a snapshot from a subtransaction");
     const std::uint64_t moment = backend.transaction().snapshot().timestamp.value;
-    return fmt::format("{:08X}-{:08X}-1", moment >> 32, moment & 0xFFFFFFFF);
+    TRY(backend.transaction_state().check_not_in_past("export a snapshot"));
+    // The moment is no secret. The random part keeps the snapshot to those who are given its name.
+    const auto secret = load_big<std::uint64_t>(secure_random_bytes(8).data());
+    std::string name = fmt::format("{:08X}-{:08X}-{}", moment >> 32, moment & 0xFFFFFFFF, secret);
+    backend.transaction_state().note_export(name);
+    return name;
 }
 
 Status import_snapshot(std::string_view name, Backend& backend) {
@@ -102,12 +109,12 @@ Status import_snapshot(std::string_view name, Backend& backend) {
     const auto invalid = [&] {
         return error(SqlState::kInvalidParameterValue, "invalid snapshot identifier: \"{}\"", name);
     };
-    std::uint32_t high = 0, low = 0;
-    const char *first = name.data(), *last = first + name.size();
-    if (name.size() != 19 || name[8] != '-' || !name.ends_with("-1") ||
-        std::from_chars(first, first + 8, high, 16).ptr != first + 8 ||
-        std::from_chars(first + 9, last - 2, low, 16).ptr != last - 2)
+    if (name.size() < 19 || !backend.parts().cluster_sessions.has_exported(
+                                backend.database(), std::string(name), backend.cancel_token()))
         return invalid();
+    std::uint32_t high = 0, low = 0;
+    std::from_chars(name.data(), name.data() + 8, high, 16);
+    std::from_chars(name.data() + 9, name.data() + 17, low, 16);
     const Timestamp moment{std::uint64_t{high} << 32 | low};
     Result<Snapshot> taken = backend.transaction().snapshot_as_of(moment, Reach::kRetainedTables);
     if (!taken.ok()) return invalid();

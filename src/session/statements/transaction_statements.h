@@ -15,7 +15,7 @@ Result<std::string> execute_transaction(const ast::Statement& statement, Backend
 /// Of BEGIN and SET TRANSACTION.
 Status apply_modes(const ast::TransactionModes& modes, Backend& backend);
 /// What pg_export_snapshot() gives and SET TRANSACTION SNAPSHOT takes: on any node, as long as
-/// the versions are kept, which they are while the other transaction lasts.
+/// the exporting transaction is open.
 Result<std::string> export_snapshot(Backend& backend);
 Status import_snapshot(std::string_view name, Backend& backend);
 

@@ -1,5 +1,6 @@
 #include "cluster/cluster_version.h"
 #include "cluster/shard_map.h"
+#include "session/backend/backend.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -139,11 +140,12 @@ Status produce_evidence(SystemViewContext& context, const VirtualTable::Emit& em
     RowBuilder row("aerolith", "evidence", emit);
     for (const auto& [node, evidence] : replica.evidence()) {
         const auto offence = contradiction(replica.gate().context(), evidence);
+        if (context.backend.roles().is_superuser())  // it may quote entries of the log
+            row.set("proof", to_hex(encode_evidence(evidence)));
         TRY(row.set("consensus_group", kLocalGroup)
                 .set("node", node)
                 .set("offence", offence.value_or("unknown"))
                 .set("term", evidence.first.statement.term)
-                .set("proof", to_hex(encode_evidence(evidence)))
                 .emit());
     }
     return {};

@@ -1,7 +1,7 @@
 #include "cluster/digests/scrub.h"
 #include "executor/rows/table_format.h"
-#include "session/system_view_context.h"
-#include "sysviews/aerolith/relations_by_prefix.h"
+#include "session/backend/backend.h"
+#include "sysviews/aerolith/shown_keys.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/datetime/epoch.h"
@@ -29,9 +29,11 @@ std::string_view scrub_word(ScrubProgress::State state) {
     return "";
 }
 
-/// A digest and whether it is what a quorum has found; NULL where none has found the same.
-void set_digest(RowBuilder& row, const Digest& digest, const std::optional<Digest>& agreed) {
-    row.set("digest", to_hex(bytes_of(digest)));
+/// A digest and whether it is what a quorum has found; NULL where none has found the same. A digest
+/// lets a guess of the rows be tested, so only superusers see it.
+void set_digest(RowBuilder& row, SystemViewContext& context, const Digest& digest,
+                const std::optional<Digest>& agreed) {
+    if (context.backend.roles().is_superuser()) row.set("digest", to_hex(bytes_of(digest)));
     if (agreed) row.set("agrees", digest == *agreed);
 }
 
@@ -48,7 +50,7 @@ Status produce_digests(SystemViewContext& context, const VirtualTable::Emit& emi
             const std::optional<Digest> agreed = round.agreed_shard(jury, at);
             for (const auto& [node, answer] : round.answers) {
                 row.set("index", round.index).set("shard_id", shards[at].value).set("node", node);
-                set_digest(row, answer.shards[at], agreed);
+                set_digest(row, context, answer.shards[at], agreed);
                 TRY(row.emit());
             }
         }
@@ -62,7 +64,7 @@ Status produce_digest_buckets(SystemViewContext& context, const VirtualTable::Em
     RowBuilder row("aerolith", "digest_buckets", emit);
     NodeStorage& storage = context.session.storage();
     const DigestJury jury = storage.digests().jury();
-    const auto relations = relations_by_prefix(context.session.catalog());
+    const ShownKeys keys(context.session);
     for (const DigestRound& round : TRY(stored_rounds(storage.store()))) {
         int bucket = 0;
         for (std::size_t at = 0; at < round.plan.size(); ++at) {
@@ -70,16 +72,15 @@ Status produce_digest_buckets(SystemViewContext& context, const VirtualTable::Em
             const bool same_shard = at > 0 && round.plan[at - 1].shard == range.shard;
             bucket = same_shard ? bucket + 1 : 1;
             const std::optional<Digest> agreed = round.agreed_bucket(jury, at);
-            const auto relation = relations.find(range.start.substr(0, sizeof(IndexId)));
             for (const auto& [node, answer] : round.answers) {
                 if (answer.buckets[at] == kNotHere) continue;
                 row.set("index", round.index)
                     .set("shard_id", range.shard.value)
-                    .set("bucket", bucket)
-                    .set("start_key", "\\x" + to_hex(range.start));
-                if (relation != relations.end()) row.set("relation", relation->second);
+                    .set("bucket", bucket);
+                keys.set_key(row, "start_key", range.start);
+                keys.set_relation(row, range.start);
                 row.set("node", node);
-                set_digest(row, answer.buckets[at], agreed);
+                set_digest(row, context, answer.buckets[at], agreed);
                 TRY(row.emit());
             }
         }
@@ -105,7 +106,9 @@ Status produce_scrub_progress(SystemViewContext& context, const VirtualTable::Em
         .set("buckets_checked", progress.buckets_checked)
         .set("rows_checked", progress.rows_checked)
         .set("differences", progress.differences);
-    if (!progress.message.empty()) row.set("message", progress.message);
+    // It may quote keys.
+    if (!progress.message.empty() && context.backend.roles().is_superuser())
+        row.set("message", progress.message);
     return row.emit();
 }
 

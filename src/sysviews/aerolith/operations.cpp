@@ -6,17 +6,26 @@
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
-/// What went wrong may quote somebody's data.
+
+/// An error may quote rows, so only superusers see it. A target may be the location of a backup, so
+/// roles without pg_read_all_settings see only those that name a table or an index of this database.
 Status produce_jobs(SystemViewContext& context, const VirtualTable::Emit& emit) {
     CatalogView& session = context.session;
-    const bool all =
-        Authority(session.catalog(), session.database()).is_superuser(session.current_role());
+    const Authority authority(session.catalog(), session.database());
+    const bool all = authority.is_superuser(session.current_role());
+    const bool sees_targets = authority.acts_as(session.current_role(), kReadAllSettingsRole);
+    std::set<std::string> names;
+    for (const auto& [oid, relation] : session.catalog().relations()) {
+        names.insert(relation->name);
+        for (const IndexDescriptor& index : relation->indexes) names.insert(index.name);
+    }
     RowBuilder row("aerolith", "jobs", emit);
     for (const auto& [node, jobs] :
          context.backend.parts().cluster_sessions.all_jobs(session.cancel_token())) {
         for (const JobRecord& job : jobs) {
             row.set("node", node).set("job", job.number).set("kind", job.kind);
-            row.set("target", job.target).set("state", name_of(job.state));
+            if (sees_targets || names.contains(job.target)) row.set("target", job.target);
+            row.set("state", name_of(job.state));
             row.set("started", job.started - kUnixMicrosAt2000);
             if (job.finished != 0) row.set("finished", job.finished - kUnixMicrosAt2000);
             row.set("done", job.done);

@@ -1,6 +1,5 @@
-#include "security/digest.h"
 #include "session/system_view_context.h"
-#include "sysviews/aerolith/relations_by_prefix.h"
+#include "sysviews/aerolith/shown_keys.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "txn/cluster_node.h"
@@ -21,15 +20,14 @@ Status produce_row_places(SystemViewContext& context, const VirtualTable::Emit& 
     ClusterNode* cluster = context.session.storage().cluster();
     if (!cluster) return {};
     RowBuilder row("aerolith", "row_places", emit);
-    const auto relations = relations_by_prefix(context.session.catalog());
+    const ShownKeys keys(context.session);
     const auto ranges = cluster->rows().placement().ranges();
     for (const PlacedRange& range : *ranges) {
-        const auto relation = relations.find(range.span.start.substr(0, sizeof(IndexId)));
         for (const RowHolder& holder : range.holders) {
-            if (relation != relations.end()) row.set("relation", relation->second);
-            row.set("start_key", "\\x" + to_hex(range.span.start))
-                .set("end_key", "\\x" + to_hex(range.span.end))
-                .set("replicas", range.replicas)
+            keys.set_relation(row, range.span.start);
+            keys.set_key(row, "start_key", range.span.start);
+            keys.set_key(row, "end_key", range.span.end);
+            row.set("replicas", range.replicas)
                 .set("placement", to_string(range.labels))
                 .set("node", holder.node)
                 .set("state", state_of(holder));

@@ -1,7 +1,7 @@
 #include "session/system_view_context.h"
 #include "storage/mvcc_store.h"
 #include "storage/segments/segment_store.h"
-#include "sysviews/aerolith/relations_by_prefix.h"
+#include "sysviews/aerolith/shown_keys.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 

@@ -1,4 +1,5 @@
 #include "catalog/authority.h"
+#include "catalog/built_in_access.h"
 #include "catalog/own_schema.h"
 #include "catalog/plpgsql_oids.h"
 #include "executor/statements/extension.h"
@@ -21,7 +22,7 @@ Status produce_pg_namespace(SystemViewContext& context, const VirtualTable::Emit
     return {};
 }
 
-/// Rights that schemas have from the start; pg_dump leaves those out.
+/// Rights that built-in objects have from the start; pg_dump leaves those out.
 Status produce_pg_init_privs(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_init_privs", emit);
     for (Oid oid : {kPgCatalogSchema, kPublicSchema, kInformationSchema, kAerolithSchema}) {
@@ -33,6 +34,17 @@ Status produce_pg_init_privs(SystemViewContext& context, const VirtualTable::Emi
                 .set("initprivs", acl_array(context.session, *schema.acl))
                 .emit());
     }
+    const auto emit_built_in = [&](Oid object, Oid system_table, AclKind kind) -> Status {
+        const std::optional<Acl> acl = initial_built_in_acl(kind, object);
+        if (!acl) return {};
+        row.set("objoid", object).set("classoid", system_table).set("objsubid", 0);
+        return row.set("privtype", 'i').set("initprivs", acl_array(context.session, *acl)).emit();
+    };
+    for (const BuiltInFunction& function : built_in_functions())
+        TRY(emit_built_in(function.oid, kClassOfProcedures, AclKind::kFunction));
+    for (const VirtualTable& table : VirtualTables::all())
+        if (table.schema != "information_schema")
+            TRY(emit_built_in(table.oid, kClassOfRelations, AclKind::kTable));
     return {};
 }
 
@@ -59,6 +71,7 @@ Status produce_pg_collation(SystemViewContext&, const VirtualTable::Emit& emit) 
 Status produce_pg_language(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_language", emit);
     auto language = [&](Oid oid, const char* name, Oid validator) -> RowBuilder& {
+        show_built_in_acl(row, "lanacl", context.session, AclKind::kLanguage, oid);
         return row.set("oid", oid)
             .set("lanname", name)
             .set("lanowner", kBootstrapRole)

@@ -1,3 +1,4 @@
+#include "catalog/built_in_access.h"
 #include "catalog/inheritance.h"
 #include "catalog/system_columns.h"
 #include "session/system_view_context.h"
@@ -113,9 +114,12 @@ Status produce_pg_attribute(SystemViewContext& context, const VirtualTable::Emit
     }
     for (const TableFact& fact : table_facts()) {
         if (fact.kind == 'r') TRY(emit_system_columns(row, fact.oid));
-        std::int64_t number = 0;
+        std::int16_t number = 0;
         for (const ColumnFact& column : fact.columns) {
-            TRY(attribute_part(row, fact.oid, ++number, column.name, declared_type(fact, column))
+            if (const Acl* acl = changed_built_in_acl(context.session.catalog(), AclKind::kColumn,
+                                                      fact.oid, ++number))
+                row.set("attacl", acl_array(context.session, *acl));
+            TRY(attribute_part(row, fact.oid, number, column.name, declared_type(fact, column))
                     .set("attnotnull", column.not_null)
                     .emit());
         }

@@ -132,6 +132,7 @@ Status produce_pg_class(SystemViewContext& context, const VirtualTable::Emit& em
         row.set("relam", fact.kind == 'r' ? kHeapMethod : kInvalidOid)
             .set("reltype", fact.oid)
             .set("relnatts", fact.columns.size());
+        show_built_in_acl(row, "relacl", context.session, AclKind::kTable, fact.oid);
         const RelationPtr keyed = VirtualTables::keys().relation(fact.oid);
         TRY(row.set("relhasrules", fact.kind == 'v').set("relhasindex", keyed != nullptr).emit());
         if (!keyed) continue;

@@ -1,3 +1,4 @@
+#include "catalog/built_in_access.h"
 #include "catalog/plpgsql_oids.h"
 #include "functions/registry.h"
 #include "functions/type_functions.h"
@@ -20,17 +21,12 @@ struct ProcedureFacts {
     bool strict;
 };
 
-Oid schema_of_function(const Signature& signature) {
-    return signature.schema.empty()                   ? kPgCatalogSchema
-           : signature.schema == "information_schema" ? kInformationSchema
-                                                      : kAerolithSchema;
-}
-
-Status emit_procedure(RowBuilder& row, const ProcedureFacts& facts) {
+Status emit_procedure(RowBuilder& row, CatalogView& session, const ProcedureFacts& facts) {
+    show_built_in_acl(row, "proacl", session, AclKind::kFunction, facts.oid);
     const Signature& signature = *facts.signature;
     row.set("oid", facts.oid)
         .set("proname", signature.name)
-        .set("pronamespace", schema_of_function(signature))
+        .set("pronamespace", find_built_in_function(facts.oid)->schema())
         .set("proowner", kBootstrapRole);
     row.set("prolang", kInternalLanguage)
         .set("procost", 1)
@@ -136,21 +132,25 @@ Status produce_pg_proc(SystemViewContext& context, const VirtualTable::Emit& emi
     const Registry& registry = Registry::instance();
     for (const ScalarFunction& function : registry.all_scalars()) {
         const FunctionSpec& spec = *function.spec;
-        TRY(emit_procedure(row, {spec.oid, &function.signature, 'f', spec.volatility,
-                                 spec.nulls == Nulls::kReturnNull}));
+        TRY(emit_procedure(row, context.session,
+                           {spec.oid, &function.signature, 'f', spec.volatility,
+                            spec.nulls == Nulls::kReturnNull}));
     }
     for (const AggregateFunction& function : registry.all_aggregates()) {
         TRY(emit_procedure(
-            row, {function.spec->oid, &function.signature, 'a', Volatility::kImmutable, false}));
+            row, context.session,
+            {function.spec->oid, &function.signature, 'a', Volatility::kImmutable, false}));
     }
     for (const WindowFunction& function : registry.all_windows()) {
         TRY(emit_procedure(
-            row, {function.spec->oid, &function.signature, 'w', Volatility::kImmutable, false}));
+            row, context.session,
+            {function.spec->oid, &function.signature, 'w', Volatility::kImmutable, false}));
     }
     for (const SetFunction& function : registry.all_sets()) {
         const SetFunctionSpec& spec = *function.spec;
-        TRY(emit_procedure(row, {spec.oid, &function.signature, 'f', spec.volatility,
-                                 spec.nulls == Nulls::kReturnNull}));
+        TRY(emit_procedure(row, context.session,
+                           {spec.oid, &function.signature, 'f', spec.volatility,
+                            spec.nulls == Nulls::kReturnNull}));
     }
     for (const TypeFunction& function : type_functions()) TRY(emit_type_function(row, function));
     for (const auto& [oid, routine] : context.session.catalog().routines())

@@ -15,8 +15,8 @@ constexpr std::string_view kNoTargets = "({QUERY :targetList <>})";
 /// Of PostgreSQL's node tree what tools read to follow keys through views: where columns come from.
 std::string target_tree(const RelationDescriptor& view, CatalogView& session) {
     BindEnvironment binding = session.bind_environment();
-    binding.role = kInvalidOid;
-    binding.ignores_policies = true;
+    binding.role = kBootstrapRole;
+    binding.purpose = BindPurpose::kDescribe;
     Parser parser;
     const auto parsed = parser.parse(view.view_sql);
     if (!parsed.ok()) return std::string(kNoTargets);

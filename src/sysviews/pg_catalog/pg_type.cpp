@@ -27,7 +27,8 @@ void set_functions(RowBuilder& row, const TypeIo& io) {
         .set("typanalyze", io.analyze);
 }
 
-Status emit_type(RowBuilder& row, const TypeInfo& type) {
+Status emit_type(RowBuilder& row, CatalogView& session, const TypeInfo& type) {
+    show_built_in_acl(row, "typacl", session, AclKind::kType, type.oid);
     row.set("oid", type.oid)
         .set("typname", type.name)
         .set("typnamespace", kPgCatalogSchema)
@@ -135,7 +136,7 @@ Status emit_own_type(RowBuilder& row, CatalogView& session, const TypeDescriptor
 
 Status produce_pg_type(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_type", emit);
-    for (const TypeInfo* type : all_types()) TRY(emit_type(row, *type));
+    for (const TypeInfo* type : all_types()) TRY(emit_type(row, context.session, *type));
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
         if (relation->row_type != kInvalidOid) TRY(emit_row_type(row, *relation));
     }

@@ -61,7 +61,7 @@ Status produce_pg_authid(SystemViewContext& context, const VirtualTable::Emit& e
         row.set("rolreplication", role->replication).set("rolbypassrls", role->bypass_row_security);
         row.set("rolconnlimit", role->connection_limit);
         if (!role->password.empty()) row.set("rolpassword", role->password);
-        if (!role->valid_until.empty()) row.set("rolvaliduntil", role->valid_until);
+        if (role->valid_until) row.set("rolvaliduntil", *role->valid_until);
         TRY(row.emit());
     }
     return {};

@@ -4,11 +4,10 @@
 #include <unistd.h>
 
 #include "runtime/blocking.h"
-#include "runtime/clock.h"
-#include "security/scram.h"
+#include "security/hash.h"
+#include "security/md5_password.h"
+#include "security/secure_random.h"
 #include "security/tls.h"
-#include "types/datetime/epoch.h"
-#include "types/type_info.h"
 #include "wire/auth/hba.h"
 #include "wire/auth/scram_exchange.h"
 #include "wire/protocol/message_reader.h"
@@ -18,7 +17,7 @@ namespace aerolith {
 
 namespace {
 
-constexpr std::int32_t kCleartextPassword = 3;
+constexpr std::int32_t kCleartextPassword = 3, kMd5Password = 5;
 
 Error refused(std::string message) {
     return Error(SqlState::kInvalidAuthorizationSpecification, std::move(message));
@@ -43,16 +42,6 @@ Status prove_peer(const Peer& peer, const WireShared& shared, std::string_view u
 Error password_failed(std::string_view user) {
     return error(SqlState::kInvalidPassword, "password authentication failed for user \"{}\"",
                  user);
-}
-
-/// VALID UNTIL of the role: a password that has expired proves nothing.
-bool has_expired(const RoleCredentials& role) {
-    const TypeInfo* type = find_type(type_oid::kTimestamptz);
-    if (role.valid_until.empty() || !type || !type->parse) return false;
-    std::string unused;
-    auto until = type->parse(role.valid_until, -1, FormatSettings(), unused);
-    std::int64_t now = system_clock().wall_micros() - kUnixMicrosAt2000;
-    return until.ok() && until->as<std::int64_t>() < now;
 }
 
 Result<std::string> ask_for_password(Peer& peer, std::string_view user) {
@@ -92,9 +81,18 @@ Status prove_certificate(Peer& peer, const WireShared& shared, ClientCertificate
 Status prove_password(Peer& peer, const std::optional<RoleCredentials>& role,
                       std::string_view user) {
     const std::string password = TRY(ask_for_password(peer, user));
-    auto verifier = ScramVerifier::parse(role ? role->password_verifier : "");
-    if (!verifier || !verify_password(*verifier, password)) return password_failed(user);
-    return {};
+    if (matches_password(role ? role->password_verifier : "", user, password)) return {};
+    return password_failed(user);
+}
+
+Status prove_md5(Peer& peer, std::string_view stored, std::string_view user) {
+    const std::string salt = secure_random_bytes(4);
+    MessageWriter(peer.channel().output(), 'R').int32(kMd5Password).bytes(salt);
+    auto frame = TRY(peer.channel().wait_frame(nullptr));
+    if (!frame) return password_failed(user);
+    MessageReader body(frame->body);
+    if (equal_secrets(TRY(body.text()), md5_password(stored.substr(3), salt))) return {};
+    return password_failed(user);
 }
 
 Error no_rule(const Peer& peer, std::string_view user, std::string_view database, bool rejected) {
@@ -122,9 +120,10 @@ Status authenticate(Peer& peer, WireShared& shared, const SessionOptions& asked)
     if (rule->method == HbaMethod::kLdap) TRY(prove_to_directory(peer, shared, rule->ldap, user));
     std::optional<RoleCredentials> role = TRY(shared.backend.credentials(asked));
     peer.channel().return_to_io_thread();
-    if (role && has_expired(*role)) role->password_verifier.clear();
     if (rule->method == HbaMethod::kPassword) TRY(prove_password(peer, role, user));
-    if (rule->method == HbaMethod::kScram) {
+    if (rule->method == HbaMethod::kMd5 && role && is_md5_password(role->password_verifier)) {
+        TRY(prove_md5(peer, role->password_verifier, user));
+    } else if (rule->method == HbaMethod::kScram || rule->method == HbaMethod::kMd5) {
         std::string verifier = role ? role->password_verifier : "";
         if (!TRY(exchange_scram(peer, user, verifier, shared.mock_secret)))
             return password_failed(user);

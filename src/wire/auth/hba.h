@@ -17,7 +17,8 @@ enum class HbaMethod : std::uint8_t {
     kScram,
     kPassword,
     kCertificate,
-    kLdap
+    kLdap,
+    kMd5  ///< SCRAM, unless the role has an MD5 hash
 };
 /// What a client has to show besides: any certificate of the authority, or one with its role for a common name.
 enum class ClientCertificate : std::uint8_t { kNone, kAny, kOfUser };

@@ -23,7 +23,7 @@ std::vector<std::string> texts_of(const std::vector<HbaRule::Word>& words) {
 AccessRule described(const HbaRule& rule) {
     constexpr std::string_view kTypes[] = {"local", "host", "hostssl", "hostnossl"};
     constexpr std::string_view kMethods[] = {"trust",    "reject", "peer", "scram-sha-256",
-                                             "password", "cert",   "ldap"};
+                                             "password", "cert",   "ldap", "md5"};
     AccessRule shown{.type = std::string(kTypes[static_cast<int>(rule.kind)]),
                      .databases = texts_of(rule.databases),
                      .users = texts_of(rule.users),

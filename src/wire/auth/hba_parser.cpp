@@ -68,7 +68,8 @@ Result<HbaRule::Kind> parse_kind(const std::string& word) {
 Result<HbaMethod> parse_method(const std::string& word, bool is_local) {
     if (word == "trust") return HbaMethod::kTrust;
     if (word == "reject") return HbaMethod::kReject;
-    if (word == "scram-sha-256" || word == "md5") return HbaMethod::kScram;
+    if (word == "scram-sha-256") return HbaMethod::kScram;
+    if (word == "md5") return HbaMethod::kMd5;
     if (word == "password") return HbaMethod::kPassword;
     if (word == "peer") {
         if (!is_local) return invalid("peer authentication is only supported on local sockets");

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "common/statement_boundary.h"
+#include "security/base64.h"
 
 namespace aerolith {
 namespace {
@@ -27,6 +28,15 @@ bool names_this_machine(std::string_view host) {
     boost::system::error_code wrong;
     const auto address = boost::asio::ip::make_address(std::string(host), wrong);
     return host == "localhost" || (!wrong && address.is_loopback());
+}
+
+HttpLogin login_of(std::string_view authorization) {
+    constexpr std::string_view kScheme = "Basic ";
+    if (!authorization.starts_with(kScheme)) return {};
+    const std::string text = base64_decode(authorization.substr(kScheme.size())).value_or("");
+    const std::size_t colon = text.find(':');
+    if (colon == text.npos) return {};
+    return {text.substr(0, colon), text.substr(colon + 1)};
 }
 
 class BeastServer final : public HttpServer {
@@ -97,18 +107,20 @@ class BeastServer final : public HttpServer {
         const auto found =
             std::ranges::find(routes_, target.substr(0, target.find('?')), &HttpRoute::path);
         if (found == routes_.end()) return write(exchange, {404, "not found\n"});
-        if (!found->waits) return write(exchange, answer_of(*found));
+        if (!found->waits) return write(exchange, answer_of(*found, *exchange));
         boost::asio::post(waiting_routes_, [this, exchange = exchange, found]() mutable {
-            boost::asio::post(loop_, [exchange = std::move(exchange), answer = answer_of(*found)] {
+            HttpAnswer made = answer_of(*found, *exchange);
+            boost::asio::post(loop_, [exchange = std::move(exchange), answer = std::move(made)] {
                 write(exchange, answer);
             });
         });
     }
 
-    static HttpAnswer answer_of(const HttpRoute& route) {
+    static HttpAnswer answer_of(const HttpRoute& route, const Exchange& exchange) {
         bool threw = false;
-        Result<HttpAnswer> answer =
-            guarded(threw, [&]() -> Result<HttpAnswer> { return route.answer(); });
+        Result<HttpAnswer> answer = guarded(threw, [&]() -> Result<HttpAnswer> {
+            return route.answer(login_of(exchange.request[http::field::authorization]));
+        });
         return answer.ok() ? std::move(*answer) : HttpAnswer{500, answer.error().message() + "\n"};
     }
 
@@ -119,6 +131,9 @@ class BeastServer final : public HttpServer {
         response.set(http::field::content_type, answer.content_type);
         response.set(http::field::cache_control, "no-store");
         response.set("X-Content-Type-Options", "nosniff");
+        if (answer.status == 401)
+            response.set(http::field::www_authenticate,
+                         R"(Basic realm="AerolithDB", charset="UTF-8")");
         response.content_length(answer.body.size());
         if (exchange->request.method() != http::verb::head)
             response.body() = std::move(answer.body);

@@ -1,5 +1,6 @@
 #include "wire/net/connection.h"
 
+#include "runtime/clock.h"
 #include "runtime/fiber.h"
 #include "wire/start_up.h"
 
@@ -26,7 +27,8 @@ Connection::Connection(IoThread& thread, WireShared& shared, Transport::Socket s
     : thread_(thread),
       shared_(shared),
       transport_(std::move(socket)),
-      address_(std::move(address)) {
+      address_(std::move(address)),
+      accepted_nanos_(system_clock().monotonic_nanos()) {
     thread_.connections().insert(this);
     shared_.connections.fetch_add(1);
 }
@@ -56,6 +58,16 @@ void Connection::abandon_unless_session() {
     } else if (input_event_) {
         input_event_->set();
     }
+}
+
+bool Connection::evict_oldest_login(IoThread& thread) {
+    Connection* oldest = nullptr;
+    for (Connection* each : thread.connections())
+        if (!each->conversation_ && !each->closed_ &&
+            (!oldest || each->accepted_nanos_ < oldest->accepted_nanos_))
+            oldest = each;
+    if (oldest) oldest->abandon_unless_session();
+    return oldest != nullptr;
 }
 
 void Connection::close_hard() {
@@ -98,6 +110,7 @@ void Connection::run_fiber() {
 bool Connection::open_session() {
     session_ = start_up(*this, shared_);
     if (!session_) return false;
+    shared_.sessions.fetch_add(1);
     disarm_timer();
     session_->cancel_token().set_listener([weak = weak_from_this(), &thread = thread_] {
         thread.post([weak] {
@@ -143,6 +156,7 @@ void Connection::finish() {
     write_some();
     conversation_.reset();
     if (auto session = std::move(session_)) {
+        shared_.sessions.fetch_sub(1);
         session->cancel_token().set_listener(nullptr);
         session->set_notification_listener(nullptr);
         session.reset();

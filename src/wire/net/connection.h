@@ -31,6 +31,9 @@ class Connection final : public Channel,
     /// their tokens).
     void abandon_unless_session();
     void close_hard();
+    /// Closes the connection of the thread that has waited longest without logging in. Returns false
+    /// if there is none.
+    static bool evict_oldest_login(IoThread& thread);
 
     // Channel, on the fiber.
     std::string& output() override { return output_; }
@@ -97,6 +100,7 @@ class Connection final : public Channel,
     Transport transport_;
     PeerAddress address_;
     FrameStage stage_ = FrameStage::kStartUp;
+    const std::int64_t accepted_nanos_;
 
     std::vector<char> incoming_;  // read, not yet the fiber's
     std::string sending_;         // handed over, not yet all in the socket

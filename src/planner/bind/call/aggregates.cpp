@@ -1,6 +1,7 @@
 #include "planner/bind/call/aggregates.h"
 
 #include "planner/bind/call/arguments.h"
+#include "planner/bind/call/calls.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/query/sort_items.h"
@@ -145,13 +146,12 @@ Result<ExprPtr> bind_aggregate(BindContext& context, const ast::FunctionCall& ca
 Result<ExprPtr> bind_ordered_set(BindContext& context, const ast::FunctionCall& call,
                                  std::vector<ExprPtr> arguments, const Scope& scope,
                                  ExprPlace place) {
-    std::string_view schema = call.name.qualified() ? call.name.parts[0] : std::string_view{};
     std::string_view name = call.name.base();
     std::size_t direct = arguments.size();
     for (const ast::SortItem& item : call.order_by)
         arguments.push_back(TRY(bind_expr(context, *item.expr, scope, place)));
-    ResolvedCall resolved = TRY(
-        resolve_function(schema, name, arguments, call.variadic, context.coercer, call.location));
+    ResolvedCall resolved =
+        TRY(resolve_call(context, call.name, arguments, call.variadic, call.location));
     if (resolved.kind != CallKind::kAggregate) {
         return error(SqlState::kWrongObjectType,
                      "WITHIN GROUP specified, but {} is not an aggregate function", name)

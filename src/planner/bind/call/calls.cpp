@@ -1,5 +1,7 @@
 #include "planner/bind/call/calls.h"
 
+#include "catalog/built_in_access.h"
+#include "functions/registry.h"
 #include "planner/bind/call/aggregates.h"
 #include "planner/bind/call/arguments.h"
 #include "planner/bind/call/inline_call.h"
@@ -44,6 +46,13 @@ Status refuse_aggregate_clauses(const ast::FunctionCall& call) {
                                : "ORDER BY",
                  call.name.base())
         .at(call.location);
+}
+
+bool is_library_function(const ast::ObjectName& name) {
+    return name.qualified() && name.parts[0] == "aerolith" &&
+           std::ranges::any_of(Registry::instance().scalars(name.base()), [](const auto* function) {
+               return function_rule(function->spec->oid) == BuiltInRule::kLibrary;
+           });
 }
 
 std::string types_of(const std::vector<ExprPtr>& arguments) {
@@ -111,17 +120,26 @@ Result<ExprPtr> make_call(BindContext& context, const ast::FunctionCall& call,
 
 Result<ResolvedCall> resolve_call(BindContext& context, const ast::ObjectName& name,
                                   std::span<const ExprPtr> arguments, bool variadic_call,
-                                  int location) {
+                                  int location, bool is_syntax) {
     const RoutineScope routines{context.environment.catalog, context.environment.search_path};
     const std::string_view schema = name.qualified() ? name.parts[0] : std::string_view{};
+    if (!is_syntax && !is_library_function(name)) TRY(context.names.use_schema_of(name));
     ResolvedCall resolved = TRY(resolve_function(schema, name.base(), arguments, variadic_call,
                                                  context.coercer, location, &routines));
+    if (!is_syntax && !context.names_internal_functions && is_internal_function(resolved.oid()))
+        return error(SqlState::kInsufficientPrivilege, "permission denied for function {}",
+                     name.base())
+            .detail("The function is internal and cannot be called from SQL.")
+            .at(location);
     const Routine* routine = resolved.scalar ? resolved.scalar->routine
                              : resolved.set  ? resolved.set->routine
                                              : nullptr;
     if (resolved.aggregate)
         routine = context.environment.catalog.routines().find(resolved.aggregate->spec->oid).get();
-    if (!routine) return resolved;
+    if (!routine) {
+        TRY(context.uses.use_function(resolved.oid()));
+        return resolved;
+    }
     TRY(context.uses.use_routine(*routine));
     context.names.note_name(routine->descriptor, name.qualified(), name.location);
     return resolved;
@@ -132,7 +150,9 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
     if (call.name.parts.size() > 2)
         return not_supported("a function name of three parts", call.location);
     std::string_view name = call.name.base();
-    if (name == "aerolith_assign_part") return bind_part_assignment(context, call, scope, place);
+    if (name == "aerolith_assign_part" && context.environment.variables &&
+        call.arguments.size() == 2 && call.arguments[0].value->kind == ast::ExprKind::kIndirection)
+        return bind_part_assignment(context, call, scope, place);
     if (const auto kept = context.parameters.without_void(call.arguments);
         kept.size() < call.arguments.size()) {
         ast::FunctionCall shorter = call;
@@ -168,8 +188,8 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
     if (call.within_group)
         return bind_ordered_set(context, call, std::move(arguments), scope, place);
     const std::size_t known_routines = context.uses.routines().size();
-    ResolvedCall resolved =
-        TRY(resolve_call(context, call.name, arguments, call.variadic, call.location));
+    ResolvedCall resolved = TRY(
+        resolve_call(context, call.name, arguments, call.variadic, call.location, call.sql_syntax));
     if (call.over || resolved.kind == CallKind::kWindow)
         return bind_window_call(context, call, resolved, std::move(arguments), scope, place);
     if (resolved.scalar && resolved.scalar->routine && resolved.scalar->routine->is_procedure()) {
@@ -218,6 +238,7 @@ Result<ExprPtr> call_builtin(BindContext& context, std::string_view name,
                              std::vector<ExprPtr> arguments, int location) {
     ResolvedCall resolved =
         TRY(resolve_function("pg_catalog", name, arguments, false, context.coercer, location));
+    TRY(context.uses.use_function(resolved.oid()));
     arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
     ExprPtr bound =
         make_expr(ExprKind::kFunction, {resolved.result}, std::move(arguments), location);

@@ -11,10 +11,11 @@ class BindContext;
 class Scope;
 struct ResolvedCall;
 
-/// Built-in functions, and those of the catalog that the search path finds.
+/// Built-in functions, and those of the catalog that the search path finds. `is_syntax`: the parser
+/// chose the name, so it may be that of an internal function.
 Result<ResolvedCall> resolve_call(BindContext& context, const ast::ObjectName& name,
                                   std::span<const ExprPtr> arguments, bool variadic_call,
-                                  int location);
+                                  int location, bool is_syntax = false);
 Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& call,
                               const Scope& scope, ExprPlace place);
 Result<BoundCall> bind_call(BindContext& context, const ast::FunctionCall& call);

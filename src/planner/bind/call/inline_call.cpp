@@ -43,6 +43,8 @@ bool can_inline(const Routine& routine) {
 ExprPtr inline_call(BindContext& context, const Routine& routine, std::size_t known_routines,
                     const std::vector<ExprPtr>& arguments, int location) {
     const FunctionDescriptor& function = routine.descriptor;
+    // Generated SQL is bound without the session's search path, which the body may need.
+    if (!context.environment.constrained_tables.empty()) return nullptr;
     if (context.recorder.is_on() || context.environment.inlined.size() >= kDeepest ||
         !can_inline(routine) || arguments.size() != function.parameters.size() ||
         std::ranges::find(context.environment.inlined, function.oid) !=

@@ -8,12 +8,15 @@ BindContext::BindContext(BindEnvironment& environment, ParameterTypes& parameter
       uses(environment),
       coercer(environment.eval, parameters,
               {environment.catalog, environment.search_path,
-               [this](const Routine& routine) { return uses.use_routine(routine); }}),
-      names(environment),
+               [this](const ScalarFunction& function) {
+                   return function.routine ? uses.use_routine(*function.routine)
+                                           : uses.use_function(function.spec->oid);
+               }}),
+      names(environment, uses),
       row_types(environment.catalog),
       recorder(uses),
       ctes(*this),
-      policies(*this, environment.ignores_policies) {}
+      policies(*this) {}
 
 Scope& BindContext::new_scope(const Scope* parent) {
     return *scopes_.emplace_back(std::make_unique<Scope>(parent));

@@ -44,6 +44,8 @@ class BindContext {
     FormRecorder recorder;
     CommonTables ctes;
     RowSecurity policies;
+    /// Set only while SQL is bound that the server wrote without any text of a user.
+    bool names_internal_functions = false;
     RuleBinder* rules = nullptr;  // of the change that is being bound
 
     /// What the outermost query has to tell the statement: see BoundStatement.

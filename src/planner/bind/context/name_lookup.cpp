@@ -1,8 +1,8 @@
 #include "planner/bind/context/name_lookup.h"
 
-#include "catalog/authority.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/expressions.h"
+#include "planner/bind/context/statement_uses.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -32,6 +32,21 @@ Result<std::vector<std::int32_t>> modifier_numbers(const ast::TypeName& name) {
 
 }  // namespace
 
+Result<const SchemaDescriptor*> NameLookup::find_schema(std::string_view name, int location) const {
+    if (name == "pg_temp") name = environment_.temporary_schema;
+    const SchemaDescriptor* schema = environment_.catalog.find_schema(name);
+    const bool is_users_name = depth_ == 0 && environment_.constrained_tables.empty();
+    if (!schema || !is_users_name || name == environment_.temporary_schema) return schema;
+    Status usable = uses_.use_schema(schema->oid);
+    if (!usable.ok()) return usable.take_error().at(location);
+    return schema;
+}
+
+Status NameLookup::use_schema_of(const ast::ObjectName& name) const {
+    if (name.qualified()) TRY(find_schema(name.parts[name.parts.size() - 2], name.location));
+    return {};
+}
+
 Result<RelationPtr> NameLookup::find_relation(const ast::RelationName& name,
                                               bool missing_ok) const {
     const Catalog& catalog = environment_.catalog;
@@ -42,16 +57,7 @@ Result<RelationPtr> NameLookup::find_relation(const ast::RelationName& name,
             .at(name.location);
     }
     if (!name.schema.empty()) {
-        const SchemaDescriptor* schema = catalog.find_schema(
-            name.schema == "pg_temp" ? environment_.temporary_schema : name.schema);
-        bool checked = schema && environment_.role != kInvalidOid && depth_ == 0;
-        if (checked &&
-            !(Authority(catalog, environment_.database_oid).on(environment_.role, *schema) &
-              privilege::kUsage)) {
-            return error(SqlState::kInsufficientPrivilege, "permission denied for schema {}",
-                         schema->name)
-                .at(name.location);
-        }
+        const SchemaDescriptor* schema = TRY(find_schema(name.schema, name.location));
         RelationPtr found = schema ? catalog.find_relation(schema->oid, name.name) : nullptr;
         if (found || missing_ok) return found;
         return error(SqlState::kUndefinedTable, "relation \"{}.{}\" does not exist", name.schema,
@@ -100,6 +106,7 @@ Result<Type> NameLookup::bind_type_name(const ast::TypeName& name) const {
         full += (full.empty() ? "" : ".") + std::string(part);
     bool known_schema = !name.name.qualified() || name.name.parts[0] == "pg_catalog";
     const TypeInfo* info = known_schema ? find_type_by_name(name.name.base()) : nullptr;
+    if (!info) TRY(use_schema_of(name.name));
     if (!info) info = find_own_type(name.name);
     if (!info && name.name.base().starts_with('_')) {
         std::vector<std::string_view> parts(name.name.parts.begin(), name.name.parts.end());

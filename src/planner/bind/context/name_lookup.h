@@ -9,12 +9,20 @@
 
 namespace aerolith {
 
+class StatementUses;
 struct TypeInfo;
 
 /// Finds the relations and types that names stand for, by their schemas or by the search path.
 class NameLookup {
   public:
-    explicit NameLookup(const BindEnvironment& environment) : environment_(environment) {}
+    NameLookup(const BindEnvironment& environment, StatementUses& uses)
+        : environment_(environment), uses_(uses) {}
+
+    /// Returns the schema that qualifies a name, or null if there is none. Fails with 42501 if the
+    /// user wrote the name and lacks USAGE.
+    Result<const SchemaDescriptor*> find_schema(std::string_view name, int location) const;
+    /// The same check for a name that may be unqualified.
+    Status use_schema_of(const ast::ObjectName& name) const;
 
     Result<RelationPtr> find_relation(const ast::RelationName& name, bool missing_ok = false) const;
     Result<Type> bind_type_name(const ast::TypeName& name) const;
@@ -46,6 +54,7 @@ class NameLookup {
     const TypeInfo* find_own_type(const ast::ObjectName& name) const;
 
     const BindEnvironment& environment_;
+    StatementUses& uses_;
     int depth_ = 0;
     std::vector<Named>* named_ = nullptr;
 };

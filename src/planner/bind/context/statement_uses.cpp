@@ -57,19 +57,31 @@ void StatementUses::note_columns(const Expr& expr) {
     });
 }
 
+void StatementUses::add_object(ObjectAccess access) {
+    if (std::ranges::find(objects_, access) == objects_.end()) objects_.push_back(access);
+}
+
+Status StatementUses::use_schema(Oid schema) {
+    add_object({AclKind::kSchema, schema});
+    return Authority(environment_.catalog, environment_.database_oid)
+        .require(environment_.role, AclKind::kSchema, schema);
+}
+
+Status StatementUses::use_function(Oid function) {
+    if (!is_executable() || calls_ == Calls::kNotMade) return {};
+    add_object({AclKind::kFunction, function});
+    if (calls_ == Calls::kDeferred) return {};
+    return Authority(environment_.catalog, environment_.database_oid)
+        .require(environment_.role, AclKind::kFunction, function);
+}
+
+bool StatementUses::is_constrained(const RelationDescriptor& table) const {
+    return (check_as_ == kInvalidOid || check_as_ == table.owner) &&
+           std::ranges::count(environment_.constrained_tables, table.oid) > 0;
+}
+
 Status StatementUses::use_routine(const Routine& routine) {
-    const FunctionDescriptor& function = routine.descriptor;
-    const Authority authority(environment_.catalog, environment_.database_oid);
-    const Oid role = reader();
-    const Acl acl = effective_acl(function.acl, AclKind::kFunction, function.owner);
-    if (role != kInvalidOid &&
-        !(authority.granted(role, acl, AclKind::kFunction) & privilege::kExecute)) {
-        return error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
-                     function.aggregate       ? "aggregate"
-                     : routine.is_procedure() ? "procedure"
-                                              : "function",
-                     function.name);
-    }
+    TRY(use_function(routine.descriptor.oid));
     if (std::ranges::none_of(routines_, [&](const auto& known) { return known.get() == &routine; }))
         routines_.push_back(routine.shared_from_this());
     return {};
@@ -77,6 +89,8 @@ Status StatementUses::use_routine(const Routine& routine) {
 
 void StatementUses::note_inlined(const Routine& routine, std::size_t known,
                                  const StatementUses& body) {
+    if (calls_ != Calls::kNotMade)
+        for (const ObjectAccess& access : body.objects_) add_object(access);
     for (const RoutinePtr& called : body.routines_) {
         if (std::ranges::find(routines_, called) == routines_.end()) routines_.push_back(called);
     }

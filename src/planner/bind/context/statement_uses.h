@@ -12,7 +12,10 @@ namespace aerolith {
 /// What a statement uses, and in whose name: tables to lock, privileges to check, functions to keep.
 class StatementUses {
   public:
-    explicit StatementUses(const BindEnvironment& environment) : environment_(environment) {}
+    enum class Calls : std::uint8_t { kChecked, kDeferred, kNotMade };
+
+    explicit StatementUses(const BindEnvironment& environment)
+        : environment_(environment), purpose_(environment.purpose) {}
 
     /// Whose rights count for what is bound now.
     Oid reader() const { return check_as_ != kInvalidOid ? check_as_ : environment_.role; }
@@ -42,8 +45,22 @@ class StatementUses {
     /// For expressions of the table's own: nobody needs a privilege for what they read.
     [[nodiscard]] ScopedValue<bool> pause_notes() { return {notes_columns_, false}; }
 
-    /// 42501 unless the reader may call it.
+    /// Notes a call of a function of any kind. Fails with 42501 unless the current user may execute
+    /// it or the check is deferred.
+    Status use_function(Oid function);
     Status use_routine(const Routine& routine);
+    /// Notes that a name was qualified by the schema. Fails with 42501 without USAGE.
+    Status use_schema(Oid schema);
+    /// Leaves EXECUTE to check_access(), which the result of a whole statement has to pass.
+    [[nodiscard]] ScopedValue<Calls> defer_checks() { return {calls_, Calls::kDeferred}; }
+    /// For expressions that are only compared with others and never evaluated.
+    [[nodiscard]] ScopedValue<Calls> without_calls() { return {calls_, Calls::kNotMade}; }
+    const std::vector<ObjectAccess>& objects() const { return objects_; }
+    /// See BindPurpose::kDescribe.
+    void describe_only() { purpose_ = BindPurpose::kDescribe; }
+    bool is_executable() const { return purpose_ == BindPurpose::kExecute; }
+    /// Returns whether the policies of the table are left out; see BindEnvironment::constrained_tables.
+    bool is_constrained(const RelationDescriptor& table) const;
     /// A call of `routine` was replaced by its body, which `body` has bound. `known`: how many
     /// routines there were before the call was resolved.
     void note_inlined(const Routine& routine, std::size_t known, const StatementUses& body);
@@ -62,7 +79,12 @@ class StatementUses {
     };
     RelationAccess& access_as(Oid relation, Oid role);
 
+    void add_object(ObjectAccess access);
+
     const BindEnvironment& environment_;
+    BindPurpose purpose_;
+    Calls calls_ = Calls::kChecked;
+    std::vector<ObjectAccess> objects_;
     Oid check_as_ = kInvalidOid;
     std::vector<TableUse> tables_;
     std::vector<RelationAccess> accesses_;

@@ -189,6 +189,7 @@ Result<ExprPtr> bind_operator(BindContext& context, const ast::Operator& op, con
                               ExprPlace place) {
     using Kind = ast::OperatorKind;
     std::string_view name = op.name.base();
+    TRY(context.names.use_schema_of(op.name));
     const std::string full_name = operator_text(op.name);
     switch (op.op_kind) {
         case Kind::kIn:

@@ -128,6 +128,7 @@ Result<IndexExpressions> bind_index(BindContext& context, const RelationDescript
 }
 
 void bind_scan_indexes(BindContext& context, LogicalScan& scan) {
+    const auto compared_only = context.uses.without_calls();
     for (const IndexDescriptor& index : scan.table->indexes) {
         if (!has_expressions(index)) continue;
         Result<IndexExpressions> bound = bind_index(context, *scan.table, index, scan.columns);

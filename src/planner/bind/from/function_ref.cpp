@@ -46,6 +46,7 @@ Result<std::vector<SetFunctionItem>> bind_many_unnest(BindContext& context,
         one.push_back(TRY(bind_expr(context, *argument.value, scope, ExprPlace::kFunctionInFrom)));
         ResolvedCall resolved = TRY(
             resolve_function("pg_catalog", "unnest", one, false, context.coercer, call.location));
+        TRY(context.uses.use_function(resolved.oid()));
         SetFunctionItem item;
         item.function = resolved.set;
         item.arguments = TRY(convert_arguments(context, resolved, std::move(one)));
@@ -102,8 +103,9 @@ Result<SetFunctionItem> bind_from_function(BindContext& context, const ast::Expr
             arguments.push_back(
                 TRY(bind_expr(context, *argument.value, scope, ExprPlace::kFunctionInFrom)));
         TRY(order_named_arguments(context, *function, arguments));
-        ResolvedCall resolved = TRY(
-            resolve_call(context, function->name, arguments, function->variadic, call.location));
+        ResolvedCall resolved =
+            TRY(resolve_call(context, function->name, arguments, function->variadic, call.location,
+                             function->sql_syntax));
         // A row of several columns is read as one in FROM, also where there is only one.
         const Routine* routine = resolved.scalar ? resolved.scalar->routine : nullptr;
         if (!routine && resolved.set) routine = resolved.set->routine;

@@ -49,6 +49,8 @@ Result<LogicalPtr> bind_sequence_ref(BindContext& context, const RelationDescrip
         "pg_catalog.aerolith_sequence_column({0}, 2) AS log_cnt, "
         "pg_catalog.aerolith_sequence_column({0}, 3) = 1 AS is_called",
         sequence.oid);
+    const ScopedValue path(context.environment.search_path, std::vector<Oid>{kPgCatalogSchema});
+    const ScopedValue trusted(context.names_internal_functions, true);
     return bind_view(context, view, ref, scope);
 }
 
@@ -134,7 +136,8 @@ Result<LogicalPtr> bind_relation_ref(BindContext& context, const ast::RelationRe
     auto find_virtual = [&](std::string_view schema) -> Result<LogicalPtr> {
         const VirtualTable* table = VirtualTables::find(schema, ref.name.name);
         if (!table) return LogicalPtr{};
-        if (table->for_superusers) context.uses.access(table->oid).needed |= privilege::kSelect;
+        if (!ref.name.schema.empty()) TRY(context.names.find_schema(schema, ref.name.location));
+        context.uses.access(table->oid).needed |= privilege::kSelect;
         if (table->view_sql.empty())
             return finish(scan_virtual(context, *table, alias, scope), schema);
         auto view = std::make_shared<RelationDescriptor>();
@@ -164,6 +167,11 @@ Result<LogicalPtr> bind_relation_ref(BindContext& context, const ast::RelationRe
         }
     }
     if (!relation) relation = TRY(context.names.find_relation(ref.name));
+    if (relation->temporary &&
+        context.names.schema_name(*relation) != context.environment.temporary_schema &&
+        context.uses.is_executable() && context.environment.constrained_tables.empty())
+        return Error(SqlState::kFeatureNotSupported,
+                     "cannot access temporary tables of other sessions");
     context.names.note_name(*relation, !ref.name.schema.empty(), ref.name.location);
     if (relation->kind == RelationKind::kView && relation->oid != target) {
         TRY(check_views_allowed(context, *relation));

@@ -25,7 +25,9 @@ std::vector<ExprPtr>* recheck_of(LogicalModify& modify) {
 }  // namespace
 
 Result<bool> RowSecurity::is_secured(const RelationDescriptor& table) const {
-    if (!table.row_security || is_ignored_ || context_.uses.reader() == kInvalidOid) return false;
+    if (!table.row_security || !context_.uses.is_executable() ||
+        context_.uses.is_constrained(table))
+        return false;
     const Authority authority(context_.environment.catalog, context_.environment.database_oid);
     if (!has_row_security(table, context_.uses.reader(), authority)) return false;
     if (TRY(context_.environment.eval.setting("row_security", true)) == "on") return true;

@@ -13,10 +13,8 @@ class BindContext;
 /// error.
 class RowSecurity {
   public:
-    RowSecurity(BindContext& context, bool is_ignored)
-        : context_(context), is_ignored_(is_ignored) {}
+    explicit RowSecurity(BindContext& context) : context_(context) {}
 
-    void ignore() { is_ignored_ = true; }
     /// Whether it decides which rows of the table the reader sees.
     Result<bool> is_secured(const RelationDescriptor& table) const;
     /// Puts a barrier above the scan of the table.
@@ -33,7 +31,6 @@ class RowSecurity {
                                                 const std::vector<ScanColumn>& row, bool is_write);
 
     BindContext& context_;
-    bool is_ignored_;
     std::vector<Oid> secured_;  // tables whose policies are being bound, the innermost last
 };
 

@@ -64,8 +64,8 @@ Result<SimpleView> SimpleView::of(const RelationDescriptor& descriptor,
     SimpleView view{.statement = TRY(Parser().parse(descriptor.view_sql)).front()};
     view.obstacle = obstacle_in_clauses(view.query());
     if (!view.obstacle.empty()) return view;
-    environment.role = kInvalidOid;
-    environment.ignores_policies = true;
+    environment.role = kBootstrapRole;
+    environment.purpose = BindPurpose::kDescribe;
     ParameterTypes none;
     BindContext context(environment, none);
     const auto& from = view.query().from[0]->as<ast::RelationRef>();

@@ -1,0 +1,235 @@
+#include "catalog/built_in_access.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <unordered_map>
+
+#include "catalog/plpgsql_oids.h"
+#include "catalog/predefined_roles.h"
+#include "functions/registry.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+enum class RuleSubject : std::uint8_t { kFunction, kRelation, kSetting };
+
+struct DeclaredRule {
+    RuleSubject subject;
+    Oid oid;
+    std::string_view name;
+    BuiltInRule rule;
+};
+
+constexpr DeclaredRule kDeclaredRules[] = {
+#define FUNCTION_WITH_OID(oid, rule) {RuleSubject::kFunction, oid, {}, BuiltInRule::rule},
+#define FUNCTION(name, rule) {RuleSubject::kFunction, kInvalidOid, name, BuiltInRule::rule},
+#define RELATION(name, rule) {RuleSubject::kRelation, kInvalidOid, name, BuiltInRule::rule},
+#define SETTING(name, rule) {RuleSubject::kSetting, kInvalidOid, name, BuiltInRule::rule},
+#include "catalog/tables/access.def"
+#include "postgresql/access.def"
+#undef FUNCTION_WITH_OID
+#undef FUNCTION
+#undef RELATION
+#undef SETTING
+};
+
+constexpr Language kLanguages[] = {{12, "internal", false},
+                                   {13, "c", false},
+                                   {14, "sql", true},
+                                   {kPlpgsqlLanguage, "plpgsql", true}};
+
+std::string with_argument_types(std::string_view name, const Signature& signature) {
+    std::vector<std::string> types;
+    types.reserve(signature.arguments.size());
+    for (Oid type : signature.arguments) types.push_back(format_type({type}));
+    return fmt::format("{}({})", name, fmt::join(types, ","));
+}
+
+BuiltInRule rule_named(RuleSubject subject, std::string_view name) {
+    static const auto rules = [] {
+        std::map<std::pair<RuleSubject, std::string_view>, BuiltInRule> all;
+        for (const DeclaredRule& declared : kDeclaredRules)
+            if (!declared.name.empty()) all[{declared.subject, declared.name}] = declared.rule;
+        return all;
+    }();
+    const auto found = rules.find({subject, name});
+    return found == rules.end() ? BuiltInRule::kUndeclared : found->second;
+}
+
+BuiltInRule rule_of_signature(const Signature& signature) {
+    const std::string name = signature.schema.empty()
+                                 ? std::string(signature.name)
+                                 : fmt::format("{}.{}", signature.schema, signature.name);
+    const BuiltInRule rule = rule_named(RuleSubject::kFunction, name);
+    if (rule != BuiltInRule::kUndeclared) return rule;
+    return rule_named(RuleSubject::kFunction, with_argument_types(name, signature));
+}
+
+Acl acl_of_rule(BuiltInRule rule, AclKind kind, Privileges granted) {
+    Acl acl{{kBootstrapRole, kBootstrapRole, all_privileges(kind), 0}};
+    const auto grant_to = [&](Oid role) { acl.push_back({role, kBootstrapRole, granted, 0}); };
+    if (rule == BuiltInRule::kPublic) grant_to(kInvalidOid);
+    if (rule == BuiltInRule::kMonitor) grant_to(kMonitorRole);
+    if (rule == BuiltInRule::kStatistics) grant_to(kReadAllStatsRole);
+    return acl;
+}
+
+auto key_of_entry(const BuiltInAcl& entry) {
+    return std::tuple(entry.kind, entry.object, entry.column);
+}
+
+}  // namespace
+
+BuiltInRule function_rule(Oid function) {
+    static const auto rules = [] {
+        std::unordered_map<Oid, BuiltInRule> all;
+        for (const DeclaredRule& declared : kDeclaredRules)
+            if (declared.oid != kInvalidOid) all[declared.oid] = declared.rule;
+        for (const BuiltInFunction& own : built_in_functions())
+            if (!all.contains(own.oid)) all[own.oid] = rule_of_signature(*own.signature);
+        return all;
+    }();
+    const auto found = rules.find(function);
+    return found == rules.end() ? BuiltInRule::kUndeclared : found->second;
+}
+
+BuiltInRule relation_rule(const VirtualTable& table) {
+    return rule_named(RuleSubject::kRelation, table.schema + "." + table.name);
+}
+
+BuiltInRule setting_rule(std::string_view name) {
+    return rule_named(RuleSubject::kSetting, name);
+}
+
+std::string_view rule_name(BuiltInRule rule) {
+    constexpr std::string_view kNames[] = {"",
+                                           "internal",
+                                           "superuser",
+                                           "pg_monitor",
+                                           "pg_read_all_stats",
+                                           "pg_read_all_settings",
+                                           "library",
+                                           "public"};
+    return kNames[static_cast<std::size_t>(rule)];
+}
+
+bool is_internal_function(Oid function) {
+    return function < kFirstUserOid && function_rule(function) <= BuiltInRule::kInternal;
+}
+
+Oid BuiltInFunction::schema() const {
+    if (signature->schema.empty()) return kPgCatalogSchema;
+    return signature->schema == "information_schema" ? kInformationSchema : kAerolithSchema;
+}
+
+const std::vector<BuiltInFunction>& built_in_functions() {
+    static const auto functions = [] {
+        std::vector<BuiltInFunction> all;
+        const auto add = [&](const auto& list, char kind) {
+            for (const auto& function : list)
+                all.push_back({function.spec->oid, &function.signature, kind});
+        };
+        const Registry& registry = Registry::instance();
+        add(registry.all_scalars(), 'f');
+        add(registry.all_sets(), 'f');
+        add(registry.all_aggregates(), 'a');
+        add(registry.all_windows(), 'w');
+        std::ranges::sort(all, {}, &BuiltInFunction::oid);
+        return all;
+    }();
+    return functions;
+}
+
+const BuiltInFunction* find_built_in_function(Oid oid) {
+    const std::vector<BuiltInFunction>& all = built_in_functions();
+    const auto found = std::ranges::lower_bound(all, oid, {}, &BuiltInFunction::oid);
+    return found != all.end() && found->oid == oid ? &*found : nullptr;
+}
+
+const Language* find_language(std::string_view name) {
+    const auto* found = std::ranges::find(kLanguages, name, &Language::name);
+    return found == std::end(kLanguages) ? nullptr : found;
+}
+
+const Language* find_language(Oid oid) {
+    const auto* found = std::ranges::find(kLanguages, oid, &Language::oid);
+    return found == std::end(kLanguages) ? nullptr : found;
+}
+
+std::optional<Acl> initial_built_in_acl(AclKind kind, Oid object) {
+    if (kind == AclKind::kFunction) {
+        const BuiltInRule rule = function_rule(object);
+        if (rule >= BuiltInRule::kLibrary) return std::nullopt;
+        return acl_of_rule(rule, kind, privilege::kExecute);
+    }
+    if (kind != AclKind::kTable) return std::nullopt;
+    const VirtualTable& table = *VirtualTables::find(object);
+    const Privileges updates = table.name == "pg_settings" ? privilege::kUpdate : 0;
+    return acl_of_rule(relation_rule(table), kind, privilege::kSelect | updates);
+}
+
+const Acl* changed_built_in_acl(const Catalog& catalog, AclKind kind, Oid object,
+                                std::int16_t column) {
+    const SchemaDescriptor* schema = catalog.schema(kPgCatalogSchema);
+    if (!schema) return nullptr;
+    const std::tuple key(static_cast<std::uint8_t>(kind), object, column);
+    const auto found = std::ranges::lower_bound(schema->built_in_acls, key, {}, key_of_entry);
+    return found != schema->built_in_acls.end() && key_of_entry(*found) == key ? &found->acl
+                                                                               : nullptr;
+}
+
+std::optional<Acl> built_in_acl(const Catalog& catalog, AclKind kind, Oid object) {
+    if (const Acl* changed = changed_built_in_acl(catalog, kind, object)) return *changed;
+    return initial_built_in_acl(kind, object);
+}
+
+void set_built_in_acl(SchemaDescriptor& pg_catalog, AclKind kind, Oid object, std::int16_t column,
+                      const std::optional<Acl>& acl) {
+    std::vector<BuiltInAcl>& entries = pg_catalog.built_in_acls;
+    const std::tuple key(static_cast<std::uint8_t>(kind), object, column);
+    auto at = std::ranges::lower_bound(entries, key, {}, key_of_entry);
+    if (at != entries.end() && key_of_entry(*at) == key) at = entries.erase(at);
+    if (acl) entries.insert(at, {static_cast<std::uint8_t>(kind), object, column, *acl});
+}
+
+std::string describe(const BuiltInAcl& entry) {
+    const auto kind = static_cast<AclKind>(entry.kind);
+    if (kind == AclKind::kType) return "type " + format_type({entry.object});
+    if (const Language* language = find_language(entry.object);
+        language && kind == AclKind::kLanguage)
+        return fmt::format("language {}", language->name);
+    if (const BuiltInFunction* function = find_built_in_function(entry.object);
+        function && kind == AclKind::kFunction)
+        return "function " + with_argument_types(function->signature->name, *function->signature);
+    const VirtualTable* table = VirtualTables::find(entry.object);
+    if (!table) return fmt::format("object {}", entry.object);
+    const std::string name =
+        fmt::format("{} {}{}", table->is_view ? "view" : "table",
+                    table->schema == "pg_catalog" ? "" : table->schema + ".", table->name);
+    if (entry.column == 0) return name;
+    return fmt::format("column {} of {}",
+                       table->columns[static_cast<std::size_t>(entry.column) - 1].name, name);
+}
+
+RelationDescriptor system_relation(const VirtualTable& table, const Catalog& catalog) {
+    RelationDescriptor relation;
+    relation.oid = table.oid;
+    relation.name = table.name;
+    relation.owner = kBootstrapRole;
+    relation.kind = table.is_view ? RelationKind::kView : RelationKind::kTable;
+    relation.acl = built_in_acl(catalog, AclKind::kTable, table.oid);
+    for (const VirtualTable::Column& known : table.columns) {
+        ColumnDescriptor& column = relation.columns.emplace_back();
+        column.number = static_cast<std::int16_t>(relation.columns.size());
+        column.name = known.name;
+        column.type = known.type;
+        if (const Acl* acl =
+                changed_built_in_acl(catalog, AclKind::kColumn, table.oid, column.number))
+            column.acl = *acl;
+    }
+    return relation;
+}
+
+}  // namespace aerolith

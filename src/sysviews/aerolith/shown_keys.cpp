@@ -1,0 +1,46 @@
+#include "sysviews/aerolith/shown_keys.h"
+
+#include "executor/rows/table_format.h"
+#include "security/digest.h"
+
+namespace aerolith {
+
+std::map<std::string, Oid> relations_by_prefix(const Catalog& catalog) {
+    std::map<std::string, Oid> relations;
+    for (const auto& [oid, relation] : catalog.relations()) {
+        for (const IndexDescriptor& index : relation->indexes)
+            relations[index_prefix(index.storage)] = index.oid;
+        if (relation->overflow != 0) relations[index_prefix(relation->overflow)] = oid;
+        if (relation->storage != 0) relations[index_prefix(relation->storage)] = oid;
+    }
+    return relations;
+}
+
+ShownKeys::ShownKeys(CatalogView& session)
+    : catalog_(session.catalog()),
+      authority_(catalog_, session.database()),
+      role_(session.current_role()),
+      relations_(relations_by_prefix(catalog_)) {}
+
+Oid ShownKeys::relation_of(const std::string& key) const {
+    const auto found = relations_.find(key.substr(0, sizeof(IndexId)));
+    return found == relations_.end() ? kInvalidOid : found->second;
+}
+
+bool ShownKeys::may_show(const std::string& key) const {
+    if (key.size() <= sizeof(IndexId) || authority_.is_superuser(role_)) return true;
+    const Oid oid = relation_of(key);
+    RelationPtr table = catalog_.relation(oid);
+    if (!table) table = catalog_.index(oid).table;
+    return table && authority_.reads_all_of(role_, *table);
+}
+
+void ShownKeys::set_relation(RowBuilder& row, const std::string& key) const {
+    if (const Oid relation = relation_of(key)) row.set("relation", relation);
+}
+
+void ShownKeys::set_key(RowBuilder& row, std::string_view column, const std::string& key) const {
+    if (may_show(key)) row.set(column, "\\x" + to_hex(key));
+}
+
+}  // namespace aerolith
