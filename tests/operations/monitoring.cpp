@@ -7,14 +7,18 @@
 namespace aerolith::testing {
 namespace {
 
-/// "200 alive\n"; "0 " when nobody answers.
-std::string http_get(int port, const std::string& path, const char* header = nullptr) {
+constexpr const char* kWatcher = "watcher:sees all";
+
+/// "200 alive\n"; "0 " when nobody answers. `login` is "user:password".
+std::string http_get(int port, const std::string& path, const char* login = nullptr,
+                     const char* header = nullptr) {
     std::string body;
     long status = 0;
     CURL* curl = curl_easy_init();
     curl_slist* headers = header ? curl_slist_append(nullptr, header) : nullptr;
     curl_easy_setopt(curl, CURLOPT_URL, fmt::format("http://127.0.0.1:{}{}", port, path).c_str());
     curl_easy_setopt(curl, CURLOPT_NOPROXY, "*");
+    curl_easy_setopt(curl, CURLOPT_USERPWD, login);
     curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, &body);
     curl_easy_setopt(
@@ -29,9 +33,10 @@ std::string http_get(int port, const std::string& path, const char* header = nul
     return fmt::format("{} {}", status, body);
 }
 
-void await_http(int port, const std::string& path, const std::string& part) {
+void await_http(int port, const std::string& path, const std::string& part,
+                const char* login = nullptr) {
     std::string seen;
-    wait_until([&] { return (seen = http_get(port, path)).find(part) != seen.npos; },
+    wait_until([&] { return (seen = http_get(port, path, login)).find(part) != seen.npos; },
                [&] { return fmt::format("{} stays without {}: {}", path, part, seen); });
 }
 
@@ -146,11 +151,22 @@ void http_tells_the_truth(Cluster& cluster) {
     expect_part(metrics, "# TYPE aerolith_errors_total counter\naerolith_errors_total 1\n");
     expect_part(metrics, "\naerolith_statement_duration_seconds_count 1\n");
     expect_part(metrics, "\naerolith_peer_connected{node=\"2\"} 1\n");
-    expect_part(http_get(port, "/"), "200 <!doctype html>");
+    client.ask(
+        "CREATE ROLE watcher LOGIN PASSWORD 'sees all' IN ROLE pg_monitor; "
+        "CREATE ROLE plain LOGIN PASSWORD 'x'; CREATE ROLE no_login PASSWORD 'x' IN ROLE "
+        "pg_monitor; "
+        "CREATE ROLE expired LOGIN PASSWORD 'x' VALID UNTIL '2020-01-01' IN ROLE pg_monitor");
+    for (const char* path : {"/", "/status.json"}) {
+        expect_part(http_get(port, path), "401 ");
+        for (const char* login :
+             {"watcher:x", "plain:x", "no_login:x", "expired:x", "postgres:", "nobody:x"})
+            expect_part(http_get(port, path, login), "401 ");
+    }
+    expect_part(http_get(port, "/", kWatcher), "200 <!doctype html>");
     expect_part(http_get(port, "/none"), "404 ");
-    expect_part(http_get(port, "/status.json", "Host: example.org"), "403 ");
+    expect_part(http_get(port, "/status.json", kWatcher, "Host: example.org"), "403 ");
     client.expect_rows(fmt::format("SELECT jsonb_array_length($json${}$json$::jsonb -> 'nodes')",
-                                   http_get(port, "/status.json").substr(4)),
+                                   http_get(port, "/status.json", kWatcher).substr(4)),
                        "3");
 
     client.ask("ALTER NODE 1 DRAIN");
@@ -160,10 +176,11 @@ void http_tells_the_truth(Cluster& cluster) {
     cluster.signal(2, SIGKILL);
     cluster.signal(3, SIGKILL);
     await_http(port, "/ready", "503 this node knows of no leader");
-    await_http(port, "/status.json", R"({"node":3,"answers":false,)");
+    await_http(port, "/status.json", R"({"node":3,"answers":false,)", kWatcher);
     cluster.signal(1, SIGKILL);
-    cluster.start(1, options);
+    cluster.start(1, {"--http-port", std::to_string(port), "--no-console"});
     await_http(port, "/health", "200 alive");
+    expect_part(http_get(port, "/", kWatcher), "404 ");
     expect_part(http_get(port, "/ready"), "503 the database system is starting up");
 }
 

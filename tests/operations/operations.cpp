@@ -85,6 +85,8 @@ void expect_part(const std::string& text, const std::string& part) {
 int main(int argc, char** argv) {
     using namespace aerolith::testing;
     const std::map<std::string, decltype(&monitoring)> tests{
+        {"access", access_control},
+        {"every_function", every_function},
         {"backup_files", backup_files},
         {"backup_faults", backup_faults},
         {"archive_faults", archive_faults},

@@ -11,6 +11,8 @@
 namespace aerolith::testing {
 
 // The tests. `argument`: of the command line; empty: none.
+void access_control(const std::string& binary, const std::string& argument);
+void every_function(const std::string& binary, const std::string& argument);
 void backup_files(const std::string& binary, const std::string& argument);
 void backup_faults(const std::string& binary, const std::string& argument);
 void archive_faults(const std::string& binary, const std::string& argument);

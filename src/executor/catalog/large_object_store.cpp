@@ -1,6 +1,7 @@
 #include "executor/catalog/large_object_store.h"
 
 #include "catalog/descriptor_codec.h"
+#include "executor/statements/authorize.h"
 #include "executor/statements/statement_context.h"
 #include "txn/transaction_manager.h"
 
@@ -75,6 +76,7 @@ Result<LargeObjectDescriptor> LargeObjectStore::lock(Oid object) {
 }
 
 Result<Oid> LargeObjectStore::create(Oid object, StatementContext& statement) {
+    TRY(require_existing_role(statement));
     const bool is_given = object != kInvalidOid;
     for (;;) {
         if (!is_given) object = TRY(statement.new_oid());

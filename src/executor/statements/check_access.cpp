@@ -50,6 +50,12 @@ Status check_relation(Oid role, const RelationAccess& access, const Catalog& cat
                  access.relation);
 }
 
+bool is_of_another_session(Oid relation, CatalogView& context) {
+    const RelationPtr table = context.catalog().relation(relation);
+    return table && table->temporary && table->has_rows() &&
+           context.catalog().schema(table->schema)->name != context.temporary_schema_name();
+}
+
 Error history_denied(const RelationDescriptor& table, std::string reason) {
     return error(SqlState::kInsufficientPrivilege,
                  "permission denied to read the history of table {}", table.name)
@@ -66,6 +72,9 @@ Status check_privileges(std::span<const RelationAccess> relations,
         const Oid role = access.role != kInvalidOid ? access.role : user;
         if (!authority.is_superuser(role))
             TRY(check_relation(role, access, context.catalog(), authority));
+        if (is_of_another_session(access.relation, context))
+            return Error(SqlState::kFeatureNotSupported,
+                         "cannot access temporary tables of other sessions");
     }
     if (authority.is_superuser(user)) return {};
     for (const ObjectAccess& access : objects)

@@ -8,7 +8,8 @@ namespace aerolith {
 
 /// Checks each relation as the role that it carries, and functions and schemas as the current user.
 /// The result depends only on the catalog and the current user, so a plan may cache it.
-/// Fails with 42501, also for an object that the catalog does not have.
+/// Fails with 42501, also for an object that the catalog does not have, and with 0A000 for a
+/// temporary table of another session.
 Status check_privileges(std::span<const RelationAccess> relations,
                         std::span<const ObjectAccess> objects, CatalogView& context);
 

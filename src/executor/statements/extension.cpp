@@ -37,17 +37,17 @@ Status require_owner(const ExtensionDescriptor& extension, StatementContext& con
 
 Status install(const AvailableExtension& source, std::string_view schema,
                StatementContext& context) {
-    const DatabaseDescriptor& database = *context.catalog().databases().at(context.database());
-    if (!(authority_of(context).on(context.current_role(), database) & privilege::kCreate))
-        return error(SqlState::kInsufficientPrivilege,
-                     "permission denied to create extension \"{}\"", source.name)
-            .hint("Must have CREATE privilege on current database to create this extension.");
     // The other extensions are trusted, as in PostgreSQL.
     if (source.name == "pg_stat_statements" &&
         !authority_of(context).is_superuser(context.current_role()))
         return error(SqlState::kInsufficientPrivilege,
                      "permission denied to create extension \"{}\"", source.name)
             .hint("Must be superuser to create this extension.");
+    const DatabaseDescriptor& database = *context.catalog().databases().at(context.database());
+    if (!(authority_of(context).on(context.current_role(), database) & privilege::kCreate))
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied to create extension \"{}\"", source.name)
+            .hint("Must have CREATE privilege on current database to create this extension.");
     ast::RelationName name;
     name.schema = schema;
     name.name = source.name;

@@ -119,6 +119,7 @@ class Grant {
                              "cannot use IN SCHEMA clause when using GRANT/REVOKE ON SCHEMAS");
             schemas.push_back(schema->oid);
         }
+        TRY(require_existing_role(context_));
         if (roles.empty()) roles.push_back(context_.current_role());
         if (schemas.empty()) schemas.push_back(kInvalidOid);
         for (Oid role : roles) {
@@ -202,18 +203,23 @@ class Grant {
         AclChange change = change_;
         change.grantor = best_grantor(authority, context_.catalog(), context_.current_role(),
                                       options_from, owner, wanted, allowed, kind);
-        if (!allowed && !authority.granted(context_.current_role(), options_from, kind))
-            return denied;
+        // A privilege on the table counts for a column, pg_read_all_data included.
+        const Privileges held =
+            authority.granted(context_.current_role(), options_from,
+                              kind == AclKind::kColumn ? AclKind::kTable : kind);
+        if (!allowed && !(held & all_privileges(kind))) return denied;
+        const std::string object =
+            kind == AclKind::kColumn ? std::string(name) : fmt::format("\"{}\"", name);
         change.privileges = wanted & allowed;
         bool all_asked = statement_.privileges.empty();
         if (!change.privileges)
-            warn(statement_.is_grant ? "no privileges were granted for \"{}\""
-                                     : "no privileges could be revoked for \"{}\"",
-                 name);
+            warn(statement_.is_grant ? "no privileges were granted for {}"
+                                     : "no privileges could be revoked for {}",
+                 object);
         else if (change.privileges != wanted && !all_asked) {
-            warn(statement_.is_grant ? "not all privileges were granted for \"{}\""
-                                     : "not all privileges could be revoked for \"{}\"",
-                 name);
+            warn(statement_.is_grant ? "not all privileges were granted for {}"
+                                     : "not all privileges could be revoked for {}",
+                 object);
         }
         Acl changed = effective_acl(acl, kind, owner);
         TRY(apply_change(change, owner, changed));
@@ -328,8 +334,12 @@ class Grant {
             ColumnDescriptor& column = changed.columns[static_cast<std::size_t>(number) - 1];
             Acl options = before;
             if (column.acl) options.insert(options.end(), column.acl->begin(), column.acl->end());
-            TRY(change_acl(column.acl, AclKind::kColumn, relation.owner, options, privileges,
-                           column.name, permission_denied(relation)));
+            TRY(change_acl(
+                column.acl, AclKind::kColumn, relation.owner, options, privileges,
+                fmt::format("column \"{}\" of relation \"{}\"", column.name, relation.name),
+                error(SqlState::kInsufficientPrivilege,
+                      "permission denied for column \"{}\" of relation \"{}\"", column.name,
+                      relation.name)));
         }
         TRY(changed.oid < kFirstUserOid ? put_system_relation(changed)
                                         : context_.store().put(changed));

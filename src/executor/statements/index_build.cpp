@@ -148,6 +148,7 @@ Error while_building(Error failure, const RelationDescriptor& table, StatementCo
     }
     if (failure.state() != SqlState::kUniqueViolation) return failure;
     constexpr std::string_view kExists = " already exists.";
+    if (detail.empty()) detail = "Duplicate keys exist.";
     if (detail.ends_with(kExists))
         detail.replace(detail.size() - kExists.size(), kExists.size(), " is duplicated.");
     return error(SqlState::kUniqueViolation, "could not create unique index \"{}\"", index)

@@ -263,6 +263,7 @@ Result<RelationPtr> TableBuilder::add_owned_sequence(ColumnDescriptor& column,
     sequence.sequence = options;
     sequence.sequence->owner_table = table_.oid;
     sequence.sequence->owner_column = column.number;
+    TRY(require_create(table_.schema, context_));
     TRY(claim_relation_name(table_.schema, sequence.name, sequence.oid, context_));
     TRY(context_.store().put(sequence));
     TRY(context_.catalog_changed());

@@ -1,6 +1,7 @@
 // Keys and other indexes of a table.
 #include "catalog/index_methods.h"
 #include "catalog/operator_classes/operator_class.h"
+#include "executor/statements/authorize.h"
 #include "executor/statements/definitions.h"
 #include "executor/statements/extension.h"
 #include "executor/statements/storage_clauses.h"
@@ -157,6 +158,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     constraint.deferrable = syntax.deferrable;
     constraint.deferred = syntax.initially_deferred;
     index.constraint = constraint.oid;
+    TRY(require_create(table_.schema, context_));
     TRY(claim_relation_name(table_.schema, index.name, index.oid, context_));
     tell_of_index(primary ? "PRIMARY KEY" : "UNIQUE", index.name);
     table_.indexes.insert(primary ? table_.indexes.begin() : table_.indexes.end(),
@@ -213,6 +215,7 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     constraint.kind = 'x';
     constraint.index = index.oid;
     index.constraint = constraint.oid;
+    TRY(require_create(table_.schema, context_));
     TRY(claim_relation_name(table_.schema, index.name, index.oid, context_));
     tell_of_index("EXCLUDE", index.name);
     table_.indexes.push_back(std::move(index));

@@ -14,7 +14,7 @@ Result<Value> look_up(Backend& session, const std::vector<Value>& arguments) {
     if (found.ok()) return Value::of<std::int32_t>({type}, static_cast<std::int32_t>(*found));
     const SqlState why = found.error().state();
     if (why == SqlState::kInvalidName || why == SqlState::kSyntaxError ||
-        why == SqlState::kFeatureNotSupported)
+        why == SqlState::kFeatureNotSupported || why == SqlState::kInsufficientPrivilege)
         return found.take_error();
     return Value::null({type});
 }
@@ -41,9 +41,6 @@ Result<Value> schema_name(Backend& session, const std::vector<Value>& arguments)
 
 Result<Value> always_true(Backend&, const std::vector<Value>&) {
     return Value::boolean(true);
-}
-Result<Value> always_false(Backend&, const std::vector<Value>&) {
-    return Value::boolean(false);
 }
 
 /// As PostgreSQL has them: 4 for UPDATE, 8 for INSERT, 16 for DELETE.
@@ -85,6 +82,12 @@ Result<Value> role_by_exact_name(Backend& session, const std::vector<Value>& arg
                 : Value::null({type_oid::kOid});
 }
 
+Result<Value> is_other_temp_schema(Backend& session, const std::vector<Value>& arguments) {
+    const SchemaDescriptor* schema = session.catalog().schema(oid_at(arguments, 0));
+    return Value::boolean(schema && schema->name.starts_with(kTemporarySchema) &&
+                          schema->name != session.temporary_schema_name());
+}
+
 constexpr CatalogFunction kLookupFunctions[] = {
     {"aerolith_role", role_by_exact_name},
     {"to_regclass", look_up<type_oid::kRegclass>},
@@ -99,7 +102,7 @@ constexpr CatalogFunction kLookupFunctions[] = {
     {"getdatabaseencoding", database_encoding},
     {"schema_name", schema_name},
     {"pg_relation_is_publishable", always_true},
-    {"pg_is_other_temp_schema", always_false},
+    {"pg_is_other_temp_schema", is_other_temp_schema},
     {"pg_relation_is_updatable", relation_is_updatable},
     {"pg_column_is_updatable", column_is_updatable},
     {"pg_get_replica_identity_index", replica_identity_index},

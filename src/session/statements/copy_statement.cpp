@@ -237,7 +237,10 @@ Result<std::string> execute_copy(const ast::Statement& syntax, std::string_view,
         if (!authority_of(session).acts_as(session.current_role(), kExecuteServerProgramRole))
             return Error(SqlState::kInsufficientPrivilege,
                          "must be superuser or have privileges of the pg_execute_server_program "
-                         "role to COPY to or from an external program");
+                         "role to COPY to or from an external program")
+                .hint(
+                    "Anyone can COPY to stdout or from stdin. psql's \\copy command also works for "
+                    "anyone.");
         return not_supported("COPY with a program of the server");
     }
     CopyOptions options =

@@ -7,24 +7,20 @@
 
 namespace aerolith {
 
-/// An error may quote rows, so only superusers see it. A target may be the location of a backup, so
-/// roles without pg_read_all_settings see only those that name a table or an index of this database.
+/// An error may quote rows, so only superusers see it. A target that is the location of a backup is
+/// hidden like the setting aerolith.backup_to.
 Status produce_jobs(SystemViewContext& context, const VirtualTable::Emit& emit) {
     CatalogView& session = context.session;
     const Authority authority(session.catalog(), session.database());
     const bool all = authority.is_superuser(session.current_role());
     const bool sees_targets = authority.acts_as(session.current_role(), kReadAllSettingsRole);
-    std::set<std::string> names;
-    for (const auto& [oid, relation] : session.catalog().relations()) {
-        names.insert(relation->name);
-        for (const IndexDescriptor& index : relation->indexes) names.insert(index.name);
-    }
     RowBuilder row("aerolith", "jobs", emit);
     for (const auto& [node, jobs] :
          context.backend.parts().cluster_sessions.all_jobs(session.cancel_token())) {
         for (const JobRecord& job : jobs) {
             row.set("node", node).set("job", job.number).set("kind", job.kind);
-            if (sees_targets || names.contains(job.target)) row.set("target", job.target);
+            if (sees_targets || job.target.find('/') == std::string::npos)
+                row.set("target", job.target);
             row.set("state", name_of(job.state));
             row.set("started", job.started - kUnixMicrosAt2000);
             if (job.finished != 0) row.set("finished", job.finished - kUnixMicrosAt2000);

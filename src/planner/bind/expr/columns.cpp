@@ -175,7 +175,9 @@ Result<ExprPtr> bind_system_column(BindContext& context, const ScopeTable& table
     }
     if (QueryRecord* record = context.recorder.current())
         record->system_columns[read->id] = {read->name, table.system->front().id};
-    return make_column(read->id, read->type, location);
+    ExprPtr value = make_column(read->id, read->type, location);
+    context.uses.note_columns(*value);
+    return value;
 }
 
 Status expand_star(BindContext& context, const ast::ColumnRef& ref, const Scope& scope,

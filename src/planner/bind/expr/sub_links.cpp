@@ -70,6 +70,7 @@ Result<ExprPtr> bind_quantified(BindContext& context, const ast::SubLink& link,
         return error(SqlState::kSyntaxError, "subquery has too few columns").at(link.location);
     if (tests.size() > 1 && name != "=" && name != "<>")
         return not_supported("ordering comparison of rows with a subquery", link.location);
+    TRY(context.names.use_schema_of(link.operator_name));
     std::vector<ExprPtr> parts;
     const SetCalls calls = context.set_calls;
     for (std::size_t i = 0; i < tests.size(); ++i) {

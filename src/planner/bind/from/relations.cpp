@@ -167,11 +167,6 @@ Result<LogicalPtr> bind_relation_ref(BindContext& context, const ast::RelationRe
         }
     }
     if (!relation) relation = TRY(context.names.find_relation(ref.name));
-    if (relation->temporary &&
-        context.names.schema_name(*relation) != context.environment.temporary_schema &&
-        context.uses.is_executable() && context.environment.constrained_tables.empty())
-        return Error(SqlState::kFeatureNotSupported,
-                     "cannot access temporary tables of other sessions");
     context.names.note_name(*relation, !ref.name.schema.empty(), ref.name.location);
     if (relation->kind == RelationKind::kView && relation->oid != target) {
         TRY(check_views_allowed(context, *relation));
