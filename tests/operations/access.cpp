@@ -194,6 +194,12 @@ void views_show_no_keys(Client& admin, Client& app) {
     app.expect_rows(shows_keys, "f|f|f");
     admin.ask("ALTER TABLE people DISABLE ROW LEVEL SECURITY; REVOKE SELECT ON people FROM app");
     app.expect_rows(shows_keys, "f|f|f");
+    app.ask(R"(DO $$ DECLARE name text; found bool; BEGIN
+        FOR name IN SELECT r.name FROM aerolith.access_rules r WHERE kind = 'relation' AND r.name ^@ 'aerolith.' LOOP
+            EXECUTE format('SELECT bool_or(v::text ~ $1) FROM %s v', name)
+                INTO found USING 'hidden@|' || encode('hidden@', 'hex');
+            ASSERT found IS NOT TRUE, name || ' shows a key';
+        END LOOP; END $$)");
 
     const TemporaryDirectory backups;
     admin.ask(fmt::format("BACKUP CLUSTER TO 'file://{}'", backups.path()));

@@ -89,6 +89,9 @@ Error RowChecks::failure(const RowCheck& check) const {
         case RowCheck::Kind::kViewOption:
             return error(SqlState::kWithCheckOptionViolation,
                          "new row violates check option for view \"{}\"", check.name);
+        case RowCheck::Kind::kViewOfOldRow:
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "conflicting row is not visible through view \"{}\"", check.name);
         case RowCheck::Kind::kPolicy:
             return error(SqlState::kInsufficientPrivilege,
                          "new row violates row-level security policy{} for table \"{}\"", named,

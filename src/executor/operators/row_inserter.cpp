@@ -140,6 +140,7 @@ Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const
             .read_latest(existing, {&latest, 1}));
     // Before any expression of the statement sees the row: an error or a notice could print it.
     TRY(check_as_named(RowCheck::Kind::kPolicyOfOldRow, Change::kUpdate, existing));
+    TRY(check_as_named(RowCheck::Kind::kViewOfOldRow, Change::kUpdate, existing));
     Chunk both = existing;
     both.columns.insert(both.columns.end(), proposed.columns.begin(), proposed.columns.end());
     if (conflict_where_) {

@@ -24,8 +24,16 @@ Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
             row.push_back(
                 {column.number, static_cast<ColumnId>(row.size() + 1), column.name, column.type});
     }
-    IndexExpressions bound = TRY(Binder(environment, parameters).bind_index(*table_, index, row));
+    const auto bind = [&] {
+        return Binder(environment, parameters).bind_index(*table_, index, row);
+    };
     auto made = std::make_unique<Index>();
+    Result<IndexExpressions> as_role = bind();
+    if (!as_role.ok() && as_role.error().state() == SqlState::kInsufficientPrivilege) {
+        made->denial = as_role.take_error();
+        environment.role = kBootstrapRole;
+    }
+    IndexExpressions bound = TRY(made->denial ? bind() : std::move(as_role));
     made->oid = index.oid;
     auto evaluator = [&](ExprPtr expr) {
         rewrite(expr, [](ExprPtr& node) {
@@ -56,6 +64,7 @@ Result<IndexKeys::Values> IndexKeys::compute(const IndexDescriptor& index, const
     Values out;
     if (!has_expressions(index)) return out;
     Index* prepared = TRY(prepare(index));
+    if (prepared->denial && !is_deleted_) return prepared->denial->clone();
     Chunk one = rows;
     one.select(std::make_shared<Selection>(Selection{static_cast<std::uint32_t>(row)}));
     for (const EvaluatorPtr& condition : prepared->predicate) {

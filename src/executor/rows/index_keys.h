@@ -1,5 +1,6 @@
 #pragma once
 
+#include "common/scoped_value.h"
 #include "executor/context.h"
 #include "executor/expression/evaluator.h"
 
@@ -19,9 +20,13 @@ class IndexKeys {
     Result<Values> compute(const IndexDescriptor& index, const Chunk& rows, std::size_t row);
     /// Whether compute() needs nothing of the session from now on.
     bool runs_anywhere(const IndexDescriptor& index);
+    /// While the result lives, compute() needs no EXECUTE privilege: it only finds the entries of a
+    /// deleted row, which takes no call in PostgreSQL.
+    [[nodiscard]] ScopedValue<bool> for_deleted_row() { return {is_deleted_, true}; }
 
   private:
     struct Index {
+        std::optional<Error> denial;  // the current role may not call one of its functions
         Oid oid = kInvalidOid;
         std::vector<ExprPtr> exprs;
         std::vector<EvaluatorPtr> columns, predicate;
@@ -31,6 +36,7 @@ class IndexKeys {
     RelationPtr table_;
     ExecContext& context_;
     std::vector<std::unique_ptr<Index>> indexes_;
+    bool is_deleted_ = false;
 };
 
 }  // namespace aerolith

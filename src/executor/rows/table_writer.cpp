@@ -273,6 +273,7 @@ Status TableWriter::erase(std::string_view key, const Chunk& rows, std::size_t r
     TRY(context_.transaction.erase(key, moved_to));
     TRY(note_change(key));
     if (counts_) counts_->wrote(format_->table().oid, Count::kDeleted, 1);
+    const auto deleted = index_keys_.for_deleted_row();
     return change_entries(&before, nullptr);
 }
 

@@ -300,6 +300,12 @@ void TableAlteration::mark_dropped(RelationDescriptor& table, std::int16_t numbe
 Status TableAlteration::change_owner(const ast::AlterTableCommand& command) {
     Oid owner = TRY(role_of(*command.owner, context_))->oid;
     if (owner == table_->owner) return {};
+    if (const RelationPtr table =
+            table_->sequence ? context_.catalog().relation(table_->sequence->owner_table) : nullptr)
+        return error(SqlState::kFeatureNotSupported, "cannot change owner of sequence \"{}\"",
+                     table_->name)
+            .detail(fmt::format("Sequence \"{}\" is linked to table \"{}\".", table_->name,
+                                table->name));
     TRY(new_owner(*command.owner, context_));
     TRY(require_may_receive(owner, table_->schema, context_));
     std::vector<RelationPtr> owned{table_};

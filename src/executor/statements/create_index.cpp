@@ -1,4 +1,5 @@
 #include "executor/expression/evaluator.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/index_build.h"
@@ -15,6 +16,7 @@ namespace {
 Status try_constant_conditions(const RelationDescriptor& table, const IndexDescriptor& index,
                                StatementContext& context) {
     if (index.predicate_sql.empty()) return {};
+    const ActingAs owner(table.owner, context);
     std::vector<ScanColumn> row;
     for (const ColumnDescriptor& column : table.columns)
         if (!column.dropped)

@@ -1,3 +1,4 @@
+#include "executor/statements/acting_as.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/filled_table.h"
 #include "executor/statements/foreign_data.h"
@@ -171,6 +172,8 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     TRY(place_new_table(table, context.catalog(), context));
     if (!into.with_data) return tag;
     const RelationPtr made = context.catalog().relation(table.oid);
+    std::optional<ActingAs> restricted;  // as in REFRESH, so that a query fails now or never
+    if (statement.materialized_view) restricted.emplace(made->owner, context);
     return fmt::format("SELECT {}", TRY(fill_table(made, std::move(bound), context)));
 }
 

@@ -22,12 +22,15 @@ Result<std::vector<std::string>> foreign_options(ast::List<ast::Option> options)
     return stored;
 }
 
-/// One that the current role may use: USAGE is its owner's alone.
+/// One that the current role may use.
 Result<Oid> usable(ast::ObjectType type, std::string_view name, StatementContext& context) {
     ast::ObjectReference reference;
     reference.name.parts = {&name, 1};
     const SchemaObject object = TRY(get_object(type, reference, context));
-    if (authority_of(context).owns(context.current_role(), object.head.owner))
+    const AclKind kind = type == ast::ObjectType::kForeignServer ? AclKind::kForeignServer
+                                                                 : AclKind::kForeignDataWrapper;
+    if (authority_of(context).granted(
+            context.current_role(), effective_acl(object.head.acl, kind, object.head.owner), kind))
         return object.head.oid;
     return error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
                  type == ast::ObjectType::kForeignServer ? "foreign server" : object.kind, name);

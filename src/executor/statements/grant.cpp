@@ -253,8 +253,11 @@ class Grant {
     }
 
     Status on_object(const SchemaObject& object) {
-        const AclKind kind =
-            object.object_class == ObjectClass::kFunction ? AclKind::kFunction : AclKind::kType;
+        const AclKind kind = object.object_class == ObjectClass::kFunction ? AclKind::kFunction
+                             : object.object_class == ObjectClass::kType   ? AclKind::kType
+                             : statement_.object_type == ast::ObjectType::kForeignServer
+                                 ? AclKind::kForeignServer
+                                 : AclKind::kForeignDataWrapper;
         const Privileges wanted = TRY(whole_privileges(kind, object.kind));
         std::optional<Acl> acl = object.head.acl;
         TRY(change_acl(acl, kind, object.head.owner, effective_acl(acl, kind, object.head.owner),

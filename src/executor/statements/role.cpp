@@ -25,6 +25,10 @@ Status check_not_reserved(std::string_view name) {
         .detail("Role names starting with \"pg_\" are reserved.");
 }
 
+bool is_hashed(std::string_view password) {
+    return ScramVerifier::parse(password) || is_md5_password(password);
+}
+
 bool names_members(const ast::RoleOption& entry) {
     return entry.option.name == "rolemembers" || entry.option.name == "adminmembers";
 }
@@ -76,11 +80,12 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
     } else if (option.name == "password") {
         if (option.type == ast::Option::Type::kNone) {
             role.password.clear();
-        } else if (option.text.empty()) {
+        } else if (option.text.empty() ||
+                   (is_hashed(option.text) && matches_password(option.text, role.name, ""))) {
             context.notice(Severity::kNotice,
                            "empty string is not a valid password, clearing password");
             role.password.clear();
-        } else if (ScramVerifier::parse(option.text) || is_md5_password(option.text)) {
+        } else if (is_hashed(option.text)) {
             role.password = option.text;
         } else {
             role.password = ScramVerifier::from_password(option.text).print();

@@ -42,6 +42,9 @@ Status set_owner(ast::List<ast::Option> options, RelationDescriptor& sequence,
             return error(SqlState::kUndefinedColumn,
                          "column \"{}\" of relation \"{}\" does not exist", parts.back(),
                          table->name);
+        if (table->owner != sequence.owner)
+            return Error(SqlState::kObjectNotInPrerequisiteState,
+                         "sequence must have same owner as table it is linked to");
         if (table->schema != sequence.schema)
             return Error(SqlState::kObjectNotInPrerequisiteState,
                          "sequence must be in same schema as table it is linked to");

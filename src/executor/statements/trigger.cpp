@@ -150,8 +150,11 @@ Result<std::string> execute_create_trigger(const ast::Statement& syntax,
     trigger.new_table = statement.new_table;
     trigger.deferrable = statement.deferrable;
     trigger.deferred = statement.initially_deferred;
-    if (!statement.referenced.name.empty())
-        trigger.referenced_table = TRY(find_relation(statement.referenced, context))->oid;
+    if (!statement.referenced.name.empty()) {
+        const RelationPtr referenced = TRY(find_relation(statement.referenced, context));
+        TRY(require_privilege(*referenced, privilege::kTrigger, context));
+        trigger.referenced_table = referenced->oid;
+    }
     RelationDescriptor changed = *table;
     const auto known = std::ranges::find(changed.triggers, trigger.name, &TriggerDescriptor::name);
     if (known != changed.triggers.end()) {

@@ -351,6 +351,7 @@ struct RowCheck {
         kPolicy,
         kPolicyOfOldRow,  // the row as it is
         kViewOption,      // WITH CHECK OPTION
+        kViewOfOldRow,    // the row that ON CONFLICT updates is in this view
         kPartition,       // the row belongs into this partition
     };
     Kind kind = Kind::kConstraint;

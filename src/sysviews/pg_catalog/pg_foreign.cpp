@@ -1,4 +1,5 @@
 #include "session/system_view_context.h"
+#include "sysviews/acl_text.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -8,6 +9,7 @@ Status produce_pg_foreign_data_wrapper(SystemViewContext& context, const Virtual
     RowBuilder row("pg_catalog", "pg_foreign_data_wrapper", emit);
     for (const auto& [oid, wrapper] :
          context.session.catalog().objects<ForeignWrapperDescriptor>()) {
+        if (wrapper->acl) row.set("fdwacl", acl_array(context.session, *wrapper->acl));
         if (!wrapper->options.empty()) row.set("fdwoptions", array_text(wrapper->options));
         TRY(row.set("oid", oid)
                 .set("fdwname", wrapper->name)
@@ -21,6 +23,7 @@ Status produce_pg_foreign_server(SystemViewContext& context, const VirtualTable:
     RowBuilder row("pg_catalog", "pg_foreign_server", emit);
     for (const auto& [oid, server] : context.session.catalog().objects<ForeignServerDescriptor>()) {
         row.set("oid", oid).set("srvname", server->name).set("srvowner", server->owner);
+        if (server->acl) row.set("srvacl", acl_array(context.session, *server->acl));
         if (server->type) row.set("srvtype", *server->type);
         if (server->version) row.set("srvversion", *server->version);
         if (!server->options.empty()) row.set("srvoptions", array_text(server->options));

@@ -129,13 +129,14 @@ Status ViewChange::descend() {
 
     const std::string_view option = view_->option("check_option");
     checks_all_ |= option == "cascaded";
-    if (event_ == TriggerDescriptor::kDelete || !simple_.query().where ||
-        (!checks_all_ && option.empty()))
+    if (event_ == TriggerDescriptor::kDelete || !simple_.query().where) return {};
+    const auto add_check = [&](RowCheck::Kind kind) -> Status {
+        ExprPtr condition = TRY(simple_.bind(*simple_.query().where, change_.row, context_));
+        change_.checks.insert(change_.checks.begin(), {kind, view_->name, std::move(condition)});
         return {};
-    ExprPtr condition = TRY(simple_.bind(*simple_.query().where, change_.row, context_));
-    change_.checks.insert(change_.checks.begin(),
-                          {RowCheck::Kind::kViewOption, view_->name, std::move(condition)});
-    return {};
+    };
+    if (conflict_ && conflict_->do_update) TRY(add_check(RowCheck::Kind::kViewOfOldRow));
+    return checks_all_ || !option.empty() ? add_check(RowCheck::Kind::kViewOption) : Status();
 }
 
 Result<std::int16_t> ViewChange::written_column(std::int16_t number) const {
