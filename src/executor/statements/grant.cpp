@@ -185,6 +185,12 @@ class Grant {
             if (!one)
                 return error(SqlState::kSyntaxError, "unrecognized privilege type \"{}\"",
                              item.name);
+            if (kind == AclKind::kSequence &&
+                statement_.object_type != ast::ObjectType::kSequence &&
+                (one & all_privileges(AclKind::kTable) & ~all_privileges(kind))) {
+                warn("a sequence does not support the privilege {}", privilege_name(one));
+                continue;
+            }
             if (one & ~all_privileges(kind)) {
                 return error(SqlState::kInvalidGrantOperation, "invalid privilege type {} for {}",
                              privilege_name(one), word);

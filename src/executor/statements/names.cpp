@@ -1,5 +1,6 @@
 #include "executor/statements/names.h"
 #include "executor/statements/authorize.h"
+#include "executor/statements/built_in_objects.h"
 #include "planner/bind/binder.h"
 
 namespace aerolith {
@@ -41,7 +42,11 @@ Result<RelationPtr> find_relation(const ast::RelationName& name, StatementContex
     ParameterTypes parameters;
     ast::RelationName unplaced = name;  // utility statements do not say where
     unplaced.location = -1;
-    return Binder(environment, parameters).find_relation(unplaced, missing_ok);
+    Result<RelationPtr> found = Binder(environment, parameters).find_relation(unplaced, missing_ok);
+    if ((!found.ok() || !*found) && TRY(find_system_table(name, context)))
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied: \"{}\" is a system catalog", name.name);
+    return found;
 }
 
 Result<Oid> creation_schema(const ast::RelationName& name, ast::Persistence persistence,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include "catalog/system_domains.h"
+#include "executor/statements/authorize.h"
 #include "planner/deparse/standard_body.h"
 
 namespace aerolith {
@@ -148,6 +149,13 @@ class Reprinter {
     FormatSettings format_;
 };
 
+/// A new definition needs USAGE on the types that it names.
+Result<StoredSql> with_usable_types(StoredSql stored, StatementContext& context) {
+    for (const ObjectUse& use : stored.uses)
+        if (context.catalog().types().find(use.relation)) TRY(require_usage(use.relation, context));
+    return stored;
+}
+
 }  // namespace
 
 Result<StoredSql> print_stored(const ast::Expr& expr, const RelationDescriptor* table,
@@ -155,7 +163,8 @@ Result<StoredSql> print_stored(const ast::Expr& expr, const RelationDescriptor* 
     BindEnvironment binding = context.bind_environment();
     CatalogNames names{context.catalog(), {}};
     FormatSettings format;
-    return print_expression(expr, table, place, binding, {names, format}, target);
+    return with_usable_types(
+        TRY(print_expression(expr, table, place, binding, {names, format}, target)), context);
 }
 
 Result<StoredSql> print_stored(const ast::SelectStatement& query, const RelationDescriptor& view,
@@ -164,7 +173,7 @@ Result<StoredSql> print_stored(const ast::SelectStatement& query, const Relation
     CatalogNames names{context.catalog(), {}};
     FormatSettings format;
     std::vector<std::string> columns = column_names(view);
-    return print_query(query, &columns, binding, {names, format});
+    return with_usable_types(TRY(print_query(query, &columns, binding, {names, format})), context);
 }
 
 std::string sequence_default(const RelationDescriptor& sequence, const Catalog& catalog) {

@@ -6,6 +6,7 @@
 #include "executor/rows/table_format.h"
 #include "executor/statements/analyze.h"
 #include "executor/statements/authorize.h"
+#include "executor/statements/built_in_objects.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/inverted_build.h"
 #include "executor/statements/names.h"
@@ -103,9 +104,8 @@ void skip_table(StatementContext& context, SqlState state, std::string message) 
 
 /// Its rows are made when they are asked for: nothing is left of old ones.
 bool is_system_table(const ast::RelationName& name, StatementContext& context) {
-    const Result<RelationPtr> own = find_relation(name, context, true);
-    return own.ok() && !*own &&
-           VirtualTables::find(name.schema.empty() ? "pg_catalog" : name.schema, name.name);
+    const Result<const VirtualTable*> table = find_system_table(name, context);
+    return table.ok() && *table;
 }
 
 bool may_vacuum(const RelationDescriptor& table, StatementContext& context) {

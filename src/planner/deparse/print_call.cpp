@@ -1,3 +1,4 @@
+#include "functions/text/text_functions.h"
 #include "planner/deparse/deparser.h"
 #include "planner/deparse/node_simplicity.h"
 #include "types/type_info.h"
@@ -84,7 +85,13 @@ bool Deparser::put_sql_syntax(const Expr& expr, std::string_view name) {
     }
     if (name == "extract" && arguments.size() == 2 && arguments[0]->is_constant()) {
         out_ += "EXTRACT(";
-        out_ += arguments[0]->value().as<std::string_view>();
+        // Any string is accepted as the field, and must not be read back as SQL.
+        const auto field = arguments[0]->value().as<std::string_view>();
+        if (!field.empty() &&
+            std::ranges::all_of(field, [](unsigned char c) { return std::isalpha(c) || c == '_'; }))
+            out_ += field;
+        else
+            quote_identifier(field, out_, true);
         out_ += " FROM ";
         put(*arguments[1], false);
         out_ += ')';

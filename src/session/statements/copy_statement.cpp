@@ -2,6 +2,7 @@
 
 #include "catalog/row_security.h"
 #include "executor/statements/authorize.h"
+#include "executor/statements/built_in_objects.h"
 #include "executor/statements/check_access.h"
 #include "executor/statements/inner_query.h"
 #include "executor/statements/names.h"
@@ -144,22 +145,25 @@ Result<BoundStatement> bind_copied_query(const ast::Statement& query, Backend& s
     return bound;
 }
 
-/// Of a table with row-level security.
-Result<BoundStatement> bind_visible_rows(const RelationDescriptor& table,
+/// Copies a table that a plain scan cannot read: a system table, or one with row-level security.
+Result<BoundStatement> bind_visible_rows(std::string_view qualified_name,
+                                         const RelationDescriptor& table,
                                          const std::vector<std::int16_t>& columns,
                                          Backend& session) {
     std::string names;
     for (std::int16_t number : columns)
         names += (names.empty() ? "" : ", ") + quoted_name(table.column(number).name);
-    const std::string sql = fmt::format("SELECT {} FROM ONLY {}", names,
-                                        CatalogNames{session.catalog(), {}}.relation(table.oid));
+    const std::string sql = fmt::format("SELECT {} FROM ONLY {}", names, qualified_name);
     Parser parser;
     return bind_copied_query(*TRY(parser.parse(sql)).front().statement, session);
 }
 
 Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
                                          const CopyOptions& options, Backend& session) {
-    RelationPtr table = TRY(find_relation(statement.relation, session));
+    const VirtualTable* system = TRY(find_system_table(statement.relation, session));
+    const RelationPtr table = system ? std::make_shared<const RelationDescriptor>(
+                                           system_relation(*system, session.catalog()))
+                                     : TRY(find_relation(statement.relation, session));
     if (table->has_query() || table->partition_key) {
         return error(SqlState::kWrongObjectType, "cannot copy from {} \"{}\"",
                      table->partition_key ? "partitioned table" : relation_kind_name(table->kind),
@@ -171,8 +175,12 @@ Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
                      relation_kind_name(table->kind), table->name);
     TRY(check_force_columns(*table, options.force_quote));
     const std::vector<std::int16_t> numbers = TRY(copy_columns(*table, statement.columns));
+    if (system)
+        return bind_visible_rows(fmt::format("{}.{}", system->schema, system->name), *table,
+                                 numbers, session);
     if (has_row_security(*table, session.current_role(), authority_of(session)))
-        return bind_visible_rows(*table, numbers, session);
+        return bind_visible_rows(CatalogNames{session.catalog(), {}}.relation(table->oid), *table,
+                                 numbers, session);
     BoundStatement bound;
     auto scan = std::make_unique<LogicalScan>();
     scan->table = table;

@@ -126,6 +126,7 @@ Status produce_columns(SystemViewContext& context, const VirtualTable::Emit& emi
         }
     }
     for (const TableFact& fact : table_facts()) {
+        if (!role.has(fact)) continue;
         std::int64_t number = 0;
         for (const ColumnFact& column : fact.columns) {
             set_column(row, {catalog, database, fact.schema, fact.name, fact.kind == 'r'}, ++number,

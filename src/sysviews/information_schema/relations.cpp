@@ -51,6 +51,7 @@ Status produce_tables(SystemViewContext& context, const VirtualTable::Emit& emit
                        is_updatable(*relation, 0, context.session.bind_environment())));
     }
     for (const TableFact& fact : table_facts()) {
+        if (!role.has(fact)) continue;
         TRY(emit_table(row, context.session.database_name(), fact.schema, fact.name, fact.kind,
                        fact.kind == 'r'));
     }

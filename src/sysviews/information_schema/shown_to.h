@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "catalog/authority.h"
+#include "catalog/built_in_access.h"
 #include "session/system_view_context.h"
+#include "sysviews/facts.h"
 
 namespace aerolith {
 
@@ -12,7 +14,9 @@ namespace aerolith {
 class ShownTo {
   public:
     explicit ShownTo(CatalogView& session)
-        : authority_(session.catalog(), session.database()), role_(session.current_role()) {}
+        : catalog_(session.catalog()),
+          authority_(session.catalog(), session.database()),
+          role_(session.current_role()) {}
 
     bool owns(const RelationDescriptor& relation) const {
         return authority_.owns(role_, relation.owner);
@@ -34,8 +38,13 @@ class ShownTo {
             authority_.on(role_, relation) | authority_.on_column(role_, relation, column.number);
         return owns(relation) || (held & counts) != 0;
     }
+    bool has(const TableFact& fact) const {
+        const VirtualTable* table = VirtualTables::find(fact.schema, fact.name);
+        return !table || has(system_relation(*table, catalog_));
+    }
 
   private:
+    const Catalog& catalog_;
     const Authority authority_;
     const Oid role_;
 };
