@@ -4,7 +4,12 @@ createRoutine
     : (K_OR K_REPLACE)? (K_FUNCTION | K_PROCEDURE) functionName LP (routineParameter (COMMA routineParameter)*)? RP
       (K_RETURNS (K_TABLE LP resultColumn (COMMA resultColumn)* RP | routineType))? routineOption* routineBody?
     ;
-routineParameter : (parameterMode word? | word parameterMode?)? routineType ((K_DEFAULT | EQ) expr)? ;
+routineParameter : (parameterMode parameterName? | parameterName parameterMode?)? routineType ((K_DEFAULT | EQ) expr)? ;
+// Not a keyword that starts a type: "character varying" is a type, not a name and a type.
+parameterName
+    : IDENT | kwUnreserved | kwUnreservedAs | K_ESCAPE | kwColumnFunction
+    | kwTypeFunction | kwTypeFunctionBare | kwTypeFunctionAs | JSON_LA | FORMAT_LA
+    ;
 resultColumn : word routineType ;
 routineType : typeName (PERCENT K_TYPE)? ;
 

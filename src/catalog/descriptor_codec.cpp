@@ -13,6 +13,9 @@ constexpr bool is_enumerator(auto value) {
 constexpr bool is_enumerator(BoundValue::Kind kind) {
     return kind <= BoundValue::Kind::kNull;
 }
+constexpr bool is_enumerator(BoundTree::Kind kind) {
+    return kind <= BoundTree::Kind::kRoutineStatement;
+}
 constexpr bool is_enumerator(fts::TokenKind kind) {
     return kind <= fts::TokenKind::kEntity;
 }
@@ -38,6 +41,7 @@ constexpr bool is_enumerator(CastMethod method) {
                                      : from_field(m.f(), *d.f))
 #define MESSAGE(f) map(d.f, *m.mutable_##f())
 #define OPTIONAL_MESSAGE(f) (map_presence(d.f, m.has_##f()) ? map(*d.f, *m.mutable_##f()) : void())
+#define TREE(f) ((encodes_ ? d.f != nullptr : m.has_##f()) ? map(d.f, *m.mutable_##f()) : void())
 #define LIST(f) map_list(d.f, *m.mutable_##f())
 // Defines the mapping of one alternative of StoredDescriptor.
 // NOLINTBEGIN(bugprone-macro-parentheses): Descriptor is a type
@@ -120,6 +124,37 @@ class DescriptorMapper {
         }
     }
 
+    template <class Key, class T, class Repeated>
+    void map_list(std::map<Key, T>& members, Repeated& fields) {
+        std::vector<std::pair<Key, T>> entries(members.begin(), members.end());
+        map_list(entries, fields);
+        if (!encodes_) members = {entries.begin(), entries.end()};
+    }
+
+    template <class Key, class T, class Entry>
+    void map(std::pair<Key, T>& d, Entry& m) {
+        VALUE(first);
+        if constexpr (std::is_same_v<T, std::vector<BoundColumn>>)
+            LIST(second);
+        else
+            VALUE(second);
+    }
+
+    void map(BoundColumn& d, catalog_proto::BoundColumn& m) { VALUE(number), VALUE(name); }
+
+    void map(BoundCast& d, catalog_proto::BoundCast& m) {
+        VALUE(source), VALUE(target), VALUE(context), VALUE(method), VALUE(function);
+    }
+
+    void map(BoundParameter& d, catalog_proto::BoundParameter& m) { VALUE(name), VALUE(type); }
+
+    void map(StoredTree& tree, catalog_proto::BoundTree& m) {
+        if (!encodes_) tree = std::make_shared<BoundTree>();
+        auto& d = const_cast<BoundTree&>(*tree);
+        VALUE(kind), VALUE(nodes), VALUE(label), VALUE(target), LIST(parameters), LIST(objects);
+        LIST(schemas), LIST(rows), LIST(constants), LIST(casts), LIST(uses), LIST(collations);
+    }
+
     void map(AclItem& d, catalog_proto::AclItem& m) {
         VALUE(grantee), VALUE(grantor), VALUE(granted), VALUE(grantable);
     }
@@ -171,26 +206,26 @@ class DescriptorMapper {
 
     void map(ColumnDescriptor& d, catalog_proto::ColumnDescriptor& m) {
         VALUE(number), VALUE(name), MESSAGE(type), VALUE(not_null), VALUE(dropped);
-        VALUE(identity), VALUE(generated), VALUE(default_oid), VALUE(default_sql);
-        LIST(default_uses), OPTIONAL_VALUE(missing_value), OPTIONAL_MESSAGE(acl), VALUE(comment);
+        VALUE(identity), VALUE(generated), VALUE(default_oid), TREE(default_value);
+        OPTIONAL_VALUE(missing_value), OPTIONAL_MESSAGE(acl), VALUE(comment);
         VALUE(statistics_target), VALUE(storage), VALUE(compression), VALUE(is_local);
         VALUE(collation);
     }
 
     void map(IndexColumn& d, catalog_proto::IndexColumn& m) {
-        VALUE(number), VALUE(expression_sql), MESSAGE(type), VALUE(descending), VALUE(nulls_first);
+        VALUE(number), TREE(expression), MESSAGE(type), VALUE(descending), VALUE(nulls_first);
         VALUE(operator_class), VALUE(collation);
     }
 
     void map(IndexDescriptor& d, catalog_proto::IndexDescriptor& m) {
         VALUE(oid), VALUE(storage), VALUE(name), VALUE(unique), VALUE(primary);
         VALUE(nulls_not_distinct), VALUE(constraint), LIST(columns), LIST(included);
-        VALUE(stores_included), VALUE(predicate_sql), LIST(options), VALUE(comment), VALUE(method);
+        VALUE(stores_included), TREE(predicate), LIST(options), VALUE(comment), VALUE(method);
         VALUE(valid), VALUE(parent), VALUE(clustered);
     }
 
     void map(ConstraintDescriptor& d, catalog_proto::ConstraintDescriptor& m) {
-        VALUE(oid), VALUE(name), VALUE(kind), LIST(columns), VALUE(check_sql), VALUE(index);
+        VALUE(oid), VALUE(name), VALUE(kind), LIST(columns), TREE(check), VALUE(index);
         VALUE(no_inherit), VALUE(validated), VALUE(referenced_table), LIST(referenced_columns);
         VALUE(match_type), VALUE(on_update), VALUE(on_delete), LIST(set_columns);
         VALUE(deferrable), VALUE(deferred), VALUE(comment), VALUE(is_local), VALUE(parent);
@@ -199,21 +234,21 @@ class DescriptorMapper {
 
     void map(TriggerDescriptor& d, catalog_proto::TriggerDescriptor& m) {
         VALUE(oid), VALUE(name), VALUE(function), VALUE(timing), VALUE(each_row), VALUE(events);
-        LIST(columns), VALUE(when_sql), LIST(arguments), VALUE(old_table), VALUE(new_table);
+        LIST(columns), TREE(when), LIST(arguments), VALUE(old_table), VALUE(new_table);
         VALUE(enabled), VALUE(constraint), VALUE(referenced_table), VALUE(deferrable);
         VALUE(deferred), VALUE(comment), VALUE(parent);
     }
 
-    void map(ObjectUse& d, catalog_proto::ObjectUse& m) { VALUE(relation), VALUE(column); }
+    void map(ObjectUse& d, catalog_proto::ObjectUse& m) { VALUE(object), VALUE(column); }
 
     void map(PolicyDescriptor& d, catalog_proto::PolicyDescriptor& m) {
         VALUE(oid), VALUE(name), VALUE(command), VALUE(permissive), LIST(roles);
-        VALUE(visible_sql), VALUE(writable_sql), LIST(depends_on), VALUE(comment);
+        TREE(visible), TREE(writable), VALUE(comment);
     }
 
     void map(RuleDescriptor& d, catalog_proto::RuleDescriptor& m) {
         VALUE(oid), VALUE(name), VALUE(event), VALUE(instead), VALUE(enabled);
-        VALUE(condition_sql), LIST(actions_sql), LIST(depends_on), VALUE(comment);
+        TREE(condition), LIST(actions), VALUE(comment);
     }
 
     void map(Sharding& d, catalog_proto::Sharding& m) {
@@ -230,7 +265,7 @@ class DescriptorMapper {
 
     void map(PartitionKey& d, catalog_proto::PartitionKey& m) { VALUE(strategy), LIST(columns); }
 
-    void map(BoundValue& d, catalog_proto::BoundValue& m) { VALUE(kind), VALUE(text); }
+    void map(BoundValue& d, catalog_proto::BoundValue& m) { VALUE(kind), VALUE(bytes); }
 
     void map(PartitionBound& d, catalog_proto::PartitionBound& m) {
         VALUE(is_default), LIST(values), LIST(upper), VALUE(modulus), VALUE(remainder);
@@ -242,7 +277,7 @@ class DescriptorMapper {
         LIST(constraints), LIST(triggers), LIST(policies), LIST(rules), VALUE(row_security);
         VALUE(forces_row_security), LIST(options), VALUE(storage), LIST(key_columns);
         VALUE(overflow), MESSAGE(sharding), OPTIONAL_MESSAGE(copy), VALUE(was_copied);
-        VALUE(replicas), VALUE(placement), VALUE(view_sql), LIST(depends_on), VALUE(populated);
+        VALUE(replicas), VALUE(placement), TREE(query), VALUE(populated);
         OPTIONAL_MESSAGE(sequence), VALUE(temporary), VALUE(on_commit), VALUE(triggers_disabled);
         VALUE(next_column), LIST(parents), VALUE(server), OPTIONAL_MESSAGE(partition_key);
         OPTIONAL_MESSAGE(partition_bound), VALUE(detach_pending);
@@ -253,7 +288,7 @@ class DescriptorMapper {
     }
 
     void map(FunctionParameter& d, catalog_proto::FunctionParameter& m) {
-        VALUE(name), VALUE(type), VALUE(mode), VALUE(default_sql);
+        VALUE(name), VALUE(type), VALUE(mode), TREE(default_value);
     }
 
     void map(AggregateMethod& d, catalog_proto::AggregateMethod& m) {
@@ -270,19 +305,19 @@ class DescriptorMapper {
         VALUE(kind), VALUE(language), LIST(parameters), VALUE(result), VALUE(returns_set);
         VALUE(volatility), VALUE(strict), VALUE(security_definer), VALUE(leakproof);
         VALUE(parallel), VALUE(cost), VALUE(rows), LIST(settings), VALUE(body);
-        VALUE(has_standard_body), LIST(depends_on), OPTIONAL_MESSAGE(aggregate);
+        VALUE(standard_body), LIST(statements), OPTIONAL_MESSAGE(aggregate);
     }
 
     void map(EnumLabel& d, catalog_proto::EnumLabel& m) { VALUE(oid), VALUE(name), VALUE(place); }
 
     void map(DomainCheck& d, catalog_proto::DomainCheck& m) {
-        VALUE(oid), VALUE(name), VALUE(sql), VALUE(validated), VALUE(comment);
+        VALUE(oid), VALUE(name), TREE(condition), VALUE(validated), VALUE(comment);
     }
 
     void map(TypeDescriptor& d, catalog_proto::TypeDescriptor& m) {
         map(d, *m.mutable_head());
         VALUE(kind), VALUE(array), LIST(labels), VALUE(relation), LIST(attributes), MESSAGE(base);
-        VALUE(not_null), VALUE(default_sql), LIST(checks), LIST(depends_on), VALUE(implementation);
+        VALUE(not_null), TREE(default_value), LIST(checks), VALUE(implementation);
     }
 
     void map(OperatorName& d, catalog_proto::OperatorName& m) { VALUE(schema), VALUE(name); }
@@ -349,6 +384,7 @@ class DescriptorMapper {
 #undef OPTIONAL_VALUE
 #undef MESSAGE
 #undef OPTIONAL_MESSAGE
+#undef TREE
 #undef LIST
 #undef KIND
 

@@ -47,50 +47,55 @@ MEMBERS(RoleDescriptor, d.oid, d.name, d.superuser, d.inherit, d.create_role, d.
 MEMBERS(ObjectHead, d.oid, d.schema, d.name, d.owner, d.acl, d.comment)
 MEMBERS(Type, d.oid, d.typmod)
 MEMBERS(ColumnDescriptor, d.number, d.name, d.type, d.not_null, d.dropped, d.identity, d.generated,
-        d.default_oid, d.default_sql, d.default_uses, d.missing_value, d.acl, d.comment,
+        d.default_oid, d.default_value, d.missing_value, d.acl, d.comment,
         d.statistics_target, d.storage, d.compression, d.is_local, d.collation)
-MEMBERS(IndexColumn, d.number, d.expression_sql, d.type, d.descending, d.nulls_first,
+MEMBERS(IndexColumn, d.number, d.expression, d.type, d.descending, d.nulls_first,
         d.operator_class, d.collation)
 MEMBERS(IndexDescriptor, d.oid, d.storage, d.name, d.unique, d.primary, d.nulls_not_distinct,
-        d.constraint, d.columns, d.included, d.stores_included, d.predicate_sql, d.options,
+        d.constraint, d.columns, d.included, d.stores_included, d.predicate, d.options,
         d.comment, d.method, d.valid, d.parent, d.clustered, not_stored)
-MEMBERS(ConstraintDescriptor, d.oid, d.name, d.kind, d.columns, d.check_sql, d.index, d.no_inherit,
+MEMBERS(ConstraintDescriptor, d.oid, d.name, d.kind, d.columns, d.check, d.index, d.no_inherit,
         d.validated, d.referenced_table, d.referenced_columns, d.match_type, d.on_update,
         d.on_delete, d.set_columns, d.deferrable, d.deferred, d.comment, d.is_local, d.parent,
         d.operators)
 MEMBERS(TriggerDescriptor, d.oid, d.name, d.function, d.timing, d.each_row, d.events, d.columns,
-        d.when_sql, d.arguments, d.old_table, d.new_table, d.enabled, d.constraint,
+        d.when, d.arguments, d.old_table, d.new_table, d.enabled, d.constraint,
         d.referenced_table, d.deferrable, d.deferred, d.comment, d.parent)
-MEMBERS(ObjectUse, d.relation, d.column)
-MEMBERS(PolicyDescriptor, d.oid, d.name, d.command, d.permissive, d.roles, d.visible_sql,
-        d.writable_sql, d.depends_on, d.comment)
-MEMBERS(RuleDescriptor, d.oid, d.name, d.event, d.instead, d.enabled, d.condition_sql,
-        d.actions_sql, d.depends_on, d.comment)
+MEMBERS(ObjectUse, d.object, d.column)
+MEMBERS(BoundColumn, d.number, d.name)
+MEMBERS(BoundCast, d.source, d.target, d.context, d.method, d.function)
+MEMBERS(BoundParameter, d.name, d.type)
+MEMBERS(BoundTree, d.kind, d.nodes, d.label, d.target, d.parameters, d.objects, d.schemas, d.rows,
+        d.constants, d.casts, d.uses, d.collations)
+MEMBERS(PolicyDescriptor, d.oid, d.name, d.command, d.permissive, d.roles, d.visible,
+        d.writable, d.comment)
+MEMBERS(RuleDescriptor, d.oid, d.name, d.event, d.instead, d.enabled, d.condition,
+        d.actions, d.comment)
 MEMBERS(Sharding, d.slot_hash, d.shards, d.colocated_with)
 MEMBERS(RowCopy, d.journal, d.storages)
 MEMBERS(SequenceDescriptor, d.type, d.start, d.increment, d.minimum, d.maximum, d.cache, d.cycle,
         d.generation, d.restart, d.owner_table, d.owner_column, d.is_identity)
 MEMBERS(PartitionKey, d.strategy, d.columns)
-MEMBERS(BoundValue, d.kind, d.text)
+MEMBERS(BoundValue, d.kind, d.bytes)
 MEMBERS(PartitionBound, d.is_default, d.values, d.upper, d.modulus, d.remainder)
 MEMBERS(RelationDescriptor, static_cast<ObjectHead&>(d), d.kind, d.row_type, d.row_array, d.columns,
         d.indexes, d.constraints, d.triggers, d.policies, d.rules, d.row_security,
         d.forces_row_security, d.options, d.storage, d.key_columns, d.overflow, d.sharding, d.copy,
-        d.was_copied, not_stored, d.replicas, d.placement, d.view_sql, d.depends_on, d.populated,
+        d.was_copied, not_stored, d.replicas, d.placement, d.query, d.populated,
         d.sequence, d.temporary, d.on_commit, d.triggers_disabled, d.next_column, d.parents,
         d.server, d.partition_key, d.partition_bound, d.detach_pending, not_stored)
 MEMBERS(LargeObjectDescriptor, d.oid, d.owner, d.acl, d.comment)
-MEMBERS(FunctionParameter, d.name, d.type, d.mode, d.default_sql)
+MEMBERS(FunctionParameter, d.name, d.type, d.mode, d.default_value)
 MEMBERS(AggregateMethod, d.state, d.initial, d.transition, d.inverse, d.final, d.final_extra,
         d.final_modify, d.space)
 MEMBERS(AggregateDefinition, d.plain, d.moving, d.combine, d.sort_operator)
 MEMBERS(FunctionDescriptor, static_cast<ObjectHead&>(d), d.kind, d.language, d.parameters, d.result,
         d.returns_set, d.volatility, d.strict, d.security_definer, d.leakproof, d.parallel, d.cost,
-        d.rows, d.settings, d.body, d.has_standard_body, d.depends_on, d.aggregate)
+        d.rows, d.settings, d.body, d.standard_body, d.statements, d.aggregate)
 MEMBERS(EnumLabel, d.oid, d.name, d.place)
-MEMBERS(DomainCheck, d.oid, d.name, d.sql, d.validated, d.comment)
+MEMBERS(DomainCheck, d.oid, d.name, d.condition, d.validated, d.comment)
 MEMBERS(TypeDescriptor, static_cast<ObjectHead&>(d), d.kind, d.array, d.labels, d.relation,
-        d.attributes, d.base, d.not_null, d.default_sql, d.checks, d.depends_on, d.implementation)
+        d.attributes, d.base, d.not_null, d.default_value, d.checks, d.implementation)
 MEMBERS(OperatorName, d.schema, d.name)
 MEMBERS(OperatorDescriptor, static_cast<ObjectHead&>(d), d.left, d.right, d.result, d.function,
         d.commutator, d.negator, d.restriction, d.join, d.hashes, d.merges)
@@ -122,6 +127,25 @@ struct RandomFiller {
     void fill(fts::TokenKind& value) {
         value = static_cast<fts::TokenKind>(random() % (std::size(fts::kTokenTypes) + 1));
     }
+    void fill(BoundTree::Kind& value) { value = static_cast<BoundTree::Kind>(random() % 12); }
+    StoredTree random_tree() {
+        auto tree = std::make_shared<BoundTree>();
+        fill(*tree);
+        return tree;
+    }
+    void fill(StoredTree& value) { value = random() % 3 == 0 ? nullptr : random_tree(); }
+    void fill(std::vector<StoredTree>& value) {
+        value.resize(random() % 3);
+        for (StoredTree& item : value) item = random_tree();
+    }
+    template <class Key, class T>
+    void fill(std::map<Key, T>& value) {
+        for (auto count = random() % 3; count > 0; --count) {
+            Key key{};
+            fill(key);
+            fill(value[key]);
+        }
+    }
     template <class T>
     void fill(std::optional<T>& value) {
         value.reset();
@@ -148,6 +172,12 @@ void describe(T& value, std::string& out) {
         out += std::to_string(static_cast<int>(value));
     } else if constexpr (std::is_arithmetic_v<T>) {
         out += std::to_string(value);
+    } else if constexpr (std::is_same_v<T, StoredTree>) {
+        if (value) describe(const_cast<BoundTree&>(*value), out);
+    } else if constexpr (requires { value.second; }) {
+        auto key = value.first;
+        describe(key, out);
+        describe(value.second, out);
     } else if constexpr (std::ranges::range<T>) {
         for (auto& item : value) describe(item, out);
     } else if constexpr (requires { value.has_value(); }) {

@@ -11,6 +11,7 @@
 #include "common/oid.h"
 #include "common/result.h"
 #include "types/type.h"
+#include "catalog/bound_tree.h"
 
 namespace aerolith {
 
@@ -95,14 +96,6 @@ struct RoleDescriptor {
     std::vector<RoleSettings> settings;  // in the order of their databases
 };
 
-/// A column of a relation, or with number 0 the relation, function or type itself, that stored SQL
-/// names.
-struct ObjectUse {
-    Oid relation = kInvalidOid;
-    std::int16_t column = 0;
-    auto operator<=>(const ObjectUse&) const = default;
-};
-
 struct ColumnDescriptor {
     std::int16_t number = 0;  // pg_attribute.attnum: 1, 2, ...; never reused within a table
     std::string name;
@@ -110,12 +103,10 @@ struct ColumnDescriptor {
     bool not_null = false;
     bool dropped = false;
     char identity = 0;   // 'a' always, 'd' by default
-    char generated = 0;  // 's' stored: default_sql is what it is computed by
+    char generated = 0;  // 's' stored: default_value computes it
     Oid default_oid = kInvalidOid;
-    /// SQL text of the default in canonical form; empty: none.
-    std::string default_sql;
-    std::vector<Oid> default_uses;  // sequences it names
-    /// Text form of the value older rows have for a column added later; nullopt: NULL.
+    StoredTree default_value;
+    /// The value (value_bytes.h) in rows that were written before the column was added; nullopt: NULL.
     std::optional<std::string> missing_value;
     std::optional<Acl> acl;  // beside the table's
     std::string comment;
@@ -128,7 +119,7 @@ struct ColumnDescriptor {
 
 struct IndexColumn {
     std::int16_t number = 0;  // 0: an expression
-    std::string expression_sql;
+    StoredTree expression;
     Type type;
     bool descending = false;
     bool nulls_first = false;
@@ -148,7 +139,7 @@ struct IndexDescriptor {
     std::vector<std::int16_t> included;
     /// Whether entries hold the values of `included`. False for a primary key, also during REINDEX.
     bool stores_included = false;
-    std::string predicate_sql;
+    StoredTree predicate;
     std::vector<std::string> options;  // WITH (...), "name=value"
     std::string comment;
     std::string method = "btree";  // see index_methods.h
@@ -167,7 +158,7 @@ struct ConstraintDescriptor {
     /// pg_constraint.contype: c check, f foreign key, p primary key, u unique, x exclusion
     char kind = 'c';
     std::vector<std::int16_t> columns;
-    std::string check_sql;
+    StoredTree check;
     Oid index = kInvalidOid;
     bool no_inherit = false;
     bool validated = true;
@@ -204,7 +195,7 @@ struct TriggerDescriptor {
     bool each_row = false;
     std::uint8_t events = 0;
     std::vector<std::int16_t> columns;  // UPDATE OF
-    std::string when_sql;
+    StoredTree when;
     std::vector<std::string> arguments;
     std::string old_table, new_table;  // REFERENCING
     char enabled = 'O';  // pg_trigger.tgenabled: O origin, D disabled, R replica, A always
@@ -225,26 +216,24 @@ struct PolicyDescriptor {
     char command = '*';  // pg_policy.polcmd: r select, a insert, w update, d delete, * all
     bool permissive = true;
     std::vector<Oid> roles;    // empty: everybody
-    std::string visible_sql;   // USING
-    std::string writable_sql;  // WITH CHECK
-    std::vector<ObjectUse> depends_on;
+    StoredTree visible;   // USING
+    StoredTree writable;  // WITH CHECK
     std::string comment;
 };
 
-/// CREATE RULE. Its SQL is as it was written, with the schemas that its names were found in.
+/// CREATE RULE
 struct RuleDescriptor {
     Oid oid = kInvalidOid;
     std::string name;
     std::uint8_t event = 0;  // one of TriggerDescriptor's
     bool instead = false;
     char enabled = 'O';         // as a trigger's
-    std::string condition_sql;  // empty: none
-    std::vector<std::string> actions_sql;
-    std::vector<ObjectUse> depends_on;
+    StoredTree condition;
+    std::vector<StoredTree> actions;
     std::string comment;
 
     /// Whether it takes the place of all that the statement would do.
-    bool replaces() const { return instead && condition_sql.empty(); }
+    bool replaces() const { return instead && !condition; }
 };
 
 struct SequenceDescriptor {
@@ -298,7 +287,7 @@ struct BoundValue {
     /// In their order; NULL is only in lists.
     enum class Kind : std::uint8_t { kMinimum, kValue, kMaximum, kNull };
     Kind kind = Kind::kValue;
-    std::string text;  // in the standard formats
+    std::string bytes;  // see value_bytes.h
 };
 
 /// Which rows of its parent a partition has.
@@ -346,8 +335,7 @@ struct RelationDescriptor : ObjectHead {
     bool too_new = false;
     std::uint16_t replicas = 0;  ///< how many nodes of a cluster are to have its rows; 0: all
     std::string placement;       ///< labels that these nodes have: "region=eu"; empty: any
-    std::string view_sql;
-    std::vector<ObjectUse> depends_on;  // what a view reads
+    StoredTree query;  ///< of a view or materialized view
     /// Of a materialized view: its query has been run.
     bool populated = true;
     std::optional<SequenceDescriptor> sequence;
@@ -393,8 +381,6 @@ struct RelationDescriptor : ObjectHead {
     const ConstraintDescriptor* constraint_of(const IndexDescriptor& index) const;
     /// Whether the index is an exclusion constraint's.
     bool excludes(const IndexDescriptor& index) const;
-    /// A view that reads the relation, or one column of it.
-    bool reads(Oid relation, std::int16_t column = 0) const;
 };
 
 /// Schemas of sessions' temporary relations are named so, with a number behind.

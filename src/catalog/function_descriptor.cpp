@@ -34,4 +34,11 @@ std::vector<Oid> FunctionDescriptor::needs() const {
     return objects;
 }
 
+std::vector<StoredTree> FunctionDescriptor::trees() const {
+    std::vector<StoredTree> all = statements;
+    for (const FunctionParameter& parameter : parameters)
+        if (parameter.default_value) all.push_back(parameter.default_value);
+    return all;
+}
+
 }  // namespace aerolith

@@ -9,7 +9,7 @@ struct FunctionParameter {
     Oid type = kInvalidOid;
     char mode =
         'i';  // pg_proc.proargmodes: i in, o out, b both, v variadic, t column of the result
-    std::string default_sql;
+    StoredTree default_value;
 
     bool is_input() const { return mode == 'i' || mode == 'b' || mode == 'v'; }
     bool is_output() const { return mode == 'o' || mode == 'b' || mode == 't'; }
@@ -53,9 +53,10 @@ struct FunctionDescriptor : ObjectHead {
     float cost = 100;
     float rows = 0;
     std::vector<std::string> settings;  // SET clauses, "name=value"
-    std::string body;
-    bool has_standard_body = false;  // RETURN or BEGIN ATOMIC
-    std::vector<ObjectUse> depends_on;
+    std::string body;  // empty for a SQL-standard body
+    /// The form of a SQL-standard body: r RETURN, a BEGIN ATOMIC; 0 if the body is a string.
+    char standard_body = 0;
+    std::vector<StoredTree> statements;  // of a SQL-standard body; RETURN x is SELECT x
     std::optional<AggregateDefinition> aggregate;
 
     /// Sets what all aggregates have alike.
@@ -65,6 +66,8 @@ struct FunctionDescriptor : ObjectHead {
     std::vector<FunctionParameter> outputs() const;
     /// Beside the types of its parameters and result.
     std::vector<Oid> needs() const;
+    /// Returns the parameter defaults and the statements of a SQL-standard body.
+    std::vector<StoredTree> trees() const;
 };
 
 }  // namespace aerolith

@@ -23,13 +23,4 @@ std::string values_text(const std::vector<BoundValue>& values, const PartitionKe
 /// FOR VALUES ... or DEFAULT, as it would make the partition again.
 std::string bound_text(const RelationDescriptor& partition, const Catalog& catalog);
 
-/// A column of the table's key, or its expression, as SQL.
-std::string key_sql(const IndexColumn& column, const RelationDescriptor& table);
-/// SQL over the columns of `parent` that is true of the rows within the bound and false of its
-/// others, never NULL. Empty: all are within. The bound need not be a partition's yet.
-std::string bound_condition(const PartitionBound& bound, const RelationDescriptor& parent,
-                            const Catalog& catalog);
-/// The same for a partition, with the conditions of the partitions above it.
-std::string partition_condition(const RelationDescriptor& partition, const Catalog& catalog);
-
 }  // namespace aerolith

@@ -14,7 +14,7 @@ Signature signature_of(const FunctionDescriptor& function) {
         // CALL has an argument for each parameter of a procedure.
         if (!parameter.is_input() && function.kind != 'p') continue;
         signature.arguments.push_back(parameter.type);
-        signature.defaults += !parameter.default_sql.empty();
+        signature.defaults += parameter.default_value != nullptr;
         if (parameter.mode == 'v') {
             const TypeInfo* type = find_type(parameter.type);
             signature.variadic_element =

@@ -14,7 +14,7 @@ struct EnumLabel {
 struct DomainCheck {
     Oid oid = kInvalidOid;
     std::string name;
-    std::string sql;  // over VALUE
+    StoredTree condition;  // over VALUE
     bool validated = true;
     std::string comment;
 };
@@ -34,13 +34,18 @@ struct TypeDescriptor : ObjectHead {
     // Of a domain:
     Type base;
     bool not_null = false;
-    std::string default_sql;
+    StoredTree default_value;
     std::vector<DomainCheck> checks;
-    std::vector<ObjectUse> depends_on;
     /// Of a base type: which code it has, whatever it is called. "citext" or "hstore".
     std::string implementation;
 
     std::vector<Oid> needs() const { return {}; }
+    /// Returns a domain's default, which may be null, and its checks.
+    std::vector<StoredTree> trees() const {
+        std::vector<StoredTree> all{default_value};
+        for (const DomainCheck& check : checks) all.push_back(check.condition);
+        return all;
+    }
 };
 
 using TypePtr = std::shared_ptr<const TypeDescriptor>;

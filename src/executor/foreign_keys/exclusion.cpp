@@ -15,7 +15,8 @@ class Exclusion {
     Exclusion(const ForeignKeyUse& use, InternalQueries& queries, const FormatSettings& settings)
         : use_(use), queries_(queries), settings_(settings) {}
 
-    Status check(const std::vector<Value>& row) const {
+    Status check(const std::vector<Value>& row) {
+        TRY(print_index());
         std::vector<std::string> columns;
         columns.reserve(constraint_.columns.size());
         for (std::int16_t number : constraint_.columns)
@@ -38,7 +39,8 @@ class Exclusion {
         return find_pair(same, std::move(key), "conflicting key value violates", "existing key");
     }
 
-    Status verify() const {
+    Status verify() {
+        TRY(print_index());
         std::string conflict;
         for (std::size_t i = 0; i < index_.columns.size(); ++i)
             conflict += fmt::format(" AND other.k{0} {1} one.k{0}", i + 1,
@@ -47,6 +49,14 @@ class Exclusion {
     }
 
   private:
+    Status print_index() {
+        for (const IndexColumn& column : index_.columns)
+            keys_.push_back(column.expression ? TRY(queries_.sql_of(*column.expression, table_))
+                                              : quoted_name(table_.column(column.number).name));
+        if (index_.predicate) predicate_ = TRY(queries_.sql_of(*index_.predicate, table_));
+        return {};
+    }
+
     std::string operator_at(std::size_t column, std::string_view name) const {
         const Type type = index_.columns[column].type;
         return qualified_operator(name, type, type, queries_.catalog());
@@ -56,10 +66,10 @@ class Exclusion {
     std::string keys_of(std::string_view first, const std::string& from) const {
         std::vector<std::string> keys;
         keys.reserve(index_.columns.size());
-        for (const IndexColumn& column : index_.columns)
-            keys.push_back(fmt::format("{} AS k{}", key_sql(column, table_), keys.size() + 1));
+        for (const std::string& key : keys_)
+            keys.push_back(fmt::format("({}) AS k{}", key, keys.size() + 1));
         return fmt::format("SELECT {}{} FROM {} WHERE {}", first, fmt::join(keys, ", "), from,
-                           index_.predicate_sql.empty() ? "true" : index_.predicate_sql);
+                           predicate_);
     }
 
     Status find_pair(const std::string& conditions, std::vector<Value> parameters,
@@ -84,13 +94,11 @@ class Exclusion {
 
     std::string shown(std::span<const Value> key) const {
         if (!queries_.may_show(table_.oid, constraint_.columns)) return {};
-        std::vector<std::string> names, texts(key.size());
+        std::vector<std::string> texts(key.size());
         for (std::size_t i = 0; i < key.size(); ++i) {
-            const IndexColumn& column = index_.columns[i];
-            names.push_back(column.number ? key_sql(column, table_) : column.expression_sql);
             type_info(key[i].type().oid).print(key[i].datum(), settings_, texts[i]);
         }
-        return fmt::format(" ({})=({})", fmt::join(names, ", "), fmt::join(texts, ", "));
+        return fmt::format(" ({})=({})", fmt::join(keys_, ", "), fmt::join(texts, ", "));
     }
 
     const ForeignKeyUse& use_;
@@ -99,6 +107,8 @@ class Exclusion {
     const RelationDescriptor& table_ = *use_.table;
     const ConstraintDescriptor& constraint_ = use_.constraint();
     const IndexDescriptor& index_ = *table_.find_index(constraint_.index);
+    std::vector<std::string> keys_;
+    std::string predicate_ = "true";
 };
 
 }  // namespace

@@ -43,6 +43,8 @@ class InternalQueries {
   public:
     virtual ~InternalQueries() = default;
     virtual const Catalog& catalog() = 0;
+    /// Returns an expression of `table` as SQL for these queries.
+    virtual Result<std::string> sql_of(const BoundTree& tree, const RelationDescriptor& table) = 0;
     /// Waits for who changes the constraint's tables, and puts in place what they are now. False:
     /// there is no such constraint any more.
     virtual Result<bool> hold(ForeignKeyUse& use) = 0;

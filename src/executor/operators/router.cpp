@@ -7,6 +7,7 @@
 #include "catalog/partitions.h"
 #include "executor/operators/row_inserter.h"
 #include "executor/rows/error_places.h"
+#include "planner/deparse/print_tree.h"
 
 namespace aerolith {
 namespace {
@@ -114,7 +115,9 @@ Error Router::no_partition(const Stop& stop, const Chunk& rows, std::size_t row)
         if (!value.ok() || !context_.eval.may_show(table.oid, std::span(&column.number, 1)))
             return none;
         key.columns.push_back(std::move(*value));
-        names.push_back(column.number ? key_sql(column, table) : column.expression_sql);
+        Result<std::string> name = print_key(column, table, {{*context_.catalog, {}}, context_.eval});
+        if (!name.ok()) return none;
+        names.push_back(std::move(*name));
     }
     return std::move(none).detail(
         fmt::format("Partition key of the failing row contains ({}) = {}.", fmt::join(names, ", "),

@@ -11,7 +11,7 @@ namespace aerolith {
 bool IntegerEntries::encode(const TableFormat& format, const IndexDescriptor& index,
                             const Chunk& rows, const std::string_view* row_keys) {
     const std::span keys(row_keys, rows.size);
-    if (keys.empty() || !index.predicate_sql.empty() || !stored_columns(index).empty() ||
+    if (keys.empty() || index.predicate || !stored_columns(index).empty() ||
         std::ranges::any_of(keys,
                             [&](std::string_view key) { return key.size() != keys[0].size(); }))
         return false;

@@ -1,6 +1,7 @@
 #include "executor/rows/ordered_writer.h"
 
 #include "executor/rows/error_places.h"
+#include "planner/deparse/print_tree.h"
 
 namespace aerolith {
 
@@ -14,8 +15,10 @@ Error OrderedWriter::duplicate(const IndexedRow& row, const std::vector<Value>& 
         const Result<Value> text = table_.context.eval.catalog_function(
             "pg_get_indexdef", {Value::int4(static_cast<std::int32_t>(index_.oid)),
                                 Value::int4(number), Value::boolean(true)});
-        return text.ok() && !text->is_null() ? std::string(text->as<std::string_view>())
-                                             : column.expression_sql;
+        if (text.ok() && !text->is_null()) return std::string(text->as<std::string_view>());
+        const Result<std::string> qualified = print_key(
+            column, table_.format.table(), {{*table_.context.catalog, {}}, table_.context.eval});
+        return qualified.ok() ? *qualified : std::string("expr");
     };
     for (const IndexColumn& column : index_.columns) {
         if (!names.empty()) names += ", ", values += ", ";

@@ -13,6 +13,7 @@
 #include "storage/key_slot.h"
 #include "storage/segments/row_shape.h"
 #include "types/type_info.h"
+#include "catalog/value_bytes.h"
 
 namespace aerolith {
 namespace {
@@ -45,17 +46,6 @@ PhysicalKind layout_kind(Physical physical) {
     if (column.physical() == Physical::kBytes) return {false, view.get<std::string_view>(row)};
     const std::size_t width = physical_width(column.physical());
     return {false, {static_cast<const char*>(view.data) + view.index(row) * width, width}};
-}
-
-std::string stored_bytes(Datum datum, Physical physical) {
-    std::string bytes;
-    dispatch_physical(physical, [&]<class T>() {
-        if constexpr (std::is_same_v<T, std::string_view>)
-            bytes = datum.as<T>();
-        else
-            append_little(bytes, datum.as<T>());
-    });
-    return bytes;
 }
 
 /// Moves the texts into the arena, side by side.
@@ -106,7 +96,6 @@ void append_key_column(const KeyColumnFormat& format, Oid type, bool is_null, Da
 TableFormat::TableFormat(RelationPtr table) : table_(std::move(table)) {
     std::vector<RowShape::Column> columns;
     live_position_.push_back(-1);
-    FormatSettings settings;
     for (const ColumnDescriptor& column : table_->columns) {
         const TypeInfo& info = type_info(column.type.oid);
         columns.push_back(
@@ -118,13 +107,8 @@ TableFormat::TableFormat(RelationPtr table) : table_(std::move(table)) {
         if (!column.dropped) live_.push_back(column.number);
         Value missing = Value::null(column.type);
         if (column.missing_value) {
-            std::string bytes;
-            auto parsed = info.parse(*column.missing_value, -1, settings, bytes);
-            ASSERT(parsed.ok());
-            Datum datum =
-                info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : *parsed;
-            missing = Value::from(column.type, info.physical, datum);
-            columns.back().missing = stored_bytes(datum, info.physical);
+            missing = value_from_bytes(column.type, *column.missing_value);
+            columns.back().missing = column.missing_value;
         }
         missing_.push_back(std::move(missing));
     }

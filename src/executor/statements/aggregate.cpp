@@ -111,7 +111,7 @@ class AggregateMaker {
         }
         if (!base) return wrong("aggregate input type must be specified");
         if (const std::string text = TRY(option_value(*base)); text != "any" && text != "ANY")
-            function_.parameters.push_back({"", TRY(option_type(*base, context_)), 'i', ""});
+            function_.parameters.push_back({"", TRY(option_type(*base, context_)), 'i'});
         return {};
     }
 

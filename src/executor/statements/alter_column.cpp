@@ -1,6 +1,6 @@
 #include "executor/expression/evaluator.h"
 #include "executor/statements/alter_identity.h"
-#include "executor/statements/column_readers.h"
+#include "executor/statements/stored_expressions.h"
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/row_places.h"
 #include "executor/statements/table_alteration.h"
@@ -10,6 +10,7 @@
 #include "planner/bind/binder.h"
 #include "planner/deparse/catalog_names.h"
 #include "types/type_info.h"
+#include "catalog/value_bytes.h"
 
 namespace aerolith {
 namespace {
@@ -53,11 +54,7 @@ Status TableAlteration::fill_new_column(RelationDescriptor& changed) {
     } else {
         std::unique_ptr<ExecContext> exec = context_.make_exec_context();
         Value now = TRY(evaluate_scalar(*value, *exec));
-        if (!now.is_null()) {
-            std::string text;
-            type_info(column.type.oid).print(now.datum(), FormatSettings(), text);
-            column.missing_value = text;
-        }
+        if (!now.is_null()) column.missing_value = value_bytes(now);
         value = make_constant(std::move(now));
     }
     values_[column.number] = {std::move(value)};
@@ -85,7 +82,7 @@ Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {
     table_ = context_.catalog().relation(table_->oid);
     changed = *table_;
     bool keys_rows = std::ranges::find(changed.key_columns, number) != changed.key_columns.end();
-    std::vector<Oid> gone = TRY(indexes_reading(changed, number, context_));
+    std::vector<Oid> gone = indexes_reading(changed, number);
     for (const IndexDescriptor& index : changed.indexes) {
         bool uses = std::ranges::find(index.included, number) != index.included.end();
         for (const IndexColumn& part : index.columns) uses = uses || part.number == number;
@@ -107,7 +104,7 @@ Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {
 
 Status TableAlteration::drop_generated_from(const ast::AlterTableCommand& command,
                                             const ColumnDescriptor& column) {
-    std::vector<std::string> dependents = TRY(generated_from(*table_, column.number, context_));
+    std::vector<std::string> dependents = generated_from(*table_, column.number);
     if (dependents.empty()) return {};
     DropPlan plan(context_);
     std::string table = plan.describe(*table_),
@@ -158,8 +155,7 @@ Status TableAlteration::drop_default(const ast::AlterTableCommand& command) {
     if (column->generated)
         return is_generated(*column, changed)
             .hint("Use ALTER TABLE ... ALTER COLUMN ... DROP EXPRESSION instead.");
-    column->default_sql.clear();
-    column->default_uses.clear();
+    column->default_value.reset();
     column->default_oid = kInvalidOid;
     return save(changed);
 }

@@ -11,35 +11,15 @@
 namespace aerolith {
 namespace {
 
-/// A view that groups by a primary key may name the table's other columns, but only while there is
-/// the key. `table`: without it.
-Status drop_grouping_views(const RelationDescriptor& table, const ast::AlterTableCommand& command,
-                           StatementContext& context) {
+/// Drops the views that group by the key and the rules and routines that name it in ON CONFLICT.
+Status drop_readers_of_key(const RelationDescriptor& table, Oid key,
+                           const ast::AlterTableCommand& command, StatementContext& context) {
     DropPlan plan(context);
-    const std::string key =
+    const std::string what =
         fmt::format("constraint {} on {}", quoted_name(command.name), plan.describe(table));
-    std::vector<std::string> views;
-    for (const auto& [oid, view] : context.catalog().relations()) {
-        if (std::ranges::count(view->depends_on, table.oid, &ObjectUse::relation) == 0) continue;
-        const std::vector<RawStatement> query = TRY(Parser().parse(view->view_sql));
-        BindEnvironment environment = context.bind_environment();
-        const Result<BoundStatement> bound = bind_statement(*query[0].statement, environment, {});
-        if (bound.ok() || bound.error().state() != SqlState::kGroupingError) continue;
-        plan.add_relation(view);
-        views.push_back(plan.describe(*view));
-    }
-    if (views.empty()) return {};
-    if (command.behavior != ast::DropBehavior::kCascade) {
-        for (std::string& line : views) line += " depends on " + key;
-        return error(SqlState::kDependentObjectsStillExist,
-                     "cannot drop {} because other objects depend on it", key)
-            .detail(dependency_lines(views))
-            .hint("Use DROP ... CASCADE to drop the dependent objects too.");
-    }
-    for (const std::string& view : views)
-        context.notice(Severity::kNotice, "drop cascades to " + view);
-    TRY(plan.settle(true, key));
-    return plan.execute();
+    plan.add_readers({key}, what);
+    TRY(plan.settle(command.behavior == ast::DropBehavior::kCascade, what));
+    return plan.is_empty() ? Status() : plan.execute();
 }
 
 Status check_may_be_key(const IndexDescriptor& index, int location) {
@@ -56,7 +36,7 @@ Status check_may_be_key(const IndexDescriptor& index, int location) {
     if (!index.unique) return refuse(fmt::format("\"{}\" is not a unique index", index.name));
     if (std::ranges::count(index.columns, 0, &IndexColumn::number) > 0)
         return refuse(fmt::format("index \"{}\" contains expressions", index.name));
-    if (!index.predicate_sql.empty())
+    if (index.predicate)
         return refuse(fmt::format("\"{}\" is a partial index", index.name));
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         if (index.columns[i].descending || index.columns[i].nulls_first)
@@ -207,14 +187,17 @@ Status TableAlteration::drop_constraint(const ast::AlterTableCommand& command) {
     const IndexDescriptor* index = changed.find_index(constraint->index);
     TRY(drop_referencing(*constraint, *index, command.behavior == ast::DropBehavior::kCascade,
                          changed));
-    const bool keys_rows = index->storage == changed.storage, is_primary = index->primary;
+    const bool keys_rows = index->storage == changed.storage;
+    const Oid key = index->constraint;
     TRY(remove_index(changed, index->oid));
     if (keys_rows) {
         changed.key_columns.clear();
         writes_rows_ = true;
     }
     TRY(save(changed));
-    return is_primary ? drop_grouping_views(*table_, command, context_) : Status();
+    TRY(drop_readers_of_key(*table_, key, command, context_));
+    table_ = context_.catalog().relation(table_->oid);  // It may have lost a rule.
+    return {};
 }
 
 Status TableAlteration::drop_referencing(const ConstraintDescriptor& key,

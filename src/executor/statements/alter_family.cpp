@@ -136,8 +136,9 @@ Status TableAlteration::follow_columns(const ast::AlterTableCommand& command,
             }
             TRY(check_shape_unused());
             RelationDescriptor changed = *table_;
-            TRY(TableBuilder(changed, context_)
-                    .place_column(TRY(inherited_column(column, context_))));
+            ColumnDescriptor* added = TRY(
+                TableBuilder(changed, context_).place_column(TRY(inherited_column(column, context_))));
+            added->default_value = renumbered(added->default_value, *parent, changed);
             TRY(fill_new_column(changed));
             TRY(save(changed));
         }
@@ -176,7 +177,7 @@ Status TableAlteration::adopt_check(const ast::Constraint& syntax) {
     TRY(TableBuilder(written, context_).add_constraint(syntax));
     ConstraintDescriptor& own = written.constraints.front();
     own.validated |= inherited->validated;
-    TRY(check_merges(own, *inherited, changed));
+    TRY(check_merges(own, changed, *inherited, changed, context_));
     context_.notice(Severity::kNotice,
                     fmt::format("merging constraint \"{}\" with inherited definition", own.name));
     inherited->is_local = true;
@@ -191,7 +192,7 @@ Status TableAlteration::add_parent(const ast::AlterTableCommand& command) {
     if (parent->oid == table_->oid ||
         std::ranges::count(below, parent->oid, [](const RelationPtr& table) { return table->oid; }))
         return circular_inheritance(*parent, *table_);
-    TRY(check_fits(*table_, *parent));
+    TRY(check_fits(*table_, *parent, context_));
     RelationDescriptor changed = *table_;
     changed.parents.push_back(parent->oid);
     return save(changed);

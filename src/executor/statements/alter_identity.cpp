@@ -15,8 +15,9 @@ Error wrong_state(const RelationDescriptor& table, const ColumnDescriptor& colum
 
 RelationPtr find_identity_sequence(const RelationDescriptor& table, const ColumnDescriptor& column,
                                    StatementContext& context) {
-    for (Oid used : column.default_uses) {
-        RelationPtr sequence = context.catalog().relation(used);
+    if (!column.default_value) return nullptr;
+    for (const ObjectUse& used : column.default_value->uses) {
+        RelationPtr sequence = context.catalog().relation(used.object);
         if (sequence && sequence->sequence && sequence->sequence->is_identity &&
             sequence->sequence->owner_table == table.oid)
             return sequence;
@@ -55,7 +56,7 @@ Status add_identity(const ast::AlterTableCommand& command, RelationDescriptor& t
         return wrong_state(table, column, "must be declared NOT NULL before identity can be added");
     }
     if (column.identity) return wrong_state(table, column, "is already an identity column");
-    if (!column.default_sql.empty())
+    if (column.default_value)
         return wrong_state(table, column, "already has a default value");
     return TableBuilder(table, context).add_identity(column, *command.constraint);
 }
@@ -91,8 +92,7 @@ Status drop_identity(const ast::AlterTableCommand& command, RelationDescriptor& 
     }
     RelationPtr sequence = find_identity_sequence(table, column, context);
     column.identity = 0;
-    column.default_sql.clear();
-    column.default_uses.clear();
+    column.default_value.reset();
     column.default_oid = kInvalidOid;
     if (!sequence) return {};
     TRY(context.store().put(table));

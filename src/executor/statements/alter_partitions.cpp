@@ -7,12 +7,14 @@
 #include "executor/statements/partition_bound.h"
 #include "executor/statements/partition_parts.h"
 #include "executor/statements/table_alteration.h"
+#include "executor/statements/stored_expressions.h"
 
 namespace aerolith {
 namespace {
 
 Status check_attachable(const RelationDescriptor& table, const RelationDescriptor& parent,
-                        const Catalog& catalog) {
+                        StatementContext& context) {
+    const Catalog& catalog = context.catalog();
     constexpr SqlState kWrong = SqlState::kWrongObjectType;
     if (table.partition_bound) return error(kWrong, "\"{}\" is already a partition", table.name);
     if (!table.parents.empty())
@@ -27,7 +29,7 @@ Status check_attachable(const RelationDescriptor& table, const RelationDescripto
                          "table \"{}\" contains column \"{}\" not found in parent \"{}\"",
                          table.name, column.name, parent.name)
                 .detail("The new partition may contain only the columns present in parent.");
-    return check_fits(table, parent);
+    return check_fits(table, parent, context);
 }
 
 /// An index that was made for ONLY the table is valid once all partitions have a valid one.
@@ -165,7 +167,7 @@ Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) 
     const RelationPtr table = TRY(lock_table(command.relation, kMode, context_));
     TRY(require_unused(*table, "ALTER TABLE", context_));
     TRY(lock_descendants(table->oid, kMode, context_));
-    TRY(check_attachable(*table, *table_, context_.catalog()));
+    TRY(check_attachable(*table, *table_, context_));
     // What its rows reference must stay until others know that they do.
     for (const ConstraintDescriptor& key : table_->constraints)
         if (key.kind == 'f')
@@ -173,9 +175,9 @@ Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) 
     RelationDescriptor changed = *table;
     changed.parents = {table_->oid};
     changed.partition_bound = TRY(admit_bound(*command.bound, table->name, *table_, context_));
-    if (const std::string within = partition_condition(changed, context_.catalog());
+    if (const std::string within = TRY(print_partition_condition(changed, portable_sql(context_)));
         !within.empty()) {
-        if (const RelationPtr holder = TRY(find_row_where(*table, "NOT " + within, context_)))
+        if (const RelationPtr holder = TRY(find_row_where(*table, "NOT (" + within + ")", context_)))
             return error(SqlState::kCheckViolation,
                          "partition constraint of relation \"{}\" is violated by some row",
                          holder->name);
@@ -211,7 +213,7 @@ Status attach_index_partition(const ast::AlterTableStatement& statement,
         : own->parent ? "It is already attached to another index."
         : partition_of_index(*table, index->oid)
             ? "Another index is already attached for its partition."
-        : !index_matches(*own, *table, *index, *parent) ? "The index definitions do not match."
+        : !TRY(index_matches(*own, *table, *index, *parent, context)) ? "The index definitions do not match."
                                                         : nullptr;
     if (obstacle)
         return error(SqlState::kObjectNotInPrerequisiteState,

@@ -290,8 +290,7 @@ void TableAlteration::mark_dropped(RelationDescriptor& table, std::int16_t numbe
     column.type = storage_type(column.type);  // rows have it still, its own type may go
     column.not_null = false;
     column.generated = 0;
-    column.default_sql.clear();
-    column.default_uses.clear();
+    column.default_value.reset();
     column.identity = 0;
     column.missing_value.reset();
     column.name = fmt::format("........pg.dropped.{}........", number);

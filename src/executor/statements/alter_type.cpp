@@ -4,10 +4,9 @@
 
 #include "executor/statements/alter_identity.h"
 #include "executor/statements/authorize.h"
-#include "executor/statements/column_readers.h"
+#include "executor/statements/stored_expressions.h"
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/referencing.h"
-#include "executor/statements/rule.h"
 #include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_alteration.h"
 #include "executor/statements/table_builder.h"
@@ -50,58 +49,23 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
     }
     value = TRY(binder.coercer().coerce(std::move(value), type, CastContext::kAssignment));
     std::int16_t number = column->number;
-    TRY(check_nothing_reads(*column));
-    const bool keeps_rows = !command.expr && is_widening(column->type, type);
+    TRY(check_type_may_change({table_->oid, number}, column->name, context_));
+    const std::string collation = TRY(stored_collation(command.definition->collation, type));
+    // Index expressions, predicates and checks can give other results under another collation.
+    const bool keeps_rows =
+        !command.expr && is_widening(column->type, type) && collation == column->collation;
     column->type = type;
-    column->collation = TRY(stored_collation(command.definition->collation, type));
+    column->collation = collation;
     if (!keeps_rows) column->missing_value.reset();
     if (column->identity)
         TRY(retype_identity(*command.definition->type, changed, *column, context_));
-    TRY(check_default(*column));
+    TRY(rebind_for_new_type(*table_, changed, number, context_));
     TRY(TableBuilder(changed, context_).retype_indexes());
     TRY(forget_statistics(number));
     TRY(save(changed));
-    TRY(save(TRY(with_stored_sql(*table_, context_))));
     values_[number] = {std::move(value), keeps_rows};
     writes_rows_ |= !keeps_rows;
     return check_references(number);
-}
-
-Status TableAlteration::check_nothing_reads(const ColumnDescriptor& column) {
-    TRY(check_no_rule_names({table_->oid, column.number}, "alter type of", context_));
-    for (const auto& [oid, view] : context_.catalog().relations()) {
-        if (!view->reads(table_->oid, column.number)) continue;
-        return error(SqlState::kFeatureNotSupported,
-                     "cannot alter type of a column used by a view or rule")
-            .detail(fmt::format("rule _RETURN on {} depends on column \"{}\"",
-                                DropPlan(context_).describe(*view), column.name));
-    }
-    for (const auto& [oid, routine] : context_.catalog().routines()) {
-        const FunctionDescriptor& function = routine->descriptor;
-        if (std::ranges::count(function.depends_on, ObjectUse{table_->oid, column.number}) == 0)
-            continue;
-        return Error(SqlState::kFeatureNotSupported,
-                     "cannot alter type of a column used by a function or procedure")
-            .detail(fmt::format("{} depends on column \"{}\"", object_of(function, context_).text(),
-                                column.name));
-    }
-    for (const PolicyDescriptor& policy : table_->policies) {
-        if (std::ranges::find(policy.depends_on, ObjectUse{table_->oid, column.number}) ==
-            policy.depends_on.end())
-            continue;
-        return error(SqlState::kFeatureNotSupported,
-                     "cannot alter type of a column used in a policy definition")
-            .detail(fmt::format("policy {} on {} depends on column \"{}\"",
-                                quoted_name(policy.name), DropPlan(context_).describe(*table_),
-                                column.name));
-    }
-    const std::vector<std::string> generated =
-        TRY(generated_from(*table_, column.number, context_));
-    if (generated.empty()) return {};
-    return Error(SqlState::kFeatureNotSupported,
-                 "cannot alter type of a column used by a generated column")
-        .detail(fmt::format("Column \"{}\" is used by generated column \"{}\".", column.name,
-                            generated.front()));
 }
 
 Status TableAlteration::forget_statistics(std::int16_t column) {
@@ -110,16 +74,6 @@ Status TableAlteration::forget_statistics(std::int16_t column) {
     TableStatistics others = *known;
     others.columns.erase(column);
     return context_.store().put(table_->oid, others);
-}
-
-Status TableAlteration::check_default(const ColumnDescriptor& column) {
-    if (column.default_sql.empty() || column.generated) return {};
-    BindEnvironment environment = context_.bind_environment();
-    ParameterTypes parameters({}, false);
-    if (Binder(environment, parameters).bind_default(column).ok()) return {};
-    return error(SqlState::kDatatypeMismatch,
-                 "default for column \"{}\" cannot be cast automatically to type {}", column.name,
-                 format_type(column.type));
 }
 
 std::vector<ForeignKeyUse> TableAlteration::foreign_keys_with(std::int16_t column) {

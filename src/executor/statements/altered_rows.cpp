@@ -63,15 +63,12 @@ EvaluatorPtr AlteredRows::evaluator(ExprPtr bound, const RelationDescriptor& tab
     return make_evaluator(*resolved_.back(), *exec_);
 }
 
-Result<EvaluatorPtr> AlteredRows::stored_evaluator(const std::string& sql, ExprPlace place,
-                                                   std::optional<Type> type) {
-    Parser parser;
-    std::shared_ptr<const ast::Expr> syntax = TRY(parser.parse_expression(sql));
+Result<EvaluatorPtr> AlteredRows::stored_evaluator(const BoundTree& tree, std::optional<Type> type) {
     BindEnvironment environment = context_.bind_environment();
     ParameterTypes parameters({}, false);
     Binder binder(environment, parameters);
     ExprPtr bound =
-        TRY(binder.bind_table_expression(*syntax, after_.get(), table_columns(*after_), place));
+        TRY(binder.bind_stored(tree, after_.get(), table_columns(*after_)));
     if (type)
         bound = TRY(binder.coercer().coerce(std::move(bound), *type, CastContext::kAssignment));
     return evaluator(std::move(bound), *after_);
@@ -84,7 +81,7 @@ Status AlteredRows::add_generated(const RelationDescriptor& before) {
         if (column.generated && column.number >= before.next_column)
             generated_.push_back(
                 {position,
-                 TRY(stored_evaluator(column.default_sql, ExprPlace::kGenerated, column.type))});
+                 TRY(stored_evaluator(*column.default_value, column.type))});
     }
     return {};
 }
@@ -101,7 +98,7 @@ Status AlteredRows::add_checks(const RelationDescriptor& before, const NewValues
             was_checked(before, values, constraint))
             continue;
         checks_.push_back(
-            {&constraint, TRY(stored_evaluator(constraint.check_sql, ExprPlace::kCheck))});
+            {&constraint, TRY(stored_evaluator(*constraint.check))});
     }
     return {};
 }

@@ -36,7 +36,7 @@ class AlteredRows {
 
     EvaluatorPtr evaluator(ExprPtr bound, const RelationDescriptor& table);
     /// What the new definition says in SQL, over the rows as they are to be.
-    Result<EvaluatorPtr> stored_evaluator(const std::string& sql, ExprPlace place,
+    Result<EvaluatorPtr> stored_evaluator(const BoundTree& tree,
                                           std::optional<Type> type = std::nullopt);
     Status add_generated(const RelationDescriptor& before);
     Status add_checks(const RelationDescriptor& before, const NewValues& values);

@@ -21,7 +21,7 @@ Status check_clusterable(const IndexDescriptor& index) {
             kRefused,
             "cannot cluster on index \"{}\" because access method does not support clustering",
             index.name);
-    if (!index.predicate_sql.empty())
+    if (index.predicate)
         return error(kRefused, "cannot cluster on partial index \"{}\"", index.name);
     if (!index.valid) return error(kRefused, "cannot cluster on invalid index \"{}\"", index.name);
     return {};

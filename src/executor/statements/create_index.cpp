@@ -15,7 +15,7 @@ namespace {
 /// What fails whatever the row fails now, not when the first one comes.
 Status try_constant_conditions(const RelationDescriptor& table, const IndexDescriptor& index,
                                StatementContext& context) {
-    if (index.predicate_sql.empty()) return {};
+    if (!index.predicate) return {};
     const ActingAs owner(table.owner, context);
     std::vector<ScanColumn> row;
     for (const ColumnDescriptor& column : table.columns)

@@ -7,10 +7,8 @@
 #include "executor/statements/extension.h"
 #include "executor/statements/names.h"
 #include "executor/statements/referencing.h"
-#include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_rewrite.h"
 #include "planner/deparse/catalog_names.h"
-#include "planner/deparse/stored_sql.h"
 
 namespace aerolith {
 
@@ -51,48 +49,6 @@ std::string dependency_lines(const std::vector<std::string>& lines) {
 std::string DropPlan::describe(const RelationDescriptor& relation) const {
     CatalogNames names{context_.catalog(), context_.search_path()};
     return fmt::format("{} {}", relation_kind_name(relation.kind), names.relation(relation.oid));
-}
-
-void DropPlan::find_readers(Oid relation, std::int16_t column, const std::string& on,
-                            std::vector<Item>& found) const {
-    for (const auto& [oid, routine] : context_.catalog().routines()) {
-        if (std::ranges::count(routine->descriptor.depends_on, ObjectUse{relation, column}) == 0)
-            continue;
-        SchemaObject user = object_of(routine->descriptor, context_);
-        found.push_back({nullptr, 0, oid, false, user.text(), on, std::move(user)});
-    }
-    for (const auto& [oid, candidate] : context_.catalog().relations()) {
-        if (candidate->reads(relation, column))
-            found.push_back({candidate, 0, oid, false, describe(*candidate), on});
-        if (oid != relation || column != 0)
-            find_policies_and_rules(candidate, {relation, column}, on, found);
-        for (const ColumnDescriptor& part : candidate->columns) {
-            bool uses = column == 0 && !part.dropped &&
-                        std::ranges::find(part.default_uses, relation) != part.default_uses.end();
-            if (!uses) continue;
-            std::string text = fmt::format("default value for column {} of {}",
-                                           quoted_name(part.name), describe(*candidate));
-            found.push_back({candidate, part.number, part.default_oid, false, std::move(text), on});
-        }
-    }
-}
-
-/// Of a table, that name another object or a column.
-void DropPlan::find_policies_and_rules(const RelationPtr& table, const ObjectUse& used,
-                                       const std::string& on, std::vector<Item>& found) const {
-    const auto find = [&](const auto& parts, std::string_view word) {
-        for (const auto& part : parts) {
-            if (std::ranges::count(part.depends_on, used) == 0) continue;
-            const std::string name = quoted_name(part.name);
-            found.push_back(
-                {table, 0, part.oid, false,
-                 fmt::format("{} {} on {}", word, name, describe(*table)), on, std::nullopt,
-                 fmt::format("DROP {} {} ON {}", word, name,
-                             CatalogNames{context_.catalog(), {}}.relation(table->oid))});
-        }
-    };
-    find(table->policies, "policy");
-    find(table->rules, "rule");
 }
 
 void DropPlan::find_owned_sequences(const RelationDescriptor& table, std::int16_t column,
@@ -160,51 +116,28 @@ void DropPlan::visit(Item item) {
         }
         if (item.relation->row_type) {
             const CatalogNames names{context_.catalog(), context_.search_path()};
-            find_users_of_type(item.relation->row_type, item.relation->row_array,
-                               "type " + names.relation(item.relation->oid), dependents);
+            const std::string type = "type " + names.relation(item.relation->oid);
+            find_users_of_type(item.relation->row_type, item.relation->row_array, type, dependents);
+            find_readers({item.relation->row_type}, type, dependents);
         }
-        find_readers(item.relation->oid, 0, item.text, dependents);
+        find_readers({item.relation->oid}, item.text, dependents);
         visit_all(std::move(dependents));
     }
     items_.push_back(std::move(item));
 }
 
-/// Parts of a relation that cannot be without a function or type.
+/// Finds the triggers that call a function, and the indexes whose operator class needs it.
 void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& object,
                           std::vector<Item>& found) {
     const Oid oid = object.head.oid;
     const std::string table = CatalogNames{context_.catalog(), {}}.relation(relation->oid);
-    auto add = [&](Oid part, std::string text, std::string removal) {
-        found.push_back({relation, 0, part, false, std::move(text), object.text(), std::nullopt,
-                         std::move(removal)});
-    };
-    auto uses = [&](std::string_view sql) {
-        if (sql.empty() || !failed_.ok()) return false;
-        Result<bool> answer = names_object(sql, relation.get(), object.head, context_);
-        if (!answer.ok()) failed_ = answer.take_error();
-        return answer.ok() && *answer;
-    };
     for (const TriggerDescriptor& trigger : relation->triggers) {
         if (trigger.function != oid || trigger.parent) continue;
         const std::string name = quoted_name(trigger.name);
-        add(trigger.oid, fmt::format("trigger {} on {}", name, describe(*relation)),
-            fmt::format("DROP TRIGGER {} ON {}", name, table));
+        found.push_back({relation, 0, trigger.oid, false,
+                         fmt::format("trigger {} on {}", name, describe(*relation)), object.text(),
+                         std::nullopt, fmt::format("DROP TRIGGER {} ON {}", name, table)});
     }
-    for (const ColumnDescriptor& column : relation->columns) {
-        if (!column.dropped && column.generated && uses(column.default_sql))
-            found.push_back(column_item(relation, column, object.text()));
-    }
-    for (const ConstraintDescriptor& constraint : relation->constraints) {
-        if ((relation->partition_bound && !constraint.is_local) || !uses(constraint.check_sql))
-            continue;
-        const std::string name = quoted_name(constraint.name);
-        add(constraint.oid, fmt::format("constraint {} on {}", name, describe(*relation)),
-            fmt::format("ALTER TABLE {}{} DROP CONSTRAINT {} CASCADE",
-                        relation->partition_key ? "" : "ONLY ", table, name));
-    }
-    if (relation->partition_key &&
-        std::ranges::any_of(relation->partition_key->columns, uses, &IndexColumn::expression_sql))
-        found.push_back({relation, 0, relation->oid, false, describe(*relation), object.text()});
     // An extension's operator class stands and falls with its functions.
     auto has_class_of_it = [&](const IndexColumn& column) {
         const ExtensionDescriptor* extension =
@@ -212,19 +145,11 @@ void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& objec
         return extension && std::ranges::count(extension->members, oid) > 0;
     };
     for (const IndexDescriptor& index : relation->indexes) {
-        const bool needs = uses(index.predicate_sql) ||
-                           std::ranges::any_of(index.columns, [&](const IndexColumn& column) {
-                               return uses(column.expression_sql);
-                           });
         const auto by_class = std::ranges::find_if(index.columns, has_class_of_it);
-        if (index.parent || (!needs && by_class == index.columns.end())) continue;
-        const std::string name = quoted_name(index.name);
-        const SchemaDescriptor* schema = context_.catalog().schema(relation->schema);
-        add(index.oid, "index " + name,
-            fmt::format("DROP INDEX {}.{}", quoted_name(schema->name), name));
-        if (!needs)
-            found.back().on = fmt::format("operator class {} for access method {}",
-                                          by_class->operator_class, index.method);
+        if (index.parent || by_class == index.columns.end()) continue;
+        found.push_back(index_item(relation, index,
+                                   fmt::format("operator class {} for access method {}",
+                                               by_class->operator_class, index.method)));
     }
 }
 
@@ -238,7 +163,7 @@ DropPlan::Item DropPlan::column_item(const RelationPtr& relation, const ColumnDe
             fmt::format("column {} of {}", name, describe(*relation)),
             std::move(on),
             std::nullopt,
-            fmt::format("ALTER TABLE ONLY {} DROP COLUMN {} CASCADE",
+            fmt::format("ALTER TABLE {}{} DROP COLUMN IF EXISTS {} CASCADE", relation->partition_key ? "" : "ONLY ",
                         CatalogNames{context_.catalog(), {}}.relation(relation->oid), name)};
 }
 
@@ -258,6 +183,7 @@ void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
     auto is_used = [&](Oid used) { return used != kInvalidOid && (used == type || used == array); };
     find_needing(type, on, found);
     find_needing(array, on + "[]", found);
+    find_readers({array}, on + "[]", found);
     for (const auto& [number, relation] : catalog.relations()) {
         for (const ColumnDescriptor& column : relation->columns)
             if (!column.dropped && relation->has_rows() && is_used(column.type.oid))
@@ -283,7 +209,7 @@ void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
                              fmt::format("column {} of composite type {}", name, of_type), on,
                              std::nullopt,
                              fmt::format("ALTER TYPE {} DROP ATTRIBUTE {} CASCADE",
-                                         CatalogNames{catalog, {}}.type({other->oid}), name)});
+                                         CatalogNames{catalog, {}}.type({other->oid}), name), other->owner});
         }
         if (!is_used(other->base.oid)) continue;
         SchemaObject user = object_of(*other, context_);
@@ -296,7 +222,7 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
     const Catalog& catalog = context_.catalog();
     const Oid oid = object.head.oid;
     const std::string on = object.text();
-    find_readers(oid, 0, on, found);
+    find_readers({oid}, on, found);
     for (const auto& [number, relation] : catalog.relations()) {
         find_parts(relation, object, found);
         if (relation->server == oid)
@@ -350,19 +276,6 @@ void DropPlan::add_column(const RelationPtr& table, std::int16_t column) {
     visit_all(std::move(dependents));
 }
 
-/// UPDATE OF it, or WHEN.
-bool DropPlan::needs_column(const TriggerDescriptor& trigger, const RelationDescriptor& table,
-                            std::int16_t column) const {
-    if (std::ranges::find(trigger.columns, column) != trigger.columns.end()) return true;
-    if (trigger.when_sql.empty()) return false;
-    BindEnvironment binding = context_.bind_environment();
-    const CatalogNames names{context_.catalog(), {}};
-    const FormatSettings format;
-    const Result<StoredSql> condition =
-        print_trigger_condition(trigger.when_sql, table, binding, {names, format});
-    return condition.ok() && condition->uses.contains({table.oid, column});
-}
-
 void DropPlan::find_column_users(const RelationPtr& table, std::int16_t column,
                                  std::vector<Item>& dependents) const {
     find_owned_sequences(*table, column, dependents);
@@ -381,7 +294,7 @@ void DropPlan::find_column_users(const RelationPtr& table, std::int16_t column,
     }
     const std::string table_name = CatalogNames{context_.catalog(), {}}.relation(table->oid);
     for (const TriggerDescriptor& trigger : table->triggers) {
-        if (!needs_column(trigger, *table, column)) continue;
+        if (std::ranges::count(trigger.columns, column) == 0) continue;
         const std::string name = quoted_name(trigger.name);
         dependents.push_back(
             {table, 0, trigger.oid, false, fmt::format("trigger {} on {}", name, describe(*table)),
@@ -390,13 +303,12 @@ void DropPlan::find_column_users(const RelationPtr& table, std::int16_t column,
              std::nullopt, fmt::format("DROP TRIGGER {} ON {}", name, table_name)});
     }
     find_readers(
-        table->oid, column,
+        {table->oid, column},
         fmt::format("column {} of {}", quoted_name(table->column(column).name), describe(*table)),
         dependents);
 }
 
 Status DropPlan::settle(bool cascade, std::string_view what) {
-    TRY(std::exchange(failed_, {}));
     std::vector<std::string> lines;
     for (std::size_t i = items_.size(); i-- > 0;) {
         const Item& item = items_[i];
@@ -460,7 +372,7 @@ Status DropPlan::execute_parts() {
         const std::vector<RawStatement> parsed = TRY(Parser().parse(item.removal));
         const ast::Statement& statement = *parsed[0].statement;
         // CASCADE needs no right to what it takes along.
-        const ActingAs owner(item.relation ? item.relation->owner : context_.current_role(),
+        const ActingAs owner(item.relation ? item.relation->owner : item.owner,
                              context_);
         TRY(find_utility(statement.kind)(statement, context_));
     }
@@ -510,8 +422,7 @@ Status DropPlan::execute() {
             continue;
         }
         ColumnDescriptor& column = table.columns[static_cast<std::size_t>(item.column) - 1];
-        column.default_sql.clear();
-        column.default_uses.clear();
+        column.default_value.reset();
     }
     for (const auto& [oid, table] : without_defaults) TRY(context_.store().put(table));
     for (const Item& item : items_) {

@@ -7,6 +7,8 @@
 
 namespace aerolith {
 
+struct OwnedTree;
+
 /// What a DROP takes with it, in the order PostgreSQL reports it: each object before what depends
 /// on it, older objects first.
 class DropPlan {
@@ -18,6 +20,9 @@ class DropPlan {
     void add_schema(const SchemaDescriptor& schema);
     void add_column(const RelationPtr& table, std::int16_t column);
     void add_object(const SchemaObject& object);
+    /// Adds everything whose stored trees use `used`, which messages call `on`.
+    void add_readers(ObjectUse used, const std::string& on);
+    bool is_empty() const { return items_.empty(); }
 
     /// Refuses without CASCADE when there are dependents (2BP01), with it tells of them. `what`:
     /// the object as the message names it; empty when the statement names several.
@@ -39,6 +44,7 @@ class DropPlan {
         std::optional<SchemaObject> object = {};  // a function or type instead
         /// Of a part of a relation that may stay: the statement that drops it.
         std::string removal = {};
+        Oid owner = kInvalidOid;  ///< runs `removal` if there is no relation
     };
     void find_users(const SchemaObject& object, std::vector<Item>& found);
     void find_parts(const RelationPtr& relation, const SchemaObject& object,
@@ -50,14 +56,13 @@ class DropPlan {
                      std::string on) const;
     void find_column_users(const RelationPtr& table, std::int16_t column,
                            std::vector<Item>& found) const;
-    bool needs_column(const TriggerDescriptor& trigger, const RelationDescriptor& table,
-                      std::int16_t column) const;
     Status check_no_new_children();
     Status execute_parts();
-    void find_readers(Oid relation, std::int16_t column, const std::string& on,
-                      std::vector<Item>& found) const;
-    void find_policies_and_rules(const RelationPtr& table, const ObjectUse& used,
-                                 const std::string& on, std::vector<Item>& found) const;
+    /// Finds the views, routines, domains and parts of relations whose stored trees use `used`.
+    void find_readers(ObjectUse used, const std::string& on, std::vector<Item>& found) const;
+    std::optional<Item> reader_item(const RelationPtr& relation, const OwnedTree& owned,
+                                    ObjectUse used, const std::string& on) const;
+    Item index_item(const RelationPtr& relation, const IndexDescriptor& index, std::string on) const;
     void find_owned_sequences(const RelationDescriptor& table, std::int16_t column,
                               std::vector<Item>& found) const;
     /// Depth first, newer objects first: reported back to front.
@@ -67,7 +72,6 @@ class DropPlan {
     StatementContext& context_;
     std::vector<Item> items_;
     std::set<std::pair<Oid, std::int16_t>> seen_;
-    Status failed_;  // of a look at what depends on an object
 };
 
 /// Takes the relation, its names and its rows away, and nothing that depends on it. `store`: of its

@@ -6,8 +6,6 @@
 #include "executor/statements/acting_as.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
-#include "executor/statements/rule.h"
-#include "executor/statements/stored_expressions.h"
 #include "functions/text/text_functions.h"
 #include "functions/type_functions.h"
 
@@ -30,7 +28,6 @@ bool calls_administration(std::string_view expression) {
 
 Status move_member_name(const SchemaObject& member, const SchemaDescriptor& to,
                         StatementContext& context) {
-    TRY(check_no_rule_names({member.head.oid}, "move", context));
     TRY(context.store().release_name(member.object_class, member.head.schema, member.key));
     const bool is_row_type = member.object_class == class_of(TypeDescriptor()) &&
                              context.catalog().find_relation(to.oid, member.head.name);
@@ -195,7 +192,6 @@ Status move_members(const AvailableExtension& source, const ExtensionDescriptor&
                     Oid schema, StatementContext& context) {
     const Catalog& catalog = context.catalog();
     const SchemaDescriptor &from = *catalog.schema(extension.schema), &to = *catalog.schema(schema);
-    Catalog moved = catalog;
     auto move = [&]<class Member>(Member member) -> Status {
         if (member.schema == kInvalidOid) return {};
         TRY(move_member_name(object_of(member, context), to, context));
@@ -207,7 +203,6 @@ Status move_members(const AvailableExtension& source, const ExtensionDescriptor&
             for (const AvailableExtension::Function& function : source.functions)
                 if (member.body == member_body(function, from.name))
                     member.body = member_body(function, to.name);
-        moved.add(member);
         return context.store().put(member);
     };
     for (Oid oid : extension.members) {
@@ -220,10 +215,8 @@ Status move_members(const AvailableExtension& source, const ExtensionDescriptor&
                              to, context));
         view->schema = schema;
         TRY(context.store().put(*view));
-        moved.remove_relation(oid);
-        moved.add(RelationPtr(view));
     }
-    return reprint_renamed(moved, {}, context);
+    return context.catalog_changed();
 }
 
 }  // namespace aerolith

@@ -26,7 +26,7 @@ char action_letter(ast::ReferentialAction action) {
 
 bool is_unique_over(const RelationDescriptor& table, const IndexDescriptor& index,
                     const std::vector<std::int16_t>& columns) {
-    if (!index.unique || table.excludes(index) || !index.valid || !index.predicate_sql.empty() ||
+    if (!index.unique || table.excludes(index) || !index.valid || index.predicate ||
         index.columns.size() != columns.size())
         return false;
     std::set<std::int16_t> wanted(columns.begin(), columns.end()), has;

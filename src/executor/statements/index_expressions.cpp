@@ -17,7 +17,7 @@ Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& elem
                      "functions in index expression must be marked IMMUTABLE");
     }
     return IndexColumn{0,
-                       TRY(print_stored(*element.expr, &table_, ExprPlace::kIndex, context_)).text,
+                       TRY(define_expression(*element.expr, BoundTree::Kind::kKey, &table_, environment)),
                        bound->type};
 }
 
@@ -32,7 +32,10 @@ Result<std::vector<std::int16_t>> TableBuilder::columns_read_by(const IndexDescr
             collect_columns(*bound.columns[i], read);
         else
             read.insert(static_cast<ColumnId>(index.columns[i].number));
+        // Inlining a function drops the arguments that it does not use.
+        for (std::int16_t number : own_columns(index.columns[i].expression)) read.insert(number);
     }
+    for (std::int16_t number : own_columns(index.predicate)) read.insert(number);
     for (const ExprPtr& condition : bound.predicate) collect_columns(*condition, read);
     return std::vector<std::int16_t>(read.begin(), read.end());
 }
@@ -59,13 +62,12 @@ Status TableBuilder::add_predicate(IndexDescriptor& index, const ast::Expr& wher
     Binder binder(environment, parameters);
     ExprPtr bound = TRY(binder.bind_table_expression(where, &table_, table_columns(table_),
                                                      ExprPlace::kIndexPredicate));
-    bound = TRY(binder.coercer().coerce_to_boolean(std::move(bound), "WHERE"));
     if (volatility_of(*bound) != Volatility::kImmutable) {
         return Error(SqlState::kInvalidObjectDefinition,
                      "functions in index predicate must be marked IMMUTABLE");
     }
-    index.predicate_sql =
-        TRY(print_stored(where, &table_, ExprPlace::kIndexPredicate, context_)).text;
+    index.predicate =
+        TRY(define_expression(where, BoundTree::Kind::kIndexPredicate, &table_, environment));
     return {};
 }
 
@@ -95,8 +97,8 @@ Status TableBuilder::set_generation(ColumnDescriptor& column, const ast::Constra
                      column.name, format_type({column.type.oid}), format_type({bound->type.oid}))
             .hint("You will need to rewrite or cast the expression.");
     }
-    column.default_sql =
-        TRY(print_stored(*syntax.expr, &table_, ExprPlace::kGenerated, context_, column.type)).text;
+    column.default_value =
+        TRY(define_expression(*syntax.expr, BoundTree::Kind::kGenerated, &table_, environment, column.type.oid));
     column.default_oid = TRY(context_.new_oid());
     return {};
 }

@@ -10,6 +10,7 @@
 #include "executor/statements/table_rewrite.h"
 #include "parser/ast/maintenance.h"
 #include "parser/parser.h"
+#include "planner/bind/stored/stored_trees.h"
 
 namespace aerolith {
 namespace {
@@ -51,11 +52,9 @@ Status become_materialized_view(RelationDescriptor& table,
                                 const ast::CreateTableAsStatement& statement,
                                 const BoundStatement& bound, StatementContext& context) {
     TRY(check_query(statement, bound));
-    StoredSql stored =
-        TRY(print_stored(statement.query->as<ast::SelectStatement>(), table, context));
     table.kind = RelationKind::kMaterializedView;
-    table.view_sql = std::move(stored.text);
-    table.depends_on.assign(stored.uses.begin(), stored.uses.end());
+    table.query =
+        TRY(define_query(statement.query->as<ast::SelectStatement>(), context.bind_environment()));
     table.populated = statement.into->with_data;
     return {};
 }
@@ -74,12 +73,10 @@ Result<std::string> execute_refresh(const ast::Statement& syntax, StatementConte
     TRY(context.catalog_changed());
     if (statement.with_data) {
         const ActingAs owner(view->owner, context);
-        Parser parser;
-        const std::vector<RawStatement> query = TRY(parser.parse(view->view_sql));
         BoundStatement bound = TRY(prepare_query(
             [&] {
                 BindEnvironment environment = context.bind_environment();
-                return bind_statement(*query.front().statement, environment, {});
+                return bind_stored_statement(*view->query, environment);
             },
             context));
         TRY(fill_table(context.catalog().relation(view->oid), std::move(bound), context));

@@ -4,7 +4,6 @@
 #include "executor/statements/command_tag.h"
 #include "executor/statements/definitions.h"
 #include "executor/statements/names.h"
-#include "executor/statements/stored_expressions.h"
 #include "executor/statements/text_search.h"
 #include "functions/text/text_functions.h"
 #include "planner/bind/resolve.h"
@@ -50,6 +49,49 @@ std::optional<SchemaObject> find_without_schema(const ast::ObjectReference& refe
     const auto found =
         context.catalog().objects<Descriptor>().find(kInvalidOid, reference.name.base());
     return found ? std::optional(object_of(*found, context)) : std::nullopt;
+}
+
+/// Returns the error for giving `object` a name that is taken in `schema`.
+Error name_taken(const SchemaObject& object, Oid schema, std::string_view name,
+                 StatementContext& context) {
+    const Catalog& catalog = context.catalog();
+    const SchemaDescriptor* target = catalog.schema(schema);
+    const auto type = catalog.types().find(object.head.oid);
+    if (type && schema == object.head.schema && type->kind == 'c') {
+        const auto other = catalog.types().find(schema, name);
+        if (catalog.find_relation(schema, name) || (other && other->kind == 'c'))
+            return error(SqlState::kDuplicateTable, "relation \"{}\" already exists", name);
+    }
+    if (!target || (type && schema == object.head.schema))
+        return error(SqlState::kDuplicateObject, "{} \"{}\" already exists", object.kind, name);
+    if (const auto routine = catalog.routines().find(object.head.oid)) {
+        const std::string arguments =
+            describe_routine(routine->descriptor).substr(quoted_name(object.head.name).size());
+        return error(SqlState::kDuplicateFunction, "function {}{} already exists in schema \"{}\"",
+                     name, arguments, target->name);
+    }
+    const bool is_quoted = type || object.kind.starts_with("text search");
+    return error(SqlState::kDuplicateObject, "{} {} already exists in schema \"{}\"", object.kind,
+                 is_quoted ? fmt::format("\"{}\"", name) : std::string(name), target->name);
+}
+
+Status store_as(const SchemaObject& object, Oid schema, std::string_view name,
+                StatementContext& context) {
+    const std::string key = std::string(name) + object.key.substr(object.head.name.size());
+    // A table's row type has the table's name.
+    const bool is_table_name =
+        object.object_class == ObjectClass::kType && context.catalog().find_relation(schema, name);
+    if (is_table_name ||
+        !TRY(context.store().claim_name(object.object_class, schema, key, object.head.oid)))
+        return name_taken(object, schema, name, context);
+    TRY(context.store().release_name(object.object_class, object.head.schema, object.key));
+    return change_head(
+        object,
+        [&](ObjectHead& head) {
+            head.schema = schema;
+            head.name = name;
+        },
+        context);
 }
 
 }  // namespace
@@ -252,31 +294,13 @@ Status change_head(const SchemaObject& object, const std::function<void(ObjectHe
     return context.catalog_changed();
 }
 
-Status move_object(const SchemaObject& object, Oid schema, std::string_view name,
-                   StatementContext& context) {
-    const std::string key = std::string(name) + object.key.substr(object.head.name.size());
-    TRY(context.store().release_name(object.object_class, object.head.schema, object.key));
-    if (!TRY(context.store().claim_name(object.object_class, schema, key, object.head.oid))) {
-        const SchemaDescriptor* descriptor = context.catalog().schema(schema);
-        if (!descriptor)
-            return error(SqlState::kDuplicateObject, "{} \"{}\" already exists", object.kind, name);
-        if (object.kind.starts_with("text search"))
-            return error(SqlState::kDuplicateObject, "{} \"{}\" already exists in schema \"{}\"",
-                         object.kind, name, descriptor->name);
-        return error(object.object_class == ObjectClass::kFunction ? SqlState::kDuplicateFunction
-                                                                   : SqlState::kDuplicateObject,
-                     "{} {} already exists in schema \"{}\"", object.kind, name, descriptor->name);
-    }
-    Catalog renamed = context.catalog();
-    Status put;
-    context.catalog().with_object(object.head.oid, [&](auto changed) {
-        changed.schema = schema;
-        changed.name = name;
-        put = context.store().put(changed);
-        renamed.add(std::move(changed));
-    });
-    TRY(std::move(put));
-    return reprint_renamed(renamed, object.head.name, context);
+Status move_object(const SchemaObject& object, Oid schema, StatementContext& context) {
+    if (schema == object.head.schema) return {};
+    return store_as(object, schema, object.head.name, context);
+}
+
+Status rename_object(const SchemaObject& object, std::string_view name, StatementContext& context) {
+    return store_as(object, object.head.schema, name, context);
 }
 
 Status erase_object(const SchemaObject& object, CatalogStore& store) {

@@ -49,9 +49,10 @@ std::string alter_tag(ast::ObjectType type);
 /// Stores it with another head; its names stay taken as they are.
 Status change_head(const SchemaObject& object, const std::function<void(ObjectHead&)>& change,
                    StatementContext& context);
-/// Under another name or in another schema: 42723 or 42710 when that is taken.
-Status move_object(const SchemaObject& object, Oid schema, std::string_view name,
-                   StatementContext& context);
+/// Both fail with 42723, 42710 or 42P07 if the name is taken. An object may be moved to its own
+/// schema, but not renamed to its own name.
+Status move_object(const SchemaObject& object, Oid schema, StatementContext& context);
+Status rename_object(const SchemaObject& object, std::string_view name, StatementContext& context);
 /// Takes it and its name away.
 Status erase_object(const SchemaObject& object, CatalogStore& store);
 /// Gives it an OID and takes its name. False: another has that.

@@ -7,6 +7,7 @@
 #include "executor/statements/partition_parts.h"
 #include "executor/statements/table_builder.h"
 #include "types/type_info.h"
+#include "executor/statements/stored_expressions.h"
 
 namespace aerolith {
 
@@ -77,17 +78,15 @@ Result<ColumnDescriptor> inherited_column(const ColumnDescriptor& column,
     copy.collation = column.collation;
     copy.storage = column.storage;
     copy.compression = column.compression;
-    if (column.identity || column.default_sql.empty()) return copy;
+    if (column.identity || !column.default_value) return copy;
     copy.generated = column.generated;
-    copy.default_sql = column.default_sql;
-    copy.default_uses = column.default_uses;
+    copy.default_value = column.default_value;
     copy.default_oid = TRY(context.new_oid());
     return copy;
 }
 
-Status check_merges(const ConstraintDescriptor& own, const ConstraintDescriptor& inherited,
-                    const RelationDescriptor& table) {
-    if (own.check_sql != inherited.check_sql)
+Status check_merges(const ConstraintDescriptor& own, const RelationDescriptor& table, const ConstraintDescriptor& inherited, const RelationDescriptor& parent, CatalogView& session) {
+    if (!TRY(same_expression(own.check, table, inherited.check, parent, session)))
         return error(SqlState::kDuplicateObject,
                      "constraint \"{}\" for relation \"{}\" already exists", own.name, table.name);
     if (!own.no_inherit && (own.validated || !inherited.validated)) return {};
@@ -102,7 +101,7 @@ Error has_other_type(const RelationDescriptor& child, const ColumnDescriptor& co
                  column.name);
 }
 
-Status check_fits(const RelationDescriptor& child, const RelationDescriptor& parent) {
+Status check_fits(const RelationDescriptor& child, const RelationDescriptor& parent, CatalogView& session) {
     constexpr SqlState kMismatch = SqlState::kDatatypeMismatch;
     for (const ColumnDescriptor& column : parent.columns) {
         if (column.dropped) continue;
@@ -119,7 +118,7 @@ Status check_fits(const RelationDescriptor& child, const RelationDescriptor& par
         if (column.generated && !own->generated)
             return error(kMismatch, "column \"{}\" in child table must be a generated column",
                          own->name);
-        if (column.generated && column.default_sql != own->default_sql)
+        if (column.generated && !TRY(same_expression(own->default_value, child, column.default_value, parent, session)))
             return error(kMismatch,
                          "column \"{}\" in child table has a conflicting generation expression",
                          own->name);
@@ -133,11 +132,11 @@ Status check_fits(const RelationDescriptor& child, const RelationDescriptor& par
         if (!check.is_inheritable()) continue;
         const ConstraintDescriptor* own = child.find_constraint(check.name);
         if (!own) return error(kMismatch, "child table is missing constraint \"{}\"", check.name);
-        if (own->check_sql != check.check_sql)
+        if (!TRY(same_expression(own->check, child, check.check, parent, session)))
             return error(kMismatch,
                          "child table \"{}\" has different definition for check constraint \"{}\"",
                          child.name, check.name);
-        TRY(check_merges(*own, check, child));
+        TRY(check_merges(*own, child, check, parent, session));
     }
     return {};
 }
@@ -153,7 +152,7 @@ Status inherit_checks(RelationDescriptor& table, StatementContext& context) {
         for (const ConstraintDescriptor& check : parent->constraints) {
             if (!check.is_inheritable()) continue;
             if (const ConstraintDescriptor* own = table.find_constraint(check.name)) {
-                TRY(check_merges(*own, check, table));
+                TRY(check_merges(*own, table, check, *parent, context));
                 continue;
             }
             ConstraintDescriptor& copy = table.constraints.emplace_back(check);
@@ -161,6 +160,7 @@ Status inherit_checks(RelationDescriptor& table, StatementContext& context) {
             copy.is_local = false;
             copy.validated |= !context.catalog().relation(table.oid);  // it has no rows yet
             copy.comment.clear();
+            copy.check = renumbered(check.check, *parent, table);
             for (std::int16_t& number : copy.columns)
                 number = table.find_column(parent->column(number).name)->number;
         }
@@ -208,13 +208,14 @@ Status NewChild::complete_columns() {
 }
 
 Status NewChild::complete(ColumnDescriptor& column) {
-    const bool has_own = !column.default_sql.empty() || column.generated;
+    const bool has_own = column.default_value || column.generated;
     std::optional<char> generated;  // of the parents so far
     for (Oid parent : table_.parents) {
         const ColumnDescriptor* source =
             context_.catalog().relation(parent)->find_column(column.name);
         if (!source) continue;
-        const ColumnDescriptor given = TRY(inherited_column(*source, context_));
+        ColumnDescriptor given = TRY(inherited_column(*source, context_));
+        given.default_value = renumbered(given.default_value, *context_.catalog().relation(parent), table_);
         if (std::exchange(generated, given.generated).value_or(given.generated) != given.generated)
             return error(SqlState::kDatatypeMismatch,
                          "inherited column \"{}\" has a generation conflict", column.name);
@@ -231,17 +232,16 @@ Status NewChild::complete(ColumnDescriptor& column) {
             return error(SqlState::kInvalidColumnDefinition,
                          "column \"{}\" inherits from generated column but specifies {}",
                          column.name, column.identity ? "identity" : "default");
-        if (has_own || given.default_sql.empty()) continue;
-        if (!column.default_sql.empty() &&
-            (column.default_sql != given.default_sql || column.generated != given.generated))
+        if (has_own || !given.default_value) continue;
+        if (column.default_value &&
+            (!TRY(same_expression(column.default_value, table_, given.default_value, table_, context_)) || column.generated != given.generated))
             return error(SqlState::kInvalidColumnDefinition,
                          "column \"{}\" inherits conflicting {}", column.name,
                          given.generated ? "generation expressions" : "default values")
                 .hint(given.generated ? ""
                                       : "To resolve the conflict, specify a default explicitly.");
         column.generated = given.generated;
-        column.default_sql = given.default_sql;
-        column.default_uses = given.default_uses;
+        column.default_value = given.default_value;
         column.default_oid = given.default_oid;
     }
     return {};

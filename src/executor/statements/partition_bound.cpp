@@ -7,6 +7,8 @@
 #include "planner/bind/binder.h"
 #include "planner/deparse/catalog_names.h"
 #include "types/type_info.h"
+#include "catalog/value_bytes.h"
+#include "executor/statements/stored_expressions.h"
 
 namespace aerolith {
 namespace {
@@ -72,14 +74,12 @@ class BoundReader {
             return error(SqlState::kDatatypeMismatch,
                          "specified value cannot be cast to type {} for column \"{}\"",
                          format_type({column.type.oid}),
-                         column.number ? parent_.column(column.number).name : column.expression_sql)
+                         column.number ? parent_.column(column.number).name : TRY(print_key(column, parent_, portable_sql(context_))))
                 .at(syntax.location);
         expr = TRY(binder.coercer().coerce(std::move(expr), column.type, CastContext::kAssignment));
         const Value value = TRY(evaluate_scalar(*expr, *context_.make_exec_context()));
         if (value.is_null()) return BoundValue{Kind::kNull};
-        BoundValue read;
-        type_info(column.type.oid).print(value.datum(), FormatSettings(), read.text);
-        return read;
+        return BoundValue{Kind::kValue, value_bytes(value)};
     }
 
     Result<PartitionBound> read_list(const ast::PartitionBound& syntax) {
@@ -87,7 +87,7 @@ class BoundReader {
         std::set<std::pair<Kind, std::string>> seen;
         for (const ast::Expr* expr : syntax.values)
             if (BoundValue value = TRY(read_value(*expr, key_.columns[0]));
-                seen.emplace(value.kind, value.text).second)
+                seen.emplace(value.kind, value.bytes).second)
                 bound.values.push_back(std::move(value));
         return bound;
     }
@@ -138,16 +138,12 @@ class BoundReader {
 
     /// Values of the key's columns, as bytes that compare as they do.
     Result<std::string> ordered(std::span<const BoundValue> values) const {
-        std::string key, bytes;
+        std::string key;
         for (std::size_t i = 0; i < values.size(); ++i) {
             key += static_cast<char>(values[i].kind);
             if (values[i].kind != Kind::kValue) continue;
-            const TypeInfo& type = type_info(key_.columns[i].type.oid);
-            bytes.clear();
-            const Datum value = TRY(type.parse(values[i].text, -1, FormatSettings(), bytes));
-            type.encode_key(
-                type.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : value,
-                key);
+            const Type type = key_.columns[i].type;
+            type_info(type.oid).encode_key(value_from_bytes(type, values[i].bytes).datum(), key);
         }
         return key;
     }
@@ -201,7 +197,7 @@ Result<PartitionBound> admit_bound(const ast::PartitionBound& syntax, std::strin
     if (!rest) return bound;
     TRY(lock_family(rest->oid, RelationLockMode::kAccessExclusive, context));
     const RelationPtr holder =
-        TRY(find_row_where(*rest, bound_condition(bound, parent, context.catalog()), context));
+        TRY(find_row_where(*rest, TRY(print_bound_condition(bound, parent, portable_sql(context))), context));
     if (!holder) return bound;
     return error(SqlState::kCheckViolation,
                  "updated partition constraint for default partition \"{}\" would be violated by "

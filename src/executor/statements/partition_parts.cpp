@@ -6,6 +6,7 @@
 #include "executor/statements/table_like.h"
 #include "types/text/collation.h"
 #include "types/type_info.h"
+#include "executor/statements/stored_expressions.h"
 
 namespace aerolith {
 namespace {
@@ -25,7 +26,7 @@ Result<IndexColumn> key_column(const ast::PartitionElement& element, RelationDes
         return not_supported("a collation or operator class in a partition key", element.location);
     if (element.expr) return TableBuilder(table, context).index_expression({.expr = element.expr});
     if (const ColumnDescriptor* column = table.find_column(element.column))
-        return IndexColumn{column->number, "", column->type};
+        return IndexColumn{column->number, nullptr, column->type};
     if (find_system_column(element.column))
         return error(SqlState::kInvalidObjectDefinition,
                      "cannot use system column \"{}\" in partition key", element.column)
@@ -59,13 +60,13 @@ Status check_includes_key(const IndexDescriptor& index, const RelationDescriptor
 Status take_index(const IndexDescriptor& index, const RelationPtr& parent,
                   RelationDescriptor& partition, StatementContext& context) {
     if (!index.valid || partition_of_index(partition, index.oid)) return {};
-    const auto like = std::ranges::find_if(partition.indexes, [&](const IndexDescriptor& own) {
-        return own.valid && !own.parent && index_matches(own, partition, index, *parent);
-    });
-    attach_index(like != partition.indexes.end()
-                     ? *like
-                     : *TRY(TableLike::copy_index(parent, index, partition, context)),
-                 partition, index);
+    for (IndexDescriptor& own : partition.indexes) {
+        if (!own.valid || own.parent || !TRY(index_matches(own, partition, index, *parent, context)))
+            continue;
+        attach_index(own, partition, index);
+        return {};
+    }
+    attach_index(*TRY(TableLike::copy_index(parent, index, partition, context)), partition, index);
     return {};
 }
 
@@ -106,6 +107,7 @@ Status take_trigger(const TriggerDescriptor& trigger, const RelationDescriptor& 
     TriggerDescriptor copy = trigger;
     copy.parent = trigger.oid;
     copy.columns = renumbered(trigger.columns, parent, partition);
+    copy.when = renumbered(trigger.when, parent, partition);
     copy.comment.clear();
     if (const auto own =
             std::ranges::find(partition.triggers, trigger.oid, &TriggerDescriptor::parent);
@@ -197,21 +199,26 @@ Status check_same_persistence(const RelationDescriptor& partition, const Relatio
                  word(partition.temporary), word(parent.temporary), parent.name);
 }
 
-bool index_matches(const IndexDescriptor& own, const RelationDescriptor& partition,
-                   const IndexDescriptor& index, const RelationDescriptor& parent) {
-    const auto same_column = [&](const IndexColumn& one, const IndexColumn& other) {
-        return key_sql(one, partition) == key_sql(other, parent) &&
-               one.operator_class == other.operator_class;
-    };
+Result<bool> index_matches(const IndexDescriptor& own, const RelationDescriptor& partition,
+                           const IndexDescriptor& index, const RelationDescriptor& parent,
+                           CatalogView& session) {
     const ConstraintDescriptor *key = parent.constraint_of(index),
                                *own_key = partition.constraint_of(own);
     if (key && (!own_key || own_key->kind == 'x' || own_key->deferrable != key->deferrable))
         return false;
-    return own.unique == index.unique && own.method == index.method &&
-           own.nulls_not_distinct == index.nulls_not_distinct &&
-           own.predicate_sql == index.predicate_sql &&
-           own.included == renumbered(index.included, parent, partition) &&
-           std::ranges::equal(own.columns, index.columns, same_column);
+    if (own.unique != index.unique || own.method != index.method ||
+        own.nulls_not_distinct != index.nulls_not_distinct ||
+        own.included != renumbered(index.included, parent, partition) ||
+        own.columns.size() != index.columns.size())
+        return false;
+    const PrintOptions options = portable_sql(session);
+    for (std::size_t i = 0; i < own.columns.size(); ++i) {
+        const std::string own_sql = TRY(print_key(own.columns[i], partition, options));
+        if (own_sql != TRY(print_key(index.columns[i], parent, options)) ||
+            own.columns[i].operator_class != index.columns[i].operator_class)
+            return false;
+    }
+    return same_expression(own.predicate, partition, index.predicate, parent, session);
 }
 
 void attach_index(IndexDescriptor& own, RelationDescriptor& partition,

@@ -44,10 +44,11 @@ Status check_conditions(const ast::PolicyStatement& statement, char command) {
 
 Status set_conditions(const ast::PolicyStatement& statement, const RelationDescriptor& table,
                       PolicyDescriptor& policy, StatementContext& context) {
-    for (auto [syntax, sql] : {std::pair(statement.visible, &policy.visible_sql),
-                               std::pair(statement.writable, &policy.writable_sql)})
-        if (syntax) *sql = TRY(print_stored(*syntax, &table, ExprPlace::kPolicy, context)).text;
-    policy.depends_on = TRY(uses_of_policy(policy, table, context));
+    for (auto [syntax, tree] : {std::pair(statement.visible, &policy.visible),
+                                std::pair(statement.writable, &policy.writable)})
+        if (syntax)
+            *tree = TRY(define_expression(*syntax, BoundTree::Kind::kPolicy, &table,
+                                          context.bind_environment()));
     return {};
 }
 

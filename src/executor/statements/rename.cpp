@@ -5,13 +5,16 @@
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
 #include "executor/statements/parents.h"
-#include "executor/statements/rule.h"
-#include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_parts.h"
 #include "parser/ast/alter_object.h"
 
 namespace aerolith {
 namespace {
+
+Status put_renamed(const auto& changed, StatementContext& context) {
+    TRY(context.store().put(changed));
+    return context.catalog_changed();
+}
 
 /// Its own and those of its indexes.
 std::vector<std::string> names_of(const RelationDescriptor& relation) {
@@ -22,7 +25,6 @@ std::vector<std::string> names_of(const RelationDescriptor& relation) {
 
 Status rename_relation(const RelationPtr& relation, std::string_view new_name,
                        StatementContext& context) {
-    TRY(check_no_rule_names({relation->oid}, "rename", context));
     TRY(claim_relation_name(relation->schema, new_name, relation->oid, context));
     TRY(context.store().release_name(ObjectClass::kRelation, relation->schema, relation->name));
     RelationDescriptor changed = *relation;
@@ -62,8 +64,6 @@ Status rename_column(const RelationPtr& relation, const ast::RenameStatement& st
         return error(SqlState::kDuplicateColumn, "column \"{}\" of relation \"{}\" already exists",
                      statement.new_name, changed.name);
     }
-    TRY(check_no_rule_names({relation->oid, changed.find_column(statement.old_name)->number},
-                            "rename", context));
     for (ColumnDescriptor& column : changed.columns) {
         if (!column.dropped && column.name == statement.old_name) column.name = statement.new_name;
     }
@@ -153,14 +153,6 @@ Status rename_schema(const ast::RenameStatement& statement, StatementContext& co
     if (context.catalog().find_schema(statement.new_name))
         return error(SqlState::kDuplicateSchema, "schema \"{}\" already exists",
                      statement.new_name);
-    for (const auto& [oid, table] : context.catalog().relations())
-        for (const RuleDescriptor& rule : table->rules)
-            for (const ObjectUse& use : rule.depends_on) {
-                const RelationPtr named = context.catalog().relation(use.relation);
-                if ((named ? named->schema : object_of(use.relation, context).head.schema) ==
-                    schema->oid)
-                    TRY(check_no_rule_names({use.relation}, "rename the schema of", context));
-            }
     SchemaDescriptor changed = *schema;
     TRY(context.store().release_name(ObjectClass::kSchema, kInvalidOid, changed.name));
     if (!TRY(context.store().claim_name(ObjectClass::kSchema, kInvalidOid, statement.new_name,
@@ -190,8 +182,7 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
         TRY(require_owner_of(object.head, object.kind, context));
         if (object.object_class != ObjectClass::kType)
             TRY(require_create(object.head.schema, context));
-        TRY(check_no_rule_names({object.head.oid}, "rename", context));
-        TRY(move_object(object, object.head.schema, statement.new_name, context));
+        TRY(rename_object(object, statement.new_name, context));
         return alter_tag(statement.object_type);
     }
     if (is_table_part(statement.object_type)) {
@@ -250,13 +241,11 @@ Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
         const SchemaObject object =
             TRY(get_object(statement.object_type, statement.object, context));
         TRY(require_owner_of(object.head, object.kind, context));
-        TRY(check_no_rule_names({object.head.oid}, "move", context));
-        TRY(move_object(object, target, object.head.name, context));
+        TRY(move_object(object, target, context));
         return alter_tag(statement.object_type);
     }
     const RelationPtr relation = TRY(lock_owned(statement.relation, statement.if_exists, context));
     if (!relation) return alter_tag(statement.object_type);
-    TRY(check_no_rule_names({relation->oid}, "move", context));
     std::vector<Oid> moved{relation->oid};
     for (const auto& [oid, other] : context.catalog().relations())
         if (other->sequence && other->sequence->owner_table == relation->oid) moved.push_back(oid);

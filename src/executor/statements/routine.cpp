@@ -9,7 +9,6 @@
 #include "executor/statements/stored_expressions.h"
 #include "executor/statements/stored_settings.h"
 #include "planner/bind/polymorphic.h"
-#include "planner/deparse/standard_body.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
 
@@ -54,7 +53,6 @@ class RoutineMaker {
                 return invalid("duplicate function body specified").take_error();
             function_.language = "sql";
             function_.body = statement_.standard_body;
-            function_.has_standard_body = true;
         }
         if (function_.language.empty()) return invalid("no language specified").take_error();
         TRY(require_language(function_.language, context_));
@@ -118,7 +116,7 @@ class RoutineMaker {
             if (other.mode == 'v' && (made.is_input() || statement_.is_procedure))
                 return invalid(fmt::format("VARIADIC parameter must be the last {}parameter",
                                            made.is_input() ? "input " : ""));
-            if (statement_.is_procedure && !made.is_input() && !other.default_sql.empty())
+            if (statement_.is_procedure && !made.is_input() && other.default_value)
                 return invalid(
                     "procedure OUT parameters cannot appear after one with a default value");
             // SQL has no names for the outputs.
@@ -131,15 +129,12 @@ class RoutineMaker {
         if (parameter.default_value) {
             if (!made.is_input()) return invalid("only input parameters can have default values");
             const bool is_fixed = type.kind != 'p';
-            const StoredSql stored =
-                TRY(print_stored(*parameter.default_value, nullptr, ExprPlace::kDefault, context_,
-                                 is_fixed ? Type{made.type} : Type{}));
-            made.default_sql = stored.text;
-            function_.depends_on.insert(function_.depends_on.end(), stored.uses.begin(),
-                                        stored.uses.end());
+            made.default_value =
+                TRY(define_expression(*parameter.default_value, BoundTree::Kind::kDefault, nullptr,
+                                      environment_, is_fixed ? made.type : kInvalidOid));
         } else if (made.is_input()) {
             for (const FunctionParameter& before : function_.parameters)
-                if (before.is_input() && !before.default_sql.empty())
+                if (before.is_input() && before.default_value)
                     return invalid(
                         "input parameters after one with a default value must also have defaults");
         }
@@ -239,7 +234,7 @@ Status check_replaced(const FunctionDescriptor& before, const FunctionDescriptor
             return error(SqlState::kInvalidFunctionDefinition,
                          "cannot change name of input parameter \"{}\"", old.name)
                 .hint(fmt::format("Use DROP FUNCTION {} first.", describe_routine(before)));
-        if (!old.default_sql.empty() && now.default_sql.empty())
+        if (old.default_value && !now.default_value)
             return Error(SqlState::kInvalidFunctionDefinition,
                          "cannot remove parameter defaults from existing function")
                 .hint(fmt::format("Use DROP FUNCTION {} first.", describe_routine(before)));
@@ -247,16 +242,16 @@ Status check_replaced(const FunctionDescriptor& before, const FunctionDescriptor
     return {};
 }
 
-Status put_bound_body(FunctionDescriptor function, StatementContext& context) {
-    std::set<ObjectUse> uses = TRY(uses_of_body(function, context.bind_environment()));
-    uses.insert(function.depends_on.begin(), function.depends_on.end());
-    uses.erase({function.oid, 0});
-    function.depends_on.assign(uses.begin(), uses.end());
-    const CatalogNames names{context.catalog(), {}};
-    const FormatSettings format;
-    function.body = TRY(stored_body(function, context.bind_environment(), {names, format}));
-    TRY(context.store().put(function));
-    return context.catalog_changed();
+/// Replaces the text of a SQL-standard body by stored trees. As in PostgreSQL, the body is bound
+/// before the routine exists.
+Status bind_standard_body(FunctionDescriptor& function, StatementContext& context) {
+    const std::string text = std::exchange(function.body, {});
+    // The parser ends each statement of BEGIN ATOMIC with a semicolon.
+    function.standard_body = text.empty() || text.ends_with(';') ? 'a' : 'r';
+    for (const RawStatement& raw : TRY(Parser().parse(text)))
+        function.statements.push_back(
+            TRY(define_routine_statement(*raw.statement, function, context.bind_environment())));
+    return {};
 }
 
 }  // namespace
@@ -373,11 +368,13 @@ Result<std::string> execute_create_routine(const ast::Statement& syntax,
     const Oid schema = TRY(creation_schema(relation_name(statement.name), context));
     FunctionDescriptor function = TRY(RoutineMaker(statement, context).make());
     function.schema = schema;
+    if (Status bound = statement.has_standard_body ? bind_standard_body(function, context) : Status();
+        !bound.ok())
+        return without_position(bound.take_error());
     TRY(put_routine(function, statement.replace, context));
     // Its body may call itself.
     if (Status checked = context.check_routine(function); !checked.ok())
         return in_statement(checked.take_error(), function.body, statement.body_location);
-    if (function.has_standard_body) TRY(put_bound_body(function, context));
     return std::string(statement.is_procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION");
 }
 

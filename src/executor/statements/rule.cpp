@@ -1,28 +1,30 @@
-#include "executor/statements/rule.h"
 
 #include "executor/statements/authorize.h"
-#include "executor/statements/drop_plan.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/table_alteration.h"
 #include "parser/ast/rule.h"
-#include "planner/bind/rule_binder.h"
+#include "planner/bind/stored/define.h"
 
 namespace aerolith {
+namespace {
 
-Status check_no_rule_names(ObjectUse used, std::string_view change, StatementContext& context) {
-    for (const auto& [oid, table] : context.catalog().relations()) {
-        for (const RuleDescriptor& rule : table->rules) {
-            if (std::ranges::count(rule.depends_on, used) == 0) continue;
-            return error(SqlState::kFeatureNotSupported, "cannot {} {} used by a view or rule",
-                         change, used.column ? "a column" : "an object")
-                .detail(fmt::format("rule {} on {} depends on it.", rule.name,
-                                    DropPlan(context).describe(*table)))
-                .hint("Drop the rule, and make it again afterwards.");
-        }
+Status define_rule(const ast::CreateRuleStatement& statement, const RelationPtr& table,
+                   RuleDescriptor& rule, StatementContext& context) {
+    if (!statement.condition.empty()) {
+        const auto condition = TRY(Parser().parse_expression(statement.condition));
+        rule.condition =
+            TRY(define_rule_condition(*condition, rule, table, context.bind_environment()));
+    }
+    for (std::string_view text : statement.actions) {
+        const RawStatement action = TRY(Parser().parse(text)).front();
+        rule.actions.push_back(
+            TRY(define_rule_action(*action.statement, rule, table, context.bind_environment())));
     }
     return {};
 }
+
+}  // namespace
 
 Status TableAlteration::enable_rule(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
@@ -47,23 +49,20 @@ Result<std::string> execute_create_rule(const ast::Statement& syntax, StatementC
                  : statement.event == Kind::kUpdate ? TriggerDescriptor::kUpdate
                                                     : TriggerDescriptor::kDelete;
     rule.instead = statement.instead;
-    rule.condition_sql = statement.condition;
-    rule.actions_sql.assign(statement.actions.begin(), statement.actions.end());
-    Result<RuleDescriptor> complete =
-        RuleBinder::complete(std::move(rule), table, context.bind_environment());
-    if (!complete.ok()) return without_position(complete.take_error());
+    if (Status defined = define_rule(statement, table, rule, context); !defined.ok())
+        return without_position(defined.take_error());
     RelationDescriptor changed = *table;
-    auto place = std::ranges::lower_bound(changed.rules, complete->name, {}, &RuleDescriptor::name);
-    if (place != changed.rules.end() && place->name == complete->name) {
+    auto place = std::ranges::lower_bound(changed.rules, rule.name, {}, &RuleDescriptor::name);
+    if (place != changed.rules.end() && place->name == rule.name) {
         if (!statement.replace)
             return error(SqlState::kDuplicateObject,
                          "rule \"{}\" for relation \"{}\" already exists", place->name,
                          table->name);
-        std::tie(complete->oid, complete->enabled, complete->comment) =
+        std::tie(rule.oid, rule.enabled, rule.comment) =
             std::tie(place->oid, place->enabled, place->comment);
         place = changed.rules.erase(place);
     }
-    changed.rules.insert(place, std::move(*complete));
+    changed.rules.insert(place, std::move(rule));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     return std::string("CREATE RULE");

@@ -1,42 +1,34 @@
 #pragma once
 
 #include "executor/statements/statement_context.h"
-#include "planner/deparse/stored_sql.h"
+#include "planner/bind/stored/define.h"
+#include "planner/deparse/print_tree.h"
 
+/// What DDL statements do with stored trees (catalog/bound_tree.h), apart from defining them.
 namespace aerolith {
 
-// The catalog keeps SQL in canonical form with every relation's schema written, so that it means
-// the same under any search path. What names an object that is renamed is printed again.
+/// Returns options for SQL that the server parses again: user-defined objects are qualified, and
+/// constants have the standard formats.
+PrintOptions portable_sql(CatalogView& session);
 
-/// A default, check or index expression in the form to store.
-Result<StoredSql> print_stored(const ast::Expr& expr, const RelationDescriptor* table,
-                               ExprPlace place, StatementContext& context, Type target = {});
-/// A view's query, with the view's column names.
-Result<StoredSql> print_stored(const ast::SelectStatement& query, const RelationDescriptor& view,
-                               StatementContext& context);
-/// nextval('schema.name'::regclass)
-std::string sequence_default(const RelationDescriptor& sequence, const Catalog& catalog);
-/// Columns of its table and other objects that a policy's conditions name.
-Result<std::vector<ObjectUse>> uses_of_policy(const PolicyDescriptor& policy,
-                                              const RelationDescriptor& table,
-                                              StatementContext& context);
-std::vector<Oid> relations_in(const std::set<ObjectUse>& uses);
+/// Returns whether two expressions, each of its own table, mean the same for columns of the same
+/// names. Either tree may be null.
+Result<bool> same_expression(const StoredTree& one, const RelationDescriptor& table_of_one,
+                             const StoredTree& other, const RelationDescriptor& table_of_other,
+                             CatalogView& session);
 
-/// A table whose columns have other types now, with its checks, index expressions and generated
-/// columns as they read then. Fails where they make no sense any more.
-Result<RelationDescriptor> with_stored_sql(const RelationDescriptor& table,
-                                           StatementContext& context);
+/// Binds the column's default, and the checks and indexes that read it, for its new type.
+/// `before` has the old type and `table` the new one. Fails if one of them is no longer valid.
+Status rebind_for_new_type(const RelationDescriptor& before, RelationDescriptor& table,
+                           std::int16_t column, CatalogView& session);
 
-/// Writes an object whose name, or a column's, has changed, and prints again what is stored under
-/// the old one.
-Status put_renamed(const RelationDescriptor& changed, StatementContext& context);
-Status put_renamed(const SchemaDescriptor& changed, StatementContext& context);
-/// `renamed`: the catalog as it will be.
-Status reprint_renamed(const Catalog& renamed, const std::string& old_name,
-                       StatementContext& context);
+/// Fails with 0A000 if a view, rule, policy, trigger, routine or other stored expression that
+/// rebind_for_new_type() does not cover uses this column of a table or composite type.
+Status check_type_may_change(ObjectUse column, std::string_view name, StatementContext& context);
 
-/// Whether an expression, over `table` where that is not null, needs a function or type.
-Result<bool> names_object(std::string_view sql, const RelationDescriptor* table,
-                          const ObjectHead& object, StatementContext& context);
+/// Returns the indexes whose expressions or predicate read the column.
+std::vector<Oid> indexes_reading(const RelationDescriptor& table, std::int16_t column);
+/// Returns the names of the generated columns that are computed from the column.
+std::vector<std::string> generated_from(const RelationDescriptor& table, std::int16_t column);
 
 }  // namespace aerolith

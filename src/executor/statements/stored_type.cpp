@@ -31,7 +31,7 @@ std::vector<StoringColumn> columns_storing(Oid type, const Catalog& catalog) {
 bool can_widen(const StoringColumn& place, Oid type, const Catalog& catalog) {
     const auto& [table, column] = place;
     const IndexDescriptor* key = table->primary_key();
-    return column->type.oid == type && column->default_sql.empty() && !column->missing_value &&
+    return column->type.oid == type && !column->default_value && !column->missing_value &&
            table->kind == RelationKind::kTable && table->parents.empty() && !table->partition_key &&
            catalog.children(table->oid).empty() &&
            !(key && std::ranges::count(key->columns, column->number, &IndexColumn::number) > 0);

@@ -65,11 +65,7 @@ class TableAlteration {
     static void mark_dropped(RelationDescriptor& table, std::int16_t number);
     Status remove_index(RelationDescriptor& table, Oid oid);
     Status alter_type(const ast::AlterTableCommand& command);
-    /// No view, no policy and no generated column.
-    Status check_nothing_reads(const ColumnDescriptor& column);
     Status forget_statistics(std::int16_t column);
-    /// Whether a column's default is one for its new type.
-    Status check_default(const ColumnDescriptor& column);
     /// Foreign keys from a column and to it.
     std::vector<ForeignKeyUse> foreign_keys_with(std::int16_t column);
     Status check_references(std::int16_t column);

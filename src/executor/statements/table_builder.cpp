@@ -159,7 +159,7 @@ Status TableBuilder::add_column_constraints(ColumnDescriptor& current,
                 current.not_null = true;
                 break;
             case ast::ConstraintKind::kDefault:
-                if (!current.default_sql.empty()) {
+                if (current.default_value) {
                     return error(SqlState::kSyntaxError,
                                  "multiple default values specified for column \"{}\" of table "
                                  "\"{}\"",
@@ -179,7 +179,7 @@ Status TableBuilder::add_column_constraints(ColumnDescriptor& current,
                                  current.name, table_.name)
                         .at(constraint.location);
                 }
-                if (current.identity || !current.default_sql.empty()) {
+                if (current.identity || current.default_value) {
                     return error(SqlState::kSyntaxError,
                                  "both {} and generation expression specified for column \"{}\" of "
                                  "table \"{}\"",
@@ -235,14 +235,12 @@ Status TableBuilder::set_default(ColumnDescriptor& column, const ast::Expr& expr
     }
     bound = TRY(binder.coercer().coerce(std::move(bound), column.type, CastContext::kAssignment));
     if (bound->is_null_constant()) {
-        column.default_sql.clear();
-        column.default_uses.clear();
+        column.default_value.reset();
         column.default_oid = kInvalidOid;
         return {};
     }
-    StoredSql stored = TRY(print_stored(expr, nullptr, ExprPlace::kDefault, context_, column.type));
-    column.default_sql = stored.text;
-    column.default_uses = relations_in(stored.uses);
+    column.default_value = TRY(
+        define_expression(expr, BoundTree::Kind::kDefault, nullptr, environment, column.type.oid));
     column.default_oid = TRY(context_.new_oid());
     return {};
 }
@@ -267,8 +265,7 @@ Result<RelationPtr> TableBuilder::add_owned_sequence(ColumnDescriptor& column,
     TRY(claim_relation_name(table_.schema, sequence.name, sequence.oid, context_));
     TRY(context_.store().put(sequence));
     TRY(context_.catalog_changed());
-    column.default_sql = sequence_default(sequence, context_.catalog());
-    column.default_uses = {sequence.oid};
+    column.default_value = define_next_value(sequence, context_.catalog());
     column.default_oid = TRY(context_.new_oid());
     sequences_.push_back(sequence);
     return std::make_shared<const RelationDescriptor>(std::move(sequence));
@@ -292,7 +289,7 @@ Result<std::string_view> TableBuilder::sequence_name(const ast::Option& option) 
 
 Status TableBuilder::add_identity(ColumnDescriptor& column, const ast::Constraint& syntax) {
     TRY(check_identity_type(column));
-    if (!column.default_sql.empty()) {
+    if (column.default_value) {
         return error(SqlState::kSyntaxError,
                      "both default and identity specified for column \"{}\" of table \"{}\"",
                      column.name, table_.name)
@@ -318,7 +315,7 @@ Status TableBuilder::add_identity(ColumnDescriptor& column, const ast::Constrain
 Status TableBuilder::add_constraint(const ast::Constraint& syntax, std::string_view column) {
     switch (syntax.kind) {
         case ast::ConstraintKind::kCheck:
-            return add_check(syntax, column);
+            return add_check(syntax);
         case ast::ConstraintKind::kPrimaryKey:
         case ast::ConstraintKind::kUnique:
             return add_key(syntax, column);
@@ -332,27 +329,28 @@ Status TableBuilder::add_constraint(const ast::Constraint& syntax, std::string_v
     return not_supported("this constraint", syntax.location);
 }
 
-Status TableBuilder::add_check(const ast::Constraint& syntax, std::string_view column) {
+Status TableBuilder::add_check(const ast::Constraint& syntax) {
     BindEnvironment environment = context_.bind_environment();
     environment.purpose = BindPurpose::kDescribe;
     ParameterTypes parameters({}, false);
     Binder binder(environment, parameters);
-    ExprPtr bound = TRY(binder.bind_table_expression(*syntax.expr, &table_, table_columns(table_),
-                                                     ExprPlace::kCheck));
+    const ExprPtr bound = TRY(binder.bind_table_expression(
+        *syntax.expr, &table_, table_columns(table_), ExprPlace::kCheck));
     ConstraintDescriptor constraint;
     constraint.oid = TRY(context_.new_oid());
     constraint.kind = 'c';
-    constraint.check_sql =
-        TRY(print_stored(*syntax.expr, &table_, ExprPlace::kCheck, context_)).text;
+    constraint.check =
+        TRY(define_expression(*syntax.expr, BoundTree::Kind::kCheck, &table_, environment));
     constraint.no_inherit = syntax.no_inherit;
     constraint.validated = !syntax.not_valid;
     std::set<ColumnId> read;
     collect_columns(*bound, read);
+    // Inlining a function drops the arguments that it does not use.
+    for (std::int16_t number : own_columns(constraint.check)) read.insert(number);
     for (ColumnId id : read) constraint.columns.push_back(static_cast<std::int16_t>(id));
-    std::string only(column);
-    // A table constraint over one column is named after it, too.
-    if (only.empty() && constraint.columns.size() == 1)
-        only = table_.column(constraint.columns[0]).name;
+    // The name depends on the columns that the check reads, not on where it was written.
+    const std::string only =
+        constraint.columns.size() == 1 ? table_.column(constraint.columns[0]).name : "";
     constraint.name = TRY(constraint_name(syntax.name, only, "check"));
     table_.constraints.push_back(std::move(constraint));
     return {};

@@ -31,7 +31,7 @@ class TableBuilder {
     Status set_default(ColumnDescriptor& column, const ast::Expr& expr);
     Status add_identity(ColumnDescriptor& column, const ast::Constraint& syntax);
     Result<std::string_view> sequence_name(const ast::Option& option) const;
-    Status add_check(const ast::Constraint& syntax, std::string_view column);
+    Status add_check(const ast::Constraint& syntax);
     // table_indexes.cpp
     Status add_key(const ast::Constraint& syntax, std::string_view column);
     Status add_exclusion(const ast::Constraint& syntax);

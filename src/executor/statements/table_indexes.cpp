@@ -139,7 +139,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
         TRY(check_has_order(part->type));
         if (primary) part->not_null = true;
         constraint.columns.push_back(part->number);
-        index.columns.push_back({part->number, "", part->type, false, false});
+        index.columns.push_back({part->number, nullptr, part->type, false, false});
     }
     for (const ast::Identifier& name : syntax.including)
         index.included.push_back(TRY(column_named(name.name, name.location))->number);
@@ -238,7 +238,7 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
     if (element.expr) {
         part = TRY(index_expression(element));
     } else if (const ColumnDescriptor* column = table_.find_column(element.column)) {
-        part = {column->number, "", column->type};
+        part = {column->number, nullptr, column->type};
     } else {
         return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", element.column)
             .at(element.location);

@@ -3,14 +3,17 @@
 #include "executor/statements/alter_identity.h"
 #include "executor/statements/authorize.h"
 #include "planner/bind/binder.h"
+#include "executor/statements/stored_expressions.h"
 
 namespace aerolith {
 namespace {
 
-/// Of an expression the function that it begins with.
-std::string name_part(const IndexColumn& column, const RelationDescriptor& table) {
+/// Returns the column's name, or the function that its expression begins with.
+Result<std::string> name_part(const IndexColumn& column, const RelationDescriptor& table,
+                              CatalogView& session) {
     if (column.number != 0) return table.column(column.number).name;
-    const std::string& sql = column.expression_sql;
+    const std::string sql =
+        TRY(print_key(column, table, {{session.catalog(), session.search_path()}, session.eval()}));
     const std::size_t end = sql.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_");
     return end > 0 && end < sql.size() && sql[end] == '(' ? sql.substr(0, end) : "expr";
 }
@@ -53,13 +56,18 @@ Status TableLike::add_columns(TableBuilder& builder) {
             options.restart.reset();
             TRY(builder.add_owned_sequence(copy, options));
             copy.identity = column.identity;
-        } else if (!column.identity && !column.default_sql.empty() &&
+        } else if (!column.identity && column.default_value &&
                    includes(column.generated ? ast::kLikeGenerated : ast::kLikeDefaults)) {
             copy.generated = column.generated;
-            copy.default_sql = column.default_sql;
-            copy.default_uses = column.default_uses;
+            copy.default_value = column.default_value;
             copy.default_oid = TRY(context_.new_oid());
         }
+    }
+    // A generation expression may read a later column.
+    for (const auto& [from, to] : numbers_) {
+        if (to == 0) continue;
+        StoredTree& value = table_.columns[static_cast<std::size_t>(to) - 1].default_value;
+        value = renumbered(value, *model_, table_);
     }
     return {};
 }
@@ -83,6 +91,7 @@ Result<ConstraintDescriptor> TableLike::copy_of(const ConstraintDescriptor& cons
     copy.oid = TRY(context_.new_oid());
     copy.validated = copy.is_local = true;
     copy.parent = kInvalidOid;
+    copy.check = renumbered(copy.check, *model_, table_);
     for (std::int16_t& number : copy.columns) number = numbers_.at(number);
     if (!includes(ast::kLikeComments)) copy.comment.clear();
     return copy;
@@ -113,8 +122,10 @@ Status TableLike::add_index(IndexDescriptor index, TableBuilder& builder) {
     std::vector<std::string> parts;
     for (IndexColumn& column : index.columns) {
         column.number = numbers_.at(column.number);
-        parts.push_back(name_part(column, table_));
+        column.expression = renumbered(column.expression, *model_, table_);
+        parts.push_back(TRY(name_part(column, table_, context_)));
     }
+    index.predicate = renumbered(index.predicate, *model_, table_);
     for (std::int16_t& number : index.included) {
         number = numbers_.at(number);
         parts.push_back(table_.column(number).name);

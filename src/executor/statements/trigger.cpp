@@ -7,7 +7,9 @@
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
 #include "executor/statements/table_alteration.h"
-#include "planner/deparse/stored_sql.h"
+#include "planner/bind/binder.h"
+#include "planner/bind/stored/stored_trees.h"
+#include "executor/statements/stored_expressions.h"
 
 namespace aerolith {
 namespace {
@@ -90,23 +92,27 @@ Status check_form(const ast::CreateTriggerStatement& statement, const RelationDe
     return {};
 }
 
-Result<std::string> stored_condition(const ast::CreateTriggerStatement& statement,
-                                     const RelationDescriptor& table, StatementContext& context) {
-    BindEnvironment binding = context.bind_environment();
-    const CatalogNames names{context.catalog(), {}};
-    const FormatSettings format;
-    const StoredSql stored =
-        TRY(print_trigger_condition(*statement.when, table, binding, {names, format}));
+Result<StoredTree> stored_condition(const ast::CreateTriggerStatement& statement,
+                                    const RelationDescriptor& table, StatementContext& context) {
+    BindEnvironment environment = context.bind_environment();
+    environment.purpose = BindPurpose::kDescribe;
+    const StoredTree tree = TRY(define_expression(
+        *statement.when, BoundTree::Kind::kTriggerCondition, &table, environment));
+    ParameterTypes parameters({}, false);
+    std::set<ColumnId> read;
+    collect_columns(*TRY(Binder(environment, parameters).bind_stored(*tree, &table, {})), read);
+    const bool reads_old = !read.empty() && *read.begin() < kNewRowOffset;
+    const bool reads_new = !read.empty() && *read.rbegin() > kNewRowOffset;
     auto refused = [&](std::string_view why) {
         return error(SqlState::kInvalidObjectDefinition, "{}", why).at(statement.when->location);
     };
-    if (!statement.each_row && (stored.reads_old || stored.reads_new))
+    if (!statement.each_row && (reads_old || reads_new))
         return refused("statement trigger's WHEN condition cannot reference column values");
-    if (statement.events.insert && stored.reads_old)
+    if (statement.events.insert && reads_old)
         return refused("INSERT trigger's WHEN condition cannot reference OLD values");
-    if (statement.events.remove && stored.reads_new)
+    if (statement.events.remove && reads_new)
         return refused("DELETE trigger's WHEN condition cannot reference NEW values");
-    return stored.text;
+    return tree;
 }
 
 }  // namespace
@@ -144,7 +150,7 @@ Result<std::string> execute_create_trigger(const ast::Statement& syntax,
                          name.name);
         trigger.columns.push_back(column->number);
     }
-    if (statement.when) trigger.when_sql = TRY(stored_condition(statement, *table, context));
+    if (statement.when) trigger.when = TRY(stored_condition(statement, *table, context));
     for (std::string_view argument : statement.arguments) trigger.arguments.emplace_back(argument);
     trigger.old_table = statement.old_table;
     trigger.new_table = statement.new_table;

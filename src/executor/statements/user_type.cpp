@@ -10,6 +10,8 @@
 #include "executor/statements/stored_type.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "planner/bind/stored/stored_trees.h"
+#include "executor/statements/drop_plan.h"
 
 /// CREATE and ALTER of enums, composite types and domains.
 namespace aerolith {
@@ -94,9 +96,12 @@ class DomainChange {
     }
 
     Status set_default(const ast::Expr& value) {
-        domain_.default_sql =
-            TRY(print_stored(value, nullptr, ExprPlace::kDefault, context_, domain_.base)).text;
-        if (domain_.default_sql.starts_with("NULL::")) domain_.default_sql.clear();
+        const auto* constant = value.try_as<ast::Constant>();
+        domain_.default_value =
+            constant && constant->type == ast::Constant::Type::kNull
+                ? StoredTree()
+                : TRY(define_expression(value, BoundTree::Kind::kDefault, nullptr,
+                                        context_.bind_environment(), domain_.base.oid));
         return {};
     }
 
@@ -111,9 +116,8 @@ class DomainChange {
                              "constraint \"{}\" for domain \"{}\" already exists", check.name,
                              domain_.name);
         }
-        const StoredSql stored =
-            TRY(print_stored(*constraint.expr, &row, ExprPlace::kCheck, context_));
-        check.sql = stored.text;
+        check.condition = TRY(define_expression(*constraint.expr, BoundTree::Kind::kCheck, &row,
+                                                context_.bind_environment()));
         check.oid = TRY(context_.new_oid());
         check.validated = !constraint.not_valid;
         domain_.checks.push_back(std::move(check));
@@ -149,7 +153,7 @@ class TypeChange {
             case Kind::kRenameAttribute:
                 return change_attribute(action);
             case Kind::kSetDefault:
-                type_.default_sql.clear();
+                type_.default_value.reset();
                 return action.constraint.expr
                            ? DomainChange(type_, context_).set_default(*action.constraint.expr)
                            : Status();
@@ -250,12 +254,32 @@ class TypeChange {
                                         action.text, type_.name));
             return {};
         }
-        if (action.kind == Kind::kDropAttribute)
-            attributes.erase(found);
-        else if (action.kind == Kind::kRenameAttribute)
+        if (action.kind == Kind::kDropAttribute) return drop_attribute(*found, action.behavior);
+        if (action.kind == Kind::kRenameAttribute) {
+            if (std::ranges::count(attributes, action.text2, &ColumnDescriptor::name) > 0)
+                return error(SqlState::kDuplicateColumn,
+                             "column \"{}\" of relation \"{}\" already exists", action.text2,
+                             type_.name);
             found->name = action.text2;
-        else
-            found->type = TRY(type_named(*action.definition.type, context_));
+            return {};
+        }
+        TRY(check_type_may_change({type_.relation, found->number}, found->name, context_));
+        found->type = TRY(type_named(*action.definition.type, context_));
+        return {};
+    }
+
+    /// The attribute keeps its place, because stored trees refer to attributes by number.
+    Status drop_attribute(ColumnDescriptor& attribute, ast::DropBehavior behavior) {
+        const std::string what = fmt::format(
+            "column {} of composite type {}", quoted_name(attribute.name),
+            CatalogNames{context_.catalog(), context_.search_path()}.type({type_.oid}));
+        DropPlan plan(context_);
+        plan.add_readers({type_.relation, attribute.number}, what);
+        TRY(plan.settle(behavior == ast::DropBehavior::kCascade, what));
+        if (!plan.is_empty()) TRY(plan.execute());
+        attribute = {attribute.number, fmt::format("........pg.dropped.{}........", attribute.number),
+                     {type_oid::kInt4}};
+        attribute.dropped = true;
         return {};
     }
 
@@ -296,6 +320,7 @@ bool has_values_of(Oid domain, Oid type, bool as_parts, const Catalog& catalog) 
 
 /// ADD CONSTRAINT, SET NOT NULL: what is stored has to meet them.
 Status check_stored_values(const TypeDescriptor& domain, StatementContext& context) {
+    const RelationDescriptor value = domain_row(domain.base);
     for (const auto& [oid, relation] : context.catalog().relations()) {
         for (const ColumnDescriptor& column : relation->columns) {
             if (column.dropped || !relation->has_rows()) continue;
@@ -312,7 +337,7 @@ Status check_stored_values(const TypeDescriptor& domain, StatementContext& conte
             std::string broken = domain.not_null ? name + " IS NULL" : "false";
             for (const DomainCheck& check : domain.checks)
                 broken += fmt::format(" OR (SELECT NOT ({}) FROM (SELECT x.{}::{} AS value) v)",
-                                      check.sql, name, format_type(domain.base));
+                                      TRY(print_tree(*check.condition, &value, portable_sql(context))), name, portable_sql(context).names.type(domain.base));
             const std::string sql =
                 fmt::format("SELECT 1 FROM ONLY {} x WHERE {} LIMIT 1", table, broken);
             if (TRY(context.internal_queries().inspect({relation->oid}, sql, {})) == 0) continue;

@@ -112,10 +112,8 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
                          column.name);
         view.columns.push_back(std::move(column));
     }
-    StoredSql stored =
-        TRY(print_stored(statement.query->as<ast::SelectStatement>(), view, context));
-    view.view_sql = std::move(stored.text);
-    view.depends_on.assign(stored.uses.begin(), stored.uses.end());
+    view.query =
+        TRY(define_query(statement.query->as<ast::SelectStatement>(), context.bind_environment()));
     if (statement.check_option != ast::ViewCheckOption::kNone)
         view.options = {statement.check_option == ast::ViewCheckOption::kLocal
                             ? "check_option=local"

@@ -5,6 +5,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/statement.h"
+#include "planner/bind/stored/stored_trees.h"
 
 namespace aerolith {
 
@@ -21,6 +22,11 @@ Result<ExprPtr> Binder::bind_table_expression(const ast::Expr& expr,
                                               const RelationDescriptor* table,
                                               const std::vector<ScanColumn>& row, ExprPlace place) {
     return aerolith::bind_table_expression(*context_, expr, table, row, place);
+}
+
+Result<ExprPtr> Binder::bind_stored(const BoundTree& tree, const RelationDescriptor* table,
+                                    const std::vector<ScanColumn>& row) {
+    return aerolith::bind_stored(*context_, tree, table, row);
 }
 
 Result<BoundCall> Binder::bind_call(const ast::FunctionCall& call) {
@@ -50,16 +56,6 @@ Result<IndexExpressions> Binder::bind_index(const RelationDescriptor& table,
 
 Result<RelationPtr> Binder::find_relation(const ast::RelationName& name, bool missing_ok) {
     return context_->names.find_relation(name, missing_ok);
-}
-
-void Binder::record_form() {
-    context_->recorder.start();
-    context_->uses.describe_only();
-    context_->coercer.keep_form();
-}
-
-std::shared_ptr<const QueryRecord> Binder::recorded_query() const {
-    return context_->recorder.last();
 }
 
 const std::vector<RelationAccess>& Binder::accesses() const {

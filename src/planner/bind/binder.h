@@ -12,7 +12,6 @@
 namespace aerolith {
 
 class BindContext;
-struct QueryRecord;
 
 /// Turns syntax trees into logical operators (PostgreSQL's parse analysis). One per statement. This
 /// is the door of the folder: README.md says which part does what.
@@ -28,6 +27,9 @@ class Binder {
     /// (`row` empty).
     Result<ExprPtr> bind_table_expression(const ast::Expr& expr, const RelationDescriptor* table,
                                           const std::vector<ScanColumn>& row, ExprPlace place);
+    /// A stored expression over the columns `row` of `table`; see bind_stored().
+    Result<ExprPtr> bind_stored(const BoundTree& tree, const RelationDescriptor* table,
+                                const std::vector<ScanColumn>& row);
     using BoundCall = aerolith::BoundCall;
     Result<BoundCall> bind_call(const ast::FunctionCall& call);
     /// The default of a column converted to its type: its DEFAULT, identity, or NULL.
@@ -43,11 +45,6 @@ class Binder {
                                         const IndexDescriptor& index,
                                         const std::vector<ScanColumn>& row);
     Result<RelationPtr> find_relation(const ast::RelationName& name, bool missing_ok = false);
-    /// From now on trees keep the form they were written in, for printing: they are not to be
-    /// executed.
-    void record_form();
-    /// The query bound last, after record_form.
-    std::shared_ptr<const QueryRecord> recorded_query() const;
     /// Relations the statement names, with the columns it reads of each.
     const std::vector<RelationAccess>& accesses() const;
     /// Functions of the catalog that it calls.

@@ -6,6 +6,7 @@
 #include "types/own/own_types.h"
 #include "types/range/range_facts.h"
 #include "types/type_info.h"
+#include "planner/bind/context/symbols.h"
 
 namespace aerolith {
 namespace {
@@ -24,13 +25,19 @@ bool allowed(CastContext needed, CastContext context) {
     return rank(needed) <= rank(context);
 }
 
+std::optional<CastSpec> cast_between(Oid from, Oid to, const Catalog& catalog, Symbols* symbols) {
+    if (symbols) return symbols->find_cast(from, to);
+    const CastSpec* cast = catalog.cast(from, to);
+    return cast ? std::optional(*cast) : std::nullopt;
+}
+
 /// PostgreSQL's find_coercion_pathway: the cast table, then I/O conversion to and from string
 /// types.
-CoercionPathway find_pathway(Oid from, Oid to, CastContext context, const Catalog& catalog) {
+CoercionPathway find_pathway(Oid from, Oid to, CastContext context, const Catalog& catalog, Symbols* symbols = nullptr) {
     from = base_type({from}).oid;
     to = base_type({to}).oid;
     if (from == to) return {Pathway::kRelabel};
-    if (const CastSpec* cast = catalog.cast(from, to)) {
+    if (const std::optional<CastSpec> cast = cast_between(from, to, catalog, symbols)) {
         if (!allowed(cast->context, context)) return {};
         switch (cast->method) {
             case CastMethod::kBinary:
@@ -62,7 +69,7 @@ CoercionPathway find_pathway(Oid from, Oid to, CastContext context, const Catalo
     // int2vector and oidvector become arrays, but nothing becomes them.
     bool from_elements = source->element != kInvalidOid && source->category == 'A';
     if (from_elements && is_true_array(*target)) {
-        CoercionPathway element = find_pathway(source->element, target->element, context, catalog);
+        CoercionPathway element = find_pathway(source->element, target->element, context, catalog, symbols);
         if (element.pathway != Pathway::kNone) return {Pathway::kElements};
     }
     return {};
@@ -99,6 +106,27 @@ ExprPtr as_domain(ExprPtr value, Type domain, bool is_explicit) {
     checked->payload = FunctionCall{Registry::instance().scalar(kDomainValueFunction), nullptr,
                                     true, !is_explicit};
     return checked;
+}
+
+/// Drops the fields of a stored ROW(...) that its type has lost, and adds NULL for new ones.
+/// `positions`: see Symbols::field_positions().
+void fit_present_fields(Expr& row, const std::vector<std::ptrdiff_t>& positions) {
+    RowCall& call = row.get<RowCall>();
+    // A whole-row reference has the present fields already.
+    if (positions.empty() || !call.alias.empty()) return;
+    call.literals.resize(row.children.size());
+    std::vector<ExprPtr> fields;
+    std::vector<bool> literals;
+    for (const std::ptrdiff_t position : positions) {
+        const auto at = static_cast<std::size_t>(position);
+        const bool is_given = at < row.children.size();
+        fields.push_back(is_given ? std::move(row.children[at])
+                                  : make_constant(Value::null({type_oid::kUnknown})));
+        literals.push_back(is_given && call.literals[at]);
+    }
+    row.children = std::move(fields);
+    call.literals = std::move(literals);
+    call.names.resize(positions.size());
 }
 
 bool is_any_array(Oid oid) {
@@ -186,7 +214,7 @@ bool Coercer::can_coerce(Oid from, Oid to, CastContext context) const {
         const bool is_array = type_info(from).category == 'A';
         return is_array ? !is_any_nonarray(to) : !is_any_array(to);
     }
-    return find_pathway(from, to, context, scope_.catalog).pathway != Pathway::kNone;
+    return find_pathway(from, to, context, scope_.catalog, scope_.symbols).pathway != Pathway::kNone;
 }
 
 Result<ExprPtr> Coercer::coerce_unknown_constant(ExprPtr expr, Type to) const {
@@ -197,15 +225,39 @@ Result<ExprPtr> Coercer::coerce_unknown_constant(ExprPtr expr, Type to) const {
         return error(SqlState::kFeatureNotSupported, "cannot accept a value of type {}", info.name)
             .at(location);
     }
-    std::string bytes;
     // The modifier is applied afterwards, so that its rules (assignment or explicit) are those of a
     // cast.
-    std::int32_t parse_typmod = to.oid == type_oid::kInterval ? to.typmod : -1;
-    auto parsed =
-        info.parse(expr->value().as<std::string_view>(), parse_typmod, eval_.format(), bytes);
-    if (!parsed.ok()) return parsed.take_error().at(location);
-    Datum datum = info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : *parsed;
-    return make_constant(Value::from({to.oid}, info.physical, datum), location);
+    Result<Value> value = read_literal(expr->value().as<std::string_view>(),
+                                       {to.oid, to.oid == type_oid::kInterval ? to.typmod : -1});
+    if (!value.ok()) return value.take_error().at(location);
+    return make_constant(std::move(*value), location);
+}
+
+Result<Value> Coercer::read_literal(std::string_view text, Type type) const {
+    Symbols* const symbols = scope_.symbols;
+    if (symbols) {
+        if (std::optional<Value> known = TRY(symbols->find_constant(text, type)))
+            return std::move(*known);
+    }
+    const TypeInfo& info = type_info(type.oid);
+    std::string bytes;
+    const Datum parsed = TRY(info.parse(text, type.typmod, eval_.format(), bytes));
+    Value value = Value::from(
+        {type.oid}, info.physical,
+        info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : parsed);
+    if (symbols) symbols->note_constant(text, type, value);
+    return value;
+}
+
+Result<std::optional<Value>> Coercer::read_relation_literal(std::string_view text) const {
+    const Type regclass{type_oid::kRegclass};
+    Symbols* const symbols = scope_.symbols;
+    if (!symbols) return std::optional<Value>();
+    std::optional<Value> known = TRY(symbols->find_constant(text, regclass));
+    if (known || !(keep_form_ || symbols->is_recording())) return known;
+    known = Value::of(regclass, static_cast<std::int32_t>(TRY(eval_.relation_oid(text))));
+    symbols->note_constant(text, regclass, *known);
+    return known;
 }
 
 Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int location) const {
@@ -245,14 +297,10 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
     if (from == type_oid::kUnknown && expr->is_constant()) {
         // A relation's name is looked up in the catalog: that cast is a function of text.
         if (to.oid == type_oid::kRegclass) {
-            if (keep_form_ && !expr->value().is_null()) {
-                Oid relation = TRY(eval_.relation_oid(expr->value().as<std::string_view>()));
-                return make_constant(
-                    Value::of<std::int32_t>(to, static_cast<std::int32_t>(relation)), location);
-            }
-            expr->payload = expr->value().is_null()
-                                ? Value::null({type_oid::kText})
-                                : Value::text(expr->value().as<std::string_view>());
+            if (expr->value().is_null()) return make_constant(Value::null(to), location);
+            if (auto relation = TRY(read_relation_literal(expr->value().as<std::string_view>())))
+                return make_constant(std::move(*relation), location);
+            expr->payload = Value::text(expr->value().as<std::string_view>());
             expr->type = {type_oid::kText};
             from = type_oid::kText;
             context = CastContext::kExplicit;
@@ -269,7 +317,7 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
     }
     CoercionPathway pathway = from == type_oid::kUnknown
                                   ? CoercionPathway{Pathway::kInOut}
-                                  : find_pathway(from, to.oid, context, scope_.catalog);
+                                  : find_pathway(from, to.oid, context, scope_.catalog, scope_.symbols);
     ExprPtr converted;
     std::vector<ExprPtr> child;
     child.push_back(std::move(expr));
@@ -297,6 +345,7 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
         }
         case Pathway::kFunction: {
             const ScalarFunction* function = TRY(use_function(pathway.function));
+            if (scope_.symbols && function->routine) scope_.symbols->note_use({pathway.function});
             // Cast functions may also take the modifier and whether the cast is explicit.
             if (function->signature.arguments.size() >= 2)
                 child.push_back(make_constant(Value::int4(to.typmod)));
@@ -315,6 +364,7 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
 Result<ExprPtr> Coercer::coerce_row(ExprPtr row, Type to, CastContext context) const {
     const std::vector<RowTypeField> fields = row_type_fields(type_info(to.oid));
     RowCall& call = row->get<RowCall>();
+    if (scope_.symbols) fit_present_fields(*row, scope_.symbols->field_positions(to.oid));
     auto cannot = [&](std::string detail) {
         return error(SqlState::kCannotCoerce, "cannot cast type record to {}",
                      format_type({to.oid}))

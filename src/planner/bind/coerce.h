@@ -34,6 +34,8 @@ class ParameterTypes {
     bool may_grow_;
 };
 
+class Symbols;
+
 /// Where casts and operators are looked for beside the built-in ones.
 struct CatalogScope {
     const Catalog& catalog;
@@ -41,6 +43,7 @@ struct CatalogScope {
     /// Of a function that an expression is to call: it has to be kept as long as that, and may be
     /// refused.
     std::function<Status(const ScalarFunction&)> use;
+    Symbols* symbols = nullptr;  ///< null outside the binder
 };
 
 /// Returns a CatalogScope::use for conversions outside of a statement's binding.
@@ -86,6 +89,9 @@ class Coercer {
   private:
     Result<ExprPtr> coerce_row(ExprPtr row, Type to, CastContext context) const;
     Result<ExprPtr> coerce_unknown_constant(ExprPtr expr, Type to) const;
+    Result<Value> read_literal(std::string_view text, Type type) const;
+    /// Returns nullopt if the name is to be looked up when the statement runs.
+    Result<std::optional<Value>> read_relation_literal(std::string_view text) const;
 
     EvalContext& eval_;
     ParameterTypes& parameters_;

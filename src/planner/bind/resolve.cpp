@@ -2,6 +2,7 @@
 
 #include "functions/registry.h"
 #include "types/own/own_types.h"
+#include "planner/bind/context/symbols.h"
 
 namespace aerolith {
 namespace {
@@ -194,8 +195,21 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
     add_candidates(registry.aggregates(name), CallKind::kAggregate, within, all);
     add_candidates(registry.sets(name), CallKind::kSet, within, all);
     add_candidates(registry.windows(name), CallKind::kWindow, within, all);
-    for (const RoutinePtr& routine :
-         routines ? routines->named(schema, name) : std::vector<RoutinePtr>()) {
+    Symbols* const symbols = routines ? coercer.scope().symbols : nullptr;
+    const std::string key =
+        symbols ? symbols->key(Symbols::Kind::kFunction,
+                               std::array{schema, name, std::string_view(variadic_call ? "v" : "")},
+                               written)
+                : std::string();
+    std::vector<RoutinePtr> user_defined;
+    if (const Oid known = symbols ? symbols->find(key) : kInvalidOid) {
+        std::erase_if(all, [&](const FunctionCandidate& one) { return one.call.oid() != known; });
+        if (RoutinePtr routine = routines->catalog.routines().find(known))
+            user_defined.push_back(std::move(routine));
+    } else if (routines && !(symbols && symbols->is_replaying())) {
+        user_defined = routines->named(schema, name);
+    }
+    for (const RoutinePtr& routine : user_defined) {
         FunctionCandidate candidate;
         candidate.call = call_of(*routine);
         candidate.signature = &routine->scalar.signature;
@@ -215,6 +229,7 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
         keep_domains(chosen.arguments, candidate, written, actual);
         TRY(settle_types(candidate.call, std::move(chosen), *candidate.signature, actual, name,
                          location));
+        if (symbols) symbols->note(key, candidate.call.oid());
         return candidate.call;
     };
     for (const std::vector<Oid>* types : {&written, &actual}) {

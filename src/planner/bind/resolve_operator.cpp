@@ -1,6 +1,7 @@
 #include "functions/registry.h"
 #include "planner/bind/resolve.h"
 #include "types/own/own_types.h"
+#include "planner/bind/context/symbols.h"
 
 namespace aerolith {
 namespace {
@@ -9,9 +10,27 @@ bool is_own_operator(const OperatorSpec* spec) {
     return spec->oid >= kFirstUserOid;
 }
 
+/// Returns the recorded operator. Without one, returns the built-in operators and those that belong
+/// to an extension's type.
+std::vector<const OperatorSpec*> stored_operators(std::string_view name, Oid left, Oid right,
+                                                  const Catalog& catalog, Oid known) {
+    if (const auto user_defined = catalog.operators().find(known)) return {&user_defined->spec};
+    const auto built_in = Registry::instance().operators(name);
+    std::vector<const OperatorSpec*> specs(built_in.begin(), built_in.end());
+    if (known != kInvalidOid) {
+        std::erase_if(specs, [&](const OperatorSpec* spec) { return spec->oid != known; });
+        return specs;
+    }
+    const TypePtr type = catalog.types().find(base_type({left}).oid);
+    if (!type || type->kind != 'b' || base_type({right}).oid != type->oid) return specs;
+    for (const auto& own : catalog.operators().named(type->schema, name))
+        if (own->spec.left == type->oid && own->spec.right == type->oid) specs.push_back(&own->spec);
+    return specs;
+}
+
 /// Those with so many operands.
 std::vector<const OperatorSpec*> operators_named(std::string_view name, Oid left, Oid right,
-                                                 const CatalogScope& scope, OperatorUse use) {
+                                                 const CatalogScope& scope, OperatorUse use, const std::string& key) {
     const std::size_t dot = name.rfind('.');
     const std::string_view schema = dot == name.npos ? std::string_view() : name.substr(0, dot);
     std::vector<Oid> path;
@@ -21,7 +40,9 @@ std::vector<const OperatorSpec*> operators_named(std::string_view name, Oid left
             if (const TypePtr type = scope.catalog.types().find(base_type({operand}).oid))
                 path.push_back(type->schema);
     std::vector<const OperatorSpec*> specs =
-        RoutineScope{scope.catalog, path}.operators(schema, name.substr(dot + 1));
+        scope.symbols && scope.symbols->is_replaying()
+            ? stored_operators(name.substr(dot + 1), left, right, scope.catalog, scope.symbols->find(key))
+            : RoutineScope{scope.catalog, path}.operators(schema, name.substr(dot + 1));
     std::erase_if(specs, [&](const OperatorSpec* spec) {
         return (spec->left == kInvalidOid) != (left == kInvalidOid);
     });
@@ -76,8 +97,13 @@ std::vector<const OperatorSpec*> RoutineScope::operators(std::string_view schema
 
 Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid right,
                                         const Coercer& coercer, int location, OperatorUse use) {
+    Symbols* const symbols = coercer.scope().symbols;
+    // The two uses search different schemas.
+    const std::array<std::string_view, 2> symbol{name, use == OperatorUse::kImplied ? "i" : ""};
+    const std::string key =
+        symbols ? symbols->key(Symbols::Kind::kOperator, symbol, std::array{left, right}) : "";
     const std::vector<const OperatorSpec*> specs =
-        operators_named(name, left, right, coercer.scope(), use);
+        operators_named(name, left, right, coercer.scope(), use, key);
     const bool has_own = std::ranges::any_of(specs, is_own_operator);
     const bool prefix = left == kInvalidOid;
     // One that is made for a domain comes before those of its base type.
@@ -141,6 +167,10 @@ Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid rig
                 .at(location);
         }
         chosen = specs[candidates.front().index];
+    }
+    if (symbols) {
+        symbols->note(key, chosen->oid);
+        if (is_own_operator(chosen)) symbols->note_use({chosen->oid});
     }
     ResolvedScalar resolved;
     resolved.op = !is_own_operator(chosen) || coercer.keeps_form()

@@ -12,6 +12,7 @@
 #include "planner/bind/from/relations.h"
 #include "planner/bind/query/query.h"
 #include "types/type_info.h"
+#include "catalog/tree_codec.h"
 
 namespace aerolith {
 namespace {
@@ -72,8 +73,8 @@ LogicalPtr without_target(const LogicalProject& values, const LogicalModify& cha
 std::string_view obstacle_of(const RuleDescriptor& rule) {
     if (!rule.instead) return "DO ALSO";
     if (!rule.replaces()) return "conditional DO INSTEAD";
-    if (rule.actions_sql.empty()) return "DO INSTEAD NOTHING";
-    return rule.actions_sql.size() > 1 ? "multi-statement DO INSTEAD" : "";
+    if (rule.actions.empty()) return "DO INSTEAD NOTHING";
+    return rule.actions.size() > 1 ? "multi-statement DO INSTEAD" : "";
 }
 
 Status check_returning(const std::vector<ResultField>& fields, const std::vector<ScanColumn>& row) {
@@ -118,7 +119,7 @@ Result<LogicalPtr> RuleBinder::read_whole(const LogicalScan& scan) {
     auto rows = std::make_unique<LogicalProject>();
     rows->children.push_back(TRY(table->has_rows()
                                      ? FamilyBinder(context_).scan(table, scan.alias, scope)
-                                     : bind_view(context_, table, {}, scope)));
+                                     : scan_view(context_, table, scan.alias, scope)));
     context_.uses.access(table->oid).needed = needed;
     const ScopeTable& read = scope.tables.front();
     for (const ScanColumn& column : scan.columns) {
@@ -166,9 +167,6 @@ Scope& RuleBinder::describe_rows(const LogicalModify& change, std::uint8_t event
                           : make_constant(Value::null(column.type))});
             table.columns.push_back(
                 {column.name, values.back().column.id, column.type, scope.tables.size() - 1});
-            if (context_.names.is_reporting())
-                context_.uses.remember_source(values.back().column.id, change.table->oid,
-                                              column.number);
         }
     };
     if (event != Event::kInsert) add("old", {});
@@ -179,13 +177,22 @@ Scope& RuleBinder::describe_rows(const LogicalModify& change, std::uint8_t event
     return scope;
 }
 
-Result<ExprPtr> RuleBinder::bind_condition(const RuleDescriptor& rule, const Scope& rows) {
+Scope& RuleBinder::named_rows(const Scope& rows, const RelationDescriptor& table) {
     Scope& scope = context_.new_scope();
     scope.tables = rows.tables;
-    for (const ScopeTable& table : rows.tables)
-        for (const ScopeColumn& column : table.columns)
+    for (ScopeTable& row : scope.tables)
+        context_.symbols.name_columns(row, kOwnRow, live_columns(table.columns));
+    return scope;
+}
+
+Result<ExprPtr> RuleBinder::bind_condition(const BoundTree& condition, const Scope& rows,
+                                           const RelationDescriptor& table) {
+    const auto syntax = TRY(decode_expression(condition.nodes));
+    const InsideTree inside(context_, condition);
+    Scope& scope = named_rows(rows, table);
+    for (const ScopeTable& row : scope.tables)
+        for (const ScopeColumn& column : row.columns)
             scope.visible.push_back({column.name, make_column(column.id, column.type)});
-    const auto syntax = TRY(Parser().parse_expression(rule.condition_sql));
     return context_.coercer.coerce_to_boolean(
         TRY(bind_expr(context_, *syntax, scope, ExprPlace::kWhere)), "WHERE");
 }
@@ -246,8 +253,7 @@ Status RuleBinder::fire_rule(const RuleDescriptor& rule, LogicalModify& change,
     const Scope& scope = describe_rows(change, rule.event, target, values->items);
     values->children.push_back(TRY(source_of(change, target)));
     const auto as_owner = context_.uses.read_as(change.table->owner);
-    const ScopedValue<Variables*> unseen(context_.environment.variables, nullptr);
-    ExprPtr condition = rule.condition_sql.empty() ? nullptr : TRY(bind_condition(rule, scope));
+    ExprPtr condition = rule.condition ? TRY(bind_condition(*rule.condition, scope, *change.table)) : nullptr;
     if (condition && rule.instead) {
         LogicalFilter own;
         own.conditions.push_back(condition->clone());
@@ -255,28 +261,29 @@ Status RuleBinder::fire_rule(const RuleDescriptor& rule, LogicalModify& change,
         taken_over_.push_back(std::move(own.conditions[0]));
     }
     const auto rows_of = [&](LogicalPtr plan) {
-        return Rows{&scope,
+        return Rows{&named_rows(scope, *change.table),
                     condition ? filtered(std::move(plan), condition->clone()) : std::move(plan),
                     &rule, nullptr, outer_};
     };
-    Rows rows = rows_of(values->clone());
     if (obstacle_.empty()) obstacle_ = obstacle_of(rule);
-    for (std::size_t i = 0; collects_ && i < rule.actions_sql.size(); ++i) {
-        const RawStatement action = TRY(Parser().parse(rule.actions_sql[i])).front();
-        BoundStatement bound = TRY(bind_action(*action.statement, rows));
+    for (std::size_t i = 0; collects_ && i < rule.actions.size(); ++i) {
+        const auto action = TRY(decode_statement(rule.actions[i]->nodes));
+        const InsideTree inside(context_, *rule.actions[i]);
+        Rows rows = rows_of(values->clone());
+        BoundStatement bound = TRY(bind_action(*action, rows));
         if (LogicalPtr fewer =
                 target ? without_target(*values, change, *target->scan, *bound.plan) : nullptr) {
             Rows once = rows_of(std::move(fewer));
-            bound = TRY(bind_action(*action.statement, once));
+            bound = TRY(bind_action(*action, once));
         }
-        if (obstacle_.empty() && (action.kind == ast::StatementKind::kSelect ||
-                                  action.kind == ast::StatementKind::kNotify))
-            obstacle_ = action.kind == ast::StatementKind::kSelect ? "DO INSTEAD SELECT"
+        if (obstacle_.empty() && (action->kind == ast::StatementKind::kSelect ||
+                                  action->kind == ast::StatementKind::kNotify))
+            obstacle_ = action->kind == ast::StatementKind::kSelect ? "DO INSTEAD SELECT"
                                                                    : "DO INSTEAD NOTIFY";
         const bool returns = rule.replaces() && bound.returns_rows && change.returning.present;
         actions_.push_back(
             {returns ? TRY(return_from(std::move(bound), change, target)) : std::move(bound.plan),
-             rule.instead && action.kind == statement_.kind, returns});
+             rule.instead && action->kind == statement_.kind, returns});
     }
     return {};
 }
@@ -345,65 +352,35 @@ Result<BoundStatement> RuleBinder::finish(BoundStatement bound, bool has_with) {
     return bound;
 }
 
-Result<RuleDescriptor> RuleBinder::complete(RuleDescriptor rule, const RelationPtr& table,
-                                            BindEnvironment environment) {
-    environment.variables = nullptr;
-    environment.purpose = BindPurpose::kDescribe;
-    ParameterTypes parameters({}, false);
-    BindContext context(environment, parameters);
-    std::vector<NameLookup::Named> named;
-    context.names.report_to(named);
+Status RuleBinder::check_action(BindContext& context, const RuleDescriptor& rule,
+                                const RelationPtr& table, const ast::Statement& action) {
     const ast::NotifyStatement none{};
     RuleBinder self(context, none);
-    context.rules = &self;
+    const ScopedValue of_rule(context.rules, &self);
     LogicalInsert change;
     change.table = table;
-    auto values = std::make_unique<LogicalProject>();
-    values->children.push_back(std::make_unique<LogicalEmpty>());
-    const Scope& scope = self.describe_rows(change, rule.event, nullptr, values->items);
-    Rows rows{&scope, std::move(values), &rule};
-    std::set<ObjectUse> uses;
-    const auto qualify = [&](std::string& sql) {
-        context.names.qualify(sql);
-        for (const NameLookup::Named& name : std::exchange(named, {}))
-            uses.insert({name.object, 0});
+    const auto bind_for = [&](std::uint8_t event) {
+        auto values = std::make_unique<LogicalProject>();
+        values->children.push_back(std::make_unique<LogicalEmpty>());
+        const Scope& scope = self.describe_rows(change, event, nullptr, values->items);
+        Rows rows{&self.named_rows(scope, *table), std::move(values), &rule};
+        return self.bind_action(action, rows);
     };
-    if (!rule.condition_sql.empty()) TRY(self.bind_condition(rule, scope));
-    qualify(rule.condition_sql);
-    for (std::string& sql : rule.actions_sql) {
-        const RawStatement action = TRY(Parser().parse(sql)).front();
-        Result<BoundStatement> tried = self.bind_action(*action.statement, rows);
-        if (!tried.ok() && rule.event != Event::kUpdate) {
-            std::vector<ProjectItem> unused;
-            rows.scope = &self.describe_rows(change, Event::kUpdate, nullptr, unused);
-            if (self.bind_action(*action.statement, rows).ok())
-                return Error(SqlState::kInvalidObjectDefinition,
-                             rule.event == Event::kInsert ? "ON INSERT rule cannot use OLD"
-                                                          : "ON DELETE rule cannot use NEW");
-        }
-        const BoundStatement bound = TRY(std::move(tried));
-        qualify(sql);
-        if (action.kind == ast::StatementKind::kNotify && !rule.condition_sql.empty())
-            return Error(SqlState::kInvalidObjectDefinition,
-                         "rules with WHERE conditions can only have SELECT, INSERT, UPDATE, or "
-                         "DELETE actions");
-        if (!bound.returns_rows) continue;
-        if (!rule.replaces())
-            return error(SqlState::kFeatureNotSupported,
-                         "RETURNING lists are not supported in {} rules",
-                         rule.instead ? "conditional" : "non-INSTEAD");
-        TRY(check_returning(bound.fields, row_columns(context, *table)));
-    }
-    for (const RelationAccess& access : context.uses.accesses()) {
-        if (access.role != kInvalidOid) continue;
-        if (access.relation != table->oid || access.needed != 0) uses.insert({access.relation, 0});
-        for (const auto* columns : {&access.selected, &access.inserted, &access.updated})
-            for (std::int16_t column : *columns) uses.insert({access.relation, column});
-    }
-    std::erase_if(
-        uses, [](const ObjectUse& use) { return use.relation < kFirstUserOid || use.column < 0; });
-    rule.depends_on.assign(uses.begin(), uses.end());
-    return rule;
+    Result<BoundStatement> tried = bind_for(rule.event);
+    if (!tried.ok() && rule.event != Event::kUpdate && bind_for(Event::kUpdate).ok())
+        return Error(SqlState::kInvalidObjectDefinition, rule.event == Event::kInsert
+                                                             ? "ON INSERT rule cannot use OLD"
+                                                             : "ON DELETE rule cannot use NEW");
+    const BoundStatement bound = TRY(std::move(tried));
+    if (action.kind == ast::StatementKind::kNotify && rule.condition)
+        return Error(SqlState::kInvalidObjectDefinition,
+                     "rules with WHERE conditions can only have SELECT, INSERT, UPDATE, or "
+                     "DELETE actions");
+    if (!bound.returns_rows) return {};
+    if (!rule.replaces())
+        return error(SqlState::kFeatureNotSupported, "RETURNING lists are not supported in {} rules",
+                     rule.instead ? "conditional" : "non-INSTEAD");
+    return check_returning(bound.fields, row_columns(context, *table));
 }
 
 }  // namespace aerolith

@@ -13,10 +13,9 @@ class RuleBinder {
   public:
     RuleBinder(BindContext& context, const ast::Statement& statement);
 
-    /// Of a new rule: fails unless it makes sense. Gives it with the schemas of its names, and with what
-    /// it depends on.
-    static Result<RuleDescriptor> complete(RuleDescriptor rule, const RelationPtr& table,
-                                           BindEnvironment environment);
+    /// Binds an action of a new rule, and fails if it is not valid there.
+    static Status check_action(BindContext& context, const RuleDescriptor& rule,
+                               const RelationPtr& table, const ast::Statement& action);
 
     /// The rules of the relation that a change is for by now. `target`: its scan; null: INSERT.
     Status fire(LogicalModify& change, std::uint8_t event, const ScopeTable* target);
@@ -53,7 +52,10 @@ class RuleBinder {
     Scope& describe_rows(const LogicalModify& change, std::uint8_t event, const ScopeTable* target,
                          std::vector<ProjectItem>& values);
     Result<LogicalPtr> source_of(const LogicalModify& change, const ScopeTable* target);
-    Result<ExprPtr> bind_condition(const RuleDescriptor& rule, const Scope& rows);
+    /// Returns a copy of `rows` with the column names of the tree that is being bound.
+    Scope& named_rows(const Scope& rows, const RelationDescriptor& table);
+    Result<ExprPtr> bind_condition(const BoundTree& condition, const Scope& rows,
+                                   const RelationDescriptor& table);
     Result<BoundStatement> bind_action(const ast::Statement& action, Rows& rows);
     Status fire_rule(const RuleDescriptor& rule, LogicalModify& change, const ScopeTable* target);
     /// The statement's RETURNING over the rows that the action returns.

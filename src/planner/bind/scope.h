@@ -1,5 +1,6 @@
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,13 @@ struct ScopeColumn {
     /// Position in Scope::tables.
     std::size_t table = 0;
     bool in_star = true;  // false: it has to be named
+    /// The name without a column alias, as the catalog has it now. May be empty if that is `name`.
+    std::string catalog_name = {};
+    bool is_aliased = false;
+
+    /// Returns whether the column was added after the stored tree that is being bound.
+    bool is_added() const { return name.empty(); }
+    const std::string& unaliased_name() const { return catalog_name.empty() ? name : catalog_name; }
 };
 
 /// A range table entry: what `alias.column` may name.
@@ -36,6 +44,9 @@ struct ScopeTable {
     };
     std::shared_ptr<Family> family;
     std::vector<ScopeColumn> columns;
+    /// The positions of columns that were dropped after the stored tree that is being bound. They
+    /// still count for a list of column aliases.
+    std::set<std::size_t> dropped;
     bool visible = true;               // false below an aliased join
     bool of_function = false;          // of functions only: a lone column is the row
     bool of_join = false;              // a join's alias, for messages
@@ -100,7 +111,8 @@ class Scope {
         std::string name;
         ExprPtr expr;  // kColumn, or COALESCE of a full join's pair
         bool in_star = true;
-        Visible clone() const { return {name, expr->clone(), in_star}; }
+        bool is_dropped = false;  // see ScopeTable::dropped
+        Visible clone() const { return {name, expr->clone(), in_star, is_dropped}; }
     };
     std::vector<Visible> visible;
 

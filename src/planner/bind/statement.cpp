@@ -32,6 +32,11 @@ Result<BoundStatement> bind_whole(BindContext& context, const ast::Statement& st
         for (ResultField& field : bound.fields) field.collation = collations.name_of(field.id);
     }
     bound.kind = statement.kind;
+    add_uses(context, bound);
+    return bound;
+}
+
+void add_uses(BindContext& context, BoundStatement& bound) {
     bound.tables = context.uses.tables();
     bound.accesses = context.uses.accesses();
     bound.objects = context.uses.objects();
@@ -39,7 +44,6 @@ Result<BoundStatement> bind_whole(BindContext& context, const ast::Statement& st
     bound.routines = context.uses.routines();
     bound.as_of = std::move(context.top.as_of);
     bound.next_column = context.next_column();
-    return bound;
 }
 
 }  // namespace aerolith

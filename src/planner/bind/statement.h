@@ -9,4 +9,7 @@ class BindContext;
 
 Result<BoundStatement> bind_whole(BindContext& context, const ast::Statement& statement);
 
+/// Completes `bound` with the tables, functions and privileges that the context has collected.
+void add_uses(BindContext& context, BoundStatement& bound);
+
 }  // namespace aerolith

@@ -35,7 +35,11 @@ std::string CatalogNames::relation(Oid oid) const {
         return quoted(catalog.schema(found.table->schema)->name) + "." + quoted(found.index->name);
     }
     const VirtualTable* table = VirtualTables::find(oid);
-    if (!table) return {};
+    if (!table) {
+        for (const auto& [number, composite] : catalog.types())
+            if (oid != kInvalidOid && composite->relation == oid) return type({number});
+        return {};
+    }
     if (is_visible(oid, table->name)) return quoted(table->name);
     return quoted(table->schema) + "." + quoted(table->name);
 }
@@ -103,15 +107,6 @@ std::string CatalogNames::operator_name(const OperatorSpec& op) const {
 std::string CatalogNames::operator_signature(const OperatorSpec& op) const {
     return fmt::format("{}({},{})", operator_name(op),
                        op.left == kInvalidOid ? "NONE" : type({op.left}), type({op.right}));
-}
-
-std::string CatalogNames::column(Oid oid, std::int16_t number) const {
-    if (number < 1) return {};
-    auto at = static_cast<std::size_t>(number) - 1;
-    if (RelationPtr found = catalog.relation(oid))
-        return at < found->columns.size() ? found->columns[at].name : std::string();
-    const VirtualTable* table = VirtualTables::find(oid);
-    return table && at < table->columns.size() ? table->columns[at].name : std::string();
 }
 
 }  // namespace aerolith

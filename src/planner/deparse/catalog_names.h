@@ -15,14 +15,11 @@ struct CatalogNames {
     std::vector<Oid> search_path;
     bool quotes_all = false;  // quote_all_identifiers
 
-    /// For storing rather than for showing.
-    bool canonical() const { return search_path.empty(); }
     std::string quoted(std::string_view name) const { return quoted_name(name, quotes_all); }
     /// Of a stored or system relation; empty: there is none.
     std::string relation(Oid oid) const;
     /// Without the schema, not quoted.
     std::string bare_relation(Oid oid) const;
-    std::string column(Oid relation, std::int16_t number) const;
     /// "numeric(8,2)[]", "s.mood"
     std::string type(Type type) const;
     /// Without its arguments.

@@ -9,12 +9,13 @@
 #include "planner/deparse/json_syntax.h"
 #include "planner/deparse/query_record.h"
 #include "types/format_settings.h"
+#include "planner/deparse/change_record.h"
 
 namespace aerolith {
 
 /// Prints bound expressions and queries as SQL, laid out and parenthesised as PostgreSQL prints
 /// what its catalog stores. The expressions must come from a binder that keeps their form
-/// (Binder::record_form).
+/// (BindContext::keep_written_form).
 class Deparser {
   public:
     Deparser(const CatalogNames& names, const FormatSettings& format, bool pretty)
@@ -22,6 +23,8 @@ class Deparser {
 
     /// Columns of the row an expression without a query may name.
     void name_row(const RelationDescriptor& table);
+    /// The same for OLD or NEW, whose column ids are their numbers plus `offset`.
+    void name_row(const RelationDescriptor& table, const std::string& alias, ColumnId offset);
     /// What a parameter is printed as, instead of its number.
     void name_parameter(std::uint32_t index, std::string_view record, std::string_view field) {
         parameters_[index] = {std::string(record), std::string(field)};
@@ -32,16 +35,20 @@ class Deparser {
     std::string print(const QueryRecord& query, const std::vector<std::string>* columns);
     /// A statement of a function's body; `as_value`: what it selects alone, on one line.
     std::string print_in_body(const QueryRecord& query, bool as_value);
-    /// Functions, operators, casts and types printed so far that somebody has made, and relations that constants name
-    /// (nextval('s'::regclass)).
-    const std::set<Oid>& named() const { return named_; }
 
   private:
     struct ColumnLabel {
         std::string table;  // empty: no prefix
         std::string column;
         bool is_keyword = false;
+        std::string written_table = {};  // the table's name in the tree
     };
+    /// The names that the columns of USING must have on both sides of their joins.
+    struct UsingNames {
+        std::map<ColumnId, std::string> of_columns;
+        std::set<std::string> reserved;  // no other column can have these
+    };
+    static constexpr int kStep = 8;  // the indentation of a query inside a query
     using Names = const std::vector<std::string>*;
 
     // print_expr.cpp
@@ -50,7 +57,9 @@ class Deparser {
     void put_list(const std::vector<ExprPtr>& list, std::size_t from = 0);
     void put_search_and_cycle(const ast::CommonTableExpr& syntax, const QueryRecord& query);
     void put_bool(const Expr& expr);
-    bool put_between(const Expr& expr, const Expr& parent);
+    /// An item of a list in which t.* would be expanded.
+    void put_list_item(const Expr& expr, bool show_implicit);
+    void put_whole_row(const Expr& row);
     void put_test(const Expr& expr);
     void put_parameter(std::uint32_t index);
     void put_field(const Expr& expr);
@@ -118,15 +127,33 @@ class Deparser {
     void put_named_windows(const QueryRecord& query);
 
     // print_from.cpp
-    void put_from(const QueryRecord& query);
+    void put_from(const QueryRecord& query, std::string_view word = " FROM ");
+    std::string shown_relation(Oid relation) const;
     void put_from_item(const QueryRecord& query, const ast::TableRef& ref);
     void put_join(const QueryRecord& query, const ast::JoinRef& ref);
     void put_table_function(const QueryRecord& query, const ast::FunctionRef& ref);
     static bool reads_beside(const QueryRecord& query, const TableRecord& table);
     void put_definitions(const SetFunctionItem& function);
     void put_alias(const QueryRecord& query, const ast::TableRef& ref);
+
+    // table_names.cpp
     void name_tables(const QueryRecord& query);
-    void name_table(const QueryRecord& query, const ast::TableRef& ref);
+    void name_table(const QueryRecord& query, const ast::TableRef& ref, UsingNames used);
+    std::string choose_alias(const TableRecord& table, const ast::TableRef& ref);
+    void name_columns(const TableRecord& table, bool is_join, const UsingNames& used);
+
+    // print_change.cpp
+    void put_change(const QueryRecord& query);
+    void put_where(const ExprPtr& condition);
+    void put_update_or_delete(const QueryRecord& query);
+    void put_insert(const QueryRecord& query);
+    void put_inserted(const ChangeRecord::Action& action, const QueryRecord* source,
+                      int values_indent);
+    void put_assigned_column(const ChangeRecord::Assignment& target);
+    void put_assigned_value(const ExprPtr& value);
+    void put_assignments(const std::vector<ChangeRecord::Assignment>& assignments);
+    void put_conflict(const ChangeRecord::Conflict& conflict);
+    void put_merge(const QueryRecord& query);
 
     const CatalogNames& names_;
     const FormatSettings& format_;
@@ -134,14 +161,16 @@ class Deparser {
     std::string out_;
     int indent_ = 0;
     std::string row_name_;  // of name_row(): in a subquery its columns need it
-    bool is_in_query_ = false, is_in_body_ = false, is_one_line_ = false;
+    bool is_in_query_ = false, is_one_line_ = false;
     std::map<ColumnId, ColumnLabel> labels_;
     std::map<std::uint32_t, ColumnLabel> parameters_;
     std::map<const TableRecord*, std::string> aliases_;
     std::map<const ast::TableRef*, std::map<ColumnId, ColumnLabel>>
         inner_labels_;  // of aliased joins
     std::map<ColumnId, const Expr*> outer_aggregates_;
-    std::set<Oid> named_;
+    std::set<const TableRecord*> with_renamed_columns_;  // they need a list of column aliases
+    std::set<std::string_view> cte_names_;  // they hide unqualified relations
+    bool omits_table_names_ = false;
     std::set<std::string> taken_;  // aliases of this query and those around it
 };
 

@@ -9,13 +9,11 @@ std::string Deparser::shown_type(Type type) {
     const TypeInfo* info = find_type(type.oid);
     const Oid own = info && info->category == 'A' ? info->element : type.oid;
     if (own < kFirstCatalogType) return type_text(type);
-    named_.insert(own);
     return names_.type(type);
 }
 
 void Deparser::put_name(const Signature& function, const Routine* routine) {
     if (routine) {
-        named_.insert(routine->descriptor.oid);
         out_ += names_.routine(routine->descriptor);
         return;
     }
@@ -24,7 +22,6 @@ void Deparser::put_name(const Signature& function, const Routine* routine) {
 }
 
 std::string Deparser::shown_operator(const OperatorSpec& op) {
-    if (op.oid >= kFirstUserOid) named_.insert(op.oid);
     const std::string name = names_.operator_name(op);
     return name == op.name ? name : "OPERATOR(" + name + ")";
 }

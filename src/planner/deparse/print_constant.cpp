@@ -34,13 +34,11 @@ void Deparser::put_constant(const Value& value, TypeLabel label) {
     if (type.oid == type_oid::kRegclass) {
         auto relation = static_cast<Oid>(value.as<std::int32_t>());
         text = names_.relation(relation);
-        named_.insert(relation);
     }
     if (type.oid == fts::kRegconfig || type.oid == fts::kRegdictionary) {
         const auto oid = static_cast<Oid>(value.as<std::int32_t>());
         if (const auto object = text_search_head(type.oid, oid, names_.catalog))
             text = names_.text_search(type.oid, *object);
-        if (oid >= kFirstUserOid) named_.insert(oid);
     }
     // Its output leaves out the declaration, which a cast to text shows.
     if (constexpr Oid kXml = 142; type.oid == kXml) text = value.as<std::string_view>();

@@ -4,6 +4,34 @@
 #include "types/type_info.h"
 
 namespace aerolith {
+namespace {
+
+bool is_whole_row(const Expr& expr) {
+    const auto* row = std::get_if<RowCall>(&expr.payload);
+    return row && !row->alias.empty();
+}
+
+}  // namespace
+
+void Deparser::name_row(const RelationDescriptor& table, const std::string& alias, ColumnId offset) {
+    for (const ColumnDescriptor& column : table.columns)
+        labels_[offset + static_cast<ColumnId>(column.number)] = {alias, column.name, false, alias};
+}
+
+void Deparser::put_whole_row(const Expr& row) {
+    std::string table = row.get<RowCall>().alias;
+    if (!row.children.empty() && row.children[0]->kind == ExprKind::kColumn) {
+        const ColumnLabel& label = labels_[row.children[0]->column()];
+        if (label.table.empty()) table = row_name_;
+        if (label.written_table == table) table = label.table;
+    }
+    out_ += names_.quoted(table) + ".*";
+}
+
+void Deparser::put_list_item(const Expr& expr, bool show_implicit) {
+    put(expr, show_implicit);
+    if (is_whole_row(expr)) out_ += "::" + shown_type(expr.type);
+}
 
 void Deparser::name_row(const RelationDescriptor& table) {
     if (table.name.empty()) {
@@ -37,11 +65,6 @@ void Deparser::put_list(const std::vector<ExprPtr>& list, std::size_t from) {
 }
 
 void Deparser::put(const Expr& expr, bool show_implicit) {
-    // CASE, NULLIF and IS DISTINCT FROM need an operator that they do not name.
-    for (const ExprPtr& child : expr.children)
-        if (child && child->kind == ExprKind::kFunction && child->call().op &&
-            child->call().op->oid >= kFirstUserOid)
-            named_.insert(child->call().op->oid);
     switch (expr.kind) {
         case ExprKind::kConstant:
             return put_constant(expr.value(), TypeLabel::kWhenNeeded);
@@ -60,7 +83,7 @@ void Deparser::put(const Expr& expr, bool show_implicit) {
             if (label == labels_.end()) return;
             const std::string& table =
                 label->second.table.empty() && is_in_query_ ? row_name_ : label->second.table;
-            if (!table.empty()) out_ += names_.quoted(table) + ".";
+            if (!table.empty() && !omits_table_names_) out_ += names_.quoted(table) + ".";
             out_ += label->second.is_keyword ? label->second.column
                                              : names_.quoted(label->second.column);
             return;
@@ -115,15 +138,15 @@ void Deparser::put(const Expr& expr, bool show_implicit) {
         case ExprKind::kWindow:
             return put_window_call(expr);
         case ExprKind::kRow:
-            // A table's name stands for its whole row.
-            if (const auto* row = std::get_if<RowCall>(&expr.payload); row && !row->alias.empty()) {
-                out_ += names_.quoted(row->alias);
-                if (!expr.children.empty() && expr.children[0]->kind == ExprKind::kParameter)
-                    out_ += ".*";
-                return;
-            }
+            if (is_whole_row(expr)) return put_whole_row(expr);
             out_ += "ROW(";
-            break;
+            for (const ExprPtr& field : expr.children) {
+                if (field != expr.children.front()) out_ += ", ";
+                put_list_item(*field, true);
+            }
+            out_ += ')';
+            if (expr.type.oid != type_oid::kRecord) out_ += "::" + shown_type(expr.type);
+            return;
         case ExprKind::kGrouping:
             out_ += "GROUPING(";
             break;
@@ -142,31 +165,21 @@ void Deparser::put(const Expr& expr, bool show_implicit) {
 /// An argument needs the name of its function beside tables, and its number beside one of that name.
 void Deparser::put_parameter(std::uint32_t index) {
     const auto known = parameters_.find(index);
-    if (known == parameters_.end() || (is_in_body_ && taken_.contains(known->second.table))) {
+    if (known == parameters_.end() || taken_.contains(known->second.table)) {
         out_ += fmt::format("${}", index + 1);
         return;
     }
     const ColumnLabel& label = known->second;
-    if (!is_in_body_)
-        out_ += label.table + ".";
-    else if (!taken_.empty())
-        out_ += names_.quoted(label.table) + ".";
+    if (!taken_.empty()) out_ += names_.quoted(label.table) + ".";
     out_ += names_.quoted(label.column);
 }
 
 /// (t.price).amount
 void Deparser::put_field(const Expr& expr) {
     const Expr& row = *expr.children.front();
-    const std::size_t position = expr.get<FieldRef>().position;
-    std::string name = fmt::format("f{}", position + 1);
-    if (const std::vector<RowTypeField> fields = row_type_fields(type_info(row.type.oid));
-        position < fields.size())
-        name = fields[position].name;
-    else if (row.kind == ExprKind::kFunction && row.call().function->routine)
-        name = row.call().function->routine->columns[position].first;
     out_ += '(';
     put(row, true);
-    out_ += ")." + names_.quoted(name);
+    out_ += ")." + names_.quoted(expr.get<FieldRef>().name);
 }
 
 void Deparser::put_bool(const Expr& expr) {
@@ -178,33 +191,9 @@ void Deparser::put_bool(const Expr& expr) {
     }
     for (std::size_t i = 0; i < expr.children.size(); ++i) {
         if (i > 0) out_ += expr.kind == ExprKind::kAnd ? " AND " : " OR ";
-        if (!put_between(*expr.children[i], expr)) put_paren(*expr.children[i], false, expr);
+        put_paren(*expr.children[i], false, expr);
     }
     close();
-}
-
-/// AND inside AND would be read as one list; stored as the BETWEEN it came from it comes back as it
-/// is.
-bool Deparser::put_between(const Expr& expr, const Expr& parent) {
-    if (!names_.canonical() || expr.kind != parent.kind || expr.children.size() != 2) return false;
-    auto is_bound = [](const Expr& test, std::string_view inside, std::string_view outside,
-                       bool within) {
-        return test.kind == ExprKind::kFunction && test.call().op &&
-               test.call().op->oid < kFirstUserOid &&
-               test.call().op->name == (within ? inside : outside);
-    };
-    bool within = expr.kind == ExprKind::kAnd;
-    const Expr &low = *expr.children[0], &high = *expr.children[1];
-    if (!is_bound(low, ">=", "<", within) || !is_bound(high, "<=", ">", within)) return false;
-    if (!same_expr(*low.children[0], *high.children[0])) return false;
-    out_ += '(';
-    put(*low.children[0], true);
-    out_ += within ? " BETWEEN " : " NOT BETWEEN ";
-    put(*low.children[1], true);
-    out_ += " AND ";
-    put(*high.children[1], true);
-    out_ += ')';
-    return true;
 }
 
 void Deparser::put_test(const Expr& expr) {
@@ -248,14 +237,7 @@ void Deparser::put_operator(std::string_view name, const Expr& expr) {
 
 void Deparser::put_cast(const Expr& expr, bool show_implicit) {
     const Expr& operand = cast_operand(expr);
-    if (const auto own = names_.catalog.casts().find(
-            kInvalidOid, cast_name(base_type(operand.type).oid, base_type(expr.type).oid)))
-        named_.insert(own->oid);
-    // A cast written over ARRAY[] would be read as one of the elements; left out it comes back by
-    // itself.
-    bool returns = names_.canonical() && operand.kind == ExprKind::kArray;
-    if (is_implicit_cast(expr) && (!show_implicit || returns))
-        return put_paren(operand, false, expr);
+    if (is_implicit_cast(expr) && !show_implicit) return put_paren(operand, false, expr);
     if (operand.is_constant() && operand.type == Type{expr.type.oid}) {
         put_constant(operand.value(), TypeLabel::kNever);
     } else {

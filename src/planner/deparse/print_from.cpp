@@ -3,51 +3,16 @@
 
 namespace aerolith {
 
-/// Aliases are made unlike those of this query and of the queries around it.
-void Deparser::name_tables(const QueryRecord& query) {
-    for (const ast::TableRef* ref : query.syntax->from) name_table(query, *ref);
+std::string Deparser::shown_relation(Oid relation) const {
+    if (!cte_names_.contains(names_.bare_relation(relation))) return names_.relation(relation);
+    return CatalogNames{names_.catalog, {}, names_.quotes_all}.relation(relation);
 }
 
-void Deparser::name_table(const QueryRecord& query, const ast::TableRef& ref) {
-    if (const auto* join = ref.try_as<ast::JoinRef>()) {
-        name_table(query, *join->left);
-        name_table(query, *join->right);
-        if (join->alias.name.empty()) return;
-    }
-    auto found = query.tables.find(&ref);
-    if (found == query.tables.end()) return;
-    const TableRecord& table = found->second;
-    std::string alias(ref.alias.name);
-    if (alias.empty() && table.relation != kInvalidOid)
-        alias = names_.bare_relation(table.relation);
-    if (alias.empty() && ref.kind == ast::TableRefKind::kRelation)
-        alias = ref.as<ast::RelationRef>().name.name;
-    if (alias.empty() && ref.is<ast::JsonTable>()) alias = "json_table";
-    if (alias.empty() && !table.functions.empty())
-        alias = table.functions.front().columns.front().name;
-    std::string unique = alias;
-    for (int i = 1; !taken_.insert(unique).second; ++i) unique = fmt::format("{}_{}", alias, i);
-    aliases_[&table] = unique;
-    // Inside the brackets of an aliased join the tables go by their own names.
-    if (ref.kind == ast::TableRefKind::kJoin) inner_labels_[&ref] = labels_;
-    for (std::size_t i = 0; i < table.columns.size(); ++i) {
-        const TableRecord::Column& column = table.columns[i];
-        std::string name = column.name;
-        // What a relation calls its column now, unless the query gave it a name.
-        if (i >= ref.alias.columns.size() && table.relation != kInvalidOid) {
-            if (std::string current = names_.column(table.relation, column.number);
-                !current.empty())
-                name = current;
-        }
-        labels_[column.id] = {unique, name};
-    }
-}
-
-void Deparser::put_from(const QueryRecord& query) {
+void Deparser::put_from(const QueryRecord& query, std::string_view word) {
     bool first = true;
     for (const ast::TableRef* ref : query.syntax->from) {
         if (std::exchange(first, false)) {
-            keyword(" FROM ", -8, 8, 2);
+            keyword(word, -8, 8, 2);
             put_from_item(query, *ref);
             continue;
         }
@@ -77,7 +42,7 @@ void Deparser::put_from_item(const QueryRecord& query, const ast::TableRef& ref)
     } else {
         const auto& relation = ref.as<ast::RelationRef>();
         if (relation.only) out_ += "ONLY ";
-        out_ += table.relation != kInvalidOid ? names_.relation(table.relation)
+        out_ += table.relation != kInvalidOid ? shown_relation(table.relation)
                                               : names_.quoted(relation.name.name);
     }
     put_alias(query, ref);
@@ -157,16 +122,14 @@ void Deparser::put_alias(const QueryRecord& query, const ast::TableRef& ref) {
     std::string own = table.relation != kInvalidOid ? names_.bare_relation(table.relation)
                       : relation ? std::string(ref.as<ast::RelationRef>().name.name)
                                  : std::string();
-    if (ref.alias.name.empty() && relation && alias == own) return;
+    const bool is_renamed = with_renamed_columns_.contains(&table);
+    if (ref.alias.name.empty() && relation && alias == own && !is_renamed) return;
     out_ += " " + names_.quoted(alias);
     if (function && !ref.as<ast::FunctionRef>().columns.empty())
         return put_definitions(table.functions.front());
-    bool list = function || (!relation && !ref.alias.columns.empty());
-    for (std::size_t i = 0; relation && i < ref.alias.columns.size(); ++i) {
-        const TableRecord::Column& column = table.columns[i];
-        list = list || table.relation == kInvalidOid ||
-               names_.column(table.relation, column.number) != column.name;
-    }
+    const bool list = !table.columns.empty() &&
+                      (function || is_renamed ||
+                       (table.relation == kInvalidOid && !ref.alias.columns.empty()));
     for (std::size_t i = 0; list && i < table.columns.size(); ++i) {
         out_ += (i ? ", " : "(") + names_.quoted(labels_[table.columns[i].id].column);
     }
@@ -186,7 +149,7 @@ void Deparser::put_join(const QueryRecord& query, const ast::JoinRef& ref) {
     if (!pretty_ || aliased) out_ += '(';
     put_from_item(query, *ref.left);
     if (ref.join == ast::JoinKind::kInner && !conditional)
-        out_ += " CROSS JOIN ";
+        keyword(" CROSS JOIN ", -8, 8, 4);
     else
         keyword(kNames[static_cast<int>(ref.join)], -8, 8, 4);
     if (bracket_right) out_ += '(';
@@ -194,8 +157,9 @@ void Deparser::put_join(const QueryRecord& query, const ast::JoinRef& ref) {
     if (bracket_right) out_ += ')';
     if (join && !join->merged.empty()) {
         for (std::size_t i = 0; i < join->merged.size(); ++i)
-            out_ += (i ? ", " : " USING (") + names_.quoted(join->merged[i]);
+            out_ += (i ? ", " : " USING (") + names_.quoted(join->merged[i].name);
         out_ += ')';
+        if (!ref.using_alias.empty()) out_ += " AS " + names_.quoted(ref.using_alias);
     } else if (conditional) {
         out_ += pretty_ ? " ON " : " ON (";
         put(*join->on, false);

@@ -4,8 +4,6 @@
 namespace aerolith {
 namespace {
 
-constexpr int kStep = 8;  // of a query inside a query
-
 void trim_spaces(std::string& text) {
     while (text.ends_with(' ')) text.pop_back();
 }
@@ -47,13 +45,12 @@ void Deparser::keyword(std::string_view text, int before, int after, int plus) {
 
 std::string Deparser::print(const QueryRecord& query, const std::vector<std::string>* columns) {
     // The names of the rows a rewrite rule may refer to are never free.
-    taken_ = {"old", "new"};
+    taken_.insert({"old", "new"});
     put_query(query, columns, true, 0);
     return std::exchange(out_, {});
 }
 
 std::string Deparser::print_in_body(const QueryRecord& query, bool as_value) {
-    is_in_body_ = true;
     is_one_line_ = as_value;
     if (as_value)
         put(*query.targets.front().expr, false);
@@ -66,13 +63,16 @@ void Deparser::put_query(const QueryRecord& query, Names columns, bool visible_n
     int outer_indent = std::exchange(indent_, indent);
     const ScopedValue in_query(is_in_query_, true);
     std::set<std::string> outer_names = taken_;
+    const ScopedValue outer_ctes(cte_names_);
     for (const auto& [id, call] : query.outer_aggregates) outer_aggregates_[id] = call.get();
     name_tables(query);
     for (const auto& [id, column] : query.system_columns)
         labels_[id] = {labels_[column.second].table, column.first};
     put_with(query);
     bool combined = !query.branches.empty();
-    if (combined)
+    if (query.change)
+        put_change(query);
+    else if (combined)
         put_set_operations(query, query.branches.size(), columns, visible_names);
     else
         put_select(query, columns, visible_names);
@@ -89,6 +89,7 @@ void Deparser::put_query(const QueryRecord& query, Names columns, bool visible_n
 void Deparser::put_with(const QueryRecord& query) {
     if (!query.syntax->with) return;
     const ast::WithClause& with = *query.syntax->with;
+    for (const ast::CommonTableExpr& each : with.expressions) cte_names_.insert(each.name);
     indent_ += kStep;
     space();
     out_ += with.recursive ? "WITH RECURSIVE " : "WITH ";
@@ -228,7 +229,7 @@ void Deparser::put_values(const QueryRecord& query) {
         out_ += row ? ", (" : "(";
         for (std::size_t i = 0; i < query.values[row].size(); ++i) {
             if (i > 0) out_ += ',';
-            put(*query.values[row][i], false);
+            put_list_item(*query.values[row][i], false);
         }
         out_ += ')';
     }
@@ -237,7 +238,7 @@ void Deparser::put_values(const QueryRecord& query) {
 void Deparser::put_targets(const QueryRecord& query, Names columns, bool visible_names) {
     for (std::size_t i = 0; i < query.visible_targets; ++i) {
         const ProjectItem& item = query.targets[i];
-        std::string text = text_of([&] { put(*item.expr, true); });
+        std::string text = text_of([&] { put_list_item(*item.expr, true); });
         // The versions of PostgreSQL that have JSON_TABLE do not name the only table.
         const auto& from = query.syntax->from;
         if (item.expr->kind == ExprKind::kColumn && columns && from.size() == 1 &&
@@ -319,18 +320,22 @@ void Deparser::put_locking(const QueryRecord& query) {
     static constexpr std::string_view kWaits[] = {"", " SKIP LOCKED", " NOWAIT"};
     auto put_clause = [&](const ast::LockingClause& clause, std::string_view alias) {
         keyword(kStrengths[static_cast<int>(clause.strength)], -kStep, kStep, 0);
-        out_ += " OF " + names_.quoted(alias);
+        if (!alias.empty()) out_ += " OF " + names_.quoted(alias);
         out_ += kWaits[static_cast<int>(clause.wait)];
     };
     for (const ast::LockingClause& clause : query.syntax->locking) {
-        for (const ast::RelationName& name : clause.relations) put_clause(clause, name.name);
+        for (const ast::RelationName& name : clause.relations)
+            for (const auto& [ref, table] : query.tables)
+                if (table.alias == name.name) put_clause(clause, aliases_[&table]);
         if (!clause.relations.empty()) continue;
-        for (const ast::TableRef* ref : query.syntax->from) {
-            if (auto table = query.tables.find(ref);
-                table != query.tables.end() && ref->kind == ast::TableRefKind::kRelation) {
-                put_clause(clause, aliases_[&table->second]);
-            }
+        if (!std::ranges::all_of(query.syntax->from, [&](const ast::TableRef* ref) {
+                return ref->is<ast::RelationRef>() && query.tables.at(ref).relation != kInvalidOid;
+            })) {
+            put_clause(clause, {});
+            continue;
         }
+        for (const ast::TableRef* ref : query.syntax->from)
+            put_clause(clause, aliases_[&query.tables.at(ref)]);
     }
 }
 

@@ -2,6 +2,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -11,15 +12,22 @@
 
 namespace aerolith {
 
+struct ChangeRecord;
 struct QueryRecord;
 
 /// What binding settled about one item of FROM.
 struct TableRecord {
     struct Column {
         ColumnId id = 0;
-        std::string name;         // as the query sees it
-        std::int16_t number = 0;  // of the relation's column
+        std::string name;   // the present name in the relation, subquery or function
+        std::string alias;  // from a list of column aliases; empty if there is none
     };
+    /// A column of USING or NATURAL.
+    struct Merged {
+        std::string name;
+        std::set<ColumnId> columns;
+    };
+    std::string alias;  // the name by which the query refers to it
     Oid relation = kInvalidOid;  // stored or system relation; invalid with a WITH query
     std::vector<Column> columns;
     std::shared_ptr<const QueryRecord> query;  // of a subquery
@@ -27,13 +35,14 @@ struct TableRecord {
     std::vector<ExprPtr> values;  // of JSON_TABLE's columns, or of TABLESAMPLE
     /// Of a join: its condition as written, and the columns of USING or NATURAL.
     ExprPtr on;
-    std::vector<std::string> merged;
+    std::vector<Merged> merged;
 };
 
 /// A bound query in the shape it was written in: the syntax tells the clauses, the bound
 /// expressions what is in them. Made only for printing; the syntax tree must outlive it.
 struct QueryRecord {
     const ast::SelectStatement* syntax = nullptr;
+    std::shared_ptr<const ChangeRecord> change;  // null for SELECT
     std::vector<std::shared_ptr<const QueryRecord>> ctes;  // by position in syntax->with
     /// A chain of set operations, leftmost first: each joins what stands before it with `query`.
     struct Branch {

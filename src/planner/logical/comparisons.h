@@ -39,7 +39,7 @@ inline bool compare_as_integers(Oid left, Oid right) {
 inline bool includes_unique_key(const RelationDescriptor& table,
                                 const std::set<std::int16_t>& numbers) {
     return std::ranges::any_of(table.indexes, [&](const IndexDescriptor& index) {
-        return index.unique && index.valid && index.predicate_sql.empty() &&
+        return index.unique && index.valid && !index.predicate &&
                std::ranges::all_of(index.columns, [&](const IndexColumn& column) {
                    return column.number != 0 && numbers.contains(column.number);
                });

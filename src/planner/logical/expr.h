@@ -175,6 +175,7 @@ struct RowCall {
 
 struct FieldRef {
     std::size_t position = 0;
+    std::string name = {};  // only for printing
 };
 
 struct AnyAllCall {

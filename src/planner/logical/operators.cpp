@@ -420,7 +420,7 @@ bool deeper_than(const LogicalOp& plan, std::size_t levels) {
 }
 
 bool has_expressions(const IndexDescriptor& index) {
-    return !index.predicate_sql.empty() ||
+    return index.predicate ||
            std::ranges::any_of(index.columns,
                                [](const IndexColumn& column) { return column.number == 0; });
 }

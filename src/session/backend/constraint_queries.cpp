@@ -7,6 +7,7 @@
 #include "session/routines/routine_calls.h"
 #include "session/run/prepare.h"
 #include "session/run/statement_run.h"
+#include "executor/statements/stored_expressions.h"
 
 namespace aerolith {
 
@@ -219,6 +220,10 @@ Status ConstraintQueries::claim(std::string_view key) {
 
 std::vector<ForeignKeyEvent> ConstraintQueries::take_events() {
     return std::exchange(internal_events_, {});
+}
+
+Result<std::string> ConstraintQueries::sql_of(const BoundTree& tree, const RelationDescriptor& table) {
+    return print_tree(tree, &table, portable_sql(backend_));
 }
 
 const Catalog& ConstraintQueries::catalog() {

@@ -20,6 +20,7 @@ class ConstraintQueries final : public InternalQueries {
     explicit ConstraintQueries(Backend& backend) : backend_(backend) {}
 
     const Catalog& catalog() override;
+    Result<std::string> sql_of(const BoundTree& tree, const RelationDescriptor& table) override;
     Result<std::uint64_t> run_as_owner(const RelationDescriptor& table, std::string_view sql,
                                        std::vector<Value> parameters) override;
     Result<bool> finds_and_locks(const RelationDescriptor& table, std::string_view sql,

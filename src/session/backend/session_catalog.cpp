@@ -123,6 +123,7 @@ void SessionCatalog::resolve_search_path() {
         // A schema one may not use is not searched.
         if (schema && (Authority(*catalog_, process_.database).on(process_.role, *schema, own) &
                        privilege::kUsage)) {
+            if (std::ranges::count(search_path_, schema->oid) > 0) return;
             has_catalog = has_catalog || schema->oid == kPgCatalogSchema;
             search_path_.push_back(schema->oid);
         }

@@ -7,12 +7,13 @@
 #include "executor/triggers/row_triggers.h"
 #include "planner/bind/settings_update.h"
 #include "planner/deparse/catalog_names.h"
-#include "planner/deparse/stored_sql.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/event_triggers/addresses.h"
 #include "types/type_info.h"
+#include "catalog/tree_owners.h"
+#include "planner/bind/stored/stored_trees.h"
 
 namespace aerolith {
 namespace {
@@ -29,10 +30,10 @@ std::string column_list(Backend& session, const RelationDescriptor& table,
     return text;
 }
 
-std::string index_column_text(Backend& session, const RelationDescriptor& table,
+Result<std::string> index_column_text(Backend& session, const RelationDescriptor& table,
                               const IndexColumn& column, bool pretty) {
     if (column.number != 0) return quoted(session, table.column(column.number).name);
-    std::string text = shown_expression(session, column.expression_sql, &table, pretty);
+    std::string text = TRY(shown_expression(session, column.expression, &table, pretty));
     // A function call stands alone in an index; anything else needs parentheses.
     bool call = text.ends_with(')') && !text.starts_with('(');
     return call ? text : "(" + text + ")";
@@ -62,13 +63,13 @@ Result<Value> get_index_definition(Backend& session, const std::vector<Value>& a
     std::int32_t number = arguments.size() > 1 ? arguments[1].as<std::int32_t>() : 0;
     bool pretty = arguments.size() > 2 && arguments[2].as<bool>();
     if (number == 0)
-        return Value::text(index_definition(session, *place.table, *place.index, pretty));
+        return Value::text(TRY(index_definition(session, *place.table, *place.index, pretty)));
     std::size_t at = static_cast<std::size_t>(number) - 1, keys = place.index->columns.size();
     if (number < 0 || at >= keys + place.index->included.size()) return Value::text("");
     if (at >= keys)
         return Value::text(
             quoted(session, place.table->column(place.index->included[at - keys]).name));
-    return Value::text(index_column_text(session, *place.table, place.index->columns[at], pretty));
+    return Value::text(TRY(index_column_text(session, *place.table, place.index->columns[at], pretty)));
 }
 
 Result<Value> get_constraint_definition(Backend& session, const std::vector<Value>& arguments) {
@@ -76,7 +77,7 @@ Result<Value> get_constraint_definition(Backend& session, const std::vector<Valu
     for (const auto& [oid, relation] : session.catalog().relations()) {
         for (const ConstraintDescriptor& constraint : relation->constraints) {
             if (constraint.oid != oid_at(arguments, 0)) continue;
-            return Value::text(constraint_definition(session, *relation, constraint, pretty));
+            return Value::text(TRY(constraint_definition(session, *relation, constraint, pretty)));
         }
         for (const TriggerDescriptor& trigger : relation->triggers) {
             if (!trigger.constraint || trigger.constraint != oid_at(arguments, 0)) continue;
@@ -88,23 +89,45 @@ Result<Value> get_constraint_definition(Backend& session, const std::vector<Valu
         for (const DomainCheck& check : type->checks) {
             if (check.oid != oid_at(arguments, 0)) continue;
             const RelationDescriptor row = domain_row(type->base);
-            return Value::text("CHECK (" + shown_expression(session, check.sql, &row, pretty) +
+            return Value::text("CHECK (" + TRY(shown_expression(session, check.condition, &row, pretty)) +
                                ")" + (check.validated ? "" : " NOT VALID"));
         }
     }
     return no_text();
 }
 
-Result<Value> get_expression(Backend& session, const std::vector<Value>& arguments) {
-    RelationPtr table = session.catalog().relation(oid_at(arguments, 1));
-    bool pretty = arguments.size() > 2 && arguments[2].as<bool>();
-    std::string_view text = arguments[0].as<std::string_view>();
-    if (text.starts_with("FOR VALUES ") || text == "DEFAULT") return Value::text(text);
-    Type target;
-    for (std::size_t i = 0; table && i < table->columns.size(); ++i) {
-        if (table->columns[i].default_sql == text) target = table->columns[i].type;
+Result<std::vector<std::string>> shown_trees(Backend& session, const TreeAddress& address,
+                                             bool pretty) {
+    const Catalog& catalog = session.catalog();
+    std::vector<std::string> texts;
+    const auto add = [&](const StoredTree& tree, const RelationDescriptor* table) -> Status {
+        if (tree && !tree->is_statement())
+            texts.push_back(TRY(shown_expression(session, tree, table, pretty)));
+        return {};
+    };
+    if (const RelationPtr relation = catalog.relation(address.object)) {
+        for (const OwnedTree& owned : trees_of(*relation))
+            if (owned.address == address) TRY(add(owned.tree, relation.get()));
+    } else if (const RoutinePtr routine = catalog.routines().find(address.object)) {
+        for (const FunctionParameter& parameter : routine->descriptor.parameters)
+            if (!address.is_second) TRY(add(parameter.default_value, nullptr));
+    } else if (const TypePtr domain = catalog.types().find(address.object)) {
+        const RelationDescriptor row = domain_row(domain->base);
+        if (address.part == kInvalidOid) TRY(add(domain->default_value, nullptr));
+        for (const DomainCheck& check : domain->checks)
+            if (check.oid == address.part) TRY(add(check.condition, &row));
     }
-    return Value::text(shown_expression(session, text, table.get(), pretty, target));
+    return texts;
+}
+
+Result<Value> get_expression(Backend& session, const std::vector<Value>& arguments) {
+    const std::string_view text = arguments[0].as<std::string_view>();
+    const std::optional<TreeAddress> address = TreeAddress::parse(text);
+    // Partition bounds and the defaults of built-in functions are shown as SQL already.
+    if (!address) return Value::text(text);
+    const std::vector<std::string> texts =
+        TRY(shown_trees(session, *address, arguments.size() > 2 && arguments[2].as<bool>()));
+    return texts.empty() ? no_text() : Value::text(fmt::to_string(fmt::join(texts, ", ")));
 }
 
 Result<Value> get_view_definition(Backend& session, const std::vector<Value>& arguments) {
@@ -116,15 +139,12 @@ Result<Value> get_view_definition(Backend& session, const std::vector<Value>& ar
     bool pretty = arguments.size() > 1 &&
                   (arguments[1].type().oid != type_oid::kBool || arguments[1].as<bool>());
     if (RelationPtr view = session.catalog().relation(oid)) {
-        return view->has_query() ? Value::text(shown_view(session, *view, pretty)) : no_text();
+        return view->has_query() ? Value::text(TRY(shown_view(session, *view, pretty))) : no_text();
     }
     const VirtualTable* table = VirtualTables::find(oid);
     if (!table || table->view_sql.empty()) return no_text();
-    RelationDescriptor view;
-    view.view_sql = table->view_sql;
-    for (const VirtualTable::Column& column : table->columns)
-        view.columns.emplace_back().name = column.name;
-    return Value::text(shown_view(session, view, pretty));
+    return Value::text(
+        TRY(print_system_view(*table, {shown_names(session), session.eval(), pretty})) + ";");
 }
 
 Result<Value> get_serial_sequence(Backend& session, const std::vector<Value>& arguments) {
@@ -151,7 +171,7 @@ Result<Value> get_rule_definition(Backend& session, const std::vector<Value>& ar
     for (const auto& [oid, table] : session.catalog().relations())
         for (const RuleDescriptor& rule : table->rules)
             if (rule.oid == oid_at(arguments, 0))
-                return Value::text(rule_definition(session, *table, rule));
+                return Value::text(TRY(rule_definition(session, *table, rule, arguments.size() > 1 && arguments[1].as<bool>())));
     const auto* rule = std::ranges::find(kSettingsRules, oid_at(arguments, 0), &SettingsRule::oid);
     if (rule == std::end(kSettingsRules)) return no_text();
     return Value::text(fmt::format("CREATE RULE {} AS\n    ON UPDATE TO pg_catalog.pg_settings{};",
@@ -161,13 +181,15 @@ Result<Value> get_rule_definition(Backend& session, const std::vector<Value>& ar
 Result<Value> get_partition_key(Backend& session, const std::vector<Value>& arguments) {
     const RelationPtr table = session.catalog().relation(oid_at(arguments, 0));
     if (!table || !table->partition_key) return no_text();
-    return Value::text(partition_key_definition(session, *table));
+    return Value::text(TRY(partition_key_definition(session, *table)));
 }
 
 Result<Value> get_partition_condition(Backend& session, const std::vector<Value>& arguments) {
     const RelationPtr table = session.catalog().relation(oid_at(arguments, 0));
-    const std::string sql = table ? partition_condition(*table, session.catalog()) : "";
-    return sql.empty() ? no_text() : Value::text(shown_expression(session, sql, table.get()));
+    if (!table) return no_text();
+    const std::string sql =
+        TRY(print_partition_condition(*table, {shown_names(session), session.eval()}));
+    return sql.empty() ? no_text() : Value::text(sql);
 }
 
 Result<Value> get_nothing(Backend&, const std::vector<Value>&) {
@@ -239,21 +261,28 @@ std::string option_list(const std::vector<std::string>& options) {
     return text;
 }
 
-std::string rule_definition(Backend& session, const RelationDescriptor& table,
-                            const RuleDescriptor& rule) {
-    std::string actions = fmt::to_string(fmt::join(rule.actions_sql, ";\n "));
-    if (rule.actions_sql.size() != 1) actions = actions.empty() ? "NOTHING" : "(" + actions + ")";
-    return fmt::format("CREATE RULE {} AS\n    ON {} TO {}{} DO {}{};", quoted(session, rule.name),
-                       operation_name(rule.event),
-                       CatalogNames{session.catalog(), {}}.relation(table.oid),
-                       rule.condition_sql.empty() ? "" : "\n   WHERE " + rule.condition_sql,
-                       rule.instead ? "INSTEAD " : "", actions);
+Result<std::string> rule_definition(Backend& session, const RelationDescriptor& table,
+                            const RuleDescriptor& rule, bool pretty) {
+    const CatalogNames names{session.catalog(), pretty ? session.search_path() : std::vector<Oid>{},
+                             session.format().quotes_all_names};
+    std::string text = fmt::format("CREATE RULE {} AS\n    ON {} TO {}", quoted(session, rule.name),
+                                   operation_name(rule.event), names.relation(table.oid));
+    if (rule.condition)
+        text += "\n   WHERE " + TRY(shown_expression(session, rule.condition, &table, pretty));
+    text += rule.instead ? " DO INSTEAD " : " DO ";
+    if (rule.actions.empty()) return text + "NOTHING;";
+    if (rule.actions.size() == 1)
+        return text + TRY(shown_expression(session, rule.actions.front(), &table, pretty)) + ";";
+    text += '(';
+    for (const StoredTree& action : rule.actions)
+        text += TRY(shown_expression(session, action, &table, pretty)) + ";\n";
+    return text + ");";
 }
 
-std::string partition_key_definition(Backend& session, const RelationDescriptor& table) {
+Result<std::string> partition_key_definition(Backend& session, const RelationDescriptor& table) {
     std::string columns;
     for (const IndexColumn& column : table.partition_key->columns)
-        columns += (columns.empty() ? "" : ", ") + index_column_text(session, table, column, false);
+        columns += (columns.empty() ? "" : ", ") + TRY(index_column_text(session, table, column, false));
     const char strategy = table.partition_key->strategy;
     return fmt::format("{} ({})",
                        strategy == 'l'   ? "LIST"
@@ -262,7 +291,7 @@ std::string partition_key_definition(Backend& session, const RelationDescriptor&
                        columns);
 }
 
-std::string index_definition(Backend& session, const RelationDescriptor& table,
+Result<std::string> index_definition(Backend& session, const RelationDescriptor& table,
                              const IndexDescriptor& index, bool pretty) {
     CatalogNames names{session.catalog(), pretty ? session.search_path() : std::vector<Oid>{},
                        session.format().quotes_all_names};
@@ -272,7 +301,7 @@ std::string index_definition(Backend& session, const RelationDescriptor& table,
     text += quoted(session, index.name) + (table.partition_key ? " ON ONLY " : " ON ") +
             names.relation(table.oid) + " USING " + index.method + " (";
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
-        text += (i ? ", " : "") + index_column_text(session, table, index.columns[i], pretty) +
+        text += (i ? ", " : "") + TRY(index_column_text(session, table, index.columns[i], pretty)) +
                 index_column_options(session, index.columns[i]);
     }
     text += ")";
@@ -280,8 +309,8 @@ std::string index_definition(Backend& session, const RelationDescriptor& table,
         text += " INCLUDE (" + column_list(session, table, index.included) + ")";
     if (index.nulls_not_distinct) text += " NULLS NOT DISTINCT";
     if (!index.options.empty()) text += " WITH (" + option_list(index.options) + ")";
-    if (!index.predicate_sql.empty())
-        text += " WHERE " + shown_expression(session, index.predicate_sql, &table, pretty);
+    if (index.predicate)
+        text += " WHERE " + TRY(shown_expression(session, index.predicate, &table, pretty));
     return text;
 }
 
@@ -322,33 +351,33 @@ std::string foreign_key_definition(Backend& session, const RelationDescriptor& t
     return text;
 }
 
-std::string exclusion_definition(Backend& session, const RelationDescriptor& table,
+Result<std::string> exclusion_definition(Backend& session, const RelationDescriptor& table,
                                  const IndexDescriptor& index, bool pretty) {
     const std::vector<std::string>& operators = table.constraint_of(index)->operators;
     std::string text = "EXCLUDE USING " + index.method + " (";
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
-        text += (i ? ", " : "") + index_column_text(session, table, index.columns[i], pretty) +
+        text += (i ? ", " : "") + TRY(index_column_text(session, table, index.columns[i], pretty)) +
                 index_column_options(session, index.columns[i]) + " WITH " +
                 (operators.empty() ? "=" : operators[i]);
     }
     text += ")";
-    if (!index.predicate_sql.empty())
-        text += " WHERE (" + shown_expression(session, index.predicate_sql, &table, pretty) + ")";
+    if (index.predicate)
+        text += " WHERE (" + TRY(shown_expression(session, index.predicate, &table, pretty)) + ")";
     return text;
 }
 
 }  // namespace
 
-std::string constraint_definition(Backend& session, const RelationDescriptor& table,
+Result<std::string> constraint_definition(Backend& session, const RelationDescriptor& table,
                                   const ConstraintDescriptor& constraint, bool pretty) {
     std::string text;
     if (constraint.kind == 'f') {
         text = foreign_key_definition(session, table, constraint);
     } else if (constraint.kind == 'c') {
-        text = "CHECK (" + shown_expression(session, constraint.check_sql, &table, pretty) + ")";
+        text = "CHECK (" + TRY(shown_expression(session, constraint.check, &table, pretty)) + ")";
         if (constraint.no_inherit) text += " NO INHERIT";
     } else if (constraint.kind == 'x') {
-        text = exclusion_definition(session, table, *table.find_index(constraint.index), pretty);
+        text = TRY(exclusion_definition(session, table, *table.find_index(constraint.index), pretty));
     } else {
         const IndexDescriptor* index = table.find_index(constraint.index);
         text = constraint.kind == 'p' ? "PRIMARY KEY" : "UNIQUE";

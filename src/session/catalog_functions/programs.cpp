@@ -2,8 +2,6 @@
 
 #include "catalog/foreign_key_triggers.h"
 #include "functions/text/text_functions.h"
-#include "planner/deparse/standard_body.h"
-#include "planner/deparse/stored_sql.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
@@ -19,7 +17,7 @@ RoutinePtr routine_at(Backend& session, const std::vector<Value>& arguments) {
     return session.catalog().routines().find(oid_at(arguments, 0));
 }
 
-std::string parameter_text(Backend& session, const FunctionDescriptor& function,
+Result<std::string> parameter_text(Backend& session, const FunctionDescriptor& function,
                            const FunctionParameter& parameter, bool defaults) {
     std::string text = parameter.mode == 'v'   ? "VARIADIC "
                        : parameter.mode == 'b' ? "INOUT "
@@ -28,16 +26,16 @@ std::string parameter_text(Backend& session, const FunctionDescriptor& function,
                                                : "";
     if (!parameter.name.empty()) text += quoted_name(parameter.name) + " ";
     text += shown_type(session, {parameter.type});
-    if (defaults && !parameter.default_sql.empty())
-        text += " DEFAULT " + shown_expression(session, parameter.default_sql, nullptr);
+    if (defaults && parameter.default_value)
+        text += " DEFAULT " + TRY(shown_expression(session, parameter.default_value, nullptr));
     return text;
 }
 
-std::string parameter_list(Backend& session, const FunctionDescriptor& function, bool defaults) {
+Result<std::string> parameter_list(Backend& session, const FunctionDescriptor& function, bool defaults) {
     std::string text;
     for (const FunctionParameter& parameter : function.parameters) {
         if (parameter.mode == 't') continue;
-        text += (text.empty() ? "" : ", ") + parameter_text(session, function, parameter, defaults);
+        text += (text.empty() ? "" : ", ") + TRY(parameter_text(session, function, parameter, defaults));
     }
     return text;
 }
@@ -97,8 +95,7 @@ std::string dollar_quoted(const std::string& body, std::string tag) {
 }
 
 Result<std::string> standard_body(Backend& session, const FunctionDescriptor& function) {
-    return shown_body(function, session.bind_environment(),
-                      {shown_names(session), session.eval().format()});
+    return print_standard_body(function, {shown_names(session), session.eval()});
 }
 
 Result<Value> get_function_definition(Backend& session, const std::vector<Value>& arguments) {
@@ -115,12 +112,12 @@ Result<Value> get_function_definition(Backend& session, const std::vector<Value>
     std::string text =
         fmt::format("CREATE OR REPLACE {} {}.{}({})\n", kind,
                     quoted_name(session.catalog().schema(function.schema)->name),
-                    quoted_name(function.name), parameter_list(session, function, true));
+                    quoted_name(function.name), TRY(parameter_list(session, function, true)));
     if (function.kind == 'f') text += " RETURNS " + result_text(session, function) + "\n";
     text += " LANGUAGE " + quoted_name(function.language) + "\n";
     if (const std::string more = attributes(function); !more.empty()) text += more + "\n";
     for (const std::string& setting : function.settings) text += setting_text(setting);
-    if (function.has_standard_body)
+    if (function.standard_body)
         return Value::text(text + TRY(standard_body(session, function)) + "\n");
     return Value::text(
         text + "AS " +
@@ -130,7 +127,7 @@ Result<Value> get_function_definition(Backend& session, const std::vector<Value>
 template <bool defaults>
 Result<Value> get_arguments(Backend& session, const std::vector<Value>& arguments) {
     if (const RoutinePtr routine = routine_at(session, arguments))
-        return Value::text(parameter_list(session, routine->descriptor, defaults));
+        return Value::text(TRY(parameter_list(session, routine->descriptor, defaults)));
     const Signature* signature = function_signature_of(oid_at(arguments, 0));
     if (!signature) return no_text();
     std::string text;
@@ -158,14 +155,14 @@ Result<Value> get_argument_default(Backend& session, const std::vector<Value>& a
     if (!routine || number < 1 ||
         number > static_cast<std::int32_t>(routine->descriptor.parameters.size()))
         return no_text();
-    const std::string& sql =
-        routine->descriptor.parameters[static_cast<std::size_t>(number) - 1].default_sql;
-    return sql.empty() ? no_text() : Value::text(shown_expression(session, sql, nullptr));
+    const StoredTree& value =
+        routine->descriptor.parameters[static_cast<std::size_t>(number) - 1].default_value;
+    return value ? Value::text(TRY(shown_expression(session, value, nullptr))) : no_text();
 }
 
 Result<Value> get_function_body(Backend& session, const std::vector<Value>& arguments) {
     const RoutinePtr routine = routine_at(session, arguments);
-    if (!routine || !routine->descriptor.has_standard_body) return no_text();
+    if (!routine || !routine->descriptor.standard_body) return no_text();
     return Value::text(TRY(standard_body(session, routine->descriptor)));
 }
 
@@ -174,12 +171,12 @@ Result<Value> get_trigger_definition(Backend& session, const std::vector<Value>&
     for (const auto& [oid, table] : session.catalog().relations()) {
         for (const TriggerDescriptor& trigger : table->triggers)
             if (trigger.oid == oid_at(arguments, 0))
-                return Value::text(trigger_definition(session, *table, trigger, pretty));
+                return Value::text(TRY(trigger_definition(session, *table, trigger, pretty)));
         for (const ConstraintDescriptor& key : table->constraints) {
             if (key.oid != foreign_key_of_trigger(oid_at(arguments, 0))) continue;
             for (const auto& [on, trigger] : foreign_key_triggers(table, key, session.catalog()))
                 if (trigger.oid == oid_at(arguments, 0))
-                    return Value::text(trigger_definition(session, *on, trigger, pretty));
+                    return Value::text(TRY(trigger_definition(session, *on, trigger, pretty)));
         }
     }
     return no_text();
@@ -202,7 +199,7 @@ constexpr CatalogFunction kProgramFunctions[] = {
 
 }  // namespace
 
-std::string trigger_definition(Backend& session, const RelationDescriptor& table,
+Result<std::string> trigger_definition(Backend& session, const RelationDescriptor& table,
                                const TriggerDescriptor& trigger, bool pretty) {
     const Catalog& catalog = session.catalog();
     std::string text = trigger.constraint ? "CREATE CONSTRAINT TRIGGER " : "CREATE TRIGGER ";
@@ -233,14 +230,8 @@ std::string trigger_definition(Backend& session, const RelationDescriptor& table
         if (!trigger.new_table.empty()) text += " NEW TABLE AS " + quoted_name(trigger.new_table);
     }
     text += trigger.each_row ? " FOR EACH ROW" : " FOR EACH STATEMENT";
-    if (!trigger.when_sql.empty() && shown_names(session).canonical()) {
-        text += " WHEN (" + trigger.when_sql + ")";
-    } else if (!trigger.when_sql.empty()) {
-        BindEnvironment binding = session.bind_environment();
-        const Result<StoredSql> condition = print_trigger_condition(
-            trigger.when_sql, table, binding, {names, session.eval().format(), pretty});
-        text += " WHEN (" + (condition.ok() ? condition->text : trigger.when_sql) + ")";
-    }
+    if (trigger.when)
+        text += " WHEN (" + TRY(shown_expression(session, trigger.when, &table, pretty)) + ")";
     const RoutinePtr routine = catalog.routines().find(trigger.function);
     text += " EXECUTE FUNCTION " +
             (routine ? shown_routine(session, routine->descriptor)

@@ -9,7 +9,7 @@ namespace aerolith {
 class Backend;
 
 /// "CREATE TRIGGER ..."; `pretty` leaves out schemas that the search path finds.
-std::string trigger_definition(Backend& session, const RelationDescriptor& table,
+Result<std::string> trigger_definition(Backend& session, const RelationDescriptor& table,
                                const TriggerDescriptor& trigger, bool pretty);
 
 }  // namespace aerolith

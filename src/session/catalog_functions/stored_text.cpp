@@ -1,6 +1,5 @@
 #include "session/catalog_functions/stored_text.h"
 
-#include "planner/deparse/stored_sql.h"
 #include "session/system_view_context.h"
 
 namespace aerolith {
@@ -9,28 +8,13 @@ CatalogNames shown_names(CatalogView& session) {
     return {session.catalog(), session.search_path(), session.format().quotes_all_names};
 }
 
-std::string shown_expression(CatalogView& session, std::string_view text,
-                             const RelationDescriptor* table, bool pretty, Type target) {
-    CatalogNames names = shown_names(session);
-    if (names.canonical()) return std::string(text);
-    BindEnvironment binding = session.bind_environment();
-    PrintOptions options{names, session.eval().format(), pretty};
-    // Over a table's columns this is the place that allows most: what is stored has been checked
-    // where it belongs.
-    Result<StoredSql> printed =
-        print_expression(text, table, ExprPlace::kOther, binding, options, target);
-    return printed.ok() ? printed->text : std::string(text);
+Result<std::string> shown_expression(CatalogView& session, const StoredTree& tree,
+                                     const RelationDescriptor* table, bool pretty) {
+    return print_tree(*tree, table, {shown_names(session), session.eval(), pretty});
 }
 
-std::string shown_view(CatalogView& session, const RelationDescriptor& view, bool pretty) {
-    BindEnvironment binding = session.bind_environment();
-    CatalogNames names = shown_names(session);
-    PrintOptions options{names, session.eval().format(), pretty};
-    std::vector<std::string> columns;
-    columns.reserve(view.columns.size());
-    for (const ColumnDescriptor& column : view.columns) columns.push_back(column.name);
-    Result<StoredSql> printed = print_query(view.view_sql, &columns, binding, options);
-    return (printed.ok() ? printed->text : " " + view.view_sql) + ";";
+Result<std::string> shown_view(CatalogView& session, const RelationDescriptor& view, bool pretty) {
+    return TRY(shown_expression(session, view.query, &view, pretty)) + ";";
 }
 
 std::string shown_signature(CatalogView& session, const FunctionDescriptor& function) {

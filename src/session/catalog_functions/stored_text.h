@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "planner/deparse/catalog_names.h"
+#include "planner/deparse/print_tree.h"
 
 namespace aerolith {
 
@@ -21,12 +22,12 @@ inline std::string shown_routine(CatalogView& session, const FunctionDescriptor&
     return shown_names(session).routine(function);
 }
 
-/// Stored SQL as the session would write it: names qualified where its search path needs it.
-/// `pretty` leaves out redundant parentheses; `target`: what it is assigned to.
-std::string shown_expression(CatalogView& session, std::string_view text,
-                             const RelationDescriptor* table, bool pretty = false,
-                             Type target = {});
+/// Returns a stored tree as the session would write it: names are qualified where its search path
+/// needs it. See print_tree().
+Result<std::string> shown_expression(CatalogView& session, const StoredTree& tree,
+                                     const RelationDescriptor* table, bool pretty = false);
 /// With the final semicolon.
-std::string shown_view(CatalogView& session, const RelationDescriptor& view, bool pretty = false);
+Result<std::string> shown_view(CatalogView& session, const RelationDescriptor& view,
+                               bool pretty = false);
 
 }  // namespace aerolith

@@ -40,7 +40,7 @@ class AddressList {
                                            column.name, column.comment);
             part.column = column.number;
             part.identity = whole.identity + "." + quoted_name(column.name);
-            if (column.default_sql.empty() || column.identity) continue;
+            if (!column.default_value || column.identity) continue;
             const std::string identity = "for " + part.identity;
             add_part(kDefaultClass, column.default_oid, "default value", column.name, "").identity =
                 identity;

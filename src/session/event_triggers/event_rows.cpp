@@ -75,8 +75,9 @@ bool has_lost_a_need(const ObjectAddress& part, Oid table, const CatalogDifferen
     if (part.type != "default value") return false;
     const ColumnDescriptor& column =
         *difference.before.relation(table)->find_column(part.names.back());
-    return std::ranges::any_of(column.default_uses, [&](Oid used) {
-        return addresses_of(used, difference.after).empty();
+    return std::ranges::any_of(column.default_value->uses, [&](const ObjectUse& use) {
+        return addresses_of(use.object, difference.after).empty() &&
+               !addresses_of(use.object, difference.before).empty();
     });
 }
 

@@ -25,7 +25,8 @@ bool definition_lasts(const TypeDescriptor& old, const TypeDescriptor& current, 
         });
     };
     const auto was_there = [&](const DomainCheck& check) {
-        return std::ranges::count(old.checks, check.sql, &DomainCheck::sql) > 0;
+        return std::ranges::any_of(old.checks, [&](const DomainCheck& other) {
+ return other.condition->nodes == check.condition->nodes && other.condition->constants == check.condition->constants && other.condition->objects == check.condition->objects; });
     };
     return old.kind == current.kind && old.array == current.array &&
            old.implementation == current.implementation && old.base == current.base &&

@@ -70,6 +70,10 @@ class Revival {
     }
 
     Status take(const TableScript::Step& step) {
+        if (!step.failure.empty()) {
+            warn(fmt::format("{} is left out: {}", step.part, step.failure), {});
+            return {};
+        }
         Status done = session_.transaction_state().attempt([&] { return execute(step.sql); }, true);
         if (done.ok()) return {};
         if (step.part.empty() || !is_misfit(done.error()))
@@ -141,7 +145,7 @@ class Revival {
             if (column.dropped) continue;
             const Vector& vector = *values++;
             if (!(is_of_owner && column.name == name) &&
-                std::ranges::count(column.default_uses, relation.oid) == 0)
+                !depends_on(column.default_value, {relation.oid}))
                 continue;
             for (std::size_t row = 0; row < rows.size; ++row) {
                 const std::optional<std::int64_t> value = integer_in(vector.value(row));

@@ -5,13 +5,13 @@
 #include "catalog/partitions.h"
 #include "catalog/table_options.h"
 #include "executor/statements/names.h"
-#include "executor/statements/stored_expressions.h"
 #include "planner/deparse/catalog_names.h"
 #include "planner/deparse/node_simplicity.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/definitions.h"
 #include "session/catalog_functions/programs.h"
 #include "types/type_info.h"
+#include "session/catalog_functions/stored_text.h"
 
 namespace aerolith {
 namespace {
@@ -66,16 +66,17 @@ class ScriptWriter {
     ScriptWriter(const PastTables& past, const Catalog& now, TableScript& script, Backend& session)
         : past_(past), now_(now), script_(script), session_(session) {}
 
-    void write() {
+    Status write() {
         std::vector<RelationPtr> tables;
         tables.reserve(past_.tables.size());
         for (const RelationPtr& old : past_.tables) tables.push_back(named_.relation(old->oid));
-        for (const RelationPtr& table : tables) create(*table);
+        for (const RelationPtr& table : tables) TRY(create(*table));
         for (const RelationPtr& old : sequences_) create_sequence(*named_.relation(old->oid));
         // As pg_dump has it: each is whole on its own before they become a family.
         for (const RelationPtr& table : tables) add_own_parts(*table);
         for (const RelationPtr& table : tables) join_parents(*table);
         for (const RelationPtr& table : tables) add_ties(*table);
+        return {};
     }
 
   private:
@@ -84,49 +85,53 @@ class ScriptWriter {
         return "ALTER TABLE " + name_of(table.oid);
     }
     void add_first(std::string sql) { script_.before_rows.push_back({std::move(sql)}); }
-    void add(std::string sql, std::string part = {}) {
-        script_.after_rows.push_back({std::move(sql), std::move(part)});
+    void add(Result<std::string> sql, std::string part) {
+        if (sql.ok())
+            script_.after_rows.push_back({std::move(*sql), std::move(part)});
+        else
+            script_.after_rows.push_back({{}, std::move(part), sql.error().message()});
     }
     static std::string part_of(const RelationDescriptor& table, std::string_view kind,
                                std::string_view name) {
         return fmt::format("{} \"{}\" of table \"{}\"", kind, name, table.name);
     }
-    std::string constraint_sql(const RelationDescriptor& table,
+    Result<std::string> constraint_sql(const RelationDescriptor& table,
                                const ConstraintDescriptor& constraint) const {
         return fmt::format("CONSTRAINT {} {}", quoted_name(constraint.name),
-                           constraint_definition(session_, table, constraint, false));
+                           TRY(constraint_definition(session_, table, constraint, false)));
     }
     /// A copy beside the table does not become a part of the table's parent.
     bool returns_to(Oid parent, const RelationDescriptor& table) const {
         return past_.has(parent) || table.name == past_.catalog->relation(table.oid)->name;
     }
 
-    std::string column_sql(const ColumnDescriptor& column) const {
+    Result<std::string> column_sql(const RelationDescriptor& table, const ColumnDescriptor& column) const {
         std::string sql =
             quoted_name(column.name) + " " +
             (column.type.oid < kFirstCatalogType ? type_text(column.type)
                                                  : CatalogNames{now_, {}}.type(column.type));
         if (!column.collation.empty()) sql += " COLLATE " + quoted_name(column.collation);
-        if (column.generated) sql += " GENERATED ALWAYS AS (" + column.default_sql + ") STORED";
+        if (column.generated) sql += " GENERATED ALWAYS AS (" + TRY(shown_expression(session_, column.default_value, &table)) + ") STORED";
         return column.not_null ? sql + " NOT NULL" : sql;
     }
 
-    void create(RelationDescriptor table) {
+    Status create(RelationDescriptor table) {
         std::vector<std::string> elements;
         for (const ColumnDescriptor& column : table.columns)
-            if (!column.dropped) elements.push_back(column_sql(column));
+            if (!column.dropped) elements.push_back(TRY(column_sql(table, column)));
         for (const ConstraintDescriptor& constraint : table.constraints)
-            if (constraint.kind == 'p') elements.push_back(constraint_sql(table, constraint));
+            if (constraint.kind == 'p') elements.push_back(TRY(constraint_sql(table, constraint)));
         std::string sql =
             fmt::format("CREATE TABLE {} ({})", name_of(table.oid), fmt::join(elements, ", "));
         if (table.partition_key)
-            sql += " PARTITION BY " + partition_key_definition(session_, table);
+            sql += " PARTITION BY " + TRY(partition_key_definition(session_, table));
         const Oid other = table.sharding.colocated_with;
         if (!past_.is_of_this_cluster || !now_.relation(other))
             table.sharding.colocated_with = kInvalidOid;
         if (const std::vector<std::string> options = table_options(table, now_); !options.empty())
             sql += " WITH (" + option_list(options) + ")";
         add_first(std::move(sql));
+        return {};
     }
 
     void create_sequence(const RelationDescriptor& relation) {
@@ -148,24 +153,17 @@ class ScriptWriter {
                                   name_of(table->oid), quoted_name(column.name)));
     }
 
-    /// It draws from the new sequence.
-    std::string default_sql(const ColumnDescriptor& column) const {
-        std::string sql = column.default_sql;
-        for (const RelationPtr& old : sequences_) {
-            const std::string before = sequence_default(*old, *past_.catalog);
-            if (const std::size_t at = sql.find(before); at != std::string::npos)
-                sql.replace(at, before.size(),
-                            sequence_default(*named_.relation(old->oid), named_));
-        }
-        return sql;
+    Result<std::string> default_sql(const RelationDescriptor& table,
+                                    const ColumnDescriptor& column) const {
+        return fmt::format("{} ALTER {} SET DEFAULT {}", alter(table), quoted_name(column.name),
+                           TRY(shown_expression(session_, column.default_value, &table)));
     }
 
     void add_own_parts(const RelationDescriptor& table) {
         for (const ColumnDescriptor& column : table.columns)
             if (!column.dropped && !column.generated && !column.identity &&
-                !column.default_sql.empty())
-                add(fmt::format("{} ALTER {} SET DEFAULT {}", alter(table),
-                                quoted_name(column.name), default_sql(column)),
+                column.default_value)
+                add(default_sql(table, column),
                     part_of(table, "the default of column", column.name));
         for (const ConstraintDescriptor& constraint : table.constraints)
             if (constraint.kind != 'p' && constraint.kind != 'f') add_constraint(table, constraint);
@@ -176,7 +174,9 @@ class ScriptWriter {
     }
 
     void add_constraint(const RelationDescriptor& table, const ConstraintDescriptor& constraint) {
-        add(alter(table) + " ADD " + constraint_sql(table, constraint),
+        Result<std::string> sql = constraint_sql(table, constraint);
+        if (sql.ok()) sql->insert(0, alter(table) + " ADD ");
+        add(std::move(sql),
             part_of(table, "constraint", constraint.name));
     }
 
@@ -202,30 +202,34 @@ class ScriptWriter {
                 add(trigger_definition(session_, table, trigger, false),
                     part_of(table, "trigger", trigger.name));
         for (const RuleDescriptor& rule : table.rules)
-            add(rule_definition(session_, table, rule), part_of(table, "rule", rule.name));
-        // All or none: without a restrictive one the others would show too much.
-        std::string policies;
-        for (const PolicyDescriptor& policy : table.policies) policies += policy_sql(table, policy);
-        if (!policies.empty())
+            add(rule_definition(session_, table, rule, false), part_of(table, "rule", rule.name));
+        if (Result<std::string> policies = policies_sql(table); !policies.ok() || !policies->empty())
             add(std::move(policies), fmt::format("every policy of table \"{}\"", table.name));
     }
 
+    /// All or none: without a restrictive one the others would show too much.
+    Result<std::string> policies_sql(const RelationDescriptor& table) const {
+        std::string sql;
+        for (const PolicyDescriptor& policy : table.policies) sql += TRY(policy_sql(table, policy));
+        return sql;
+    }
+
     /// Empty: it is for nobody who is left.
-    std::string policy_sql(const RelationDescriptor& table, const PolicyDescriptor& policy) const {
+    Result<std::string> policy_sql(const RelationDescriptor& table, const PolicyDescriptor& policy) const {
         std::vector<std::string> roles;
         for (const Oid old : policy.roles)
             if (const RoleDescriptor* role = past_.role_now(old, now_))
                 roles.push_back(quoted_name(role->name, true));
         if (policy.roles.empty()) roles.emplace_back("PUBLIC");
-        if (roles.empty()) return {};
+        if (roles.empty()) return std::string();
         constexpr std::string_view kLetters = "rawd*";
         constexpr const char* kCommands[] = {"SELECT", "INSERT", "UPDATE", "DELETE", "ALL"};
         std::string sql =
             fmt::format("CREATE POLICY {} ON {} AS {} FOR {} TO {}", quoted_name(policy.name),
                         name_of(table.oid), policy.permissive ? "PERMISSIVE" : "RESTRICTIVE",
                         kCommands[kLetters.find(policy.command)], fmt::join(roles, ", "));
-        if (!policy.visible_sql.empty()) sql += " USING (" + policy.visible_sql + ")";
-        if (!policy.writable_sql.empty()) sql += " WITH CHECK (" + policy.writable_sql + ")";
+        if (policy.visible) sql += " USING (" + TRY(shown_expression(session_, policy.visible, &table)) + ")";
+        if (policy.writable) sql += " WITH CHECK (" + TRY(shown_expression(session_, policy.writable, &table)) + ")";
         return sql + ";";
     }
 
@@ -243,7 +247,7 @@ Result<TableScript> write_table_script(const PastTables& past, Backend& session)
     TableScript script{TRY(with_free_names(past, session))};
     const auto now = session.catalog_state().replaced_by(script.named);
     const auto search_path = session.catalog_state().without_search_path();
-    ScriptWriter(past, *now.outer(), script, session).write();
+    TRY(ScriptWriter(past, *now.outer(), script, session).write());
     return script;
 }
 

@@ -9,6 +9,7 @@ struct TableScript {
     struct Step {
         std::string sql;   ///< one statement or several
         std::string part;  ///< what is left out when it fails; empty: it has to succeed
+        std::string failure = {};  ///< why `sql` could not be written; empty if it was
     };
 
     /// Theirs, with the names that they, their indexes and their sequences are to have.

@@ -178,6 +178,8 @@ void declare_trigger_variables(std::string body, Compiler& compiler) {
 
 Status read_sql(const FunctionDescriptor& function, Compiler& compiler) {
     auto body = std::make_unique<SqlBody>();
+    for (const StoredTree& statement : function.statements)
+        body->statements.push_back(compiler.query(statement));
     for (const RawStatement& raw : TRY(Parser().parse(function.body))) {
         body->statements.push_back(compiler.query(function.body.substr(
             static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length))));

@@ -4,6 +4,7 @@
 #include "types/array/array.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
+#include "planner/bind/stored/stored_trees.h"
 
 /// The constraints of domains, for EvalContext::check_domain().
 namespace aerolith {
@@ -12,27 +13,14 @@ Result<RoutineCalls::Domain*> RoutineCalls::domain(Oid oid) {
     Domain& known = domains_[oid];
     const Catalog& catalog = session_.catalog();
     if (known.type && known.catalog == catalog.number()) return &known;
-    known = {catalog.number(), catalog.types().find(oid), {}};
-    if (!known.type)
+    Domain prepared{catalog.number(), catalog.types().find(oid), {}};
+    if (!prepared.type)
         return error(SqlState::kUndefinedObject, "type with OID {} does not exist", oid);
-    class ValueName final : public Variables {
-      public:
-        explicit ValueName(Type type) : type_(type) {}
-        Result<std::optional<Variable>> find(std::span<const std::string_view> name) override {
-            if (name.size() != 1 || name[0] != "value") return std::optional<Variable>();
-            return std::optional(Variable{"value", false, {{"value", 0, type_}}});
-        }
-
-      private:
-        Type type_;
-    } value(base_type(known.type->base));
-    for (const DomainCheck& check : known.type->checks) {
-        const PreparedPtr prepared =
-            TRY(sql_.prepare("SELECT " + check.sql, value, {type_oid::kBool}));
-        std::shared_ptr<const Expr> expr = FunctionSql::lone_expression(*prepared);
-        if (!expr) return not_supported("a subquery in the constraint of a domain");
-        known.checks.emplace_back(check.name, std::make_shared<ReadyExpression>(std::move(expr)));
-    }
+    const RelationDescriptor row = domain_row(prepared.type->base);
+    for (const DomainCheck& check : prepared.type->checks)
+        prepared.checks.emplace_back(check.name, TRY(sql_.prepare_condition(*check.condition, row)));
+    // Only a complete list of checks may be cached.
+    known = std::move(prepared);
     return &known;
 }
 
@@ -76,8 +64,8 @@ Status RoutineCalls::check_domain(Oid oid, const Vector& values, std::size_t cou
             failure.diagnostic().schema_name = schema ? schema->name : "";
             return std::move(failure).data_type(domain.type->name);
         }
-        for (const auto& [check, expression] : domain.checks) {
-            const Value truth = TRY(expression->evaluate(sql_, {values.value(row)}));
+        for (const auto& [check, condition] : domain.checks) {
+            const Value truth = TRY(condition.expression->evaluate(sql_, {values.value(row)}));
             if (truth.is_null() || truth.as<bool>()) continue;
             Error failure =
                 error(SqlState::kCheckViolation,

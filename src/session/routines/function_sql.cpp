@@ -13,6 +13,9 @@
 #include "types/own/own_types.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
+#include "catalog/tree_codec.h"
+#include "planner/bind/stored/stored_trees.h"
+#include "planner/planner.h"
 
 namespace aerolith {
 
@@ -94,6 +97,26 @@ Result<PreparedPtr> FunctionSql::prepare(const std::string& text, Variables& var
         prepared->fields = std::move(description.fields);
     }
     return prepared;
+}
+
+Result<PreparedPtr> FunctionSql::prepare(const StoredTree& statement, Variables& variables) {
+    const std::shared_ptr<const ast::Statement> root = TRY(decode_statement(statement->nodes));
+    return make_embedded({root, root->kind}, {}, variables, {}, session_, statement);
+}
+
+Result<FunctionSql::Condition> FunctionSql::prepare_condition(const BoundTree& tree,
+                                                              const RelationDescriptor& table) {
+    const SessionEval::Away away = session_.away();
+    BindEnvironment environment = bind_environment();
+    BoundStatement bound = TRY(bind_stored_condition(tree, table, environment));
+    Prepared prepared;
+    prepared.is_query = true;
+    prepared.plan = plan_statement(bound, eval());
+    if (prepared.plan->constant_error) return prepared.plan->constant_error->clone();
+    std::shared_ptr<const Expr> condition = lone_expression(prepared);
+    ASSERT(condition);
+    return Condition{std::make_shared<ReadyExpression>(std::move(condition)),
+                     std::move(bound.routines)};
 }
 
 bool FunctionSql::is_current(const Prepared& prepared) {

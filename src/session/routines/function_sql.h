@@ -59,6 +59,15 @@ class FunctionSql {
 
     /// One statement, or none: empty text. `wanted`: what the only column is to be converted to.
     Result<PreparedPtr> prepare(const std::string& text, Variables& variables, Type wanted = {});
+    /// The same for a statement of a SQL-standard body.
+    Result<PreparedPtr> prepare(const StoredTree& statement, Variables& variables);
+    /// A trigger's WHEN or a domain's check, with the routines that it calls.
+    struct Condition {
+        std::shared_ptr<ReadyExpression> expression;
+        std::vector<RoutinePtr> routines;
+    };
+    /// The variables are the parameters of bind_stored_condition().
+    Result<Condition> prepare_condition(const BoundTree& tree, const RelationDescriptor& table);
     /// Whether the plan is still as good as a new one.
     bool is_current(const Prepared& prepared);
     /// Of a SELECT that is nothing but one expression over variables; null: another statement.

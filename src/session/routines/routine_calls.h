@@ -64,7 +64,7 @@ class RoutineCalls {
     struct Domain {
         std::uint64_t catalog = 0;
         TypePtr type;
-        std::vector<std::pair<std::string, std::shared_ptr<ReadyExpression>>> checks;
+        std::vector<std::pair<std::string, FunctionSql::Condition>> checks;
     };
     class Caller;
     class DefinedRows;
@@ -95,9 +95,9 @@ class RoutineCalls {
     unsigned calls_ = 0;
     std::map<Oid, Domain> domains_;
     struct Condition {
-        std::string sql;
-        std::unique_ptr<plpgsql::Program> program;
-        plpgsql::SqlPtr expression;
+        std::uint64_t catalog = 0;
+        Oid role = kInvalidOid;
+        FunctionSql::Condition when;
     };
     std::map<Oid, Condition> conditions_;  // of triggers
     int trigger_depth_ = 0;

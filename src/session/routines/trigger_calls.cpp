@@ -51,7 +51,7 @@ class RecordRows {
 
 Result<bool> RoutineCalls::holds(const TriggerCall& call, const Chunk* before, const Chunk& after,
                                  std::size_t row) {
-    if (call.trigger->when_sql.empty()) return true;
+    if (!call.trigger->when) return true;
     TriggerCall one = call;
     const std::vector<Value> old_row = before ? row_of(*before, row) : std::vector<Value>();
     const std::vector<Value> new_row = row_of(after, row);
@@ -61,24 +61,21 @@ Result<bool> RoutineCalls::holds(const TriggerCall& call, const Chunk* before, c
 }
 
 Result<bool> RoutineCalls::holds(const TriggerCall& call) {
-    const std::string& sql = call.trigger->when_sql;
-    if (sql.empty()) return true;
-    Condition& condition = conditions_[call.trigger->oid];
-    if (!condition.expression || condition.sql != sql) {
-        condition.sql = sql;
-        condition.program = std::make_unique<Program>();
-        plpgsql::Compiler compiler(*condition.program, sql_, false, {type_oid::kBool});
-        compiler.open_scope("");
-        condition.program->new_row = compiler.declare("new", {type_oid::kRecord});
-        condition.program->old_row = compiler.declare("old", {type_oid::kRecord});
-        condition.expression = compiler.query("SELECT " + sql, {type_oid::kBool});
-    }
-    Activation rows(*condition.program, sql_);
-    TRY(rows.assign_row(*condition.program->new_row, call.fields,
-                        call.new_row ? *call.new_row : std::vector<Value>()));
-    TRY(rows.assign_row(*condition.program->old_row, call.fields,
-                        call.old_row ? *call.old_row : std::vector<Value>()));
-    return condition.expression->is_true(rows);
+    if (!call.trigger->when) return true;
+    const std::uint64_t catalog = session_.catalog().number();
+    Condition& known = conditions_[call.trigger->oid];
+    if (!known.when.expression || known.catalog != catalog || known.role != session_.current_role())
+        known = {catalog, session_.current_role(),
+                 TRY(sql_.prepare_condition(*call.trigger->when, *call.table))};
+    std::vector<Value> rows;
+    rows.reserve(2 * call.fields.size());
+    for (const std::vector<Value>* row : {call.old_row, call.new_row})
+        for (std::size_t i = 0; i < call.fields.size(); ++i)
+            rows.push_back(row ? (*row)[i] : Value::null(call.fields[i].type));
+    // A function that the condition calls may fire the trigger again and replace the entry.
+    const FunctionSql::Condition when = known.when;
+    const Value truth = TRY(when.expression->evaluate(sql_, rows));
+    return !truth.is_null() && truth.as<bool>();
 }
 
 /// TG_NAME and its kin.

@@ -31,9 +31,10 @@ class CountingTarget final : public PushTarget {
 }  // namespace
 
 Result<PreparedPtr> make_embedded(const RawStatement& raw, std::string_view sql,
-                                  Variables& variables, Type wanted, Backend& backend) {
+                                  Variables& variables, Type wanted, Backend& backend, StoredTree stored) {
     auto prepared = std::make_shared<Prepared>();
     prepared->raw = raw;
+    prepared->stored = std::move(stored);
     prepared->text = sql;
     prepared->kind = raw.kind;
     prepared->is_query = is_query_kind(raw.kind);

@@ -14,7 +14,8 @@ class Backend;
 
 /// A statement that a function runs. `wanted`: what its only column becomes, if anything.
 Result<PreparedPtr> make_embedded(const RawStatement& raw, std::string_view sql,
-                                  Variables& variables, Type wanted, Backend& backend);
+                                  Variables& variables, Type wanted, Backend& backend,
+                                  StoredTree stored = nullptr);
 /// Gives the number of rows returned or changed. `reads_as_caller`: the function is not VOLATILE.
 /// `rows`: its transition tables.
 Result<std::uint64_t> run_embedded(Prepared& prepared, const std::vector<Value>& variables,

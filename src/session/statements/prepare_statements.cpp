@@ -341,7 +341,7 @@ Status lock_as(Oid role, const RelationPtr& relation, bool only,
     views.push_back(relation->oid);
     const Oid reader = reader_of(*relation);
     std::set<Oid> sources;
-    for (const ObjectUse& use : relation->depends_on) sources.insert(use.relation);
+    for (const ObjectUse& use : relation->query->uses) sources.insert(use.object);
     for (Oid oid : sources) {
         const RelationPtr source = session.catalog().relation(oid);
         if (source && is_lockable(*source) && std::ranges::count(views, oid) == 0)

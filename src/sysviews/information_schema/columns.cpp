@@ -118,10 +118,10 @@ Status produce_columns(SystemViewContext& context, const VirtualTable::Emit& emi
             else if (column.generated)
                 row.set("is_generated", "ALWAYS")
                     .set("generation_expression",
-                         shown_expression(context.session, column.default_sql, relation.get()));
-            else if (!column.default_sql.empty())
+                         TRY(shown_expression(context.session, column.default_value, relation.get())));
+            else if (column.default_value)
                 row.set("column_default",
-                        shown_expression(context.session, column.default_sql, nullptr));
+                        TRY(shown_expression(context.session, column.default_value, nullptr)));
             TRY(row.emit());
         }
     }

@@ -108,7 +108,7 @@ Status produce_check_constraints(SystemViewContext& context, const VirtualTable:
             if (constraint.kind != 'c') continue;
             TRY(emit_one(
                 schema, constraint.name,
-                "(" + shown_expression(context.session, constraint.check_sql, relation.get()) +
+                "(" + TRY(shown_expression(context.session, constraint.check, relation.get())) +
                     ")"));
         }
         if (relation->kind != RelationKind::kTable) continue;

@@ -72,7 +72,7 @@ Status produce_views(SystemViewContext& context, const VirtualTable::Emit& emit)
                                  : option == "local" ? "LOCAL"
                                                      : "CASCADED");
         if (role.owns(*relation))
-            row.set("view_definition", shown_view(context.session, *relation));
+            row.set("view_definition", TRY(shown_view(context.session, *relation)));
         const char* updatable =
             yes_or_no(is_updatable(*relation, 0, context.session.bind_environment()));
         const std::uint8_t instead = relation->instead_of();

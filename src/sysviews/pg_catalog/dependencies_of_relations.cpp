@@ -1,5 +1,4 @@
 #include "catalog/foreign_key_triggers.h"
-#include "planner/deparse/stored_sql.h"
 #include "sysviews/pg_catalog/dependency_rows.h"
 #include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/referenced_index.h"
@@ -21,14 +20,16 @@ class RelationDependencies {
         TRY(add_parts(kClassOfRelations, table_->indexes));
         TRY(add_parts(kClassOfTriggers, table_->triggers));
         if (table_->partition_key) TRY(add(*table_->partition_key));
-        if (table_->has_query())
-            TRY(add_rule(rule_of_view(table_->oid), 'i', table_->depends_on, table_->view_sql));
-        for (const RuleDescriptor& rule : table_->rules)
-            TRY(add_rule(rule.oid, 'a', rule.depends_on, rule.condition_sql));
+        if (table_->has_query()) TRY(add_rule(rule_of_view(table_->oid), 'i', {table_->query}));
+        for (const RuleDescriptor& rule : table_->rules) {
+            std::vector<StoredTree> trees = rule.actions;
+            trees.push_back(rule.condition);
+            TRY(add_rule(rule.oid, 'a', trees));
+        }
         for (const PolicyDescriptor& policy : table_->policies) {
             const End self{kClassOfPolicies, policy.oid};
             TRY(rows_.add(self, whole_, 'a'));
-            TRY(rows_.on_uses(self, policy.depends_on, policy.visible_sql + policy.writable_sql));
+            TRY(rows_.on_trees(self, {policy.visible, policy.writable}, table_->oid));
         }
         return {};
     }
@@ -82,16 +83,10 @@ class RelationDependencies {
         const End self{kClassOfRelations, table_->oid, column.number};
         TRY(rows_.on_type(self, column.type.oid));
         TRY(rows_.on_collation(self, column.collation));
-        if (column.default_sql.empty() || column.identity) return {};
+        if (!column.default_value || column.identity) return {};
         const End value{kClassOfDefaults, column.default_oid};
         TRY(rows_.add(value, self, column.generated ? 'i' : 'a'));
-        if (column.generated) {
-            TRY(on_columns(value, rows_.columns_in(column.default_sql, *table_), 'n'));
-            return rows_.on_objects_in(value, column.default_sql, table_.get());
-        }
-        std::set<ObjectUse> uses;
-        for (Oid used : column.default_uses) uses.insert({used, 0});
-        return rows_.on_uses(value, std::move(uses), column.default_sql);
+        return rows_.on_trees(value, {column.default_value}, table_->oid);
     }
 
     /// Those of a partition may be there for those of its table.
@@ -113,7 +108,7 @@ class RelationDependencies {
         TRY(belongs_to(self, Numbers(constraint.columns.begin(), constraint.columns.end())));
         if (constraint.kind == 'f') return add_references(self, constraint);
         TRY(on_columns(self, constraint.columns, 'n'));
-        return rows_.on_objects_in(self, constraint.check_sql, table_.get());
+        return rows_.on_trees(self, {constraint.check});
     }
 
     /// A foreign key needs the columns that it refers to, and their unique index: a dump makes that
@@ -140,8 +135,8 @@ class RelationDependencies {
                                   ? table_->column(column.number).collation
                                   : column.collation);
             classes.insert(listed_class(column, method, rows_.catalog));
-            read.merge(rows_.columns_in(column.expression_sql, *table_));
-            TRY(rows_.on_objects_in(self, column.expression_sql, table_.get()));
+            std::ranges::copy(own_columns(column.expression), std::inserter(read, read.end()));
+            TRY(rows_.on_trees(self, {column.expression}));
         }
         for (std::string_view name : collations) TRY(rows_.on_collation(self, name));
         for (Oid oid : classes)
@@ -154,8 +149,8 @@ class RelationDependencies {
                              : belongs_to(self, plain_columns(index)));
         const Numbers read = TRY(add_key(self, index.columns, index.method));
         TRY(on_columns(self, read, 'a'));
-        TRY(on_columns(self, rows_.columns_in(index.predicate_sql, *table_), 'a'));
-        return rows_.on_objects_in(self, index.predicate_sql, table_.get());
+        TRY(on_columns(self, own_columns(index.predicate), 'a'));
+        return rows_.on_trees(self, {index.predicate});
     }
 
     /// Its columns cannot go without the table.
@@ -179,19 +174,12 @@ class RelationDependencies {
             TRY(rows_.add(constraint, whole_, 'a'));
             TRY(rows_.add(constraint, self, 'i'));
         }
-        if (trigger.when_sql.empty() || trigger.parent) return {};
-        BindEnvironment binding = rows_.session.bind_environment();
-        const CatalogNames names{rows_.catalog, {}};
-        const Result<StoredSql> condition = print_trigger_condition(
-            trigger.when_sql, *table_, binding, {names, rows_.session.eval().format()});
-        return condition.ok() ? rows_.on_uses(self, condition->uses, trigger.when_sql) : Status();
+        return trigger.parent ? Status() : rows_.on_trees(self, {trigger.when}, table_->oid);
     }
 
-    /// It is part of its relation, and names that as OLD and NEW.
-    Status add_rule(Oid rule, char kind, std::vector<ObjectUse> uses, std::string_view sql) {
+    Status add_rule(Oid rule, char kind, const std::vector<StoredTree>& trees) {
         TRY(rows_.add({kClassOfRules, rule}, whole_, kind));
-        uses.push_back({table_->oid, 0});
-        return rows_.on_uses({kClassOfRules, rule}, uses, sql);
+        return rows_.on_trees({kClassOfRules, rule}, trees, table_->oid);
     }
 
     DependencyRows& rows_;

@@ -23,22 +23,15 @@ class DependencyRows {
     Status add(End dependent, End on, char kind = 'n');
     Status on_type(End dependent, Oid type);
     Status on_collation(End dependent, std::string_view name);
-    /// On what canonical `sql` names.
-    Status on_uses(End dependent, std::set<ObjectUse> uses, std::string_view sql);
-    Status on_uses(End dependent, const std::vector<ObjectUse>& uses, std::string_view sql) {
-        return on_uses(dependent, std::set(uses.begin(), uses.end()), sql);
-    }
-    /// The same where that is not stored, without the columns of `table`.
-    Status on_objects_in(End dependent, std::string_view sql, const RelationDescriptor* table);
-    /// Those that an expression reads.
-    std::set<std::int16_t> columns_in(std::string_view sql, const RelationDescriptor& table);
+    /// On everything that the trees use; some may be null. Columns of their own table count only if
+    /// `own_table` is given.
+    Status on_trees(End dependent, const std::vector<StoredTree>& trees, Oid own_table = kInvalidOid);
 
     CatalogView& session;
     const Catalog& catalog;
 
   private:
-    std::set<ObjectUse> uses_in(std::string_view sql, const RelationDescriptor* table);
-    Status on_built_ins(End dependent, std::string_view sql);
+    Oid class_of(const ObjectUse& use) const;
 
     RowBuilder row_;
 };

@@ -8,6 +8,7 @@
 #include "sysviews/sources.h"
 #include "types/text/collation.h"
 #include "types/type_info.h"
+#include "catalog/tree_owners.h"
 
 namespace aerolith {
 namespace {
@@ -40,7 +41,7 @@ Status emit_column(RowBuilder& row, CatalogView& session, Oid relation,
     }
     attribute_part(row, relation, column.number, column.name, column.type)
         .set("attnotnull", column.not_null);
-    row.set("atthasdef", !column.default_sql.empty() && !column.identity)
+    row.set("atthasdef", column.default_value && !column.identity)
         .set("atthasmissing", column.missing_value.has_value());
     row.set("attstattarget", column.statistics_target).set("attislocal", column.is_local);
     if (const RelationPtr table = session.catalog().relation(relation))
@@ -131,11 +132,11 @@ Status produce_pg_attrdef(SystemViewContext& context, const VirtualTable::Emit& 
     RowBuilder row("pg_catalog", "pg_attrdef", emit);
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
         for (const ColumnDescriptor& column : relation->columns) {
-            if (column.dropped || column.default_sql.empty() || column.identity) continue;
+            if (column.dropped || !column.default_value || column.identity) continue;
             TRY(row.set("oid", column.default_oid)
                     .set("adrelid", oid)
                     .set("adnum", column.number)
-                    .set("adbin", column.default_sql)
+                    .set("adbin", TreeAddress{oid, column.default_oid}.text())
                     .emit());
         }
     }

@@ -5,6 +5,7 @@
 #include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
+#include "catalog/tree_owners.h"
 
 namespace aerolith {
 
@@ -69,7 +70,7 @@ Oid referenced_index(const RelationDescriptor& referenced, const ConstraintDescr
     for (const IndexDescriptor& index : referenced.indexes) {
         std::set<std::int16_t> has;
         for (const IndexColumn& column : index.columns) has.insert(column.number);
-        if (index.unique && index.predicate_sql.empty() && has == wanted) return index.oid;
+        if (index.unique && !index.predicate && has == wanted) return index.oid;
     }
     return kInvalidOid;
 }
@@ -120,7 +121,7 @@ Status produce_pg_constraint(SystemViewContext& context, const VirtualTable::Emi
                 columns.push_back(std::to_string(constraint.columns[i]));
             if (index) set_exclusion_operators(row, constraint, *index, context.session);
             if (!columns.empty()) row.set("conkey", array_text(columns));
-            if (!constraint.check_sql.empty()) row.set("conbin", constraint.check_sql);
+            if (constraint.check) row.set("conbin", TreeAddress{relation->oid, constraint.oid}.text());
             TRY(row.emit());
         }
         for (const TriggerDescriptor& trigger : relation->triggers) {
@@ -143,7 +144,7 @@ Status produce_pg_constraint(SystemViewContext& context, const VirtualTable::Emi
             row.set("contype", 'c')
                 .set("convalidated", check.validated)
                 .set("contypid", oid)
-                .set("conbin", check.sql);
+                .set("conbin", TreeAddress{oid, check.oid}.text());
             TRY(set_no_foreign_key(row).emit());
         }
     }

@@ -2,7 +2,6 @@
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/extension.h"
 #include "functions/registry.h"
-#include "planner/deparse/stored_sql.h"
 #include "sysviews/facts.h"
 #include "sysviews/pg_catalog/dependency_rows.h"
 #include "sysviews/pg_catalog/pg_opclass.h"
@@ -37,7 +36,7 @@ Status add_dependencies(DependencyRows& rows, const FunctionDescriptor& function
     for (Oid type : types) TRY(rows.on_type(self, type));
     if (function.language == "plpgsql" && has_plpgsql(rows.session))
         TRY(rows.add(self, {kClassOfLanguages, kPlpgsqlLanguage}));
-    return rows.on_uses(self, function.depends_on, function.has_standard_body ? function.body : "");
+    return rows.on_trees(self, function.trees());
 }
 
 Status add_dependencies(DependencyRows& rows, const TypeDescriptor& type) {
@@ -45,16 +44,15 @@ Status add_dependencies(DependencyRows& rows, const TypeDescriptor& type) {
     TRY(rows.add({kClassOfTypes, type.array}, self, 'i'));
     if (type.kind == 'd') TRY(rows.on_type(self, type.base.oid));
     for (const DomainCheck& check : type.checks) {
-        const RelationDescriptor value = domain_row(type.base);
         TRY(rows.add({kClassOfConstraints, check.oid}, self, 'a'));
-        TRY(rows.on_objects_in({kClassOfConstraints, check.oid}, check.sql, &value));
+        TRY(rows.on_trees({kClassOfConstraints, check.oid}, {check.condition}));
     }
     if (type.relation) TRY(rows.add({kClassOfRelations, type.relation}, self, 'i'));
     for (const ColumnDescriptor& attribute : type.attributes)
         if (!attribute.dropped)
             TRY(rows.on_type({kClassOfRelations, type.relation, attribute.number},
                              attribute.type.oid));
-    return rows.on_objects_in(self, type.default_sql, nullptr);
+    return rows.on_trees(self, {type.default_value});
 }
 
 Status add_dependencies(DependencyRows& rows, const ExtensionDescriptor& extension) {

@@ -4,6 +4,7 @@
 #include "sysviews/sources.h"
 #include "types/text/collation.h"
 #include "types/type_info.h"
+#include "catalog/tree_owners.h"
 
 namespace aerolith {
 namespace {
@@ -11,7 +12,6 @@ namespace {
 Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
                       const IndexDescriptor& index, const Catalog& catalog) {
     std::vector<Oid> numbers, collations, classes, options;
-    std::string expressions;
     for (const IndexColumn& column : index.columns) {
         numbers.push_back(static_cast<Oid>(column.number));
         const std::string& named = column.collation.empty() && column.number > 0
@@ -21,8 +21,6 @@ Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
         collations.push_back(collation ? collation->oid : type_info(column.type.oid).collation);
         classes.push_back(listed_class(column, index.method, catalog));
         options.push_back((column.descending ? 1U : 0U) | (column.nulls_first ? 2U : 0U));
-        if (column.number == 0)
-            expressions += (expressions.empty() ? "" : ", ") + column.expression_sql;
     }
     for (std::int16_t number : index.included) numbers.push_back(static_cast<Oid>(number));
     row.set("indexrelid", index.oid)
@@ -41,8 +39,8 @@ Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
         .set("indislive", true);
     row.set("indkey", vector_text(numbers)).set("indcollation", vector_text(collations));
     row.set("indclass", vector_text(classes)).set("indoption", vector_text(options));
-    if (!expressions.empty()) row.set("indexprs", expressions);
-    if (!index.predicate_sql.empty()) row.set("indpred", index.predicate_sql);
+    if (std::ranges::count(numbers, 0U) > 0) row.set("indexprs", TreeAddress{table.oid, index.oid}.text());
+    if (index.predicate) row.set("indpred", TreeAddress{table.oid, index.oid, true}.text());
     return row.emit();
 }
 

@@ -4,6 +4,7 @@
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/type_info.h"
+#include "catalog/tree_owners.h"
 
 namespace aerolith {
 
@@ -15,18 +16,15 @@ Status produce_pg_partitioned_table(SystemViewContext& context, const VirtualTab
         const PartitionKey& key = *table->partition_key;
         const Oid method = access_method(key.strategy == 'h' ? "hash" : "btree");
         std::vector<Oid> numbers, classes, collations;
-        std::string expressions;
         for (const IndexColumn& column : key.columns) {
             numbers.push_back(static_cast<Oid>(column.number));
             classes.push_back(default_operator_class(method, column.type.oid));
             collations.push_back(type_info(column.type.oid).collation);
-            if (column.number == 0)
-                expressions += (expressions.empty() ? "" : ", ") + column.expression_sql;
         }
         const RelationPtr rest = default_partition(*table, catalog);
         row.set("partrelid", oid).set("partstrat", key.strategy).set("partnatts", numbers.size());
         row.set("partdefid", rest ? rest->oid : kInvalidOid).set("partattrs", vector_text(numbers));
-        if (!expressions.empty()) row.set("partexprs", expressions);
+        if (std::ranges::count(numbers, 0U) > 0) row.set("partexprs", TreeAddress{oid}.text());
         row.set("partclass", vector_text(classes)).set("partcollation", vector_text(collations));
         TRY(row.emit());
     }

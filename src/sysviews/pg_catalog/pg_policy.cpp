@@ -1,6 +1,7 @@
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
+#include "catalog/tree_owners.h"
 
 namespace aerolith {
 
@@ -16,8 +17,8 @@ Status produce_pg_policy(SystemViewContext& context, const VirtualTable::Emit& e
             row.set("polcmd", policy.command)
                 .set("polpermissive", policy.permissive)
                 .set("polroles", array_text(roles));
-            if (!policy.visible_sql.empty()) row.set("polqual", policy.visible_sql);
-            if (!policy.writable_sql.empty()) row.set("polwithcheck", policy.writable_sql);
+            if (policy.visible) row.set("polqual", TreeAddress{oid, policy.oid}.text());
+            if (policy.writable) row.set("polwithcheck", TreeAddress{oid, policy.oid, true}.text());
             TRY(row.emit());
         }
     }

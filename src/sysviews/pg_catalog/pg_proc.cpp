@@ -7,6 +7,7 @@
 #include "sysviews/acl_text.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
+#include "catalog/tree_owners.h"
 
 namespace aerolith {
 namespace {
@@ -65,15 +66,6 @@ void set_parameters(RowBuilder& row, const FunctionDescriptor& function) {
     if (!std::ranges::all_of(names, &std::string::empty)) row.set("proargnames", array_text(names));
 }
 
-void set_defaults(RowBuilder& row, const FunctionDescriptor& function) {
-    std::string defaults;
-    for (const FunctionParameter& parameter : function.parameters) {
-        if (!parameter.default_sql.empty())
-            defaults += (defaults.empty() ? "" : ", ") + parameter.default_sql;
-    }
-    if (!defaults.empty()) row.set("proargdefaults", defaults);
-}
-
 Status emit_routine(RowBuilder& row, CatalogView& session, const Routine& routine) {
     const FunctionDescriptor& function = routine.descriptor;
     const std::vector<Oid> inputs = function.input_types();
@@ -96,9 +88,9 @@ Status emit_routine(RowBuilder& row, CatalogView& session, const Routine& routin
         .set("pronargdefaults", routine.scalar.signature.defaults);
     row.set("prorettype", function.result).set("proargtypes", vector_text(inputs));
     set_parameters(row, function);
-    set_defaults(row, function);
-    if (function.has_standard_body)
-        row.set("prosqlbody", function.body);
+    if (routine.scalar.signature.defaults > 0) row.set("proargdefaults", TreeAddress{function.oid}.text());
+    if (function.standard_body)
+        row.set("prosqlbody", TreeAddress{function.oid, kInvalidOid, true}.text());
     else
         row.set("prosrc", function.body);
     if (!function.settings.empty()) row.set("proconfig", array_text(function.settings));

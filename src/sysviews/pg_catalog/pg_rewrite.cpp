@@ -6,6 +6,8 @@
 #include "sysviews/row_builder.h"
 #include "sysviews/rules.h"
 #include "sysviews/sources.h"
+#include "planner/bind/stored/stored_trees.h"
+#include "catalog/tree_owners.h"
 
 namespace aerolith {
 namespace {
@@ -17,10 +19,7 @@ std::string target_tree(const RelationDescriptor& view, CatalogView& session) {
     BindEnvironment binding = session.bind_environment();
     binding.role = kBootstrapRole;
     binding.purpose = BindPurpose::kDescribe;
-    Parser parser;
-    const auto parsed = parser.parse(view.view_sql);
-    if (!parsed.ok()) return std::string(kNoTargets);
-    const Result<BoundStatement> bound = bind_statement(*parsed->front().statement, binding, {});
+    const Result<BoundStatement> bound = bind_stored_statement(*view.query, binding);
     if (!bound.ok() || bound->fields.empty()) return std::string(kNoTargets);
     std::vector<std::string> entries;
     for (const ResultField& field : bound->fields)
@@ -54,7 +53,7 @@ Status produce_pg_rewrite(SystemViewContext& context, const VirtualTable::Emit& 
                                : rule.event == TriggerDescriptor::kInsert ? '3'
                                                                           : '4');
             row.set("ev_enabled", rule.enabled).set("is_instead", rule.instead);
-            row.set("ev_qual", rule.condition_sql.empty() ? "<>" : rule.condition_sql);
+            row.set("ev_qual", rule.condition ? TreeAddress{oid, rule.oid}.text() : "<>");
             TRY(row.set("ev_action", kNoTargets).emit());
         }
     }

@@ -3,6 +3,7 @@
 #include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
+#include "catalog/tree_owners.h"
 
 namespace aerolith {
 namespace {
@@ -45,7 +46,7 @@ Status emit_trigger(RowBuilder& row, Oid table, const TriggerDescriptor& trigger
     row.set("tgnargs", trigger.arguments.size())
         .set("tgattr", vector_text(trigger.columns))
         .set("tgargs", argument_bytes(trigger.arguments));
-    if (!trigger.when_sql.empty()) row.set("tgqual", trigger.when_sql);
+    if (trigger.when) row.set("tgqual", TreeAddress{table, trigger.oid}.text());
     if (!trigger.old_table.empty()) row.set("tgoldtable", trigger.old_table);
     if (!trigger.new_table.empty()) row.set("tgnewtable", trigger.new_table);
     return row.emit();

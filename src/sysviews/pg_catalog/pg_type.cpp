@@ -8,6 +8,7 @@
 #include "types/array/array.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "catalog/tree_owners.h"
 
 namespace aerolith {
 namespace {
@@ -89,9 +90,9 @@ Status emit_domain(RowBuilder& row, CatalogView& session, const TypeDescriptor& 
     row.set("typnotnull", domain.not_null)
         .set("typbasetype", domain.base.oid)
         .set("typtypmod", domain.base.typmod);
-    if (!domain.default_sql.empty())
-        row.set("typdefaultbin", domain.default_sql)
-            .set("typdefault", shown_expression(session, domain.default_sql, nullptr));
+    if (domain.default_value)
+        row.set("typdefaultbin", TreeAddress{domain.oid}.text())
+            .set("typdefault", TRY(shown_expression(session, domain.default_value, nullptr)));
     if (domain.acl) row.set("typacl", acl_array(session, *domain.acl));
     return row.emit();
 }

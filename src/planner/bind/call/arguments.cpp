@@ -2,10 +2,10 @@
 
 #include "functions/registry.h"
 #include "planner/bind/context/bind_context.h"
-#include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/resolve.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "planner/bind/stored/stored_trees.h"
 
 namespace aerolith {
 namespace {
@@ -24,14 +24,18 @@ std::string_view default_text(std::string_view signature, std::size_t position) 
 }
 
 Result<ExprPtr> bind_stored_default(BindContext& context, const FunctionParameter& parameter) {
-    Parser parser;
-    const std::shared_ptr<const ast::Expr> syntax =
-        TRY(parser.parse_expression(parameter.default_sql));
-    ExprPtr value = TRY(bind_table_expression(context, *syntax, nullptr, {}, ExprPlace::kDefault));
-    return find_type(parameter.type)->kind == 'p'
-               ? std::move(value)
-               : context.coercer.coerce(std::move(value), {parameter.type},
-                                        CastContext::kAssignment);
+    return bind_stored(context, *parameter.default_value, nullptr, {});
+}
+
+/// Returns the user-defined functions whose parameter names may order the call's arguments.
+std::vector<RoutinePtr> routines_for_names(BindContext& context, const ast::FunctionCall& call,
+                                           const std::string& key) {
+    const Catalog& catalog = context.environment.catalog;
+    if (!context.symbols.is_replaying())
+        return RoutineScope{catalog, context.environment.search_path}.named(
+            call.name.qualified() ? call.name.parts[0] : std::string_view{}, call.name.base());
+    RoutinePtr known = catalog.routines().find(context.symbols.find(key));
+    return known ? std::vector{std::move(known)} : std::vector<RoutinePtr>();
 }
 
 /// Arguments left out take the defaults of the signature.
@@ -127,9 +131,14 @@ Status order_named_arguments(BindContext& context, const ast::FunctionCall& call
         if (TRY(order_for(*function))) return {};
     for (const SetFunction* function : registry.sets(call.name.base()))
         if (TRY(order_for(*function))) return {};
-    const RoutineScope routines{context.environment.catalog, context.environment.search_path};
-    const std::string_view schema = call.name.qualified() ? call.name.parts[0] : std::string_view{};
-    for (const RoutinePtr& routine : routines.named(schema, call.name.base())) {
+    std::vector<std::string_view> symbol(call.name.parts.begin(), call.name.parts.end());
+    std::vector<Oid> types;
+    for (std::size_t i = 0; i < arguments.size(); ++i) {
+        symbol.push_back(call.arguments[i].name);
+        types.push_back(arguments[i]->type.oid);
+    }
+    const std::string key = context.symbols.key(Symbols::Kind::kNamedArguments, symbol, types);
+    for (const RoutinePtr& routine : routines_for_names(context, call, key)) {
         std::vector<const FunctionParameter*> inputs;
         std::vector<std::string_view> names;
         for (const FunctionParameter& parameter : routine->descriptor.parameters) {
@@ -138,8 +147,10 @@ Status order_named_arguments(BindContext& context, const ast::FunctionCall& call
             names.push_back(parameter.name);
         }
         if (TRY(order_as(names, routine->scalar.signature,
-                         [&](std::size_t i) { return bind_stored_default(context, *inputs[i]); })))
+                         [&](std::size_t i) { return bind_stored_default(context, *inputs[i]); }))) {
+            context.symbols.note(key, routine->descriptor.oid);
             return {};
+        }
     }
     std::string signature;
     for (std::size_t i = 0; i < arguments.size(); ++i) {

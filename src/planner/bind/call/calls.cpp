@@ -69,8 +69,9 @@ Result<ExprPtr> bind_field_or_cast(BindContext& context, const ast::FunctionCall
     const std::string_view name = call.name.base();
     const TypeInfo* type = find_type_by_name(name);
     const std::vector<RowField> fields = context.row_types.fields_of_row(*arguments.front());
-    if (std::ranges::count(fields, name, &RowField::name) > 0 &&
-        !resolve_call(context, call.name, arguments, false, call.location).ok())
+    if (!fields.empty() && !resolve_call(context, call.name, arguments, false, call.location).ok() &&
+        std::ranges::count(fields, context.symbols.field_name(arguments.front()->type.oid, name),
+                           &RowField::name) > 0)
         return select_field(context, std::move(arguments.front()), name, call.location);
     if (type && type->kind == 'b' && fields.empty()) {
         Result<ResolvedCall> as_function =
@@ -141,7 +142,7 @@ Result<ResolvedCall> resolve_call(BindContext& context, const ast::ObjectName& n
         return resolved;
     }
     TRY(context.uses.use_routine(*routine));
-    context.names.note_name(routine->descriptor, name.qualified(), name.location);
+    context.symbols.note_use({routine->descriptor.oid});
     return resolved;
 }
 

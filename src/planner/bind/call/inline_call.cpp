@@ -4,6 +4,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
 #include "types/type_info.h"
+#include "catalog/tree_codec.h"
 
 namespace aerolith {
 namespace {
@@ -16,9 +17,8 @@ bool is_plain(Oid oid) {
 }
 
 /// SELECT expression, and nothing more; null: something else.
-const ast::Expr* only_expression(const std::vector<RawStatement>& statements) {
-    if (statements.size() != 1) return nullptr;
-    const auto* select = statements[0].statement->try_as<ast::SelectStatement>();
+const ast::Expr* only_expression(const ast::Statement& statement) {
+    const auto* select = statement.try_as<ast::SelectStatement>();
     const bool is_more =
         !select || select->set_operation != ast::SetOperation::kNone || !select->values.empty() ||
         select->distinct || !select->distinct_on.empty() || select->into ||
@@ -26,6 +26,17 @@ const ast::Expr* only_expression(const std::vector<RawStatement>& statements) {
         !select->group_by.empty() || select->having || !select->windows.empty() || select->with ||
         !select->order_by.empty() || select->limit || select->offset || !select->locking.empty();
     return is_more ? nullptr : select->targets[0].expr;
+}
+
+/// Returns null unless the body is one valid statement.
+std::shared_ptr<const ast::Statement> only_statement(const FunctionDescriptor& function) {
+    if (function.standard_body) {
+        if (function.statements.size() != 1) return nullptr;
+        const auto decoded = decode_statement(function.statements[0]->nodes);
+        return decoded.ok() ? *decoded : nullptr;
+    }
+    const Result<std::vector<RawStatement>> parsed = Parser().parse(function.body);
+    return parsed.ok() && parsed->size() == 1 ? parsed->front().statement : nullptr;
 }
 
 bool can_inline(const Routine& routine) {
@@ -45,20 +56,23 @@ ExprPtr inline_call(BindContext& context, const Routine& routine, std::size_t kn
     const FunctionDescriptor& function = routine.descriptor;
     // Generated SQL is bound without the session's search path, which the body may need.
     if (!context.environment.constrained_tables.empty()) return nullptr;
-    if (context.recorder.is_on() || context.environment.inlined.size() >= kDeepest ||
+    if (context.recorder.is_on() || context.symbols.is_recording() || context.environment.inlined.size() >= kDeepest ||
         !can_inline(routine) || arguments.size() != function.parameters.size() ||
         std::ranges::find(context.environment.inlined, function.oid) !=
             context.environment.inlined.end())
         return nullptr;
-    const Result<std::vector<RawStatement>> parsed = Parser().parse(function.body);
-    const ast::Expr* syntax = parsed.ok() ? only_expression(*parsed) : nullptr;
+    const std::shared_ptr<const ast::Statement> statement = only_statement(function);
+    const ast::Expr* syntax = statement ? only_expression(*statement) : nullptr;
     if (!syntax) return nullptr;
-    ArgumentNames names(function);
+    const BoundTree* stored = function.standard_body ? function.statements[0].get() : nullptr;
+    ArgumentNames names(stored ? stored->label : function.name, input_parameters(function));
     BindEnvironment environment = context.environment;
     environment.variables = &names;
     environment.inlined.push_back(function.oid);
     ParameterTypes parameters(function.input_types(), false);
     BindContext body(environment, parameters);
+    std::optional<InsideTree> inside;
+    if (stored) inside.emplace(body, *stored, &names);
     Result<ExprPtr> bound =
         bind_table_expression(body, *syntax, nullptr, {}, ExprPlace::kParameterValue);
     if (bound.ok())

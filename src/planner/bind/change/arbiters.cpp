@@ -2,6 +2,7 @@
 
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/collations.h"
 
 namespace aerolith {
 namespace {
@@ -12,10 +13,13 @@ Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, Logic
     const RelationDescriptor& table = *insert.table;
     std::set<std::int16_t> wanted;
     std::vector<ExprPtr> exprs, conditions;
+    Scope scope;
+    add_row_to_scope(context, insert.row, table.oid, insert.alias, true, scope);
+    Collations collations;
+    collations.learn(table, insert.row);
     for (const ast::IndexElement& element : syntax.arbiter) {
         if (element.expr) {
-            exprs.push_back(TRY(bind_table_expression(context, *element.expr, &table, insert.row,
-                                                      ExprPlace::kIndex)));
+            exprs.push_back(TRY(bind_in_row_scope(context, *element.expr, scope, collations, ExprPlace::kIndex)));
             continue;
         }
         const ColumnDescriptor* column = table.find_column(element.column);
@@ -25,9 +29,8 @@ Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, Logic
         wanted.insert(column->number);
     }
     if (syntax.arbiter_where) {
-        ExprPtr condition = TRY(bind_table_expression(context, *syntax.arbiter_where, &table,
-                                                      insert.row, ExprPlace::kIndexPredicate));
-        split_conjunction(TRY(context.coercer.coerce_to_boolean(std::move(condition), "WHERE")),
+        split_conjunction(TRY(bind_in_row_scope(context, *syntax.arbiter_where, scope, collations,
+                                                ExprPlace::kIndexPredicate)),
                           conditions);
     }
     auto among = [](const std::vector<ExprPtr>& list, const Expr& expr) {
@@ -55,11 +58,25 @@ Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, Logic
 
 }  // namespace
 
+const ConstraintDescriptor* find_arbiter_constraint(BindContext& context,
+                                                    const ast::OnConflict& syntax,
+                                                    const RelationDescriptor& table) {
+    const std::string key = context.symbols.key(Symbols::Kind::kConstraint, {&syntax.constraint, 1});
+    const auto known =
+        std::ranges::find(table.constraints, context.symbols.find(key), &ConstraintDescriptor::oid);
+    const ConstraintDescriptor* found =
+        known != table.constraints.end() ? &*known : table.find_constraint(syntax.constraint);
+    if (!found) return nullptr;
+    context.symbols.note(key, found->oid);
+    context.symbols.note_use({found->oid});
+    return found;
+}
+
 Status bind_arbiters(BindContext& context, const ast::OnConflict& syntax, LogicalInsert& insert) {
     const RelationDescriptor& table = *insert.table;
 
     if (!syntax.constraint.empty()) {
-        const ConstraintDescriptor* constraint = table.find_constraint(syntax.constraint);
+        const ConstraintDescriptor* constraint = find_arbiter_constraint(context, syntax, table);
         if (!constraint) {
             return error(SqlState::kUndefinedObject,
                          "constraint \"{}\" for table \"{}\" does not exist", syntax.constraint,

@@ -8,6 +8,11 @@ namespace aerolith {
 
 class BindContext;
 
+/// Returns the constraint that ON CONFLICT ON CONSTRAINT names, or null.
+const ConstraintDescriptor* find_arbiter_constraint(BindContext& context,
+                                                    const ast::OnConflict& syntax,
+                                                    const RelationDescriptor& table);
+
 Status bind_arbiters(BindContext& context, const ast::OnConflict& syntax, LogicalInsert& insert);
 
 }  // namespace aerolith

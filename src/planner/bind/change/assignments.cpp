@@ -13,7 +13,7 @@ namespace {
 /// The column as it was: what is changed stands first, whatever the statement.
 ExprPtr current_value(const ColumnDescriptor& column, const Scope& scope) {
     const auto& columns = scope.tables.front().columns;
-    const auto found = std::ranges::find(columns, column.name, &ScopeColumn::name);
+    const auto found = std::ranges::find(columns, column.name, &ScopeColumn::unaliased_name);
     ASSERT(found != columns.end());
     return make_column(found->id, found->type);
 }
@@ -55,7 +55,7 @@ Result<std::vector<AssignmentTarget>> bind_assignments(BindContext& context,
         return made;
     };
     for (const ast::Assignment& assignment : assignments) {
-        const ColumnDescriptor* column = table.find_column(assignment.target.column);
+        const ColumnDescriptor* column = context.symbols.find_column(table, assignment.target.column);
         if (!column)
             return undefined_target_column(table, assignment.target.column,
                                            assignment.target.location);

@@ -6,6 +6,7 @@
 #include "planner/bind/change/merge.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/rule_binder.h"
+#include "planner/bind/stored/display_form.h"
 
 namespace aerolith {
 namespace {
@@ -21,6 +22,7 @@ Result<BoundStatement> bind_unruled_change(BindContext& context, const ast::Stat
 }  // namespace
 
 Result<BoundStatement> bind_change(BindContext& context, const ast::Statement& statement) {
+    if (context.recorder.is_on()) return record_change(context, statement, nullptr);
     const ast::WithClause* with = nullptr;
     switch (statement.kind) {
         case ast::StatementKind::kInsert:

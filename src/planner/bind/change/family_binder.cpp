@@ -11,6 +11,7 @@
 #include "planner/bind/from/relations.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/rule_binder.h"
+#include "planner/bind/stored/partition_conditions.h"
 
 namespace aerolith {
 namespace {
@@ -110,8 +111,7 @@ void FamilyBinder::move_columns(std::vector<ScanColumn>& columns, const Relation
 
 Status FamilyBinder::note_bound(LogicalScan& scan) {
     scan.partition_condition =
-        TRY(bind_stored(context_, partition_condition(*scan.table, context_.environment.catalog),
-                        *scan.table, scan.columns));
+        TRY(bind_partition_condition(context_, *scan.table, scan.columns));
     return {};
 }
 

@@ -3,8 +3,8 @@
 #include "planner/bind/change/family_binder.h"
 #include "planner/bind/change/row_checks.h"
 #include "planner/bind/context/bind_context.h"
-#include "planner/bind/expr/table_exprs.h"
-#include "planner/bind/from/from.h"
+#include "planner/bind/from/relations.h"
+#include "planner/bind/stored/partition_conditions.h"
 
 namespace aerolith {
 
@@ -41,13 +41,13 @@ Status FamilyBinder::extend(Route& route, const std::vector<ScanColumn>& row,
     const Catalog& catalog = context_.environment.catalog;
     context_.uses.use_table(route.table, TableAccess::kWrite);
     for (const IndexColumn& column : table.partition_key->columns)
-        route.key.push_back(TRY(bind_stored(context_, key_sql(column, table), table, row)));
+        route.key.push_back(TRY(bind_partition_key(context_, column, table, row)));
     for (Oid oid : catalog.children(table.oid)) {
         if (!is_included(*catalog.relation(oid), context_.environment.detaching)) continue;
         Route& next = route.partitions.emplace_back(Route{catalog.relation(oid)});
         if (const PartitionBound& bound = *next.table->partition_bound; !bound.is_default)
             next.condition =
-                TRY(bind_stored(context_, bound_condition(bound, table, catalog), table, row));
+                TRY(bind_bound_condition(context_, bound, table, row));
         ConflictClause own{conflict.action};
         for (Oid arbiter : conflict.arbiters) {
             const IndexDescriptor* index = partition_of_index(*next.table, arbiter);
@@ -68,8 +68,7 @@ Result<std::shared_ptr<const Route>> FamilyBinder::route_from(const RelationPtr&
                                                               std::vector<ScanColumn> row,
                                                               const ConflictClause& conflict) {
     auto route = std::make_shared<Route>(Route{table, std::move(row)});
-    route->condition = TRY(bind_stored(
-        context_, partition_condition(*table, context_.environment.catalog), *table, route->row));
+    route->condition = TRY(bind_partition_condition(context_, *table, route->row));
     TRY(extend(*route, route->row, conflict));
     return std::shared_ptr<const Route>(std::move(route));
 }
@@ -91,10 +90,7 @@ Result<LogicalPtr> FamilyBinder::scan_target(const RelationPtr& parent, const as
         TRY(scan(parent, ref.alias.name.empty() ? ref.name.name : ref.alias.name, scope, true));
     if (TRY(context_.policies.is_secured(*parent)))
         TRY(context_.policies.secure_scan(rows, scope.tables.back(), true));
-    ScopeTable entry = std::move(scope.tables.back());
-    scope.tables.pop_back();
-    if (ref.alias.name.empty()) entry.schema = context_.names.schema_name(*parent);
-    TRY(add_table(std::move(entry), ref.alias, scope));
+    TRY(name_last_table(context_, parent.get(), ref, scope));
     return rows;
 }
 

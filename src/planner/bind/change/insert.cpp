@@ -27,18 +27,6 @@ Result<ExprPtr> assign_to_target(BindContext& context, ExprPtr value,
                         {target.name, named[at].location, &named[at].steps.back()});
 }
 
-void add_row_to_scope(const std::vector<ScanColumn>& row, std::string alias, bool unqualified,
-                      Scope& scope) {
-    ScopeTable entry;
-    entry.alias = std::move(alias);
-    for (const ScanColumn& column : row) {
-        entry.columns.push_back({column.name, column.id, column.type, scope.tables.size()});
-        if (unqualified)
-            scope.visible.push_back({column.name, make_column(column.id, column.type)});
-    }
-    scope.tables.push_back(std::move(entry));
-}
-
 Error generated_given(const ColumnDescriptor& column) {
     return error(SqlState::kGeneratedAlways, "cannot insert a non-DEFAULT value into column \"{}\"",
                  column.name)
@@ -51,11 +39,6 @@ Error identity_given(const ColumnDescriptor& column) {
         .detail(fmt::format("Column \"{}\" is an identity column defined as GENERATED ALWAYS.",
                             column.name))
         .hint("Use OVERRIDING SYSTEM VALUE to override.");
-}
-
-bool is_plain_values(const ast::SelectStatement& source) {
-    return !source.values.empty() && source.order_by.empty() && !source.limit && !source.offset &&
-           !source.with;
 }
 
 Status check_width(std::size_t width, int location, std::size_t columns,
@@ -138,7 +121,7 @@ Result<LogicalPtr> insert_source(BindContext& context, const ast::InsertStatemen
 }
 
 Status bind_on_conflict(BindContext& context, const ast::OnConflict& syntax,
-                        LogicalInsert& insert) {
+                        const std::string& schema, LogicalInsert& insert) {
     const RelationDescriptor& table = *insert.table;
     insert.conflict.action =
         syntax.do_update ? ConflictClause::Action::kUpdate : ConflictClause::Action::kNothing;
@@ -147,9 +130,8 @@ Status bind_on_conflict(BindContext& context, const ast::OnConflict& syntax,
     for (const ScanColumn& column : insert.conflict.excluded)
         context.uses.remember_source(column.id, table.oid, column.number);
     Scope both;
-    add_row_to_scope(insert.row, insert.alias, true, both);
-    if (insert.alias == table.name) both.tables.back().schema = context.names.schema_name(table);
-    add_row_to_scope(insert.conflict.excluded, "excluded", true, both);
+    add_row_to_scope(context, insert.row, table.oid, insert.alias, true, both).schema = schema;
+    add_row_to_scope(context, insert.conflict.excluded, table.oid, "excluded", true, both);
     insert.conflict.assignments = TRY(bind_assignments(context, syntax.assignments, table, both));
 
     if (syntax.where) {
@@ -161,7 +143,7 @@ Status bind_on_conflict(BindContext& context, const ast::OnConflict& syntax,
 
 }  // namespace
 
-Result<std::vector<std::int16_t>> insert_columns(const RelationDescriptor& table,
+Result<std::vector<std::int16_t>> insert_columns(BindContext& context, const RelationDescriptor& table,
                                                  ast::List<ast::AssignmentTarget> columns) {
     std::vector<std::int16_t> numbers;
     if (columns.empty()) {
@@ -171,7 +153,7 @@ Result<std::vector<std::int16_t>> insert_columns(const RelationDescriptor& table
         return numbers;
     }
     for (const ast::AssignmentTarget& target : columns) {
-        const ColumnDescriptor* column = table.find_column(target.column);
+        const ColumnDescriptor* column = context.symbols.find_column(table, target.column);
         if (!column) return undefined_target_column(table, target.column, target.location);
         const auto before = std::ranges::find(numbers, column->number);
         // Parts of one column may be given one by one.
@@ -241,12 +223,17 @@ Result<std::vector<ExprPtr>> bind_inserted_row(BindContext& context, ast::ExprLi
     return values;
 }
 
+bool is_plain_values(const ast::SelectStatement& source) {
+    return !source.values.empty() && source.order_by.empty() && !source.limit && !source.offset &&
+           !source.with;
+}
+
 Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatement& statement) {
     auto insert = std::make_unique<LogicalInsert>();
     insert->table = TRY(find_target(context, statement.relation, TriggerDescriptor::kInsert));
     const RelationDescriptor& table = *insert->table;
-    insert->alias = statement.alias.empty() ? table.name : std::string(statement.alias);
-    std::vector<std::int16_t> columns = TRY(insert_columns(table, statement.columns));
+    insert->alias = statement.alias.empty() ? statement.relation.name : statement.alias;
+    std::vector<std::int16_t> columns = TRY(insert_columns(context, table, statement.columns));
     context.uses.access(table.oid).needed |= privilege::kInsert;
 
     std::vector<ExprPtr> given;
@@ -283,13 +270,13 @@ Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatem
     insert->children.push_back(context.rules->for_outer_rows(std::move(source)));
     BoundStatement bound;
     Scope scope;
-    add_row_to_scope(insert->row, insert->alias, true, scope);
+    add_row_to_scope(context, insert->row, table.oid, insert->alias, true, scope);
     scope.tables.back().source = table.oid;
     if (table.kind == RelationKind::kTable) scope.tables.back().system = &insert->system;
-    if (statement.alias.empty()) scope.tables.back().schema = context.names.schema_name(table);
+    if (statement.alias.empty()) scope.tables.back().schema = context.symbols.schema_name(table);
     for (const ScanColumn& column : insert->row)
         context.uses.remember_source(column.id, table.oid, column.number);
-    if (statement.on_conflict) TRY(bind_on_conflict(context, *statement.on_conflict, *insert));
+    if (statement.on_conflict) TRY(bind_on_conflict(context, *statement.on_conflict, scope.tables.back().schema, *insert));
     TRY(bind_returning(context, statement.returning, *insert, scope, bound));
     TRY(ViewChange(context, *insert, nullptr, statement.on_conflict).rewrite());
     if (!context.rules->is_replaced()) TRY(FamilyBinder(context).route_rows(*insert));

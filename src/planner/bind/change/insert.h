@@ -17,7 +17,7 @@ struct InsertedColumns {
     ast::Overriding overriding;
 };
 
-Result<std::vector<std::int16_t>> insert_columns(const RelationDescriptor& table,
+Result<std::vector<std::int16_t>> insert_columns(BindContext& context, const RelationDescriptor& table,
                                                  ast::List<ast::AssignmentTarget> columns);
 Result<std::vector<ColumnDescriptor>> insert_targets(BindContext& context,
                                                      const RelationDescriptor& table,
@@ -27,6 +27,8 @@ Result<std::vector<ColumnDescriptor>> insert_targets(BindContext& context,
 Result<std::vector<ExprPtr>> bind_inserted_row(BindContext& context, ast::ExprList written,
                                                const InsertedColumns& to, const Scope& scope,
                                                ExprPlace place);
+/// Returns whether the source of an INSERT is VALUES without any other clause.
+bool is_plain_values(const ast::SelectStatement& source);
 Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatement& statement);
 
 }  // namespace aerolith

@@ -68,7 +68,7 @@ Result<std::vector<AssignmentTarget>> bind_merge_insert(BindContext& context,
                                                         const ast::MergeWhen& when,
                                                         const RelationDescriptor& table,
                                                         const Scope& scope) {
-    const std::vector<std::int16_t> numbers = TRY(insert_columns(table, when.columns));
+    const std::vector<std::int16_t> numbers = TRY(insert_columns(context, table, when.columns));
     std::vector<ExprPtr> given;
     const SetCalls calls = context.set_calls;
     if (!when.values.empty()) {

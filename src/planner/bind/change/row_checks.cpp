@@ -3,6 +3,8 @@
 #include "catalog/partitions.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/stored/partition_conditions.h"
+#include "planner/bind/stored/stored_trees.h"
 
 namespace aerolith {
 namespace {
@@ -10,13 +12,9 @@ namespace {
 Status bind_generated(BindContext& context, LogicalModify& modify) {
     for (const ColumnDescriptor& column : modify.table->columns) {
         if (column.dropped || !column.generated) continue;
-        Parser parser;
-        std::shared_ptr<const ast::Expr> syntax = TRY(parser.parse_expression(column.default_sql));
-        ExprPtr value = TRY(bind_table_expression(context, *syntax, modify.table.get(), modify.row,
-                                                  ExprPlace::kGenerated));
-        value = TRY(assign_to_column(context, std::move(value), column));
-        walk(*value, [](const Expr& node) { const_cast<Expr&>(node).location = -1; });
-        modify.generated.push_back({column.number, std::move(value)});
+        ExprPtr value = TRY(bind_stored(context, *column.default_value, modify.table.get(), modify.row));
+        modify.generated.push_back(
+            {column.number, TRY(assign_to_column(context, std::move(value), column))});
     }
     return {};
 }
@@ -56,19 +54,14 @@ Status bind_checks(BindContext& context, LogicalModify& modify) {
     bind_foreign_keys(context, modify);
     for (const ConstraintDescriptor& constraint : modify.table->constraints) {
         if (constraint.kind != 'c') continue;
-        Parser parser;
-        std::shared_ptr<const ast::Expr> syntax =
-            TRY(parser.parse_expression(constraint.check_sql));
         modify.checks.push_back({RowCheck::Kind::kConstraint, constraint.name,
-                                 TRY(bind_table_expression(context, *syntax, modify.table.get(),
-                                                           modify.row, ExprPlace::kCheck))});
+                                 TRY(bind_stored(context, *constraint.check, modify.table.get(), modify.row))});
     }
     // PostgreSQL checks constraints in the order of their names.
     std::ranges::sort(modify.checks.begin() + of_views, modify.checks.end(), {}, &RowCheck::name);
     if (modify.table->partition_key) return {};  // its route checks that
     if (ExprPtr within = TRY(
-            bind_stored(context, partition_condition(*modify.table, context.environment.catalog),
-                        *modify.table, modify.row)))
+            bind_partition_condition(context, *modify.table, modify.row)))
         modify.checks.push_back({RowCheck::Kind::kPartition, {}, std::move(within)});
     return {};
 }

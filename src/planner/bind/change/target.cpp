@@ -4,12 +4,10 @@
 #include "planner/bind/change/arbiters.h"
 #include "planner/bind/change/row_checks.h"
 #include "planner/bind/context/bind_context.h"
-#include "planner/bind/expr/column_names.h"
-#include "planner/bind/expr/columns.h"
-#include "planner/bind/expr/expr.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/recheck.h"
 #include "planner/bind/views/view_change.h"
+#include "planner/bind/query/plain_select.h"
 
 namespace aerolith {
 
@@ -56,20 +54,8 @@ std::vector<ScanColumn> row_columns(BindContext& context, const RelationDescript
 Status bind_returning(BindContext& context, ast::List<ast::Target> targets, LogicalModify& modify,
                       Scope& scope, BoundStatement& bound) {
     if (targets.empty()) return {};
-    std::vector<ProjectItem> items;
-    for (const ast::Target& target : targets) {
-        if (const auto* ref = target.expr->try_as<ast::ColumnRef>(); ref && ref->star) {
-            TRY(expand_star(context, *ref, scope, items));
-            continue;
-        }
-        ExprPtr expr = TRY(context.coercer.resolve_unknown(
-            TRY(bind_expr(context, *target.expr, scope, ExprPlace::kReturning))));
-        std::string name =
-            target.alias.empty() ? column_name_of(*target.expr) : std::string(target.alias);
-        items.push_back({context.new_output(name, expr->type), std::move(expr)});
-    }
     modify.returning.present = true;
-    modify.returning.items = std::move(items);
+    modify.returning.items = TRY(bind_target_list(context, targets, scope, ExprPlace::kReturning));
     std::vector<OutputColumn> columns;
     for (const ProjectItem& item : modify.returning.items) {
         columns.push_back(item.column);

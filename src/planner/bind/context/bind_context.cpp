@@ -6,17 +6,28 @@ BindContext::BindContext(BindEnvironment& environment, ParameterTypes& parameter
     : environment(environment),
       parameters(parameters),
       uses(environment),
+      symbols(environment.catalog),
       coercer(environment.eval, parameters,
               {environment.catalog, environment.search_path,
                [this](const ScalarFunction& function) {
                    return function.routine ? uses.use_routine(*function.routine)
                                            : uses.use_function(function.spec->oid);
-               }}),
-      names(environment, uses),
+               }, &symbols}),
+      names(environment, uses, symbols),
       row_types(environment.catalog),
-      recorder(uses),
       ctes(*this),
       policies(*this) {}
+
+void BindContext::note_columns(const Expr& expr) {
+    uses.note_columns(expr);
+    symbols.note_columns(expr);
+}
+
+void BindContext::keep_written_form() {
+    recorder.start();
+    uses.describe_only();
+    coercer.keep_form();
+}
 
 Scope& BindContext::new_scope(const Scope* parent) {
     return *scopes_.emplace_back(std::make_unique<Scope>(parent));

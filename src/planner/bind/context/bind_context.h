@@ -13,6 +13,7 @@
 #include "planner/bind/from/row_security.h"
 #include "planner/bind/query/common_tables.h"
 #include "planner/bind/scope.h"
+#include "planner/bind/context/symbols.h"
 
 namespace aerolith {
 
@@ -34,9 +35,15 @@ class BindContext {
     /// It is kept to the end of the binding: other scopes point to it.
     Scope& new_scope(const Scope* parent = nullptr);
 
+    /// Notes that the statement reads the columns in `expr`, for privileges and dependencies.
+    void note_columns(const Expr& expr);
+    /// From now on trees keep the form they were written in, for printing. They cannot be executed.
+    void keep_written_form();
+
     BindEnvironment& environment;
     ParameterTypes& parameters;
     StatementUses uses;
+    Symbols symbols;
     Coercer coercer;
     NameLookup names;
     RowTypes row_types;
@@ -61,8 +68,20 @@ class BindContext {
     std::vector<std::unique_ptr<Scope>> scopes_;
 };
 
-/// While it lives, the text of a view or a policy is bound: that knows nothing of the statement's
-/// WITH queries, and its maker has had the right to use the schemas that it names.
+/// While it lives, a stored tree is bound: names are replayed from its symbol table, and the
+/// variables of the running function are replaced by `arguments`.
+class InsideTree {
+  public:
+    InsideTree(BindContext& context, const BoundTree& tree, Variables* arguments = nullptr)
+        : symbols_(context.symbols.replay(tree)),
+          variables_(context.environment.variables, arguments) {}
+
+  private:
+    ScopedValue<Symbols::State> symbols_;
+    ScopedValue<Variables*> variables_;
+};
+
+/// While it lives, a view, rule or policy is expanded, which cannot see the statement's WITH queries.
 class InsideDefinition {
   public:
     explicit InsideDefinition(BindContext& context)

@@ -1,6 +1,5 @@
 #include "planner/bind/context/form_recorder.h"
 
-#include "planner/bind/context/statement_uses.h"
 #include "planner/bind/query/select_level.h"
 
 namespace aerolith {
@@ -37,11 +36,10 @@ void FormRecorder::record_table(const ast::TableRef& ref, const Scope& scope,
     TableRecord& record = current()->tables[&ref];
     record.relation = entry.source;
     record.query = std::move(query);
-    for (const ScopeColumn& column : entry.columns) {
-        const bool known = entry.source != kInvalidOid;
+    record.alias = entry.alias;
+    for (const ScopeColumn& column : entry.columns)
         record.columns.push_back(
-            {column.id, column.name, known ? uses_.attribute_of(column.id) : std::int16_t{0}});
-    }
+            {column.id, column.unaliased_name(), column.is_aliased ? column.name : std::string()});
 }
 
 void FormRecorder::record_level(const SelectLevel& level) {

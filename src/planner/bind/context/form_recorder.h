@@ -10,15 +10,12 @@
 namespace aerolith {
 
 class Scope;
-class StatementUses;
 struct SelectLevel;
 
 /// Keeps the form that queries were written in, for printing (deparse/query_record.h). Off, as it
 /// is for whatever is to be executed, it keeps nothing.
 class FormRecorder {
   public:
-    explicit FormRecorder(const StatementUses& uses) : uses_(uses) {}
-
     void start() { state_.is_on = true; }
     bool is_on() const { return state_.is_on; }
     struct State {
@@ -53,7 +50,6 @@ class FormRecorder {
     ExprPtr verbatim(ExprPtr expr, std::string_view text) const;
 
   private:
-    const StatementUses& uses_;
     State state_;
     std::shared_ptr<const QueryRecord> last_;
 };

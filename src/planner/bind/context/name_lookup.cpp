@@ -1,9 +1,10 @@
 #include "planner/bind/context/name_lookup.h"
 
-#include "functions/text/text_functions.h"
 #include "parser/ast/expressions.h"
 #include "planner/bind/context/statement_uses.h"
 #include "types/type_info.h"
+#include "catalog/virtual_table.h"
+#include "planner/bind/context/symbols.h"
 
 namespace aerolith {
 namespace {
@@ -35,7 +36,7 @@ Result<std::vector<std::int32_t>> modifier_numbers(const ast::TypeName& name) {
 Result<const SchemaDescriptor*> NameLookup::find_schema(std::string_view name, int location) const {
     if (name == "pg_temp") name = environment_.temporary_schema;
     const SchemaDescriptor* schema = environment_.catalog.find_schema(name);
-    const bool is_users_name = depth_ == 0 && environment_.constrained_tables.empty();
+    const bool is_users_name = !symbols_.is_replaying() && environment_.constrained_tables.empty();
     if (!schema || !is_users_name || name == environment_.temporary_schema) return schema;
     Status usable = uses_.use_schema(schema->oid);
     if (!usable.ok()) return usable.take_error().at(location);
@@ -47,8 +48,54 @@ Status NameLookup::use_schema_of(const ast::ObjectName& name) const {
     return {};
 }
 
+std::span<const Oid> NameLookup::search_path() const {
+    static constexpr Oid kBuiltIns[] = {kPgCatalogSchema};
+    return symbols_.is_replaying() ? std::span<const Oid>(kBuiltIns) : environment_.search_path;
+}
+
+std::string NameLookup::key_of(const ast::RelationName& name) const {
+    return symbols_.key(Symbols::Kind::kRelation, std::array{name.schema, name.name});
+}
+
 Result<RelationPtr> NameLookup::find_relation(const ast::RelationName& name,
                                               bool missing_ok) const {
+    const std::string key = key_of(name);
+    if (const Oid known = symbols_.find(key)) {
+        RelationPtr found = environment_.catalog.relation(known);
+        if (found || missing_ok) return found;
+        return error(SqlState::kUndefinedTable, "could not open relation with OID {}", known);
+    }
+    RelationPtr found = TRY(look_up_relation(name, missing_ok));
+    if (!found) return found;
+    symbols_.note(key, found->oid);
+    symbols_.note_use({found->oid});
+    return found;
+}
+
+Result<NameLookup::Source> NameLookup::find_source(const ast::RelationName& name) const {
+    const std::string key = key_of(name);
+    const Oid known = symbols_.find(key);
+    const VirtualTable* system = known ? VirtualTables::find(known) : look_up_system_table(name);
+    if (!system) return Source{TRY(find_relation(name))};
+    if (!name.schema.empty()) TRY(find_schema(name.schema, name.location));
+    symbols_.note(key, system->oid);
+    symbols_.note_use({system->oid});
+    return Source{nullptr, system};
+}
+
+const VirtualTable* NameLookup::look_up_system_table(const ast::RelationName& name) const {
+    if (!name.schema.empty()) return VirtualTables::find(name.schema, name.name);
+    for (Oid oid : search_path()) {
+        const SchemaDescriptor* schema = environment_.catalog.schema(oid);
+        if (!schema) continue;
+        if (const VirtualTable* table = VirtualTables::find(schema->name, name.name)) return table;
+        if (environment_.catalog.find_relation(oid, name.name)) break;
+    }
+    return nullptr;
+}
+
+Result<RelationPtr> NameLookup::look_up_relation(const ast::RelationName& name,
+                                                 bool missing_ok) const {
     const Catalog& catalog = environment_.catalog;
     if (!name.database.empty() && name.database != environment_.database) {
         return error(SqlState::kFeatureNotSupported,
@@ -64,12 +111,8 @@ Result<RelationPtr> NameLookup::find_relation(const ast::RelationName& name,
                      name.name)
             .at(name.location);
     }
-    for (Oid schema : environment_.search_path) {
-        RelationPtr found = catalog.find_relation(schema, name.name);
-        if (!found) continue;
-        note_name(*found, false, name.location);
-        return found;
-    }
+    for (Oid schema : search_path())
+        if (RelationPtr found = catalog.find_relation(schema, name.name)) return found;
     if (missing_ok) return RelationPtr{};
     return error(SqlState::kUndefinedTable, "relation \"{}\" does not exist", name.name)
         .at(name.location);
@@ -79,12 +122,8 @@ Result<RelationPtr> NameLookup::find_relation(const ast::RelationName& name,
 const TypeInfo* NameLookup::find_own_type(const ast::ObjectName& name) const {
     const Catalog& catalog = environment_.catalog;
     auto in_schema = [&](Oid schema) -> const TypeInfo* {
-        if (const TypePtr type = catalog.types().find(schema, name.base())) {
-            note_name(*type, name.qualified(), name.location);
-            return find_type(type->oid);
-        }
+        if (const TypePtr type = catalog.types().find(schema, name.base())) return find_type(type->oid);
         const RelationPtr relation = catalog.find_relation(schema, name.base());
-        if (relation) note_name(*relation, name.qualified(), name.location);
         return relation ? find_type(relation->row_type) : nullptr;
     };
     if (name.qualified()) {
@@ -93,30 +132,37 @@ const TypeInfo* NameLookup::find_own_type(const ast::ObjectName& name) const {
         const SchemaDescriptor* schema = catalog.find_schema(written);
         return schema ? in_schema(schema->oid) : nullptr;
     }
-    for (Oid schema : environment_.search_path)
+    for (Oid schema : search_path())
         if (const TypeInfo* found = in_schema(schema)) return found;
     return nullptr;
 }
 
-Result<Type> NameLookup::bind_type_name(const ast::TypeName& name) const {
+Result<const TypeInfo*> NameLookup::look_up_type(const ast::ObjectName& name) const {
+    const bool may_be_built_in = !name.qualified() || name.parts[0] == "pg_catalog";
+    if (const TypeInfo* built_in = may_be_built_in ? find_type_by_name(name.base()) : nullptr)
+        return built_in;
+    TRY(use_schema_of(name));
+    const TypeInfo* info = find_own_type(name);
+    if (info || !name.base().starts_with('_')) return info;
+    std::vector<std::string_view> parts(name.parts.begin(), name.parts.end());
+    parts.back().remove_prefix(1);
+    const TypeInfo* element = find_own_type({parts, name.location});
+    return element ? find_type(element->array) : nullptr;
+}
+
+Result<Type> NameLookup::bind_type_name(const ast::TypeName& name, bool is_used) const {
     if (name.set_of)
         return error(SqlState::kSyntaxError, "cannot use SETOF here").at(name.location);
     std::string full;
     for (std::string_view part : name.name.parts)
         full += (full.empty() ? "" : ".") + std::string(part);
-    bool known_schema = !name.name.qualified() || name.name.parts[0] == "pg_catalog";
-    const TypeInfo* info = known_schema ? find_type_by_name(name.name.base()) : nullptr;
-    if (!info) TRY(use_schema_of(name.name));
-    if (!info) info = find_own_type(name.name);
-    if (!info && name.name.base().starts_with('_')) {
-        std::vector<std::string_view> parts(name.name.parts.begin(), name.name.parts.end());
-        parts.back().remove_prefix(1);
-        if (const TypeInfo* element = find_own_type({parts, name.name.location}))
-            info = find_type(element->array);
-    }
+    const std::string key = symbols_.key(Symbols::Kind::kType, name.name.parts);
+    const Oid known = symbols_.find(key);
+    const TypeInfo* info = known ? find_type(known) : TRY(look_up_type(name.name));
     if (!info)
         return error(SqlState::kUndefinedObject, "type \"{}\" does not exist", full)
             .at(name.location);
+    symbols_.note(key, info->oid);
     Type type{info->oid};
     if (!name.type_modifiers.empty()) {
         if (!info->parse_typmod) {
@@ -136,16 +182,8 @@ Result<Type> NameLookup::bind_type_name(const ast::TypeName& name) const {
         }
         type.oid = info->array;
     }
+    if (is_used) symbols_.note_use({type.oid});
     return type;
-}
-
-void NameLookup::qualify(std::string& sql) const {
-    std::map<int, Oid, std::greater<>> schemas;
-    for (const Named& name : *named_)
-        if (name.location >= 0) schemas[name.location] = name.schema;
-    for (const auto& [location, schema] : schemas)
-        sql.insert(static_cast<std::size_t>(location),
-                   quoted_name(environment_.catalog.schema(schema)->name) + ".");
 }
 
 std::string NameLookup::schema_name(const RelationDescriptor& relation) const {

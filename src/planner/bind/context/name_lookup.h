@@ -10,13 +10,16 @@
 namespace aerolith {
 
 class StatementUses;
+class Symbols;
 struct TypeInfo;
+struct VirtualTable;
 
-/// Finds the relations and types that names stand for, by their schemas or by the search path.
+/// Finds the relations and types that names stand for, by their schemas or by the search path. In a
+/// stored tree, finds them by the symbol table instead.
 class NameLookup {
   public:
-    NameLookup(const BindEnvironment& environment, StatementUses& uses)
-        : environment_(environment), uses_(uses) {}
+    NameLookup(const BindEnvironment& environment, StatementUses& uses, Symbols& symbols)
+        : environment_(environment), uses_(uses), symbols_(symbols) {}
 
     /// Returns the schema that qualifies a name, or null if there is none. Fails with 42501 if the
     /// user wrote the name and lacks USAGE.
@@ -25,38 +28,32 @@ class NameLookup {
     Status use_schema_of(const ast::ObjectName& name) const;
 
     Result<RelationPtr> find_relation(const ast::RelationName& name, bool missing_ok = false) const;
-    Result<Type> bind_type_name(const ast::TypeName& name) const;
+    /// What a name in FROM stands for. Exactly one member is set.
+    struct Source {
+        RelationPtr relation;
+        const VirtualTable* system = nullptr;
+    };
+    Result<Source> find_source(const ast::RelationName& name) const;
+    /// `is_used` is false if a stored tree need not depend on the type.
+    Result<Type> bind_type_name(const ast::TypeName& name, bool is_used = true) const;
     std::string schema_name(const RelationDescriptor& relation) const;
 
     /// See InsideDefinition.
     [[nodiscard]] ScopedValue<int> enter_definition() { return {depth_, depth_ + 1}; }
     int definition_depth() const { return depth_; }
 
-    /// A relation, function or type of the catalog that was named, without a schema if `location`
-    /// is one.
-    struct Named {
-        Oid object, schema;
-        int location;
-    };
-    /// From now on somebody wants to know them.
-    void report_to(std::vector<Named>& named) { named_ = &named; }
-    bool is_reporting() const { return named_ != nullptr; }
-    void note_name(const ObjectHead& object, bool is_qualified, int location) const {
-        // Within a definition it is a place in another text.
-        if (named_)
-            named_->push_back(
-                {object.oid, object.schema, is_qualified || depth_ > 0 ? -1 : location});
-    }
-    /// Writes the schemas of those that were reported into the text that was bound.
-    void qualify(std::string& sql) const;
-
   private:
+    std::span<const Oid> search_path() const;
+    std::string key_of(const ast::RelationName& name) const;
+    Result<RelationPtr> look_up_relation(const ast::RelationName& name, bool missing_ok) const;
+    const VirtualTable* look_up_system_table(const ast::RelationName& name) const;
+    Result<const TypeInfo*> look_up_type(const ast::ObjectName& name) const;
     const TypeInfo* find_own_type(const ast::ObjectName& name) const;
 
     const BindEnvironment& environment_;
     StatementUses& uses_;
+    Symbols& symbols_;
     int depth_ = 0;
-    std::vector<Named>* named_ = nullptr;
 };
 
 }  // namespace aerolith

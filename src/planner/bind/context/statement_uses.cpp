@@ -28,11 +28,6 @@ void StatementUses::copy_source(ColumnId from, ColumnId to) {
     if (auto source = sources_.find(from); source != sources_.end()) sources_[to] = source->second;
 }
 
-std::int16_t StatementUses::attribute_of(ColumnId id) const {
-    const auto source = sources_.find(id);
-    return source == sources_.end() ? std::int16_t{0} : source->second.attribute;
-}
-
 std::vector<ResultField> StatementUses::fields_of(const std::vector<OutputColumn>& columns) const {
     std::vector<ResultField> fields;
     for (const OutputColumn& column : columns) {

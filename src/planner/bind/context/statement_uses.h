@@ -37,8 +37,6 @@ class StatementUses {
     }
     /// `to` is `from` under another id.
     void copy_source(ColumnId from, ColumnId to);
-    /// Its number in the relation that it is a column of; 0: it is of none.
-    std::int16_t attribute_of(ColumnId id) const;
     std::vector<ResultField> fields_of(const std::vector<OutputColumn>& columns) const;
     /// The columns in `expr` are read.
     void note_columns(const Expr& expr);

@@ -14,7 +14,7 @@ namespace {
 Result<ExprPtr> bind_computed_column(BindContext& context, const ast::ColumnRef& ref,
                                      const Scope& scope) {
     const RoutineScope routines{context.environment.catalog, context.environment.search_path};
-    if (routines.named("", ref.parts.back()).empty())
+    if (!context.symbols.is_replaying() && routines.named("", ref.parts.back()).empty())
         return Error(SqlState::kUndefinedFunction, "no such function");
     ast::ColumnRef row = ref;
     row.parts = ref.parts.first(ref.parts.size() - 1);
@@ -44,13 +44,14 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
                 return bind_system_column(context, *table.table, *system, ref.location);
         }
         if (found.expr) {
-            context.uses.note_columns(*found.expr);
+            context.note_columns(*found.expr);
             return std::move(found.expr);
         }
         Scope::FoundTable table = TRY(scope.find_table("", column, ref.location));
         if (table.table) {
             // A table's name is its row; a function in FROM with one column is that column.
-            if (table.table->of_function && table.table->columns.size() == 1) {
+            if (table.table->of_function && table.table->columns.size() == 1 &&
+                table.table->dropped.empty()) {
                 const ScopeColumn& only = table.table->columns.front();
                 return make_column(only.id, only.type, ref.location);
             }
@@ -110,8 +111,27 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
         return no_such_column(alias, column, scope, ref.location);
     }
     ExprPtr bound = make_column(match->id, match->type, ref.location);
-    context.uses.note_columns(*bound);
+    context.note_columns(*bound);
     return bound;
+}
+
+/// Returns the argument of a composite type that is called `name`, or null.
+ExprPtr composite_argument(BindContext& context, ast::List<std::string_view> name, int location) {
+    const auto found = context.environment.variables->find(name);
+    if (!found.ok() || !*found || (*found)->is_record ||
+        !context.row_types.has_columns((*found)->places.front().type.oid))
+        return nullptr;
+    return variable_value(**found, location, true);
+}
+
+/// A column, or else argument.field.
+Result<ExprPtr> bind_column_or_field(BindContext& context, const ast::ColumnRef& ref,
+                                     const Scope& scope) {
+    Result<ExprPtr> column = bind_query_column(context, ref, scope);
+    if (column.ok() || ref.parts.size() < 2) return column;
+    ExprPtr row = composite_argument(context, ref.parts.first(ref.parts.size() - 1), ref.location);
+    if (!row) return column;
+    return select_field(context, std::move(row), ref.parts.back(), ref.location);
 }
 
 }  // namespace
@@ -121,7 +141,7 @@ Result<ExprPtr> bind_column_ref(BindContext& context, const ast::ColumnRef& ref,
     Variables* variables = context.environment.variables;
     if (!variables || ref.star) return bind_query_column(context, ref, scope);
     const std::optional<Variables::Variable> variable = TRY(variables->find(ref.parts));
-    if (!variable) return bind_query_column(context, ref, scope);
+    if (!variable) return bind_column_or_field(context, ref, scope);
     if (variables->conflict() == Variables::Conflict::kVariable)
         return variable_value(*variable, ref.location, !ref.star);
     Result<ExprPtr> column = bind_query_column(context, ref, scope);
@@ -192,7 +212,7 @@ Status expand_star(BindContext& context, const ast::ColumnRef& ref, const Scope&
                 .at(ref.location);
         for (const Scope::Visible& column : scope.visible) {
             if (!column.in_star) continue;
-            context.uses.note_columns(*column.expr);
+            context.note_columns(*column.expr);
             add(column.name, column.expr->clone());
         }
         return {};
@@ -214,7 +234,7 @@ Status expand_star(BindContext& context, const ast::ColumnRef& ref, const Scope&
     for (const ScopeColumn& column : found.table->columns) {
         if (!column.in_star) continue;
         ExprPtr expr = make_column(column.id, column.type, ref.location);
-        context.uses.note_columns(*expr);
+        context.note_columns(*expr);
         add(column.name, std::move(expr));
     }
     return {};
@@ -225,8 +245,9 @@ Result<ExprPtr> bind_record_variable(BindContext& context, ast::List<std::string
     if (!context.environment.variables) return ExprPtr{};
     const std::optional<Variables::Variable> variable =
         TRY(context.environment.variables->find(name));
-    if (!variable || !variable->is_record) return ExprPtr{};
-    return variable_value(*variable, location, false);
+    if (variable && variable->is_record) return variable_value(*variable, location, false);
+    ExprPtr argument = composite_argument(context, name, location);
+    return argument ? expand_fields(context, *argument, location) : ExprPtr();
 }
 
 ExprPtr variable_value(const Variables::Variable& variable, int location, bool is_value) {

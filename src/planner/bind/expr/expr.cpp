@@ -81,7 +81,7 @@ Result<ExprPtr> bind_null_test(BindContext& context, const ast::NullTest& test, 
     std::vector<ExprPtr> child;
     child.push_back(TRY(context.coercer.resolve_unknown_literal(
         TRY(bind_expr(context, *test.operand, scope, place)))));
-    if (child.front()->kind == ExprKind::kRow)
+    if (child.front()->kind == ExprKind::kRow && !context.recorder.is_on())
         return bind_row_null_test(std::move(child.front()), test.negated, test.location);
     return make_expr(test.negated ? ExprKind::kIsNotNull : ExprKind::kIsNull, {type_oid::kBool},
                      std::move(child), test.location);
@@ -185,7 +185,7 @@ Result<ExprPtr> bind_min_max(BindContext& context, const ast::MinMaxExpr& minmax
 
 Result<ExprPtr> bind_cast(BindContext& context, const ast::TypeCast& cast, const Scope& scope,
                           ExprPlace place) {
-    Type to = TRY(context.names.bind_type_name(*cast.type));
+    Type to = TRY(context.names.bind_type_name(*cast.type, false));
     ExprPtr operand;
     if (const auto* array = cast.operand->try_as<ast::ArrayExpr>();
         array && type_info(to.oid).category == 'A') {
@@ -200,6 +200,11 @@ Result<ExprPtr> bind_cast(BindContext& context, const ast::TypeCast& cast, const
     } else {
         operand = TRY(bind_expr(context, *cast.operand, scope, place));
     }
+    // A cast by a user-defined function depends on its result type through that function.
+    const std::optional<CastSpec> by = context.symbols.is_recording()
+                                           ? context.symbols.find_cast(operand->type.oid, to.oid)
+                                           : std::nullopt;
+    if (!by || by->function < kFirstUserOid) context.symbols.note_use({to.oid});
     return context.coercer.coerce(std::move(operand), to, CastContext::kExplicit, cast.location);
 }
 
@@ -209,6 +214,7 @@ Result<ExprPtr> bind_collate(BindContext& context, const ast::CollateExpr& colla
         context.coercer.resolve_unknown(TRY(bind_expr(context, *collate.operand, scope, place))));
     const Collation& collation =
         *TRY(collation_named(collate.collation, operand->type, collate.location));
+    context.symbols.note_collation(collation.name);
     if (context.recorder.is_on()) return record_collation(std::move(operand), collation.name);
     if (!collation.locale.empty()) context.uses.note_collation();
     return context.uses.has_collations() ? with_collation(std::move(operand), collation)

@@ -17,13 +17,13 @@ Result<ExprPtr> record_row_comparison(BindContext& context, std::string_view nam
                                       const Scope& scope, ExprPlace place) {
     std::vector<ExprPtr> lefts, rights, rows;
     const OperatorSpec* op = nullptr;
-    for (std::size_t i = 0; i < left.fields.size(); ++i) {
-        ExprPtr a = TRY(bind_expr(context, *left.fields[i], scope, place));
-        ExprPtr b = TRY(bind_expr(context, *right.fields[i], scope, place));
-        ExprPtr pair = TRY(make_operator(name, std::move(a), std::move(b), context.coercer, -1));
+    lefts = TRY(bind_row_fields(context, left.fields, scope, place));
+    rights = TRY(bind_row_fields(context, right.fields, scope, place));
+    for (std::size_t i = 0; i < lefts.size(); ++i) {
+        ExprPtr pair = TRY(make_operator(name, std::move(lefts[i]), std::move(rights.at(i)), context.coercer, -1));
         op = pair->call().op;
-        lefts.push_back(std::move(pair->children[0]));
-        rights.push_back(std::move(pair->children[1]));
+        lefts[i] = std::move(pair->children[0]);
+        rights[i] = std::move(pair->children[1]);
     }
     rows.push_back(make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(lefts)));
     rows.push_back(make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(rights)));
@@ -141,34 +141,42 @@ Result<ExprPtr> bind_in_list(BindContext& context, const ast::Operator& op, cons
             contains_kind(*bound, ExprKind::kColumn) || contains_kind(*bound, ExprKind::kSubquery);
         (reads_row ? others : simple).push_back(std::move(bound));
     }
+    return compare_with_list(context, std::move(operand), std::move(simple), std::move(others), name,
+                             op.location);
+}
+
+}  // namespace
+
+Result<ExprPtr> compare_with_list(BindContext& context, ExprPtr operand,
+                                  std::vector<ExprPtr> constants, std::vector<ExprPtr> others,
+                                  std::string_view name, int location) {
+    const bool negated = name == "<>";
     std::vector<ExprPtr> parts;
-    if (simple.size() > 1) {
+    if (constants.size() > 1) {
         std::vector<const Expr*> all{operand.get()};
-        for (const ExprPtr& item : simple) all.push_back(item.get());
+        for (const ExprPtr& item : constants) all.push_back(item.get());
         Result<Oid> common = context.coercer.common_type(all, "IN");
         Oid array_type = common.ok() && find_type(*common) ? type_info(*common).array : kInvalidOid;
         if (array_type != kInvalidOid) {
-            for (ExprPtr& item : simple)
+            for (ExprPtr& item : constants)
                 item = TRY(context.coercer.coerce_to_common(std::move(item), *common, "IN"));
             ExprPtr array =
-                make_expr(ExprKind::kArray, {array_type}, std::move(simple), op.location);
+                make_expr(ExprKind::kArray, {array_type}, std::move(constants), location);
             parts.push_back(TRY(bind_any_all(context, operand->clone(), std::move(array), name,
-                                             negated, op.location)));
-            simple.clear();
+                                             negated, location)));
+            constants.clear();
         }
     }
-    for (std::vector<ExprPtr>* rest : {&simple, &others}) {
+    for (std::vector<ExprPtr>* rest : {&constants, &others}) {
         for (ExprPtr& item : *rest) {
             parts.push_back(TRY(make_operator(name, operand->clone(), std::move(item),
-                                              context.coercer, op.location)));
+                                              context.coercer, location)));
         }
     }
     if (parts.size() == 1) return std::move(parts.front());
     return make_expr(negated ? ExprKind::kAnd : ExprKind::kOr, {type_oid::kBool}, std::move(parts),
-                     op.location);
+                     location);
 }
-
-}  // namespace
 
 Result<ExprPtr> bind_bool(BindContext& context, const ast::BoolExpr& expr, const Scope& scope,
                           ExprPlace place) {

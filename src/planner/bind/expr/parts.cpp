@@ -62,6 +62,21 @@ Result<ExprPtr> bind_steps(BindContext& context, ExprPtr value,
     return value;
 }
 
+/// Returns t.a for (t).a, where `row` is the value of `name`; null for any other step.
+ExprPtr column_of_row(BindContext& context, const ast::ColumnRef& name, const Expr& row,
+                      const ast::IndirectionStep& step, const Scope& scope) {
+    if (row.kind != ExprKind::kRow || step.kind != Kind::kField || row.children.empty() ||
+        row.children[0]->kind != ExprKind::kColumn)
+        return nullptr;
+    std::vector<std::string_view> parts(name.parts.begin(), name.parts.end());
+    parts.push_back(step.field);
+    ast::ColumnRef column;
+    column.parts = parts;
+    column.location = name.location;
+    Result<ExprPtr> bound = bind_column_ref(context, column, scope);
+    return bound.ok() ? std::move(*bound) : nullptr;
+}
+
 /// Of what is assigned to.
 Result<Type> subscripted_type(Type type, ast::List<ast::IndirectionStep> subscripts, int location) {
     if (const Oid part = shape_part_type(type.oid); part != kInvalidOid) {
@@ -96,9 +111,10 @@ Result<ExprPtr> assign_field(BindContext& context, ExprPtr whole, Type type,
     std::vector<ExprPtr> fields;
     RowCall row;
     const std::vector<RowField> known = context.row_types.fields_of_type(type.oid);
+    const std::string_view name = context.symbols.field_name(type.oid, steps[0].field);
     for (std::size_t i = 0; i < known.size(); ++i) {
-        ExprPtr field = field_of(whole->clone(), i, known[i].type, target.location);
-        if (known[i].name == steps[0].field) {
+        ExprPtr field = field_of(whole->clone(), i, known[i], target.location);
+        if (known[i].name == name) {
             const PartTarget inner{steps[0].field, target.location, target.last};
             field = TRY(assign_part(context, std::move(field), known[i].type, steps.subspan(1),
                                     std::move(value), inner, scope));
@@ -122,6 +138,10 @@ Result<ExprPtr> bind_indirection(BindContext& context, const ast::Expr& operand,
         name ? bind_column_ref(context, *name, scope) : bind_expr(context, operand, scope, place);
     if (name && !value.ok())
         return JsonBinder(context, scope, place).bind_dotted(*name, steps, value.take_error());
+    if (ExprPtr column = name && !steps.empty()
+                             ? column_of_row(context, *name, **value, steps[0], scope)
+                             : nullptr)
+        return bind_steps(context, std::move(column), steps.subspan(1), scope, place, location);
     return bind_steps(context, TRY(std::move(value)), steps, scope, place, location);
 }
 
@@ -149,7 +169,7 @@ Result<Type> type_of_part(BindContext& context, Type type, ast::List<ast::Indire
         const std::size_t count = leading_subscripts(steps);
         if (count == 0) {
             const std::vector<RowField> fields = context.row_types.fields_of_type(type.oid);
-            const auto field = std::ranges::find(fields, steps[0].field, &RowField::name);
+            const auto field = std::ranges::find(fields, context.symbols.field_name(type.oid, steps[0].field), &RowField::name);
             if (field != fields.end()) {
                 type = field->type;
                 target.column = steps[0].field;

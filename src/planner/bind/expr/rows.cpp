@@ -83,8 +83,12 @@ ExprPtr whole_row(BindContext& context, const ScopeTable& table, int location, b
     std::vector<ExprPtr> fields;
     RowCall call;
     for (const ScopeColumn& column : table.columns) {
+        // A table's row value has all present columns; an expanded star has those that it had.
+        const bool is_present_row = is_value && !table.of_join;
+        if (column.is_added() && !is_present_row) continue;
         fields.push_back(make_column(column.id, column.type, location));
-        call.names.push_back(column.name);
+        call.names.push_back(is_present_row && !column.is_aliased ? column.unaliased_name()
+                                                                  : column.name);
     }
     call.alias = table.alias;
     const RelationPtr relation =
@@ -94,10 +98,11 @@ ExprPtr whole_row(BindContext& context, const ScopeTable& table, int location, b
                                                                   : type_oid::kRecord};
     // Aliases of columns do not rename the fields of a type.
     if (const std::vector<RowField> own = context.row_types.fields_of_type(type.oid);
-        own.size() == call.names.size() && !context.recorder.is_on())
+        own.size() == call.names.size())
         std::ranges::transform(own, call.names.begin(), &RowField::name);
     ExprPtr row = make_expr(ExprKind::kRow, type, std::move(fields), location);
     context.uses.note_columns(*row);
+    if (!is_value) context.symbols.note_columns(*row);
     if (is_value && table.nullable && !context.recorder.is_on() &&
         (table.relation || table.place)) {
         const std::optional<std::size_t> key = key_position(table);
@@ -130,25 +135,8 @@ Result<ExprPtr> bind_row_star(BindContext& context, const ast::Expr& expr, const
         indirection->steps[0].kind != ast::IndirectionStep::Kind::kStar)
         return ExprPtr{};
     ExprPtr row = TRY(bind_expr(context, *indirection->operand, scope, place));
-    if (row->kind == ExprKind::kRow) {
-        if (is_value) return row;
-        auto& call = row->get<RowCall>();
-        row->children.resize(call.names.size());
-        call.existence = -1;
-        return row;
-    }
-    if (const std::vector<RowField> known = context.row_types.fields_of_row(*row); !known.empty()) {
-        std::vector<ExprPtr> fields;
-        RowCall call;
-        for (std::size_t i = 0; i < known.size(); ++i) {
-            fields.push_back(field_of(row->clone(), i, known[i].type, expr.location));
-            call.names.push_back(known[i].name);
-        }
-        ExprPtr all =
-            make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields), expr.location);
-        all->payload = std::move(call);
-        return all;
-    }
+    if (row->kind == ExprKind::kRow && is_value) return row;
+    if (ExprPtr all = expand_fields(context, *row, expr.location)) return all;
     if (row->type.oid == type_oid::kRecord)
         return Error(SqlState::kFeatureNotSupported, "record type has not been registered")
             .at(expr.location);
@@ -157,16 +145,36 @@ Result<ExprPtr> bind_row_star(BindContext& context, const ast::Expr& expr, const
         .at(expr.location);
 }
 
-ExprPtr field_of(ExprPtr record, std::size_t position, Type type, int location) {
+ExprPtr expand_fields(BindContext& context, const Expr& record, int location) {
+    const std::vector<RowField> known = context.row_types.fields_of_row(record);
+    if (known.empty() && record.kind != ExprKind::kRow) return nullptr;
+    const std::vector<std::string> symbols = context.symbols.field_names(record.type.oid);
+    std::vector<ExprPtr> fields;
+    RowCall call;
+    for (std::size_t i = 0; i < known.size(); ++i) {
+        const std::string& name = symbols.empty() ? known[i].name : symbols[i];
+        if (name.empty()) continue;
+        fields.push_back(record.kind == ExprKind::kRow
+                             ? record.children[i]->clone()
+                             : field_of(record.clone(), i, known[i], location));
+        call.names.push_back(name);
+    }
+    ExprPtr all = make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields), location);
+    all->payload = std::move(call);
+    return all;
+}
+
+ExprPtr field_of(ExprPtr record, std::size_t position, const RowField& field, int location) {
     std::vector<ExprPtr> child;
     child.push_back(std::move(record));
-    ExprPtr field = make_expr(ExprKind::kField, type, std::move(child), location);
-    field->payload = FieldRef{position};
-    return field;
+    ExprPtr value = make_expr(ExprKind::kField, field.type, std::move(child), location);
+    value->payload = FieldRef{position, field.name};
+    return value;
 }
 
 Result<ExprPtr> select_field(BindContext& context, ExprPtr row, std::string_view field,
                              int location) {
+    field = context.symbols.field_name(row->type.oid, field);
     if (row->kind == ExprKind::kRow) {
         const RowCall& call = row->get<RowCall>();
         for (std::size_t i = 0; i < call.names.size(); ++i) {
@@ -180,7 +188,7 @@ Result<ExprPtr> select_field(BindContext& context, ExprPtr row, std::string_view
     const std::vector<RowField> known = context.row_types.fields_of_row(*row);
     if (const auto found = std::ranges::find(known, field, &RowField::name); found != known.end())
         return field_of(std::move(row), static_cast<std::size_t>(found - known.begin()),
-                        found->type, location);
+                        *found, location);
     if (!known.empty() && row->type.oid != type_oid::kRecord)
         return error(SqlState::kUndefinedColumn, "column \"{}\" not found in data type {}", field,
                      format_type({row->type.oid}))

@@ -9,6 +9,7 @@ namespace aerolith {
 
 class BindContext;
 class Scope;
+struct RowField;
 struct ScopeTable;
 
 /// The fields, with those that t.* stands for.
@@ -22,7 +23,10 @@ ExprPtr whole_row(BindContext& context, const ScopeTable& table, int location, b
 /// The row `alias.*` or `(row).*` stands for; null when the syntax is neither.
 Result<ExprPtr> bind_row_star(BindContext& context, const ast::Expr& expr, const Scope& scope,
                               ExprPlace place, bool is_value = false);
-ExprPtr field_of(ExprPtr record, std::size_t position, Type type, int location);
+/// Returns a row of the fields that (record).* stands for; null if they are not known.
+ExprPtr expand_fields(BindContext& context, const Expr& record, int location);
+
+ExprPtr field_of(ExprPtr record, std::size_t position, const RowField& field, int location);
 Result<ExprPtr> select_field(BindContext& context, ExprPtr row, std::string_view field,
                              int location);
 /// A row is NULL when all its fields are, and not NULL when none is.

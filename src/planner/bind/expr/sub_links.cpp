@@ -95,6 +95,25 @@ Result<ExprPtr> bind_quantified(BindContext& context, const ast::SubLink& link,
     return comparison;
 }
 
+/// (a, b) = (SELECT ...) as one operator, for printing.
+Result<ExprPtr> record_comparison(BindContext& context, std::string_view name,
+                                  std::vector<ExprPtr> fields, ExprPtr query,
+                                  const std::vector<Type>& types) {
+    const OperatorSpec* op = nullptr;
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+        ExprPtr pair = TRY(make_operator(name, std::move(fields[i]),
+                                         make_constant(Value::null(types[i])), context.coercer, -1));
+        op = pair->call().op;
+        fields[i] = std::move(pair->children[0]);
+    }
+    std::vector<ExprPtr> sides;
+    sides.push_back(make_expr(ExprKind::kRow, {type_oid::kRecord}, std::move(fields)));
+    sides.push_back(std::move(query));
+    ExprPtr comparison = make_expr(ExprKind::kFunction, {type_oid::kBool}, std::move(sides));
+    comparison->payload = FunctionCall{nullptr, op};
+    return comparison;
+}
+
 }  // namespace
 
 Result<ExprPtr> bind_sub_link(BindContext& context, const ast::SubLink& link, const Scope& scope,
@@ -143,8 +162,6 @@ Result<ExprPtr> bind_sub_link(BindContext& context, const ast::SubLink& link, co
 Result<ExprPtr> bind_row_of_query(BindContext& context, const ast::SelectStatement& query,
                                   std::size_t columns, const Scope& scope, ExprPlace place,
                                   int location, std::vector<Type>& types) {
-    if (context.recorder.is_on())
-        return not_supported("a row compared with a subquery in a view", location);
     SelectOutput output = TRY(bind_inner_select(context, query, scope, place));
     if (output.columns.size() > columns)
         return error(SqlState::kSyntaxError, "subquery has too many columns").at(location);
@@ -165,6 +182,7 @@ Result<ExprPtr> bind_row_of_query(BindContext& context, const ast::SelectStateme
     project->children.push_back(std::move(output.plan));
     SubqueryCall subquery;
     subquery.columns.push_back(column.id);
+    subquery.record = output.record;
     subquery.plan = std::shared_ptr<LogicalOp>(std::move(project));
     auto expr = std::make_unique<Expr>(ExprKind::kSubquery, Type{type_oid::kRecord}, location);
     expr->payload = std::move(subquery);
@@ -180,6 +198,8 @@ Result<ExprPtr> bind_row_sub_link_comparison(BindContext& context, std::string_v
     std::vector<Type> types;
     ExprPtr row =
         TRY(bind_row_of_query(context, *right.query, first.size(), scope, place, location, types));
+    if (context.recorder.is_on())
+        return record_comparison(context, name, std::move(first), std::move(row), types);
     for (std::size_t i = 0; i < types.size(); ++i) {
         std::vector<ExprPtr> child;
         child.push_back(row->clone());

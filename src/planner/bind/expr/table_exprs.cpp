@@ -7,31 +7,45 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
 #include "types/type_info.h"
+#include "planner/bind/stored/stored_trees.h"
 
 namespace aerolith {
+
+ScopeTable& add_row_to_scope(BindContext& context, const std::vector<ScanColumn>& row, Oid owner,
+                             std::string_view alias, bool is_unqualified, Scope& scope) {
+    ScopeTable& entry = scope.tables.emplace_back();
+    entry.alias = alias;
+    std::vector<BoundColumn> present;
+    for (const ScanColumn& column : row) {
+        context.reserve_columns(column.id + 1);  // a subquery's are others
+        entry.columns.push_back({column.name, column.id, column.type, scope.tables.size() - 1});
+        if (context.symbols.is_active()) present.push_back({column.number, column.name});
+    }
+    context.symbols.name_columns(entry, owner, present);
+    for (const ScopeColumn& column : entry.columns)
+        if (is_unqualified)
+            scope.visible.push_back(
+                {column.name, make_column(column.id, column.type), column.in_star});
+    return entry;
+}
 
 Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syntax,
                                       const RelationDescriptor* table,
                                       const std::vector<ScanColumn>& row, ExprPlace place) {
     Scope& scope = context.new_scope();
-    if (table) {
-        ScopeTable entry;
-        entry.alias = table->name;
-        for (const ScanColumn& column : row) {
-            context.reserve_columns(column.id + 1);  // a subquery's are others
-            entry.columns.push_back({column.name, column.id, column.type, 0});
-            scope.visible.push_back({column.name, make_column(column.id, column.type)});
-        }
-        scope.tables.push_back(std::move(entry));
-    }
     Collations collations;
     if (table) {
+        add_row_to_scope(context, row, kOwnRow, context.symbols.own_table_name(*table), true, scope);
         collations.learn(*table, row);
         context.uses.note_collations_of(*table);
     }
+    return bind_in_row_scope(context, syntax, scope, collations, place);
+}
+
+Result<ExprPtr> bind_in_row_scope(BindContext& context, const ast::Expr& syntax, const Scope& scope,
+                                  Collations& collations, ExprPlace place) {
     // What the catalog stores knows nothing of the function that runs the statement.
-    const bool sees_variables = place == ExprPlace::kParameterValue || place == ExprPlace::kOther ||
-                                place == ExprPlace::kTriggerWhen;
+    const bool sees_variables = place == ExprPlace::kParameterValue || place == ExprPlace::kOther;
     const ScopedValue variables(context.environment.variables,
                                 sees_variables ? context.environment.variables : nullptr);
     ExprPtr bound = TRY(bind_expr(context, syntax, scope, place));
@@ -40,7 +54,7 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
         return context.coercer.coerce_to_boolean(std::move(bound), "CHECK");
     if (place == ExprPlace::kTriggerWhen)
         return context.coercer.coerce_to_boolean(std::move(bound), "WHEN");
-    if (place == ExprPlace::kCopyWhere)
+    if (place == ExprPlace::kCopyWhere || place == ExprPlace::kIndexPredicate || place == ExprPlace::kWhere)
         return context.coercer.coerce_to_boolean(std::move(bound), "WHERE");
     if (place == ExprPlace::kPolicy)
         return context.coercer.coerce_to_boolean(std::move(bound), "POLICY");
@@ -51,39 +65,23 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
     return context.coercer.resolve_unknown(std::move(bound));
 }
 
-Result<ExprPtr> bind_stored(BindContext& context, const std::string& sql,
-                            const RelationDescriptor& table, const std::vector<ScanColumn>& row) {
-    if (sql.empty()) return ExprPtr();
-    const auto unnoted = context.uses.pause_notes();
-    return bind_table_expression(context, *TRY(Parser().parse_expression(sql)), &table, row,
-                                 ExprPlace::kIndex);
-}
-
 Result<ExprPtr> bind_default(BindContext& context, const ColumnDescriptor& column) {
-    if (column.identity && !column.default_uses.empty()) {
+    if (column.default_value && column.default_value->kind == BoundTree::Kind::kIdentity) {
         std::vector<ExprPtr> sequence;
         sequence.push_back(make_constant(Value::of<std::int32_t>(
-            {type_oid::kRegclass}, static_cast<std::int32_t>(column.default_uses[0]))));
+            {type_oid::kRegclass}, static_cast<std::int32_t>(column.default_value->uses[0].object))));
         ExprPtr next = make_expr(ExprKind::kFunction, {type_oid::kInt8}, std::move(sequence));
         next->payload = FunctionCall{Registry::instance().scalar(kNextIdentityFunction)};
         return assign_to_column(context, std::move(next), column);
     }
-    std::string sql = column.generated ? std::string() : column.default_sql;
+    if (column.generated) return make_constant(Value::null(column.type));
+    StoredTree stored = column.default_value;
     // A domain may have a default, and may refuse NULL.
     for (TypePtr at = context.environment.catalog.types().find(column.type.oid);
-         at && at->kind == 'd' && sql.empty() && !column.generated;
-         at = context.environment.catalog.types().find(at->base.oid))
-        sql = at->default_sql;
-    if (sql.empty() && !column.generated)
-        return with_domain_checks(make_constant(Value::null(column.type)));
-    if (sql.empty()) return make_constant(Value::null(column.type));
-    Parser parser;
-    std::shared_ptr<const ast::Expr> syntax = TRY(parser.parse_expression(sql));
-    Scope empty;
-    ExprPtr value = TRY(bind_expr(context, *syntax, empty, ExprPlace::kDefault));
-    value = TRY(assign_to_column(context, std::move(value), column));
-    walk(*value, [](const Expr& node) { const_cast<Expr&>(node).location = -1; });
-    return value;
+         at && at->kind == 'd' && !stored; at = context.environment.catalog.types().find(at->base.oid))
+        stored = at->default_value;
+    if (!stored) return with_domain_checks(make_constant(Value::null(column.type)));
+    return assign_to_column(context, TRY(bind_stored(context, *stored, nullptr, {})), column);
 }
 
 Result<ExprPtr> assign_to_column(BindContext& context, ExprPtr value,
@@ -107,27 +105,17 @@ Result<IndexExpressions> bind_index(BindContext& context, const RelationDescript
     const auto unnoted = context.uses.pause_notes();
     IndexExpressions bound;
     bound.index = index.oid;
-    Parser parser;
-    for (const IndexColumn& column : index.columns) {
-        if (column.number != 0) {
-            bound.columns.push_back(nullptr);
-            continue;
-        }
-        std::shared_ptr<const ast::Expr> syntax =
-            TRY(parser.parse_expression(column.expression_sql));
-        bound.columns.push_back(
-            TRY(bind_table_expression(context, *syntax, &table, row, ExprPlace::kIndex)));
-    }
-    if (index.predicate_sql.empty()) return bound;
-    std::shared_ptr<const ast::Expr> syntax = TRY(parser.parse_expression(index.predicate_sql));
-    ExprPtr predicate = TRY(context.coercer.coerce_to_boolean(
-        TRY(bind_table_expression(context, *syntax, &table, row, ExprPlace::kIndexPredicate)),
-        "WHERE"));
-    split_conjunction(std::move(predicate), bound.predicate);
+    for (const IndexColumn& column : index.columns)
+        bound.columns.push_back(column.expression
+                                    ? TRY(bind_stored(context, *column.expression, &table, row))
+                                    : ExprPtr());
+    if (index.predicate)
+        split_conjunction(TRY(bind_stored(context, *index.predicate, &table, row)), bound.predicate);
     return bound;
 }
 
 void bind_scan_indexes(BindContext& context, LogicalScan& scan) {
+    if (context.recorder.is_on()) return;
     const auto compared_only = context.uses.without_calls();
     for (const IndexDescriptor& index : scan.table->indexes) {
         if (!has_expressions(index)) continue;

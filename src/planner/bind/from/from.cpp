@@ -169,19 +169,31 @@ Status add_table(ScopeTable table, const ast::Alias& alias, Scope& scope) {
                          table.alias);
         }
     }
-    if (alias.columns.size() > table.columns.size()) {
+    if (alias.columns.size() > table.columns.size() + table.dropped.size()) {
         return error(SqlState::kInvalidColumnReference,
                      "{} \"{}\" has {} columns available but {} columns specified",
                      table.of_join ? "join expression" : "table", table.alias, table.columns.size(),
                      alias.columns.size());
     }
-    for (std::size_t i = 0; i < alias.columns.size(); ++i)
-        table.columns[i].name = alias.columns[i].name;
-    std::size_t position = scope.tables.size();
+    std::size_t position = 0;  // in the list of aliases
+    const auto skip_dropped = [&] {
+        for (; table.dropped.contains(position); ++position)
+            scope.visible.push_back({"", make_constant(Value::boolean(false)), false, true});
+    };
     for (ScopeColumn& column : table.columns) {
-        column.table = position;
+        if (!column.is_added()) {
+            skip_dropped();
+            if (position < alias.columns.size()) {
+                column.catalog_name = column.unaliased_name();
+                column.name = alias.columns[position].name;
+                column.is_aliased = true;
+            }
+            ++position;
+        }
+        column.table = scope.tables.size();
         scope.visible.push_back({column.name, make_column(column.id, column.type), column.in_star});
     }
+    skip_dropped();
     scope.tables.push_back(std::move(table));
     return {};
 }

@@ -86,9 +86,10 @@ Status define_columns(BindContext& context, SetFunctionItem& item, Oid result,
     return {};
 }
 
+/// Sets `row_type` if the columns are the fields of that type.
 Result<SetFunctionItem> bind_from_function(BindContext& context, const ast::Expr& call,
                                            ast::List<ast::ColumnDefinitionItem> definitions,
-                                           Scope& scope) {
+                                           Scope& scope, Oid& row_type) {
     SetFunctionItem item;
     const auto* function = call.try_as<ast::FunctionCall>();
     if (function && !function->over && !function->filter) {
@@ -96,7 +97,7 @@ Result<SetFunctionItem> bind_from_function(BindContext& context, const ast::Expr
             kept.size() < function->arguments.size()) {
             ast::FunctionCall shorter = *function;
             shorter.arguments = kept;
-            return bind_from_function(context, shorter, definitions, scope);
+            return bind_from_function(context, shorter, definitions, scope, row_type);
         }
         std::vector<ExprPtr> arguments;
         for (const ast::FunctionArgument& argument : function->arguments)
@@ -125,6 +126,7 @@ Result<SetFunctionItem> bind_from_function(BindContext& context, const ast::Expr
             if (routine && resolved.set->spec->columns.empty() && !fields.empty()) {
                 for (const RowField& field : fields)
                     item.columns.push_back(context.new_output(field.name, field.type));
+                row_type = resolved.result;
                 return item;
             }
             if (resolved.set->spec->columns.empty()) {
@@ -165,16 +167,18 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
     auto op = std::make_unique<LogicalSetFunction>();
     ScopeTable entry;
     entry.of_function = true;
+    std::vector<Oid> row_types;  // of each item; see bind_from_function()
     for (const ast::TableFunction& function : ref.functions) {
         // Functions in FROM see the items to their left without LATERAL being written.
         const auto* call = function.call->try_as<ast::FunctionCall>();
         if (call && call->name.base() == "unnest" && call->arguments.size() > 1) {
             for (SetFunctionItem& item : TRY(bind_many_unnest(context, *call, scope)))
                 op->items.push_back(std::move(item));
+            row_types.resize(op->items.size());
             continue;
         }
         op->items.push_back(TRY(bind_from_function(
-            context, *function.call, ref.columns.empty() ? function.columns : ref.columns, scope)));
+            context, *function.call, ref.columns.empty() ? function.columns : ref.columns, scope, row_types.emplace_back())));
     }
     bool one = op->items.size() == 1;
     entry.alias = !ref.alias.name.empty() ? std::string(ref.alias.name)
@@ -188,7 +192,9 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
     }
     std::vector<ProjectItem> columns;
     bool has_rows = false;  // of one value each, whose fields are the columns
+    auto row_type = row_types.begin();
     for (SetFunctionItem& item : op->items) {
+        const std::size_t first_of_item = entry.columns.size();
         for (OutputColumn& column : item.columns) {
             const bool is_whole = !item.is_defined && !(item.function && item.function->routine);
             const std::vector<RowField> fields = context.row_types.fields_of_type(
@@ -196,12 +202,15 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
             has_rows = has_rows || !fields.empty();
             for (std::size_t i = 0; i < fields.size(); ++i) {
                 columns.push_back({context.new_output(fields[i].name, fields[i].type),
-                                   field_of(make_column(column.id, column.type), i, fields[i].type,
+                                   field_of(make_column(column.id, column.type), i, fields[i],
                                             ref.location)});
                 entry.columns.push_back(
                     {fields[i].name, columns.back().column.id, fields[i].type, 0});
             }
-            if (!fields.empty()) continue;
+            if (!fields.empty()) {
+                context.symbols.name_fields(entry, column.type.oid, entry.columns.size() - fields.size());
+                continue;
+            }
             columns.push_back({column, make_column(column.id, column.type)});
             // A function of one column is named after its alias.
             bool renamed =
@@ -212,6 +221,7 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
             if (renamed) column.name = entry.alias;
             entry.columns.push_back({column.name, column.id, column.type, 0});
         }
+        context.symbols.name_fields(entry, *row_type++, first_of_item);
     }
     if (ref.with_ordinality) {
         op->ordinality = context.new_output("ordinality", {type_oid::kInt8});

@@ -26,10 +26,8 @@ std::size_t find_visible(const Scope& scope, std::size_t begin, std::size_t end,
 }
 
 /// USING (...) AS alias: a table of the merged columns alone.
-Status add_using_alias(BindContext& context, const ast::JoinRef& ref,
+Status add_using_alias(const ast::JoinRef& ref,
                        const std::vector<Scope::Visible>& merged, Scope& scope) {
-    if (context.recorder.is_on())
-        return not_supported("a join's USING alias in a view", ref.location);
     ScopeTable entry;
     entry.alias = ref.using_alias;
     for (const Scope::Visible& column : merged) {
@@ -64,7 +62,7 @@ Status merge_columns(BindContext& context, const ast::JoinRef& ref, JoinSides si
         for (std::size_t i = sides.left_begin; i < sides.right_begin; ++i) {
             std::size_t count = 0;
             find_visible(scope, sides.right_begin, sides.end, scope.visible[i].name, count);
-            if (count > 0) names.push_back({scope.visible[i].name, ref.location});
+            if (count > 0 && !scope.visible[i].name.empty()) names.push_back({scope.visible[i].name, ref.location});
         }
     }
     if (names.empty()) return {};
@@ -91,19 +89,23 @@ Status merge_columns(BindContext& context, const ast::JoinRef& ref, JoinSides si
             }
         }
         ExprPtr a = scope.visible[l].expr->clone(), b = scope.visible[r].expr->clone();
-        context.uses.note_columns(*a);
-        context.uses.note_columns(*b);
+        context.note_columns(*a);
+        context.note_columns(*b);
         join.conditions.push_back(
             TRY(make_operator("=", a->clone(), b->clone(), context.coercer, name.location)));
+        if (QueryRecord* record = context.recorder.current()) {
+            TableRecord::Merged& pair = record->tables[&ref].merged.emplace_back();
+            pair.name = name.name;
+            collect_columns(*a, pair.columns);
+            collect_columns(*b, pair.columns);
+        }
         ExprPtr value =
             TRY(merged_value(context, join.join, std::move(a), std::move(b), name.name));
-        if (QueryRecord* record = context.recorder.current())
-            record->tables[&ref].merged.emplace_back(name.name);
         merged.push_back({std::string(name.name), std::move(value)});
         hidden.insert(l);
         hidden.insert(r);
     }
-    if (!ref.using_alias.empty()) TRY(add_using_alias(context, ref, merged, scope));
+    if (!ref.using_alias.empty()) TRY(add_using_alias(ref, merged, scope));
     for (std::size_t i = sides.left_begin; i < sides.end; ++i) {
         if (!hidden.contains(i)) merged.push_back(std::move(scope.visible[i]));
     }
@@ -134,7 +136,13 @@ Status add_join_alias(BindContext& context, const ast::JoinRef& ref, std::size_t
     ScopeTable entry;
     entry.alias = ref.alias.name;
     entry.of_join = true;
+    std::size_t position = 0;  // among the columns that a list of aliases covers
     for (std::size_t i = left_begin; i < scope.visible.size(); ++i) {
+        if (scope.visible[i].is_dropped) {
+            entry.dropped.insert(position++);
+            continue;
+        }
+        position += !scope.visible[i].name.empty();
         const Expr& expr = *scope.visible[i].expr;
         if (expr.kind != ExprKind::kColumn)
             return not_supported("an alias over a full join with USING", ref.location);

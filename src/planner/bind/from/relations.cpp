@@ -10,6 +10,7 @@
 #include "planner/bind/query/query.h"
 #include "planner/bind/views/simple_view.h"
 #include "types/boolean/boolean.h"
+#include "catalog/tree_codec.h"
 
 namespace aerolith {
 namespace {
@@ -35,35 +36,110 @@ LogicalPtr scan_virtual(BindContext& context, const VirtualTable& table, std::st
     return scan;
 }
 
-/// A sequence read as a table of one row.
-Result<LogicalPtr> bind_sequence_ref(BindContext& context, const RelationDescriptor& sequence,
-                                     const ast::RelationRef& ref, Scope& scope) {
-    auto view = std::make_shared<RelationDescriptor>();
-    view->oid = sequence.oid;
-    view->schema = sequence.schema;
-    view->name = sequence.name;
-    view->owner = sequence.owner;
-    view->kind = RelationKind::kView;
-    view->view_sql = fmt::format(
-        "SELECT pg_catalog.aerolith_sequence_column({0}, 1) AS last_value, "
-        "pg_catalog.aerolith_sequence_column({0}, 2) AS log_cnt, "
-        "pg_catalog.aerolith_sequence_column({0}, 3) = 1 AS is_called",
-        sequence.oid);
-    const ScopedValue path(context.environment.search_path, std::vector<Oid>{kPgCatalogSchema});
-    const ScopedValue trusted(context.names_internal_functions, true);
-    return bind_view(context, view, ref, scope);
+/// Appends the columns of a view or foreign table to the scope without looking inside, for printing.
+LogicalPtr scan_for_display(BindContext& context, const RelationDescriptor& relation,
+                            std::string_view alias, Scope& scope) {
+    auto rows = std::make_unique<LogicalValues>();
+    ScopeTable& entry = scope.tables.emplace_back();
+    entry.alias = alias;
+    entry.source = relation.oid;
+    for (const ColumnDescriptor& column : relation.columns) {
+        if (column.dropped) continue;
+        rows->columns.push_back(context.new_output(column.name, column.type));
+        entry.columns.push_back({column.name, rows->columns.back().id, column.type, 0});
+    }
+    return rows;
 }
 
-Result<SelectOutput> bind_view_query(BindContext& context, const RelationDescriptor& view,
-                                     std::vector<ast::LockingClause> locks) {
-    Parser parser;
-    const std::vector<RawStatement> statements = TRY(parser.parse(view.view_sql));
-    const InsideDefinition inside(context);
-    const auto unrecorded = context.recorder.pause();
-    const auto reader = context.uses.read_as(reader_of(view));
-    const ScopedValue<Variables*> unseen(context.environment.variables, nullptr);
-    return bind_select(context, statements.front().statement->as<ast::SelectStatement>(), nullptr,
-                       true, std::move(locks));
+/// Binds the query of a view with its owner's privileges, and appends its columns to the scope. The
+/// caller has chosen the symbol table.
+Result<LogicalPtr> scan_query(BindContext& context, const RelationDescriptor& view,
+                              const ast::Statement& query, std::string_view alias, Scope& scope) {
+    context.uses.access(view.oid).needed |= privilege::kSelect;
+    if (context.names.definition_depth() >= kDeepestView)
+        return error(SqlState::kInvalidRecursion, "infinite recursion detected in view \"{}\"",
+                     view.name);
+    std::vector<ast::LockingClause> locks;
+    if (view.schema != kInvalidOid) locks = locks_on(alias, scope);
+    if (!locks.empty()) context.uses.access(view.oid).needed |= privilege::kUpdate;
+    SelectOutput output;
+    {
+        const InsideDefinition inside(context);
+        const auto unrecorded = context.recorder.pause();
+        const auto reader = context.uses.read_as(reader_of(view));
+        output = TRY(bind_select(context, query.as<ast::SelectStatement>(), nullptr, true,
+                                 std::move(locks)));
+    }
+    ScopeTable& entry = scope.tables.emplace_back();
+    entry.alias = alias;
+    entry.source = view.oid;
+    std::int16_t number = 0;
+    for (std::size_t i = 0; i < output.columns.size(); ++i) {
+        const OutputColumn& column = output.columns[i];
+        std::string name = i < view.columns.size() ? view.columns[i].name : column.name;
+        entry.columns.push_back({name, column.id, column.type, 0});
+        context.uses.remember_source(column.id, view.oid, ++number);
+    }
+    return std::move(output.plan);
+}
+
+/// The same for a query that the server supplies, which sees only built-in objects.
+Result<LogicalPtr> scan_built_in_query(BindContext& context, const RelationDescriptor& view,
+                                       std::string_view sql, std::string_view alias, Scope& scope) {
+    const std::vector<RawStatement> parsed = TRY(Parser().parse(sql));
+    const BoundTree no_symbols;
+    const InsideTree inside(context, no_symbols);
+    return scan_query(context, view, *parsed.front().statement, alias, scope);
+}
+
+/// A sequence is read as a table of one row.
+Result<LogicalPtr> scan_sequence(BindContext& context, const RelationPtr& sequence,
+                                 std::string_view alias, Scope& scope) {
+    context.uses.use_table(sequence, TableAccess::kRead);
+    const ScopedValue trusted(context.names_internal_functions, true);
+    return scan_built_in_query(context, *sequence,
+                               fmt::format("SELECT aerolith_sequence_column({0}, 1) AS last_value, "
+                                           "aerolith_sequence_column({0}, 2) AS log_cnt, "
+                                           "aerolith_sequence_column({0}, 3) = 1 AS is_called",
+                                           sequence->oid),
+                               alias, scope);
+}
+
+Result<LogicalPtr> scan_system_table(BindContext& context, const VirtualTable& table,
+                                     std::string_view alias, Scope& scope) {
+    context.uses.access(table.oid).needed |= privilege::kSelect;
+    if (table.view_sql.empty() || context.recorder.is_on())
+        return scan_virtual(context, table, alias, scope);
+    RelationDescriptor view;
+    view.oid = table.oid;
+    view.name = table.name;
+    view.owner = kBootstrapRole;
+    return scan_built_in_query(context, view, table.view_sql, alias, scope);
+}
+
+/// Appends the relation to the scope. `is_target`: the statement changes it.
+Result<LogicalPtr> scan_relation(BindContext& context, const RelationPtr& relation,
+                                 const ast::RelationRef& ref, std::string_view alias, bool is_target,
+                                 Scope& scope) {
+    const Catalog& catalog = context.environment.catalog;
+    if (relation->kind == RelationKind::kSequence)
+        return scan_sequence(context, relation, alias, scope);
+    if (!relation->has_rows() && context.recorder.is_on())
+        return scan_for_display(context, *relation, alias, scope);
+    if (relation->kind == RelationKind::kView && !is_target) {
+        TRY(check_views_allowed(context, *relation));
+        return scan_view(context, relation, alias, scope);
+    }
+    if (relation->kind == RelationKind::kForeignTable) return no_handler(*relation, catalog);
+    context.uses.use_table(relation, TableAccess::kRead);
+    if (!is_target) context.uses.access(relation->oid).needed |= privilege::kSelect;
+    const bool has_children = !ref.only && !catalog.children(relation->oid).empty();
+    LogicalPtr scan = has_children && !is_target && !context.recorder.is_on()
+                          ? TRY(FamilyBinder(context).scan(relation, alias, scope))
+                          : scan_table(context, relation, alias, scope);
+    if (TRY(context.policies.is_secured(*relation)))
+        TRY(context.policies.secure_scan(scan, scope.tables.back(), is_target));
+    return scan;
 }
 
 }  // namespace
@@ -126,65 +202,23 @@ Result<LogicalPtr> bind_relation_ref(BindContext& context, const ast::RelationRe
             return scan;
         }
     }
-    auto finish = [&](LogicalPtr plan, std::string_view schema) -> Result<LogicalPtr> {
-        ScopeTable entry = std::move(scope.tables.back());
-        scope.tables.pop_back();
-        if (ref.alias.name.empty()) entry.schema = schema;
-        TRY(add_table(std::move(entry), ref.alias, scope));
-        return plan;
-    };
-    auto find_virtual = [&](std::string_view schema) -> Result<LogicalPtr> {
-        const VirtualTable* table = VirtualTables::find(schema, ref.name.name);
-        if (!table) return LogicalPtr{};
-        if (!ref.name.schema.empty()) TRY(context.names.find_schema(schema, ref.name.location));
-        context.uses.access(table->oid).needed |= privilege::kSelect;
-        if (table->view_sql.empty())
-            return finish(scan_virtual(context, *table, alias, scope), schema);
-        auto view = std::make_shared<RelationDescriptor>();
-        view->oid = table->oid;
-        view->name = table->name;
-        view->kind = RelationKind::kView;
-        view->owner = kBootstrapRole;
-        view->view_sql = table->view_sql;
-        // A user-defined operator or function on the reader's path must not replace a built-in one.
-        const ScopedValue path(context.environment.search_path, std::vector<Oid>{kPgCatalogSchema});
-        return bind_view(context, view, ref, scope);
-    };
-    if (!ref.name.schema.empty()) {
-        LogicalPtr found = TRY(find_virtual(ref.name.schema));
-        if (found) return found;
-    }
-    const Catalog& catalog = context.environment.catalog;
-    RelationPtr relation;
-    if (ref.name.schema.empty()) {
-        for (Oid schema : context.environment.search_path) {
-            const SchemaDescriptor* descriptor = catalog.schema(schema);
-            if (!descriptor) continue;
-            LogicalPtr found = TRY(find_virtual(descriptor->name));
-            if (found) return found;
-            relation = catalog.find_relation(schema, ref.name.name);
-            if (relation) break;
-        }
-    }
-    if (!relation) relation = TRY(context.names.find_relation(ref.name));
-    context.names.note_name(*relation, !ref.name.schema.empty(), ref.name.location);
-    if (relation->kind == RelationKind::kView && relation->oid != target) {
-        TRY(check_views_allowed(context, *relation));
-        return bind_view(context, relation, ref, scope);
-    }
-    if (relation->kind == RelationKind::kSequence)
-        return bind_sequence_ref(context, *relation, ref, scope);
-    if (relation->kind == RelationKind::kForeignTable) return no_handler(*relation, catalog);
-    context.uses.use_table(relation, TableAccess::kRead);
-    const bool is_target = relation->oid == target;
-    if (!is_target) context.uses.access(relation->oid).needed |= privilege::kSelect;
-    const bool has_children = !ref.only && !catalog.children(relation->oid).empty();
-    LogicalPtr scan = has_children && !is_target && !context.recorder.is_on()
-                          ? TRY(FamilyBinder(context).scan(relation, alias, scope))
-                          : scan_table(context, relation, alias, scope);
-    if (TRY(context.policies.is_secured(*relation)))
-        TRY(context.policies.secure_scan(scan, scope.tables.back(), is_target));
-    return finish(std::move(scan), context.names.schema_name(*relation));
+    const auto [relation, system] = TRY(context.names.find_source(ref.name));
+    LogicalPtr plan =
+        TRY(system ? scan_system_table(context, *system, alias, scope)
+                   : scan_relation(context, relation, ref, alias, relation->oid == target, scope));
+    if (system && ref.alias.name.empty()) scope.tables.back().schema = system->schema;
+    TRY(name_last_table(context, relation.get(), ref, scope));
+    return plan;
+}
+
+Status name_last_table(BindContext& context, const RelationDescriptor* relation,
+                       const ast::RelationRef& ref, Scope& scope) {
+    ScopeTable entry = std::move(scope.tables.back());
+    scope.tables.pop_back();
+    if (relation && ref.alias.name.empty()) entry.schema = context.symbols.schema_name(*relation);
+    if (relation && !relation->sequence && context.symbols.is_active())
+        context.symbols.name_columns(entry, relation->oid, live_columns(relation->columns));
+    return add_table(std::move(entry), ref.alias, scope);
 }
 
 Status check_views_allowed(BindContext& context, const RelationDescriptor& view) {
@@ -195,32 +229,12 @@ Status check_views_allowed(BindContext& context, const RelationDescriptor& view)
                  "access to non-system view \"{}\" is restricted", view.name);
 }
 
-Result<LogicalPtr> bind_view(BindContext& context, const RelationPtr& view,
-                             const ast::RelationRef& ref, Scope& scope) {
-    // Views of the catalog are used like tables: locked, and in the way of a drop. System views are
-    // not.
-    if (view->schema != kInvalidOid) context.uses.use_table(view, TableAccess::kRead);
-    context.uses.access(view->oid).needed |= privilege::kSelect;
-    if (context.names.definition_depth() >= kDeepestView)
-        return error(SqlState::kInvalidRecursion, "infinite recursion detected in view \"{}\"",
-                     view->name);
-    std::string_view alias = ref.alias.name.empty() ? ref.name.name : ref.alias.name;
-    std::vector<ast::LockingClause> locks;
-    if (view->schema != kInvalidOid) locks = locks_on(alias, scope);
-    if (!locks.empty()) context.uses.access(view->oid).needed |= privilege::kUpdate;
-    SelectOutput output = TRY(bind_view_query(context, *view, std::move(locks)));
-    ScopeTable entry;
-    entry.alias = alias;
-    entry.source = view->oid;
-    std::int16_t number = 0;
-    for (std::size_t i = 0; i < output.columns.size(); ++i) {
-        const OutputColumn& column = output.columns[i];
-        std::string name = i < view->columns.size() ? view->columns[i].name : column.name;
-        entry.columns.push_back({name, column.id, column.type, 0});
-        context.uses.remember_source(column.id, view->oid, ++number);
-    }
-    TRY(add_table(std::move(entry), ref.alias, scope));
-    return std::move(output.plan);
+Result<LogicalPtr> scan_view(BindContext& context, const RelationPtr& view, std::string_view alias,
+                             Scope& scope) {
+    context.uses.use_table(view, TableAccess::kRead);
+    const std::shared_ptr<const ast::Statement> query = TRY(decode_statement(view->query->nodes));
+    const InsideTree inside(context, *view->query);
+    return scan_query(context, *view, *query, alias, scope);
 }
 
 }  // namespace aerolith

@@ -18,7 +18,12 @@ LogicalPtr scan_table(BindContext& context, const RelationPtr& table, std::strin
 Result<LogicalPtr> bind_relation_ref(BindContext& context, const ast::RelationRef& ref,
                                      Scope& scope, Oid target = kInvalidOid);
 Status check_views_allowed(BindContext& context, const RelationDescriptor& view);
-Result<LogicalPtr> bind_view(BindContext& context, const RelationPtr& view,
-                             const ast::RelationRef& ref, Scope& scope);
+/// Appends the view to the tables of the scope, like scan_table().
+Result<LogicalPtr> scan_view(BindContext& context, const RelationPtr& view, std::string_view alias,
+                             Scope& scope);
+/// Makes the table that was appended last visible, under the names that `ref` and the symbol table
+/// give it. `relation` is null for a system table.
+Status name_last_table(BindContext& context, const RelationDescriptor* relation,
+                       const ast::RelationRef& ref, Scope& scope);
 
 }  // namespace aerolith

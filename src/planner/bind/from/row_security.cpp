@@ -4,7 +4,7 @@
 #include "catalog/row_security.h"
 #include "common/scoped_value.h"
 #include "planner/bind/context/bind_context.h"
-#include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/stored/stored_trees.h"
 
 namespace aerolith {
 namespace {
@@ -42,7 +42,7 @@ Result<bool> RowSecurity::is_secured(const RelationDescriptor& table) const {
 
 /// A policy's condition over a row of the table. Who runs the statement needs no right to the
 /// columns that it reads there.
-Result<ExprPtr> RowSecurity::bind_policy(std::string_view sql, const RelationDescriptor& table,
+Result<ExprPtr> RowSecurity::bind_policy(const BoundTree& tree, const RelationDescriptor& table,
                                          const std::vector<ScanColumn>& row) {
     if (std::ranges::find(secured_, table.oid) != secured_.end())
         return error(SqlState::kInvalidObjectDefinition,
@@ -51,13 +51,10 @@ Result<ExprPtr> RowSecurity::bind_policy(std::string_view sql, const RelationDes
     within.push_back(table.oid);
     const ScopedValue secured(secured_, std::move(within));
     const std::set<std::int16_t> selected = context_.uses.access(table.oid).selected;
-    Parser parser;
-    const std::shared_ptr<const ast::Expr> syntax = TRY(parser.parse_expression(sql));
     const InsideDefinition inside(context_);
     ExprPtr condition =
-        TRY(bind_table_expression(context_, *syntax, &table, row, ExprPlace::kPolicy));
+        TRY(bind_stored(context_, tree, &table, row));
     context_.uses.access(table.oid).selected = selected;
-    walk(*condition, [](const Expr& node) { const_cast<Expr&>(node).location = -1; });
     return condition;
 }
 
@@ -70,13 +67,13 @@ Result<std::vector<RowCheck>> RowSecurity::policy_checks(const RelationDescripto
     const Policies policies =
         policies_for(table, command, context_.uses.reader(),
                      Authority(context_.environment.catalog, context_.environment.database_oid));
-    auto sql_of = [&](const PolicyDescriptor& policy) -> const std::string& {
-        return is_write && !policy.writable_sql.empty() ? policy.writable_sql : policy.visible_sql;
+    auto tree_of = [&](const PolicyDescriptor& policy) -> const StoredTree& {
+        return is_write && policy.writable ? policy.writable : policy.visible;
     };
     std::vector<ExprPtr> permitted;
     for (const PolicyDescriptor* policy : policies.permissive)
-        if (!sql_of(*policy).empty())
-            permitted.push_back(TRY(bind_policy(sql_of(*policy), table, row)));
+        if (tree_of(*policy))
+            permitted.push_back(TRY(bind_policy(*tree_of(*policy), table, row)));
     std::vector<RowCheck> checks;
     if (permitted.empty()) {
         checks.push_back({CheckKind::kPolicy, "", make_constant(Value::boolean(false))});
@@ -87,9 +84,9 @@ Result<std::vector<RowCheck>> RowSecurity::policy_checks(const RelationDescripto
                       : make_expr(ExprKind::kOr, {type_oid::kBool}, std::move(permitted));
     checks.push_back({CheckKind::kPolicy, "", std::move(any)});
     for (const PolicyDescriptor* policy : policies.restrictive)
-        if (!sql_of(*policy).empty())
+        if (tree_of(*policy))
             checks.push_back(
-                {CheckKind::kPolicy, policy->name, TRY(bind_policy(sql_of(*policy), table, row))});
+                {CheckKind::kPolicy, policy->name, TRY(bind_policy(*tree_of(*policy), table, row))});
     return checks;
 }
 

@@ -25,7 +25,7 @@ class RowSecurity {
     Status secure_change(LogicalModify& modify, const ScopeTable* target);
 
   private:
-    Result<ExprPtr> bind_policy(std::string_view sql, const RelationDescriptor& table,
+    Result<ExprPtr> bind_policy(const BoundTree& tree, const RelationDescriptor& table,
                                 const std::vector<ScanColumn>& row);
     Result<std::vector<RowCheck>> policy_checks(const RelationDescriptor& table, char command,
                                                 const std::vector<ScanColumn>& row, bool is_write);

@@ -128,6 +128,7 @@ Result<SelectOutput> CommonTables::bind_cte_query(const WithFrame& frame, CteBin
     for (const ResultField& field : bound.fields)
         output.columns.push_back({field.id, field.name, field.type});
     output.plan = std::move(bound.plan);
+    output.record = context_.recorder.last();
     binding.returns_rows = bound.returns_rows;
     return output;
 }

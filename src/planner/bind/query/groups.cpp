@@ -110,6 +110,7 @@ Status replace_grouped(BindContext& context, ExprPtr& expr, SelectLevel& level) 
                    });
         };
         if (key_is_grouped(*table, is_in_all_sets)) {
+            context.symbols.note_use({table->relation->primary_key()->constraint});
             for (const ScopeColumn& column : table->columns) {
                 if (column.id != id) continue;
                 for (auto& set : level.grouping_sets) set.push_back(level.groups.size());
@@ -209,7 +210,7 @@ Result<std::size_t> bind_group_expr(BindContext& context, const ast::Expr& synta
         // An input column wins over an output name.
         Scope::Found found = TRY(level.scope.find_column(ref->parts[0], syntax.location));
         if (found.expr && found.levels_up == 0) expr = std::move(found.expr);
-        if (expr) context.uses.note_columns(*expr);
+        if (expr) context.note_columns(*expr);
         for (std::size_t i = 0; i < level.visible_targets && !expr; ++i) {
             if (level.targets[i].column.name != ref->parts[0]) continue;
             target = i;

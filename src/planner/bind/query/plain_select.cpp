@@ -40,33 +40,6 @@ void note_grouped_subqueries(const std::vector<ProjectItem>& groups, const Scope
     }
 }
 
-Status bind_targets(BindContext& context, ast::List<ast::Target> targets, SelectLevel& level,
-                    bool resolve_unknown) {
-    for (const ast::Target& target : targets) {
-        if (const auto* ref = target.expr->try_as<ast::ColumnRef>(); ref && ref->star) {
-            TRY(expand_star(context, *ref, level.scope, level.targets));
-            continue;
-        }
-        if (ExprPtr row =
-                TRY(bind_row_star(context, *target.expr, level.scope, ExprPlace::kSelect))) {
-            for (std::size_t i = 0; i < row->children.size(); ++i) {
-                Type type = row->children[i]->type;
-                level.targets.push_back({context.new_output(row->get<RowCall>().names[i], type),
-                                         std::move(row->children[i])});
-            }
-            continue;
-        }
-        ExprPtr expr = TRY(bind_expr(context, *target.expr, level.scope, ExprPlace::kSelect));
-        if (resolve_unknown) expr = TRY(context.coercer.resolve_unknown(std::move(expr)));
-        std::string name =
-            target.alias.empty() ? column_name_of(*target.expr) : std::string(target.alias);
-        level.targets.push_back({context.new_output(name, expr->type), std::move(expr)});
-        context.row_types.remember_fields(level.targets.back());
-    }
-    level.visible_targets = level.targets.size();
-    return {};
-}
-
 /// In the order in which PostgreSQL finds their faults.
 Status bind_clauses(BindContext& context, const ast::SelectStatement& select, SelectLevel& level,
                     bool resolve_unknown) {
@@ -75,7 +48,8 @@ Status bind_clauses(BindContext& context, const ast::SelectStatement& select, Se
     level.scope.windows = select.windows;
     level.scope.keeps_subqueries =
         !select.group_by.empty() || select.distinct || !select.distinct_on.empty();
-    TRY(bind_targets(context, select.targets, level, resolve_unknown));
+    level.targets = TRY(bind_target_list(context, select.targets, level.scope, ExprPlace::kSelect, resolve_unknown));
+    level.visible_targets = level.targets.size();
     if (select.where) {
         ExprPtr condition = TRY(context.coercer.coerce_to_boolean(
             TRY(bind_expr(context, *select.where, level.scope, ExprPlace::kWhere)), "WHERE"));
@@ -195,6 +169,33 @@ void keep_only(const std::vector<OutputColumn>& columns, LogicalPtr& plan) {
 }
 
 }  // namespace
+
+Result<std::vector<ProjectItem>> bind_target_list(BindContext& context,
+                                                  ast::List<ast::Target> targets, const Scope& scope,
+                                                  ExprPlace place, bool resolve_unknown) {
+    std::vector<ProjectItem> items;
+    for (const ast::Target& target : targets) {
+        if (const auto* ref = target.expr->try_as<ast::ColumnRef>(); ref && ref->star) {
+            TRY(expand_star(context, *ref, scope, items));
+            continue;
+        }
+        if (ExprPtr row = TRY(bind_row_star(context, *target.expr, scope, place))) {
+            for (std::size_t i = 0; i < row->children.size(); ++i) {
+                Type type = row->children[i]->type;
+                items.push_back({context.new_output(row->get<RowCall>().names[i], type),
+                                 std::move(row->children[i])});
+            }
+            continue;
+        }
+        ExprPtr expr = TRY(bind_expr(context, *target.expr, scope, place));
+        if (resolve_unknown) expr = TRY(context.coercer.resolve_unknown(std::move(expr)));
+        std::string name =
+            target.alias.empty() ? column_name_of(*target.expr) : std::string(target.alias);
+        items.push_back({context.new_output(name, expr->type), std::move(expr)});
+        context.row_types.remember_fields(items.back());
+    }
+    return items;
+}
 
 Result<SelectOutput> bind_plain_select(BindContext& context, const ast::SelectStatement& select,
                                        const Scope* outer, std::vector<ast::LockingClause> locks,

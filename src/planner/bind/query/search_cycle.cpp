@@ -126,6 +126,7 @@ Result<ExprPtr> SearchCycle::compute(std::string_view sql, ExprPtr key,
     const std::shared_ptr<const ast::Expr> syntax = TRY(Parser().parse_expression(sql));
     const ScopedValue no_variables(context_.environment.variables,
                                    static_cast<Variables*>(nullptr));
+    const auto built_ins = context_.symbols.built_ins_only();
     return bind_expr(context_, *syntax, scope, ExprPlace::kOther);
 }
 
@@ -139,7 +140,7 @@ Status SearchCycle::extend(SelectOutput& term, std::span<const OutputColumn> bef
         ExprPtr depth = make_constant(Value::int8(0));
         if (!is_first) {
             ExprPtr last = make_column(sequence->id, sequence->type);
-            depth = TRY(compute("key + 1", field_of(std::move(last), 0, depth->type, -1), {}));
+            depth = TRY(compute("key + 1", field_of(std::move(last), 0, {"*DEPTH*", depth->type}, -1), {}));
         }
         values.push_back(row_of(search_->columns, term.columns, std::move(depth)));
     } else if (search_) {

@@ -5,6 +5,12 @@
 #include "planner/bind/expr/table_exprs.h"
 #include "runtime/stack_depth.h"
 #include "types/type_info.h"
+#include "catalog/tree_codec.h"
+#include "planner/bind/collations.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/from/relations.h"
+#include "planner/bind/query/plain_select.h"
+#include "planner/bind/stored/stored_trees.h"
 
 namespace aerolith {
 namespace {
@@ -23,37 +29,84 @@ std::string_view obstacle_in_clauses(const ast::SelectStatement& query) {
     return query.from[0]->as<ast::RelationRef>().sample ? "containing TABLESAMPLE" : "";
 }
 
-Result<std::string_view> obstacle_in_values(const SimpleView& view, BindContext& context) {
-    std::vector<ScanColumn> row;
-    for (const ColumnDescriptor& column : view.base->columns)
-        row.push_back({column.number, static_cast<ColumnId>(column.number),
-                       view.aliased.column(column.number).name, column.type});
-    for (const SystemColumn& column : kSystemColumns)
-        row.push_back({column.number,
-                       static_cast<ColumnId>(row.size() + 1),
-                       std::string(column.name),
-                       {column.type}});
-    context.reserve_columns(static_cast<ColumnId>(row.size() + 1));
-    std::erase_if(row, [&](const ScanColumn& column) {
-        return column.number > 0 ? view.base->column(column.number).dropped
-                                 : view.aliased.find_column(column.name) != nullptr;
-    });
-    std::vector<const ast::Expr*> values;
-    for (const ast::Target& target : view.query().targets) values.push_back(target.expr);
-    for (const ast::SortItem& item : view.query().order_by) values.push_back(item.expr);
-    if (!view.query().windows.empty()) return std::string_view("that return window functions");
-    bool has_windows = false, has_sets = false;
-    for (const ast::Expr* syntax : values) {
-        const ExprPtr value =
-            TRY(bind_table_expression(context, *syntax, &view.aliased, row, ExprPlace::kSelect));
-        if (contains_kind(*value, ExprKind::kAggregate))
-            return std::string_view("that return aggregate functions");
-        has_windows |= contains_kind(*value, ExprKind::kWindow);
-        has_sets |= contains_kind(*value, ExprKind::kSetFunction);
+/// Binds expressions of a simple view's query over a row of its base relation.
+class BaseRow {
+  public:
+    BaseRow(const SimpleView& view, BindContext& context)
+        : view_(view), context_(context), inside_(context, *view.tree), scope_(context.new_scope()) {}
+
+    Status open(const std::vector<ScanColumn>& row) {
+        const auto& from = view_.query().from[0]->as<ast::RelationRef>();
+        ScopeTable& entry = scope_.tables.emplace_back();
+        entry.alias = from.alias.name.empty() ? from.name.name : from.alias.name;
+        entry.source = view_.base->oid;
+        entry.system = &system;
+        for (const ScanColumn& column : row) {
+            context_.reserve_columns(column.id + 1);
+            if (column.number > 0) entry.columns.push_back({column.name, column.id, column.type, 0});
+        }
+        collations_.learn(*view_.base, row);
+        context_.uses.note_collations_of(*view_.base);
+        return name_last_table(context_, view_.base.get(), from, scope_);
     }
-    return std::string_view(has_windows ? "that return window functions"
-                            : has_sets  ? "that return set-returning functions"
-                                        : "");
+    Result<std::vector<ProjectItem>> targets(ast::List<ast::Target> list) {
+        std::vector<ProjectItem> items =
+            TRY(bind_target_list(context_, list, scope_, ExprPlace::kSelect));
+        for (ProjectItem& item : items)
+            if (context_.uses.has_collations()) TRY(collations_.apply(item.expr));
+        return items;
+    }
+    Result<ExprPtr> where() {
+        return bind_in_row_scope(context_, *view_.query().where, scope_, collations_,
+                                 ExprPlace::kWhere);
+    }
+    bool reads_system_column(const Expr& expr) const {
+        std::set<ColumnId> read;
+        collect_columns(expr, read);
+        return std::ranges::any_of(system, [&](const ScanColumn& c) { return read.contains(c.id); });
+    }
+
+    std::vector<ScanColumn> system;  ///< the system columns that have been named
+
+  private:
+    const SimpleView& view_;
+    BindContext& context_;
+    const InsideTree inside_;
+    Scope& scope_;
+    Collations collations_;
+};
+
+std::string_view obstacle_in_values(const std::vector<ProjectItem>& values) {
+    const auto any_has = [&](ExprKind kind) {
+        return std::ranges::any_of(
+            values, [&](const ProjectItem& item) { return contains_kind(*item.expr, kind); });
+    };
+    return any_has(ExprKind::kAggregate)     ? "that return aggregate functions"
+           : any_has(ExprKind::kWindow)      ? "that return window functions"
+           : any_has(ExprKind::kSetFunction) ? "that return set-returning functions"
+                                             : "";
+}
+
+/// Sets the sources of the view's columns, or its obstacle.
+Status examine_columns(SimpleView& view, BindContext& context) {
+    BaseRow row(view, context);
+    TRY(row.open(numbered_row(*view.base)));
+    std::vector<ProjectItem> values = TRY(row.targets(view.query().targets));
+    for (const ProjectItem& item : values) {
+        const bool is_column = item.expr->kind == ExprKind::kColumn;
+        const bool is_system = is_column && row.reads_system_column(*item.expr);
+        view.sources.push_back(
+            static_cast<std::int16_t>(is_column && !is_system ? item.expr->column() : 0));
+        if (is_system) view.system_columns.insert(static_cast<std::int16_t>(view.sources.size()));
+    }
+    for (const ast::SortItem& item : view.query().order_by) {
+        // A lone name may be that of an output column.
+        if (item.expr->is<ast::ColumnRef>()) continue;
+        const ast::Target key{item.expr};
+        std::ranges::move(TRY(row.targets({&key, 1})), std::back_inserter(values));
+    }
+    view.obstacle = obstacle_in_values(values);
+    return {};
 }
 
 }  // namespace
@@ -61,43 +114,45 @@ Result<std::string_view> obstacle_in_values(const SimpleView& view, BindContext&
 Result<SimpleView> SimpleView::of(const RelationDescriptor& descriptor,
                                   BindEnvironment environment) {
     TRY(check_stack_depth());  // views may have been replaced so that they read each other
-    SimpleView view{.statement = TRY(Parser().parse(descriptor.view_sql)).front()};
+    SimpleView view{.tree = descriptor.query,
+                    .statement = TRY(decode_statement(descriptor.query->nodes))};
     view.obstacle = obstacle_in_clauses(view.query());
     if (!view.obstacle.empty()) return view;
-    environment.role = kBootstrapRole;
     environment.purpose = BindPurpose::kDescribe;
     ParameterTypes none;
     BindContext context(environment, none);
-    const auto& from = view.query().from[0]->as<ast::RelationRef>();
-    view.base = TRY(context.names.find_relation(from.name, true));
+    const InsideTree inside(context, *view.tree);
+    view.base =
+        TRY(context.names.find_relation(view.query().from[0]->as<ast::RelationRef>().name, true));
     if (!view.base ||
         (view.base->kind != RelationKind::kTable && view.base->kind != RelationKind::kView))
         return SimpleView{kNotOneRelation};
-    view.aliased.name = from.alias.name.empty() ? from.name.name : from.alias.name;
-    view.aliased.columns = view.base->columns;
-    auto alias = from.alias.columns.begin();
-    for (ColumnDescriptor& column : view.aliased.columns)
-        if (!column.dropped && alias != from.alias.columns.end()) column.name = alias++->name;
-    for (const ast::Target& target : view.query().targets) {
-        const auto* name = target.expr->try_as<ast::ColumnRef>();
-        const ColumnDescriptor* column =
-            name && !name->star ? view.aliased.find_column(name->parts.back()) : nullptr;
-        view.sources.push_back(column ? column->number : std::int16_t{0});
-    }
-    view.obstacle = TRY(obstacle_in_values(view, context));
+    if (!view.query().windows.empty()) return SimpleView{"that return window functions"};
+    TRY(examine_columns(view, context));
     return view;
 }
 
-Result<ExprPtr> SimpleView::bind(const ast::Expr& expr, std::vector<ScanColumn> row,
-                                 BindContext& context) const {
-    std::erase_if(row, [&](const ScanColumn& column) {
-        return column.number <= 0 || aliased.column(column.number).dropped;
-    });
-    for (ScanColumn& column : row) column.name = aliased.column(column.number).name;
-    Result<ExprPtr> bound = bind_table_expression(context, expr, &aliased, row, ExprPlace::kSelect);
-    if (!bound.ok() && bound.error().state() == SqlState::kUndefinedColumn)
-        return not_supported("reading system columns in a change through a view");
-    return bound;
+Result<ExprPtr> SimpleView::bind_where(const std::vector<ScanColumn>& row,
+                                       BindContext& context) const {
+    BaseRow base_row(*this, context);
+    TRY(base_row.open(row));
+    ExprPtr condition = TRY(base_row.where());
+    if (!base_row.system.empty()) return system_column_through_view();
+    return condition;
+}
+
+Result<std::vector<ExprPtr>> SimpleView::bind_columns(const std::vector<ScanColumn>& row,
+                                                      BindContext& context) const {
+    BaseRow base_row(*this, context);
+    TRY(base_row.open(row));
+    std::vector<ExprPtr> values;
+    for (ProjectItem& item : TRY(base_row.targets(query().targets)))
+        values.push_back(base_row.reads_system_column(*item.expr) ? nullptr : std::move(item.expr));
+    return values;
+}
+
+Error system_column_through_view() {
+    return not_supported("reading system columns in a change through a view");
 }
 
 Oid reader_of(const RelationDescriptor& view) {

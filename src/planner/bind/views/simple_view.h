@@ -10,23 +10,27 @@ struct SimpleView {
 
     /// Why it is none: "containing DISTINCT". Then nothing else is set.
     std::string_view obstacle;
-    RawStatement statement;
+    StoredTree tree;
+    std::shared_ptr<const ast::Statement> statement;
     RelationPtr base;
-    /// `base` by the names that the view's query has for it and its columns.
-    RelationDescriptor aliased;
     /// For each column of the view, attnum of the one that it is; 0: it is computed.
     std::vector<std::int16_t> sources;
+    /// The numbers of the view's columns that are system columns of `base`.
+    std::set<std::int16_t> system_columns;
 
-    const ast::SelectStatement& query() const {
-        return statement.statement->as<ast::SelectStatement>();
-    }
+    const ast::SelectStatement& query() const { return statement->as<ast::SelectStatement>(); }
     std::int16_t source_of(std::int16_t column) const {
         return sources[static_cast<std::size_t>(column) - 1];
     }
-    /// One of the query's expressions over a row of `base`.
-    Result<ExprPtr> bind(const ast::Expr& expr, std::vector<ScanColumn> row,
-                         BindContext& context) const;
+    /// Binds the query's WHERE over a row of `base`. REQUIRES: it has one.
+    Result<ExprPtr> bind_where(const std::vector<ScanColumn>& row, BindContext& context) const;
+    /// Binds the view's columns over a row of `base`. Those that read system columns are null.
+    Result<std::vector<ExprPtr>> bind_columns(const std::vector<ScanColumn>& row,
+                                              BindContext& context) const;
 };
+
+/// 0A000, for a change that needs a system column of the table behind a view.
+Error system_column_through_view();
 
 /// Whose rights count for what a view reads; invalid: the current user's.
 Oid reader_of(const RelationDescriptor& view);

@@ -58,12 +58,8 @@ Result<RelationPtr> ViewChange::as_target(const RelationPtr& relation, std::uint
         const ColumnDescriptor& source = base->column(simple.source_of(column.number));
         column.identity = source.identity;
         column.generated = source.generated;
-        // What a default of the view's own names is not the sequence of the identity.
-        column.default_uses.clear();
-        if (column.default_sql.empty() && event == TriggerDescriptor::kInsert) {
-            column.default_sql = source.default_sql;
-            column.default_uses = source.default_uses;
-        }
+        if (!column.default_value && event == TriggerDescriptor::kInsert)
+            column.default_value = source.default_value;
     }
     return RelationPtr(view);
 }
@@ -80,6 +76,10 @@ ViewChange::ViewChange(BindContext& context, LogicalModify& change, const ScopeT
     conflict_ = *conflict;
     arbiters_.assign(conflict->arbiter.begin(), conflict->arbiter.end());
     conflict_->arbiter = arbiters_;
+    const RelationDescriptor& table = *context.environment.catalog.relation(change.table->oid);
+    for (ast::IndexElement& arbiter : arbiters_)
+        if (const ColumnDescriptor* column = context.symbols.find_column(table, arbiter.column))
+            arbiter.column = column->name;
 }
 
 Status ViewChange::rewrite() {
@@ -122,8 +122,8 @@ Status ViewChange::descend() {
     if (target_) TRY(move_scan());
     if (event_ != TriggerDescriptor::kDelete) TRY(replace_row(row, change_.row));
     if (reads) {
-        for (const ObjectUse& use : view_->depends_on)
-            if (use.relation == simple_.base->oid && use.column > 0) selected.insert(use.column);
+        for (const ObjectUse& use : view_->query->uses)
+            if (use.object == simple_.base->oid && use.column > 0) selected.insert(use.column);
     }
     context_.uses.access(simple_.base->oid).selected = selected;
 
@@ -131,7 +131,7 @@ Status ViewChange::descend() {
     checks_all_ |= option == "cascaded";
     if (event_ == TriggerDescriptor::kDelete || !simple_.query().where) return {};
     const auto add_check = [&](RowCheck::Kind kind) -> Status {
-        ExprPtr condition = TRY(simple_.bind(*simple_.query().where, change_.row, context_));
+        ExprPtr condition = TRY(simple_.bind_where(change_.row, context_));
         change_.checks.insert(change_.checks.begin(), {kind, view_->name, std::move(condition)});
         return {};
     };
@@ -141,10 +141,7 @@ Status ViewChange::descend() {
 
 Result<std::int16_t> ViewChange::written_column(std::int16_t number) const {
     if (const std::int16_t source = simple_.source_of(number)) return source;
-    const auto* name = simple_.query()
-                           .targets[static_cast<std::size_t>(number) - 1]
-                           .expr->try_as<ast::ColumnRef>();
-    const bool is_system = name && !name->star && find_system_column(name->parts.back());
+    const bool is_system = simple_.system_columns.contains(number);
     return error(SqlState::kFeatureNotSupported, "cannot {} column \"{}\" of view \"{}\"",
                  words_for(event_).verb, view_->column(number).name, view_->name)
         .detail(fmt::format(
@@ -167,7 +164,7 @@ Status ViewChange::move_values(LogicalInsert& insert) {
     std::vector<AssignmentTarget> values = std::exchange(insert.values, {});
     std::erase_if(values, [&](const AssignmentTarget& value) {
         return std::ranges::count(insert.given, value.number) == 0 &&
-               view_->column(value.number).default_sql.empty();
+               !view_->column(value.number).default_value;
     });
     insert.given.clear();
     for (const AssignmentTarget& value : values) insert.given.push_back(value.number);
@@ -214,10 +211,10 @@ Status ViewChange::move_scan() {
     ScopeTable& base = scope.tables.front();
     if (TRY(context_.policies.is_secured(*simple_.base)))
         TRY(context_.policies.secure_scan(rows, base, true));
-    if (const ast::Expr* where = simple_.query().where) {
+    if (simple_.query().where) {
         auto filter = std::make_unique<LogicalFilter>();
         filter->is_barrier = true;
-        split_conjunction(TRY(simple_.bind(*where, base.scan->columns, context_)),
+        split_conjunction(TRY(simple_.bind_where(base.scan->columns, context_)),
                           filter->conditions);
         filter->children.push_back(std::move(rows));
         rows = std::move(filter);
@@ -230,13 +227,20 @@ Status ViewChange::move_scan() {
 
 Status ViewChange::replace_row(const std::vector<ScanColumn>& from,
                                const std::vector<ScanColumn>& to) {
+    std::vector<ExprPtr> values;
+    const auto value_of = [&](std::int16_t number) -> Result<ExprPtr> {
+        const auto at = static_cast<std::size_t>(number) - 1;
+        if (values.empty() || !values[at]) values = TRY(simple_.bind_columns(to, context_));
+        if (!values[at]) return system_column_through_view();
+        // Each use of a subquery needs column ids of its own.
+        return contains_kind(*values[at], ExprKind::kSubquery) ? std::move(values[at])
+                                                               : values[at]->clone();
+    };
     Status status;
     for_each_column(change_, [&](ExprPtr& read) {
         const auto column = std::ranges::find(from, read->column(), &ScanColumn::id);
         if (column == from.end() || !status.ok()) return;
-        Result<ExprPtr> value = simple_.bind(
-            *simple_.query().targets[static_cast<std::size_t>(column->number) - 1].expr, to,
-            context_);
+        Result<ExprPtr> value = value_of(column->number);
         if (value.ok())
             read = std::move(*value);
         else

@@ -138,6 +138,10 @@ SqlPtr Compiler::query(const std::string& text, Type wanted) {
     return std::make_unique<EmbeddedSql>(text, *scope_, wanted);
 }
 
+SqlPtr Compiler::query(StoredTree statement) {
+    return std::make_unique<EmbeddedSql>(std::move(statement), *scope_);
+}
+
 std::vector<SqlPtr> Compiler::expressions(const std::vector<Sql>& list) {
     std::vector<SqlPtr> made;
     made.reserve(list.size());

@@ -23,6 +23,7 @@ class Compiler {
     /// SQL that gives one value.
     SqlPtr expression(const Sql& sql, Type wanted = {});
     SqlPtr query(const std::string& text, Type wanted = {});
+    SqlPtr query(StoredTree statement);
     std::vector<SqlPtr> expressions(const std::vector<Sql>& list);
     QueryText query_text(const Query& query);
     Place place(const Target& target);

@@ -99,7 +99,7 @@ Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
     records_.clear();
     tables_ = function.table_names;
     Names names(*this, function);
-    Result<PreparedPtr> prepared = function.sql.prepare(text_, names, wanted_);
+    Result<PreparedPtr> prepared = stored_ ? function.sql.prepare(stored_, names) : function.sql.prepare(text_, names, wanted_);
     if (!prepared.ok()) {
         prepared_.reset();
         Error failure = prepared.take_error();

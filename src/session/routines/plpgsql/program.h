@@ -163,6 +163,11 @@ class EmbeddedSql {
     /// `is_expression`: with "SELECT " before it, which messages leave out.
     EmbeddedSql(std::string text, const Scope& scope, Type wanted = {}, bool is_expression = false)
         : text_(std::move(text)), scope_(scope), wanted_(wanted), is_expression_(is_expression) {}
+    /// A statement of a SQL-standard body.
+    EmbeddedSql(StoredTree statement, const Scope& scope)
+        : EmbeddedSql(std::string(), scope) {
+        stored_ = std::move(statement);
+    }
 
     /// The only column of the only row; NULL: there is none.
     Result<Value> evaluate(Activation& function);
@@ -202,6 +207,7 @@ class EmbeddedSql {
     Error with_statement(Error failure) const;
 
     std::string text_;
+    StoredTree stored_;  // instead of the text
     const Scope& scope_;
     Type wanted_;
     bool is_expression_;

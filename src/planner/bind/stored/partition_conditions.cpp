@@ -1,0 +1,189 @@
+#include "planner/bind/stored/partition_conditions.h"
+
+#include "catalog/tree_codec.h"
+#include "catalog/value_bytes.h"
+#include "planner/bind/call/calls.h"
+#include "planner/bind/collations.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/operators.h"
+#include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/resolve.h"
+#include "types/own/own_types.h"
+
+namespace aerolith {
+namespace {
+
+/// Combines the operands that are not null; returns null if there are none.
+ExprPtr combined(ExprKind kind, std::vector<ExprPtr> operands) {
+    std::erase(operands, nullptr);
+    if (operands.size() < 2) return operands.empty() ? nullptr : std::move(operands.front());
+    return make_expr(kind, {type_oid::kBool}, std::move(operands));
+}
+
+ExprPtr combined(ExprKind kind, ExprPtr left, ExprPtr right) {
+    std::vector<ExprPtr> operands;
+    operands.push_back(std::move(left));
+    operands.push_back(std::move(right));
+    return combined(kind, std::move(operands));
+}
+
+ExprPtr unary_test(ExprKind kind, ExprPtr operand) {
+    std::vector<ExprPtr> operands;
+    operands.push_back(std::move(operand));
+    return make_expr(kind, {type_oid::kBool}, std::move(operands));
+}
+
+class PartitionConditions {
+  public:
+    PartitionConditions(BindContext& context, const RelationDescriptor& parent,
+                        const std::vector<ScanColumn>& row)
+        : context_(context), parent_(parent) {
+        for (ScanColumn column : row) {
+            const ColumnDescriptor* own = parent.find_column(column.name);
+            if (!own) continue;
+            column.number = own->number;
+            row_.push_back(std::move(column));
+        }
+    }
+
+    Result<ExprPtr> key(const IndexColumn& column) {
+        if (column.number != 0) {
+            const auto found = std::ranges::find(row_, column.number, &ScanColumn::number);
+            ASSERT(found != row_.end());
+            return make_column(found->id, found->type);
+        }
+        const auto root = TRY(decode_expression(column.expression->nodes));
+        const InsideTree inside(context_, *column.expression);
+        Scope& scope = context_.new_scope();
+        add_row_to_scope(context_, row_, kOwnRow, column.expression->label, true, scope);
+        return context_.coercer.resolve_unknown(
+            TRY(bind_expr(context_, *root, scope, ExprPlace::kIndex)));
+    }
+
+    Result<ExprPtr> condition(const PartitionBound& bound) {
+        for (const IndexColumn& column : parent_.partition_key->columns)
+            keys_.push_back(TRY(key(column)));
+        return bound.is_default ? outside_others() : within(bound);
+    }
+
+    /// Applies the collations of the row's columns.
+    Result<ExprPtr> finish(ExprPtr expr) {
+        context_.uses.note_collations_of(parent_);
+        if (!expr || !context_.uses.has_collations() || context_.recorder.is_on()) return expr;
+        Collations collations;
+        collations.learn(parent_, row_);
+        TRY(collations.apply(expr));
+        return expr;
+    }
+
+  private:
+    using ValueKind = BoundValue::Kind;
+
+    Result<ExprPtr> within(const PartitionBound& bound) {
+        const char strategy = parent_.partition_key->strategy;
+        return strategy == 'l' ? in_list(bound) : strategy == 'r' ? in_range(bound) : in_hash(bound);
+    }
+
+    Result<ExprPtr> outside_others() {
+        const Catalog& catalog = context_.environment.catalog;
+        std::vector<ExprPtr> others;
+        for (Oid oid : catalog.children(parent_.oid))
+            if (const RelationPtr other = catalog.relation(oid);
+                !other->partition_bound->is_default && !other->detach_pending)
+                others.push_back(TRY(within(*other->partition_bound)));
+        if (others.empty()) return ExprPtr();
+        return unary_test(ExprKind::kNot, combined(ExprKind::kOr, std::move(others)));
+    }
+
+    ExprPtr constant(std::size_t at, const BoundValue& value) const {
+        return make_constant(value_from_bytes({base_type(keys_[at]->type).oid}, value.bytes));
+    }
+
+    Result<ExprPtr> compare(std::size_t at, std::string_view op, const BoundValue& value) {
+        return make_operator(op, keys_[at]->clone(), constant(at, value), context_.coercer, -1);
+    }
+
+    Result<ExprPtr> in_list(const PartitionBound& bound) {
+        std::vector<ExprPtr> listed;
+        for (const BoundValue& value : bound.values)
+            if (value.kind == ValueKind::kValue) listed.push_back(constant(0, value));
+        const bool has_null = listed.size() < bound.values.size();
+        ExprPtr among;
+        if (!listed.empty())
+            among = TRY(compare_with_list(context_, keys_[0]->clone(), std::move(listed), {}, "=", -1));
+        return combined(has_null ? ExprKind::kOr : ExprKind::kAnd,
+                        unary_test(has_null ? ExprKind::kIsNull : ExprKind::kIsNotNull,
+                                   keys_[0]->clone()),
+                        std::move(among));
+    }
+
+    /// Compares the keys from `at` on, as a row, with one end of a range. Null if all rows pass.
+    Result<ExprPtr> beyond(const std::vector<BoundValue>& end, std::size_t at, bool is_lower) {
+        if (end[at].kind != ValueKind::kValue) return ExprPtr();
+        const bool is_last = at + 1 == keys_.size();
+        if (is_last || end[at + 1].kind != ValueKind::kValue) {
+            const bool is_above = !is_last && end[at + 1].kind == ValueKind::kMaximum;
+            return compare(at, is_lower ? (is_above ? ">" : ">=") : (is_above ? "<=" : "<"), end[at]);
+        }
+        ExprPtr strictly = TRY(compare(at, is_lower ? ">" : "<", end[at]));
+        ExprPtr equal = TRY(compare(at, "=", end[at]));
+        ExprPtr rest = TRY(beyond(end, at + 1, is_lower));
+        return combined(ExprKind::kOr, std::move(strictly),
+                        combined(ExprKind::kAnd, std::move(equal), std::move(rest)));
+    }
+
+    Result<ExprPtr> in_range(const PartitionBound& bound) {
+        std::vector<ExprPtr> terms;
+        terms.reserve(keys_.size() + 2);
+        for (const ExprPtr& key : keys_)
+            terms.push_back(unary_test(ExprKind::kIsNotNull, key->clone()));
+        terms.push_back(TRY(beyond(bound.values, 0, true)));
+        terms.push_back(TRY(beyond(bound.upper, 0, false)));
+        return combined(ExprKind::kAnd, std::move(terms));
+    }
+
+    Result<ExprPtr> in_hash(const PartitionBound& bound) {
+        std::vector<ExprPtr> arguments;
+        arguments.push_back(
+            make_constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(parent_.oid))));
+        arguments.push_back(make_constant(Value::int4(bound.modulus)));
+        arguments.push_back(make_constant(Value::int4(bound.remainder)));
+        for (const ExprPtr& key : keys_) arguments.push_back(key->clone());
+        return call_builtin(context_, "satisfies_hash_partition", std::move(arguments), -1);
+    }
+
+    BindContext& context_;
+    const RelationDescriptor& parent_;
+    const ScopedValue<bool> unnoted_ = context_.uses.pause_notes();
+    const ScopedValue<Symbols::State> built_ins_ = context_.symbols.built_ins_only();
+    std::vector<ScanColumn> row_;  // with the parent's column numbers
+    std::vector<ExprPtr> keys_;
+};
+
+}  // namespace
+
+Result<ExprPtr> bind_partition_key(BindContext& context, const IndexColumn& key,
+                                   const RelationDescriptor& parent,
+                                   const std::vector<ScanColumn>& row) {
+    PartitionConditions conditions(context, parent, row);
+    return conditions.finish(TRY(conditions.key(key)));
+}
+
+Result<ExprPtr> bind_bound_condition(BindContext& context, const PartitionBound& bound,
+                                     const RelationDescriptor& parent,
+                                     const std::vector<ScanColumn>& row) {
+    PartitionConditions conditions(context, parent, row);
+    return conditions.finish(TRY(conditions.condition(bound)));
+}
+
+Result<ExprPtr> bind_partition_condition(BindContext& context, const RelationDescriptor& table,
+                                         const std::vector<ScanColumn>& row) {
+    if (!table.partition_bound) return ExprPtr();
+    const RelationPtr parent = context.environment.catalog.relation(table.parents[0]);
+    ExprPtr above = TRY(bind_partition_condition(context, *parent, row));
+    ExprPtr own = TRY(bind_bound_condition(context, *table.partition_bound, *parent, row));
+    return combined(ExprKind::kAnd, std::move(above), std::move(own));
+}
+
+}  // namespace aerolith

@@ -1,0 +1,125 @@
+#include "planner/bind/stored/stored_trees.h"
+
+#include "catalog/tree_codec.h"
+#include "planner/bind/argument_names.h"
+#include "planner/bind/collations.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/statement.h"
+
+namespace aerolith {
+namespace {
+
+ExprPlace place_of(BoundTree::Kind kind) {
+    using enum BoundTree::Kind;
+    switch (kind) {
+        case kGenerated:
+            return ExprPlace::kGenerated;
+        case kCheck:
+            return ExprPlace::kCheck;
+        case kKey:
+            return ExprPlace::kIndex;
+        case kIndexPredicate:
+            return ExprPlace::kIndexPredicate;
+        case kPolicy:
+            return ExprPlace::kPolicy;
+        case kTriggerCondition:
+            return ExprPlace::kTriggerWhen;
+        case kRuleCondition:
+            return ExprPlace::kWhere;
+        default:
+            return ExprPlace::kDefault;
+    }
+}
+
+}  // namespace
+
+RelationDescriptor domain_row(Type base) {
+    RelationDescriptor row;
+    row.columns.push_back({1, "value", base});
+    return row;
+}
+
+std::vector<ScanColumn> numbered_row(const RelationDescriptor& table, ColumnId offset) {
+    std::vector<ScanColumn> row;
+    for (const ColumnDescriptor& column : table.columns) {
+        if (column.dropped) continue;
+        const ColumnId id = offset + static_cast<ColumnId>(column.number);
+        row.push_back({column.number, id, column.name, column.type});
+    }
+    return row;
+}
+
+Scope& old_and_new(BindContext& context, const BoundTree& tree, const RelationDescriptor& table) {
+    Scope& scope = context.new_scope();
+    for (const BoundParameter& row : tree.parameters) {
+        // Actions have tables of their own, so only conditions can omit OLD or NEW.
+        ScopeTable& entry =
+            add_row_to_scope(context, numbered_row(table, row.name == "new" ? kNewRowOffset : 0),
+                             kOwnRow, row.name, !tree.is_statement(), scope);
+        if (tree.kind != BoundTree::Kind::kTriggerCondition) entry.row_type = table.row_type;
+    }
+    return scope;
+}
+
+Result<ExprPtr> bind_root(BindContext& context, const BoundTree& tree, const ast::Expr& root,
+                          const RelationDescriptor* table, const std::vector<ScanColumn>& row) {
+    const ExprPlace place = place_of(tree.kind);
+    if (!tree.parameters.empty()) {
+        Collations collations;
+        collations.learn(*table, numbered_row(*table));
+        collations.learn(*table, numbered_row(*table, kNewRowOffset));
+        context.uses.note_collations_of(*table);
+        return bind_in_row_scope(context, root, old_and_new(context, tree, *table), collations,
+                                 place);
+    }
+    ExprPtr bound = TRY(bind_table_expression(context, root, table, row, place));
+    if (tree.target == kInvalidOid) return bound;
+    return context.coercer.coerce(std::move(bound), {tree.target}, CastContext::kAssignment);
+}
+
+Result<ExprPtr> bind_stored(BindContext& context, const BoundTree& tree,
+                            const RelationDescriptor* table, const std::vector<ScanColumn>& row) {
+    const std::shared_ptr<const ast::Expr> root = TRY(decode_expression(tree.nodes));
+    const InsideTree inside(context, tree);
+    return bind_root(context, tree, *root, table, row);
+}
+
+Result<BoundStatement> bind_stored_statement(const BoundTree& tree, BindEnvironment& environment) {
+    const std::shared_ptr<const ast::Statement> root = TRY(decode_statement(tree.nodes));
+    ArgumentNames arguments(tree.label, tree.parameters);
+    ParameterTypes parameters(arguments.parameter_types(), false);
+    BindContext context(environment, parameters);
+    const InsideTree inside(context, tree, &arguments);
+    BoundStatement bound = TRY(bind_whole(context, *root));
+    bound.parameters = arguments.parameter_types();
+    return bound;
+}
+
+Result<BoundStatement> bind_stored_condition(const BoundTree& tree, const RelationDescriptor& table,
+                                             BindEnvironment& environment) {
+    ParameterTypes parameters({}, false);
+    BindContext context(environment, parameters);
+    const std::vector<ScanColumn> row = numbered_row(table);
+    ExprPtr condition = TRY(bind_stored(context, tree, &table, row));
+    rewrite(condition, [&](ExprPtr& node) {
+        if (node->kind != ExprKind::kColumn) return;
+        const auto column = std::ranges::find(row, node->column() % kNewRowOffset, &ScanColumn::id);
+        const auto position =
+            (column - row.begin()) + (node->column() > kNewRowOffset ? std::ssize(row) : 0);
+        node->kind = ExprKind::kParameter;
+        node->payload = ParameterRef{static_cast<std::uint32_t>(position)};
+    });
+    const OutputColumn result = context.new_output("?column?", condition->type);
+    auto project = std::make_unique<LogicalProject>();
+    project->items.push_back({result, std::move(condition)});
+    project->children.push_back(std::make_unique<LogicalEmpty>());
+    BoundStatement bound;
+    bound.plan = std::move(project);
+    bound.fields = context.uses.fields_of({result});
+    bound.returns_rows = true;
+    add_uses(context, bound);
+    return bound;
+}
+
+}  // namespace aerolith

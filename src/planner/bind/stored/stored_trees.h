@@ -1,0 +1,44 @@
+#pragma once
+
+#include <vector>
+
+#include "catalog/bound_tree.h"
+#include "planner/bind/bind_environment.h"
+#include "planner/bind/bound_statement.h"
+
+/// Turns stored trees into expressions and plans. Names are replayed from the tree's symbol table.
+/// Views, policies, rules, inheritance and privileges are applied as they are now.
+namespace aerolith {
+
+class BindContext;
+class Scope;
+
+/// Binds an expression over `row`, which holds columns of `table`; `table` is null if the
+/// expression has no columns. The result has the tree's target type, without its type modifier.
+Result<ExprPtr> bind_stored(BindContext& context, const BoundTree& tree,
+                            const RelationDescriptor* table, const std::vector<ScanColumn>& row);
+
+/// Binds the query of a view or a statement of a routine.
+Result<BoundStatement> bind_stored_statement(const BoundTree& tree, BindEnvironment& environment);
+
+/// Binds a trigger condition or a domain check as a SELECT of that one expression. The parameters
+/// are the live columns of OLD and then those of NEW, or the domain's VALUE.
+Result<BoundStatement> bind_stored_condition(const BoundTree& tree, const RelationDescriptor& table,
+                                             BindEnvironment& environment);
+
+/// Returns the row that a domain's checks see: the one column VALUE.
+RelationDescriptor domain_row(Type base);
+
+/// In numbered_row(), the column ids of NEW start here.
+inline constexpr ColumnId kNewRowOffset = 1 << 16;
+/// Returns the live columns of `table`, each with its number plus `offset` as its id.
+std::vector<ScanColumn> numbered_row(const RelationDescriptor& table, ColumnId offset = 0);
+
+/// Returns a scope with those of OLD and NEW that the tree of a trigger or rule can name.
+Scope& old_and_new(BindContext& context, const BoundTree& tree, const RelationDescriptor& table);
+
+/// Binds the root of an expression tree. The caller has started recording or replaying `tree`.
+Result<ExprPtr> bind_root(BindContext& context, const BoundTree& tree, const ast::Expr& root,
+                          const RelationDescriptor* table, const std::vector<ScanColumn>& row);
+
+}  // namespace aerolith

@@ -1,0 +1,50 @@
+#pragma once
+
+#include <optional>
+
+#include "parser/ast/dml.h"
+#include "planner/deparse/query_record.h"
+
+namespace aerolith {
+
+/// The parts of a bound INSERT, UPDATE, DELETE or MERGE that a query does not have. The QueryRecord
+/// that owns it holds WITH, FROM or USING, WHERE (for MERGE, ON) and RETURNING.
+struct ChangeRecord {
+    /// A field or subscript after the column of an assignment.
+    struct Step {
+        ast::IndirectionStep::Kind kind = ast::IndirectionStep::Kind::kField;
+        std::string field;
+        ExprPtr lower, upper;
+    };
+    struct Assignment {
+        std::string column;
+        Type type;  ///< of the column, or of the part that the steps select
+        std::vector<Step> steps = {};
+        ExprPtr value = {};  ///< null for DEFAULT
+        /// For SET (a, b) = (SELECT ...): the query and the number of columns, on the first column.
+        std::shared_ptr<const QueryRecord> query = {};
+        std::size_t width = 1;
+    };
+    /// The one action of INSERT or UPDATE, or a WHEN clause of MERGE.
+    struct Action {
+        ExprPtr condition;
+        std::vector<Assignment> assignments;     ///< for INSERT, the columns without values
+        std::vector<std::vector<ExprPtr>> rows;  ///< of VALUES; null for DEFAULT
+        ast::Overriding overriding = ast::Overriding::kNone;
+    };
+    struct Conflict {
+        std::string constraint;
+        std::vector<ExprPtr> arbiters;
+        ExprPtr predicate, where;
+        std::vector<Assignment> assignments;  ///< empty for DO NOTHING
+    };
+
+    const ast::Statement* syntax = nullptr;
+    ast::SelectStatement select;  ///< the owning record's syntax
+    ast::RelationRef target, excluded;
+    std::vector<Action> actions;
+    std::shared_ptr<const QueryRecord> source;  ///< of INSERT ... SELECT
+    std::optional<Conflict> conflict;
+};
+
+}  // namespace aerolith

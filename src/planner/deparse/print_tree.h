@@ -1,0 +1,45 @@
+#pragma once
+
+#include <string>
+
+#include "catalog/bound_tree.h"
+#include "planner/deparse/catalog_names.h"
+
+/// Stored trees as SQL text, with the present names of the objects that they refer to. Printing
+/// needs no privileges. It fails only if the catalog lacks an object that the tree uses.
+namespace aerolith {
+
+class EvalContext;
+
+struct PrintOptions {
+    CatalogNames names;
+    EvalContext& eval;
+    bool pretty = false;  ///< omits redundant parentheses
+    /// Prints constants in the standard formats instead of by the session's settings.
+    bool has_standard_formats = false;
+};
+
+/// `table` is the relation that the tree belongs to, or domain_row(); it may be null for a default.
+/// A statement is printed without the final semicolon.
+Result<std::string> print_tree(const BoundTree& tree, const RelationDescriptor* table,
+                               const PrintOptions& options);
+
+/// Returns the query of a system view, without the final semicolon.
+Result<std::string> print_system_view(const VirtualTable& view, const PrintOptions& options);
+
+/// Returns RETURN ... or BEGIN ATOMIC ... END. REQUIRES: the routine has a SQL-standard body.
+Result<std::string> print_standard_body(const FunctionDescriptor& routine,
+                                        const PrintOptions& options);
+
+/// Returns the name or expression of a column of an index or partition key.
+Result<std::string> print_key(const IndexColumn& key, const RelationDescriptor& table,
+                              const PrintOptions& options);
+
+/// Return the conditions of planner/bind/stored/partition_conditions.h; empty if there is none.
+Result<std::string> print_partition_condition(const RelationDescriptor& table,
+                                              const PrintOptions& options);
+Result<std::string> print_bound_condition(const PartitionBound& bound,
+                                          const RelationDescriptor& parent,
+                                          const PrintOptions& options);
+
+}  // namespace aerolith
