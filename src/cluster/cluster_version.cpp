@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 19;
+constexpr std::uint32_t kNewestClusterVersion = 20;
 bool simulates_next_release = false;
 
 }  // namespace

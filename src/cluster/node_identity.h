@@ -34,7 +34,7 @@ struct NodeConfiguration {
 ///     founder yes
 ///     replication crash           (byzantine 2 crash: after two changes, at first it was crash)
 ///     label region=eu
-///     version 19
+///     version 20
 ///     listen 127.0.0.1:7433
 ///     peer 2 127.0.0.1:7434
 ///     peer 3 127.0.0.1:7435
