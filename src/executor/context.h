@@ -30,7 +30,7 @@ class RowSource {
 
 class PushTarget;
 class RowSpool;
-struct TransitionRows;
+struct StatementChanges;
 
 /// Hands out ascending row ids for tables without a primary key; unique across restarts.
 class RowIdSource {
@@ -99,8 +99,8 @@ struct ExecContext {
     /// What foreign keys have to be told at the end of the statement; look-ups it already holds.
     std::vector<ForeignKeyEvent> foreign_key_events;
     std::set<std::string> foreign_key_keys;
-    /// By LogicalModify::root and operation.
-    std::map<std::pair<const void*, std::uint8_t>, std::shared_ptr<TransitionRows>> transition_rows;
+    /// Shared with the statement's foreign key actions. Null until a trigger needs it.
+    std::shared_ptr<StatementChanges> trigger_state;
     RowSource* copy_source = nullptr;
     std::size_t work_mem_bytes = 4u << 20;      // of one sort or store
     std::size_t hash_mem_bytes = 8u << 20;      // of one hash table

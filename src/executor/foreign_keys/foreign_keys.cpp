@@ -9,6 +9,7 @@
 #include "functions/text/text_functions.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "common/scoped_value.h"
 
 namespace aerolith {
 namespace {
@@ -271,7 +272,10 @@ class HeldKeys {
 }  // namespace
 
 Status settle_foreign_keys(ExecContext& context) {
+    std::shared_ptr<StatementChanges> changes = std::exchange(context.trigger_state, nullptr);
     if (context.foreign_key_events.empty()) return {};
+    const ScopedValue shared(context.internal->trigger_state,
+                             changes ? std::move(changes) : std::make_shared<StatementChanges>());
     std::vector<ForeignKeyEvent> events = std::exchange(context.foreign_key_events, {});
     context.foreign_key_keys.clear();
     lock_referenced_ahead(events, context);

@@ -12,6 +12,7 @@ namespace aerolith {
 
 class PushTarget;
 struct ExecContext;
+struct StatementChanges;
 struct TriggerCall;
 struct TriggerEvent;
 
@@ -83,6 +84,9 @@ class InternalQueries {
     virtual Chunk fire_quietly(const TriggerCall& call, const Chunk* before,
                                const Chunk& after) = 0;
     virtual bool is_deferred(const TriggerDescriptor& trigger) = 0;
+
+    /// The changes of the statement whose foreign key actions run now; the actions add to them.
+    std::shared_ptr<StatementChanges> trigger_state;
 };
 
 /// Returns "OPERATOR(schema.name)" for generated SQL that compares values of these types: the

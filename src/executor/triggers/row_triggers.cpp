@@ -121,32 +121,45 @@ Result<bool> Triggers::before_row(Operation operation, const Chunk* before, Chun
     return true;
 }
 
-std::shared_ptr<TransitionRows> Triggers::transition_rows(Operation operation) {
+std::shared_ptr<TableChange> Triggers::change_of(Operation operation) {
+    if (!context_.trigger_state) context_.trigger_state = std::make_shared<StatementChanges>();
+    std::shared_ptr<TableChange>& change =
+        context_.trigger_state->by_table_and_operation[{(root_ ? root_ : table_)->oid, operation}];
+    if (!change || change->is_closed) change = std::make_shared<TableChange>();
+    return change;
+}
+
+bool Triggers::fires_for_statement(char timing, Operation operation) const {
+    return std::ranges::any_of(triggers_, [&](const TriggerDescriptor* trigger) {
+        return fires(*trigger, timing, false, operation);
+    });
+}
+
+std::shared_ptr<TableChange> Triggers::change_with_rows(Operation operation) {
     const RelationDescriptor& named = root_ ? *root_ : *table_;
     const bool wanted = std::ranges::any_of(named.triggers, [&](const TriggerDescriptor& trigger) {
         return (trigger.events & operation) && trigger.has_transition_table();
     });
     if (!wanted) return nullptr;
-    std::shared_ptr<TransitionRows>& rows =
-        root_ ? context_.transition_rows[{root_.get(), operation}] : rows_[operation];
-    if (!rows) {
+    std::shared_ptr<TableChange> change = change_of(operation);
+    if (!change->rows) {
         std::vector<Type> types;
         for (const ColumnDescriptor& column : named.columns)
             if (!column.dropped) types.push_back(column.type);
-        rows = std::make_shared<TransitionRows>(types, context_);
+        change->rows = std::make_shared<TransitionRows>(types, context_);
     }
-    return rows;
+    return change;
 }
 
 Status Triggers::after_rows(Operation operation, const Chunk* before, const Chunk* after,
                             Operation of_statement) {
     if (triggers_.empty() && !root_) return {};
     const std::size_t count = before ? before->size : after->size;
-    const std::shared_ptr<TransitionRows> rows = transition_rows(of_statement);
-    if (rows) {
+    const std::shared_ptr<TableChange> change = change_with_rows(of_statement);
+    if (change) {
         const ColumnOrder as_named(*table_, root_ ? *root_ : *table_);
-        if (before) TRY(rows->before.spool.add(as_named(*before)));
-        if (after) TRY(rows->after.spool.add(as_named(*after)));
+        if (before) TRY(change->rows->before.spool.add(as_named(*before)));
+        if (after) TRY(change->rows->after.spool.add(as_named(*after)));
     }
     std::shared_ptr<const Chunk> old_rows, new_rows;
     std::vector<const TriggerDescriptor*> firing;
@@ -159,7 +172,7 @@ Status Triggers::after_rows(Operation operation, const Chunk* before, const Chun
         for (const TriggerDescriptor* trigger : firing) {
             ForeignKeyEvent event{ForeignKeyEvent::Kind::kTrigger, {}, {}, {}};
             event.trigger = std::make_shared<const TriggerEvent>(
-                TriggerEvent{table_, trigger->oid, operation, row_, old_rows, new_rows, at, rows});
+                TriggerEvent{table_, trigger->oid, operation, row_, old_rows, new_rows, at, change});
             context_.foreign_key_events.push_back(std::move(event));
         }
     }
@@ -167,6 +180,8 @@ Status Triggers::after_rows(Operation operation, const Chunk* before, const Chun
 }
 
 Status Triggers::before_statement(Operation operation) {
+    if (!fires_for_statement('b', operation) || std::exchange(change_of(operation)->has_begun, true))
+        return {};
     for (const TriggerDescriptor* trigger : triggers_) {
         if (!fires(*trigger, 'b', false, operation)) continue;
         TriggerCall call = call_for(operation);
@@ -177,12 +192,15 @@ Status Triggers::before_statement(Operation operation) {
 }
 
 Status Triggers::after_statement(Operation operation) {
+    if (!fires_for_statement('a', operation)) return {};
+    std::shared_ptr<TableChange> change = change_with_rows(operation);
+    if (!change) change = change_of(operation);
+    ++change->ending;
     for (const TriggerDescriptor* trigger : triggers_) {
         if (!fires(*trigger, 'a', false, operation)) continue;
         ForeignKeyEvent event{ForeignKeyEvent::Kind::kTrigger, {}, {}, {}};
         event.trigger = std::make_shared<const TriggerEvent>(
-            TriggerEvent{table_, trigger->oid, operation, row_, nullptr, nullptr, 0,
-                         transition_rows(operation)});
+            TriggerEvent{table_, trigger->oid, operation, row_, nullptr, nullptr, 0, change, change->ending});
         context_.foreign_key_events.push_back(std::move(event));
     }
     return {};
@@ -194,6 +212,7 @@ const TriggerDescriptor& trigger_of(const TriggerEvent& event) {
 
 Status fire_trigger(const TriggerEvent& event, InternalQueries& queries) {
     const TriggerDescriptor* trigger = &trigger_of(event);
+    if (!trigger->each_row && event.ending != event.change->ending) return {};
     TriggerCall call;
     call.table = event.table;
     call.trigger = trigger;
@@ -208,9 +227,10 @@ Status fire_trigger(const TriggerEvent& event, InternalQueries& queries) {
         call.tables[number++] = &rows;
         call.table_names.push_back(name);
     };
-    if (event.rows) {
-        add(trigger->old_table, event.rows->before);
-        add(trigger->new_table, event.rows->after);
+    if (trigger->has_transition_table() && event.change && event.change->rows) {
+        event.change->is_closed = true;
+        add(trigger->old_table, event.change->rows->before);
+        add(trigger->new_table, event.change->rows->after);
     }
     TRY(queries.fire(call));
     return {};

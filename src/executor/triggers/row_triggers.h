@@ -10,6 +10,19 @@ namespace aerolith {
 /// Rows that a statement has changed, for the triggers at its end that read them as tables.
 struct TransitionRows;
 
+/// One operation on one table, by a statement and its foreign key actions together. Statement
+/// triggers fire once for it, with the rows of all of them.
+struct TableChange {
+    std::shared_ptr<TransitionRows> rows;
+    bool has_begun = false;    ///< the BEFORE STATEMENT triggers have fired
+    std::uint64_t ending = 0;  ///< counts AFTER STATEMENT requests; only the last one fires
+    bool is_closed = false;    ///< a trigger has read the rows, so later rows start a new change
+};
+
+struct StatementChanges {
+    std::map<std::pair<Oid, std::uint8_t>, std::shared_ptr<TableChange>> by_table_and_operation;
+};
+
 /// A trigger that fires at the end of the statement, or of the transaction.
 struct TriggerEvent {
     RelationPtr table;
@@ -19,7 +32,8 @@ struct TriggerEvent {
     /// The row is one of these; null: there is none.
     std::shared_ptr<const Chunk> before, after;
     std::size_t at = 0;
-    std::shared_ptr<TransitionRows> rows;
+    std::shared_ptr<TableChange> change;  // null for a row trigger without transition tables
+    std::uint64_t ending = 0;             // of a statement trigger
 };
 
 /// The triggers of a table that a statement changes. Chunks hold the live columns.
@@ -54,7 +68,10 @@ class Triggers {
     bool fires(const TriggerDescriptor& trigger, char timing, bool each_row,
                Operation operation) const;
     TriggerCall call_for(Operation operation) const;
-    std::shared_ptr<TransitionRows> transition_rows(Operation operation);
+    std::shared_ptr<TableChange> change_of(Operation operation);
+    /// Returns null unless a trigger has transition tables.
+    std::shared_ptr<TableChange> change_with_rows(Operation operation);
+    bool fires_for_statement(char timing, Operation operation) const;
 
     RelationPtr table_, root_;
     std::vector<std::int16_t> row_;
@@ -62,7 +79,6 @@ class Triggers {
     std::vector<const TriggerDescriptor*> triggers_;  // that are awake
     std::vector<std::int16_t> updated_;
     bool is_quiet_ = true;  // so far
-    std::map<Operation, std::shared_ptr<TransitionRows>> rows_;
 };
 
 const TriggerDescriptor& trigger_of(const TriggerEvent& event);

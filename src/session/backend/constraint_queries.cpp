@@ -149,6 +149,7 @@ Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timesta
     snapshot.timestamp = timestamp.value_or(backend_.storage().transactions().visible());
     ExecContext& context = run.open_at(snapshot);
     context.parameters = std::move(parameters);
+    context.trigger_state = trigger_state;
     CountTarget rows;
     rows.first_row = first_row;
     std::vector<ForeignKeyEvent> events = TRY(run.run_operators(rows));
