@@ -10,7 +10,11 @@ class LastingJob;
 Status build_index(const RelationPtr& table, const IndexDescriptor& index,
                    StatementContext& context);
 
-/// The same for an index that is not valid yet, while others write to the table: in several
+/// Locks the table exclusively and replaces the entries of the index. Does nothing if the index has
+/// been dropped meanwhile.
+Status rebuild_index(Oid table, Oid index, StatementContext& context);
+
+/// Fills an index that is not valid yet, while others write to the table: in several
 /// transactions, the last of which makes it valid. After a failure the index stays as far as it is,
 /// not valid. It is a job that lasts. `replaced`: an index that gets its entries in the end, for its own;
 /// it is then left not valid, to be dropped. REQUIRES: nothing is left to be committed, and

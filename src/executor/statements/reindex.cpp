@@ -162,7 +162,7 @@ class Reindexing {
         if (is_online)
             TRY(replace_concurrently(*table, stale));
         else
-            for (Oid index : stale) TRY(build_again(oid, index));
+            for (Oid index : stale) TRY(rebuild_index(oid, index, context_));
         for (Oid index : stale)
             if (verbose_)
                 context_.notice(Severity::kInfo, fmt::format("index \"{}\" was reindexed",
@@ -178,18 +178,6 @@ class Reindexing {
             fmt::format("cannot reindex invalid index \"{}.{}\" concurrently, skipping",
                         context_.catalog().schema(table.schema)->name, index.name);
         context_.notice(std::move(warning));
-    }
-
-    Status build_again(Oid table, Oid index) {
-        // Who has a plan with the old entries would miss what is written afterwards.
-        RelationDescriptor changed = *TRY(lock(table, RelationLockMode::kAccessExclusive));
-        TRY(require_unused(changed, "REINDEX INDEX", context_));
-        IndexDescriptor& built = index_of(changed, index);
-        context_.transaction().drop_index_on_commit(built.storage);
-        built.storage = TRY(context_.new_oid());
-        built.valid = true;
-        TRY(save(changed));
-        return build_index(context_.catalog().relation(table), built, context_);
     }
 
     /// Each gets a twin, which is built while others write. Then the two exchange their entries, and
@@ -228,6 +216,23 @@ class Reindexing {
 };
 
 }  // namespace
+
+Status rebuild_index(Oid table, Oid index, StatementContext& context) {
+    // A statement whose plan has the old entries would miss later writes.
+    TRY(context.transaction().lock_relation(table, RelationLockMode::kAccessExclusive));
+    TRY(context.refresh_catalog());
+    const RelationPtr locked = context.catalog().relation(table);
+    if (!locked || !locked->find_index(index)) return {};
+    RelationDescriptor changed = *locked;
+    TRY(require_unused(changed, "REINDEX INDEX", context));
+    IndexDescriptor& built = index_of(changed, index);
+    context.transaction().drop_index_on_commit(built.storage);
+    built.storage = TRY(context.new_oid());
+    built.valid = true;
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    return build_index(context.catalog().relation(table), built, context);
+}
 
 Result<std::string> execute_reindex(const ast::Statement& syntax, StatementContext& context) {
     TRY(Reindexing(syntax.as<ast::ReindexStatement>(), context).run());

@@ -11,12 +11,27 @@
 #include "planner/bind/polymorphic.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "executor/statements/function_indexes.h"
 
 /// CREATE and ALTER of functions and procedures.
 namespace aerolith {
 namespace {
 
 using OptionKind = ast::RoutineOptionKind;
+
+/// Returns the routine that `function` would replace, or null.
+RoutinePtr same_signature(const FunctionDescriptor& function, StatementContext& context) {
+    for (const RoutinePtr& known : context.catalog().routines().named(function.schema, function.name))
+        if (known->descriptor.input_types() == function.input_types()) return known;
+    return nullptr;
+}
+
+/// Returns true only if the definitions are certain to give the same results.
+bool computes_the_same(const FunctionDescriptor& before, const FunctionDescriptor& after) {
+    return !before.standard_body && !after.standard_body && before.body == after.body &&
+           before.language == after.language && before.strict == after.strict &&
+           before.settings == after.settings;
+}
 
 Status invalid(std::string message) {
     return Error(SqlState::kInvalidFunctionDefinition, std::move(message));
@@ -336,11 +351,7 @@ Status put_routine(FunctionDescriptor& function, bool replace, StatementContext&
     TRY(require_usage(function.result, context));
     function.owner = context.current_role();
     function.acl = initial_acl(AclKind::kFunction, function.owner, function.schema, context);
-    RoutinePtr replaced;
-    for (const RoutinePtr& known :
-         context.catalog().routines().named(function.schema, function.name))
-        if (known->descriptor.input_types() == function.input_types()) replaced = known;
-    if (replaced) {
+    if (const RoutinePtr replaced = same_signature(function, context)) {
         const FunctionDescriptor& before = replaced->descriptor;
         if (!replace)
             return error(SqlState::kDuplicateFunction,
@@ -371,10 +382,13 @@ Result<std::string> execute_create_routine(const ast::Statement& syntax,
     if (Status bound = statement.has_standard_body ? bind_standard_body(function, context) : Status();
         !bound.ok())
         return without_position(bound.take_error());
+    const RoutinePtr replaced = same_signature(function, context);
     TRY(put_routine(function, statement.replace, context));
     // Its body may call itself.
     if (Status checked = context.check_routine(function); !checked.ok())
         return in_statement(checked.take_error(), function.body, statement.body_location);
+    if (replaced && !computes_the_same(replaced->descriptor, function))
+        TRY(rebuild_indexes_that_call(function.oid, context));
     return std::string(statement.is_procedure ? "CREATE PROCEDURE" : "CREATE FUNCTION");
 }
 
@@ -390,6 +404,8 @@ Result<std::string> execute_alter_routine(const ast::Statement& syntax, Statemen
         TRY(apply_routine_option(option, changed, routine->is_procedure(), context));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
+    if (changed.strict != routine->descriptor.strict || changed.settings != routine->descriptor.settings)
+        TRY(rebuild_indexes_that_call(changed.oid, context));
     return std::string(statement.object_type == ast::ObjectType::kProcedure ? "ALTER PROCEDURE"
                        : statement.object_type == ast::ObjectType::kRoutine ? "ALTER ROUTINE"
                                                                             : "ALTER FUNCTION");
