@@ -86,7 +86,14 @@ Predicate::Predicate(const std::vector<ExprPtr>& conditions, ExecContext& contex
 
 Result<bool> Predicate::push(Chunk& chunk, PushTarget& target) const {
     return pace_.each_part(chunk, target, [&](Chunk& part) -> Result<bool> {
-        TRY(filter(part));
+        if (Status filtered = filter(part); !filtered.ok()) {
+            Error failure = filtered.take_error();
+            if (!pace_.should_retry(failure, target, part.size)) return failure;
+            Chunk first = rows_between(part, 0, part.size / 2),
+                  second = rows_between(part, part.size / 2, part.size);
+            if (!TRY(push(first, target))) return false;
+            return push(second, target);
+        }
         return part.size == 0 || TRY(target.push(part));
     });
 }
@@ -141,6 +148,10 @@ EvaluatorPtr make_evaluator(const Expr& expr, ExecContext& context) {
             return make_array_cast_node(expr, context);
         case ExprKind::kElement:
             return make_element_node();
+        case ExprKind::kLet:
+            return make_let_node(expr, context);
+        case ExprKind::kLetValue:
+            return make_let_value_node(expr);
         case ExprKind::kRow:
             return make_row_node(expr, context);
         case ExprKind::kField:

@@ -23,6 +23,8 @@ EvaluatorPtr make_relabel_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_typmod_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_array_cast_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_element_node();
+EvaluatorPtr make_let_node(const Expr& expr, ExecContext& context);
+EvaluatorPtr make_let_value_node(const Expr& expr);
 EvaluatorPtr make_row_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_field_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_array_node(const Expr& expr, ExecContext& context);

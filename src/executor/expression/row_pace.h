@@ -27,6 +27,13 @@ class RowPace {
         if (!is_volatile_) return left;
         return in_turn_ ? 1 : static_cast<std::size_t>(std::min<std::uint64_t>(target.wanted(), left));
     }
+    /// Returns whether `failure` of a batch of `rows` may come from a row that the target will not
+    /// take, as after LIMIT. The caller then retries with fewer rows.
+    bool should_retry(const Error& failure, const PushTarget& target, std::size_t rows) const {
+        constexpr std::string_view kDataException = "22";
+        return !is_volatile_ && rows > 1 && target.wanted() < rows &&
+               code_of(failure.diagnostic()).starts_with(kDataException);
+    }
     /// Calls `step(Chunk&)` for one part after another, until it says false.
     template <typename Step>
     Result<bool> each_part(Chunk& rows, const PushTarget& target, Step step) const {

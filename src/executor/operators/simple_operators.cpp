@@ -93,7 +93,7 @@ class ProjectOperator final : public RenewableOperator {
             std::size_t count = std::min(slice_, pace_.next(target, chunk.size - from));
             Chunk out;
             bool whole = count == chunk.size;
-            bool fits = TRY(evaluate(whole ? chunk : rows_between(chunk, from, from + count), out));
+            bool fits = TRY(evaluate(whole ? chunk : rows_between(chunk, from, from + count), target, out));
             if (!fits) {
                 slice_ = (count + 1) / 2;
                 narrow_ = 0;
@@ -107,7 +107,7 @@ class ProjectOperator final : public RenewableOperator {
     }
 
     /// false: fewer rows, please.
-    Result<bool> evaluate(const Chunk& chunk, Chunk& out) {
+    Result<bool> evaluate(const Chunk& chunk, const PushTarget& target, Chunk& out) {
         std::optional<SlicedAttempt> attempt;
         if (!pace_.is_volatile() && chunk.size > 1) attempt.emplace(context_);
         out.size = chunk.size;
@@ -116,7 +116,9 @@ class ProjectOperator final : public RenewableOperator {
             Result<Vector> column = evaluator->evaluate(chunk);
             if (!column.ok()) {
                 if (attempt && attempt->failed()) return false;
-                return column.take_error();
+                Error failure = column.take_error();
+                if (pace_.should_retry(failure, target, chunk.size)) return false;
+                return failure;
             }
             out.columns.push_back(std::move(column).value());
         }

@@ -4,6 +4,7 @@
 #include "functions/text/collation_list.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "common/scoped_value.h"
 
 namespace aerolith {
 namespace {
@@ -114,7 +115,21 @@ Status Collations::order_by(std::vector<SortKey>& keys) {
     return {};
 }
 
+Result<Collations::Derived> Collations::derive_let(Expr& let) {
+    std::vector<Derived> values;
+    for (std::size_t i = 0; i + 1 < let.children.size(); ++i)
+        values.push_back(TRY(derive(let.children[i])));
+    const ScopedValue innermost(let_values_, std::move(values));
+    return derive(let.children.back());
+}
+
 Result<Collations::Derived> Collations::derive(ExprPtr& expr) {
+    if (expr->kind == ExprKind::kLet) return derive_let(*expr);
+    if (expr->kind == ExprKind::kLetValue) return let_values_[expr->get<FieldRef>().position];
+    if (expr->kind == ExprKind::kField && expr->get<FieldRef>().collation) {
+        TRY(derive(expr->children[0]));
+        return Derived{expr->get<FieldRef>().collation};
+    }
     if (expr->kind == ExprKind::kColumn) {
         const ColumnId column = expr->column();
         if (keyed_.contains(column))
@@ -163,6 +178,15 @@ Status Collations::name_column(ColumnId column, ExprPtr& value) {
     return {};
 }
 
+Status Collations::apply(SetFunctionItem& item) {
+    Derived all;
+    for (ExprPtr& argument : item.arguments) TRY(combine(all, TRY(derive(argument)), -1));
+    if (item.scalar) all = TRY(derive(item.scalar));
+    all.is_explicit = false;
+    if (item.columns.size() == 1 && is_text(item.columns[0].type)) columns_[item.columns[0].id] = all;
+    return {};
+}
+
 void Collations::unite(const std::vector<OutputColumn>& columns,
                        const std::vector<ColumnId>& inputs) {
     // None of them is explicit.
@@ -204,6 +228,10 @@ Status Collations::apply(LogicalOp& op) {
             for (AggregateItem& item : as<LogicalWindow>(op).calls)
                 TRY(name_column(item.column.id, item.call));
             return order_by(as<LogicalWindow>(op).window.order);
+        case LogicalKind::kSetFunction:
+        case LogicalKind::kProjectSet:
+            for (SetFunctionItem& item : as<LogicalSetFunction>(op).items) TRY(apply(item));
+            return {};
         case LogicalKind::kSort:
             return order_by(as<LogicalSort>(op).keys);
         case LogicalKind::kCteScan:

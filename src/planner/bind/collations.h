@@ -39,10 +39,13 @@ class Collations {
     static Result<bool> use_keys(std::span<ExprPtr> values, const Derived& derived);
     Status order_by(std::vector<SortKey>& keys);
     Status name_column(ColumnId column, ExprPtr& value);
+    Result<Derived> derive_let(Expr& let);
+    Status apply(SetFunctionItem& item);
     void unite(const std::vector<OutputColumn>& columns, const std::vector<ColumnId>& inputs);
 
     std::map<ColumnId, Derived> columns_;
     std::map<std::uint32_t, std::vector<ColumnId>> ctes_;
+    std::vector<Derived> let_values_;  // of the innermost kLet
     std::set<ColumnId> keyed_;  // min and max, which yield keys
 };
 

@@ -243,6 +243,9 @@ Volatility volatility_of(const Expr& expr) {
             case ExprKind::kInOut:
                 raise(text_conversion_volatility(node.children.front()->type.oid, node.type.oid));
                 break;
+            case ExprKind::kLetValue:
+                raise(Volatility::kVolatile);
+                break;
             case ExprKind::kSubquery:
                 if (worst == Volatility::kImmutable) worst = Volatility::kStable;
                 break;

@@ -18,6 +18,7 @@ struct WindowDefinition;
 /// Names one column of a query, whichever operator computes it; unique within the query.
 using ColumnId = std::uint32_t;
 
+struct Collation;
 struct Expr;
 struct LogicalOp;
 struct PhysicalSubquery;  // physical/plan.h
@@ -60,6 +61,8 @@ enum class ExprKind : std::uint8_t {
     kDefault,      // DEFAULT of an INSERT or UPDATE target, replaced before planning
     kArrayCast,    // children: array, what becomes of each element
     kElement,      // in the second child of kArrayCast: the element
+    kLet,          // children: values that are evaluated once, then the body that refers to them
+    kLetValue,     // a value of the innermost kLet whose body contains it; FieldRef says which
 };
 
 enum class BooleanTestKind : std::uint8_t {
@@ -175,7 +178,8 @@ struct RowCall {
 
 struct FieldRef {
     std::size_t position = 0;
-    std::string name = {};  // only for printing
+    std::string name = {};                 // only for printing
+    const Collation* collation = nullptr;  // only for the binder; null is the default
 };
 
 struct AnyAllCall {

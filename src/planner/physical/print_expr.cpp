@@ -77,6 +77,14 @@ class ExprPrinter {
                                    expr.get<std::shared_ptr<const PhysicalSubquery>>()->number);
             case ExprKind::kCase:
                 return print_case(expr);
+            case ExprKind::kLet: {
+                ExprPrinter of_body(names_);
+                for (std::size_t i = 0; i + 1 < expr.children.size(); ++i)
+                    of_body.let_values_.push_back(child(i));
+                return of_body.print(*expr.children.back());
+            }
+            case ExprKind::kLetValue:
+                return let_values_.at(expr.get<FieldRef>().position);
             case ExprKind::kDistinct: {
                 const Expr& equal = *expr.children[0];
                 return fmt::format("({} IS DISTINCT FROM {})", print(*equal.children[0]),
@@ -147,6 +155,7 @@ class ExprPrinter {
     }
 
     const std::vector<std::string>& names_;
+    std::vector<std::string> let_values_;
 };
 
 }  // namespace

@@ -14,7 +14,7 @@ BindContext::BindContext(BindEnvironment& environment, ParameterTypes& parameter
                                            : uses.use_function(function.spec->oid);
                }, &symbols}),
       names(environment, uses, symbols),
-      row_types(environment.catalog),
+      row_types(environment.catalog, uses),
       ctes(*this),
       policies(*this) {}
 

@@ -2,6 +2,8 @@
 
 #include "planner/bind/resolve.h"
 #include "types/own/own_types.h"
+#include "planner/bind/context/statement_uses.h"
+#include "types/text/collation.h"
 
 namespace aerolith {
 
@@ -9,8 +11,13 @@ std::vector<RowField> RowTypes::fields_of_type(Oid type) const {
     std::vector<RowField> fields;
     if (type < kFirstUserOid) return fields;
     auto add = [&](const std::vector<ColumnDescriptor>& columns) {
-        for (const ColumnDescriptor& column : columns)
-            if (!column.dropped) fields.push_back({column.name, column.type});
+        for (const ColumnDescriptor& column : columns) {
+            if (column.dropped) continue;
+            fields.push_back({column.name, column.type});
+            if (column.collation.empty()) continue;
+            fields.back().collation = find_collation(column.collation);
+            uses_.note_collation();
+        }
     };
     if (const TypePtr composite = catalog_.types().find(type))
         add(composite->attributes);

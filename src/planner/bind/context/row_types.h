@@ -12,12 +12,15 @@ namespace aerolith {
 struct RowField {
     std::string name;
     Type type;
+    const Collation* collation = nullptr;  ///< null is the default
 };
+
+class StatementUses;
 
 /// Which fields a row has: its type says so, or, of a record, what it was made of.
 class RowTypes {
   public:
-    explicit RowTypes(const Catalog& catalog) : catalog_(catalog) {}
+    RowTypes(const Catalog& catalog, StatementUses& uses) : catalog_(catalog), uses_(uses) {}
 
     /// Of a composite type, or the row type of a table; none: it is no such type.
     std::vector<RowField> fields_of_type(Oid type) const;
@@ -29,6 +32,7 @@ class RowTypes {
 
   private:
     const Catalog& catalog_;
+    StatementUses& uses_;
     std::map<ColumnId, std::vector<RowField>> row_fields_;
 };
 

@@ -15,6 +15,7 @@
 #include "planner/bind/resolve.h"
 #include "runtime/stack_depth.h"
 #include "types/type_info.h"
+#include "planner/bind/expr/let.h"
 
 namespace aerolith {
 namespace {
@@ -107,13 +108,15 @@ Result<ExprPtr> bind_case(BindContext& context, const ast::CaseExpr& expr, const
                           ExprPlace place) {
     std::vector<ExprPtr> children, results;
     const SetCalls calls = context.set_calls;
+    Let let;
+    ExprPtr operand;
+    if (expr.operand) operand = TRY(bind_expr(context, *expr.operand, scope, place));
+    if (operand && !context.recorder.is_on()) operand = let.share(std::move(operand));
     for (const ast::CaseWhen& when : expr.whens) {
         ExprPtr condition;
-        SetCalls before = context.set_calls;
-        if (expr.operand) {
-            ExprPtr operand = TRY(bind_expr(context, *expr.operand, scope, place));
-            before = context.set_calls;
-            condition = TRY(make_operator("=", std::move(operand),
+        const SetCalls before = context.set_calls;
+        if (operand) {
+            condition = TRY(make_operator("=", operand->clone(),
                                           TRY(bind_expr(context, *when.condition, scope, place)),
                                           context.coercer, when.location));
         } else {
@@ -146,7 +149,7 @@ Result<ExprPtr> bind_case(BindContext& context, const ast::CaseExpr& expr, const
     all.push_back(std::move(results.back()));
     ExprPtr bound = make_expr(ExprKind::kCase, {type, typmod}, std::move(all), expr.location);
     bound->payload = expr.operand != nullptr;
-    return bound;
+    return std::move(let).around(std::move(bound));
 }
 
 Result<ExprPtr> bind_common(BindContext& context, ExprKind kind, ast::ExprList arguments,

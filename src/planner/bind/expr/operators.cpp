@@ -7,6 +7,7 @@
 #include "planner/bind/expr/sub_links.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
+#include "planner/bind/expr/let.h"
 
 namespace aerolith {
 namespace {
@@ -72,6 +73,45 @@ Result<ExprPtr> bind_between(BindContext& context, const ast::Operator& op, cons
     two.push_back(TRY(range(*op.list[1], *op.list[0])));
     return make_expr(negated ? ExprKind::kAnd : ExprKind::kOr, {type_oid::kBool}, std::move(two),
                      op.location);
+}
+
+ExprPtr boolean_of(ExprKind kind, ExprPtr operand, int location) {
+    std::vector<ExprPtr> child;
+    child.push_back(std::move(operand));
+    return make_expr(kind, {type_oid::kBool}, std::move(child), location);
+}
+
+/// IS [NOT] DISTINCT FROM. Two row constructors are compared field by field.
+Result<ExprPtr> bind_distinct(BindContext& context, const ast::Operator& op, const Scope& scope,
+                              ExprPlace place) {
+    const bool negated = op.op_kind == ast::OperatorKind::kNotDistinct;
+    std::vector<ExprPtr> left, right;
+    if (op.left->is<ast::RowExpr>() && op.right->is<ast::RowExpr>()) {
+        left = TRY(bind_row_fields(context, op.left->as<ast::RowExpr>().fields, scope, place));
+        right = TRY(bind_row_fields(context, op.right->as<ast::RowExpr>().fields, scope, place));
+        if (left.size() != right.size())
+            return Error(SqlState::kSyntaxError, "unequal number of entries in row expressions")
+                .at(op.location);
+    } else {
+        left.push_back(TRY(bind_expr(context, *op.left, scope, place)));
+        right.push_back(TRY(bind_expr(context, *op.right, scope, place)));
+        if (left[0]->is_null_constant() || right[0]->is_null_constant()) {
+            ExprPtr tested = std::move(right[0]->is_null_constant() ? left[0] : right[0]);
+            return boolean_of(negated ? ExprKind::kIsNull : ExprKind::kIsNotNull,
+                              TRY(context.coercer.resolve_unknown(std::move(tested))), op.location);
+        }
+    }
+    std::vector<ExprPtr> tests;
+    for (std::size_t i = 0; i < left.size(); ++i) {
+        ExprPtr equal = TRY(make_operator("=", std::move(left[i]), std::move(right[i]),
+                                          context.coercer, op.location));
+        tests.push_back(boolean_of(ExprKind::kDistinct, std::move(equal), op.location));
+    }
+    if (tests.empty()) tests.push_back(make_constant(Value::boolean(false), op.location));
+    ExprPtr any = tests.size() == 1
+                      ? std::move(tests[0])
+                      : make_expr(ExprKind::kOr, {type_oid::kBool}, std::move(tests), op.location);
+    return negated ? boolean_of(ExprKind::kNot, std::move(any), op.location) : std::move(any);
 }
 
 Result<ExprPtr> bind_any_all(BindContext& context, ExprPtr scalar, ExprPtr array,
@@ -207,6 +247,9 @@ Result<ExprPtr> bind_operator(BindContext& context, const ast::Operator& op, con
         case Kind::kBetweenSymmetric:
         case Kind::kNotBetweenSymmetric:
             return bind_between(context, op, scope, place);
+        case Kind::kDistinct:
+        case Kind::kNotDistinct:
+            return bind_distinct(context, op, scope, place);
         case Kind::kAny:
         case Kind::kAll: {
             ExprPtr scalar = TRY(bind_expr(context, *op.left, scope, place));
@@ -233,6 +276,8 @@ Result<ExprPtr> bind_operator(BindContext& context, const ast::Operator& op, con
     if (op.left) left = TRY(bind_expr(context, *op.left, scope, place));
     ExprPtr right = TRY(bind_expr(context, *op.right, scope, place));
     if (op.op_kind == Kind::kNullIf) {
+        Let let;
+        if (!context.recorder.is_on()) left = let.share(std::move(left));
         ExprPtr equality = TRY(
             make_operator("=", std::move(left), std::move(right), context.coercer, op.location));
         // The result is the first argument as the comparison sees it, so 'a' beside text is text.
@@ -241,26 +286,7 @@ Result<ExprPtr> bind_operator(BindContext& context, const ast::Operator& op, con
         Type type = first->type;
         children.push_back(std::move(equality));
         children.push_back(std::move(first));
-        return make_expr(ExprKind::kNullIf, type, std::move(children), op.location);
-    }
-    if (op.op_kind == Kind::kDistinct || op.op_kind == Kind::kNotDistinct) {
-        if (right->is_null_constant() || left->is_null_constant()) {
-            std::vector<ExprPtr> child;
-            child.push_back(TRY(context.coercer.resolve_unknown(
-                right->is_null_constant() ? std::move(left) : std::move(right))));
-            return make_expr(
-                op.op_kind == Kind::kDistinct ? ExprKind::kIsNotNull : ExprKind::kIsNull,
-                {type_oid::kBool}, std::move(child), op.location);
-        }
-        std::vector<ExprPtr> child;
-        child.push_back(TRY(
-            make_operator("=", std::move(left), std::move(right), context.coercer, op.location)));
-        ExprPtr distinct =
-            make_expr(ExprKind::kDistinct, {type_oid::kBool}, std::move(child), op.location);
-        if (op.op_kind == Kind::kDistinct) return distinct;
-        std::vector<ExprPtr> negated;
-        negated.push_back(std::move(distinct));
-        return make_expr(ExprKind::kNot, {type_oid::kBool}, std::move(negated), op.location);
+        return std::move(let).around(make_expr(ExprKind::kNullIf, type, std::move(children), op.location));
     }
     const std::size_t known_routines = context.uses.routines().size();
     ExprPtr call = TRY(make_operator(full_name, std::move(left), std::move(right), context.coercer,

@@ -7,6 +7,7 @@
 #include "planner/bind/resolve.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "planner/bind/expr/let.h"
 
 namespace aerolith {
 namespace {
@@ -168,7 +169,7 @@ ExprPtr field_of(ExprPtr record, std::size_t position, const RowField& field, in
     std::vector<ExprPtr> child;
     child.push_back(std::move(record));
     ExprPtr value = make_expr(ExprKind::kField, field.type, std::move(child), location);
-    value->payload = FieldRef{position, field.name};
+    value->payload = FieldRef{position, field.name, field.collation};
     return value;
 }
 
@@ -256,10 +257,14 @@ Result<ExprPtr> compare_rows(BindContext& context, std::string_view name, std::v
     }
     // Decided by the first pair that is not equal; a NULL before it leaves the whole unknown.
     std::vector<ExprPtr> steps;
+    std::vector<Let> lets(left.size());
     for (std::size_t i = 0; i + 1 < left.size(); ++i) {
+        left[i] = lets[i].share(std::move(left[i]));
+        right[i] = lets[i].share(std::move(right[i]));
         steps.push_back(TRY(compare("<>", i)));
         steps.push_back(TRY(compare(strictly, i)));
     }
+    const bool is_first_repeatable = lets[0].empty();
     ExprPtr result = TRY(compare(name, left.size() - 1));
     while (!steps.empty()) {
         ExprPtr strict = std::move(steps.back());
@@ -274,9 +279,10 @@ Result<ExprPtr> compare_rows(BindContext& context, std::string_view name, std::v
         branches.push_back(std::move(differs));
         branches.push_back(std::move(strict));
         branches.push_back(std::move(result));
-        result = make_expr(ExprKind::kCase, {type_oid::kBool}, std::move(branches), location);
+        result = std::move(lets[steps.size() / 2])
+                     .around(make_expr(ExprKind::kCase, {type_oid::kBool}, std::move(branches), location));
     }
-    if (left.size() == 1 || name.starts_with('~')) return result;
+    if (left.size() == 1 || !is_first_repeatable || name.starts_with('~')) return result;
     // What the first pair says alone, in a form that an index serves.
     std::vector<ExprPtr> both;
     both.push_back(TRY(compare(name.starts_with('<') ? "<=" : ">=", 0)));

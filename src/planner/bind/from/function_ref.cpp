@@ -11,6 +11,7 @@
 #include "planner/bind/resolve.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
+#include "planner/bind/collations.h"
 
 namespace aerolith {
 namespace {
@@ -195,6 +196,7 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
     auto row_type = row_types.begin();
     for (SetFunctionItem& item : op->items) {
         const std::size_t first_of_item = entry.columns.size();
+        const std::vector<RowField> declared = context.row_types.fields_of_type(*row_type);
         for (OutputColumn& column : item.columns) {
             const bool is_whole = !item.is_defined && !(item.function && item.function->routine);
             const std::vector<RowField> fields = context.row_types.fields_of_type(
@@ -212,6 +214,13 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
                 continue;
             }
             columns.push_back({column, make_column(column.id, column.type)});
+            const auto position = static_cast<std::size_t>(&column - item.columns.data());
+            if (position < declared.size() && declared[position].collation && !context.recorder.is_on()) {
+                ProjectItem& collated = columns.back();
+                collated = {context.new_output(column.name, column.type),
+                            with_collation(std::move(collated.expr), *declared[position].collation)};
+                has_rows = true;
+            }
             // A function of one column is named after its alias.
             bool renamed =
                 one && item.columns.size() == 1 && !ref.alias.name.empty() && defined.empty() &&
@@ -219,7 +228,7 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
                 (!item.function || item.function->spec->columns.empty()) &&
                 (!item.function || !context.row_types.has_columns(item.function->signature.result));
             if (renamed) column.name = entry.alias;
-            entry.columns.push_back({column.name, column.id, column.type, 0});
+            entry.columns.push_back({column.name, columns.back().column.id, column.type, 0});
         }
         context.symbols.name_fields(entry, *row_type++, first_of_item);
     }

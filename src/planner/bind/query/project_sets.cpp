@@ -110,7 +110,8 @@ std::vector<ProjectItem> postpone_set_calls(BindContext& context, SelectLevel& l
         if (has_set(*expr)) {
             for (ExprPtr& child : expr->children)
                 if (child) self(self, child);
-        } else if (!expr->is_constant() && !contains_kind(*expr, ExprKind::kElement)) {
+        } else if (!expr->is_constant() && !contains_kind(*expr, ExprKind::kElement) &&
+                   !contains_kind(*expr, ExprKind::kLetValue)) {
             const OutputColumn column = context.new_output("", expr->type);
             level.targets.push_back(
                 {column, std::exchange(expr, make_column(column.id, column.type))});
