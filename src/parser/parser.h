@@ -39,7 +39,7 @@ class Parser {
     Result<std::vector<RawStatement>> parse(std::string_view sql, bool escapes = false);
     std::vector<Error> take_warnings();
 
-    /// A stored default, check or index expression.
+    /// Parses a text that consists of one expression.
     Result<std::shared_ptr<const ast::Expr>> parse_expression(std::string_view sql);
 
     /// The text of a regtype or of a column's type, such as `numeric(10,2)[]`.

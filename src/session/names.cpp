@@ -128,7 +128,10 @@ class SessionNames final : public ObjectNames {
   private:
     Result<std::vector<std::string>> split(std::string_view text, Named what = Named::kInSchema) {
         std::vector<std::string> parts = TRY(split_name(text, what, session_.database_name()));
-        if (parts.size() > 1) TRY(require_schema_usage(parts[parts.size() - 2], session_));
+        if (parts.size() < 2) return parts;
+        std::string& schema = parts[parts.size() - 2];
+        TRY(require_schema_usage(schema, session_));
+        if (schema == "pg_temp") schema = session_.temporary_schema_name();
         return parts;
     }
     std::string quoted(std::string_view name) const {

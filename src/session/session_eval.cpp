@@ -220,11 +220,13 @@ Result<Oid> SessionEval::relation_oid(std::string_view text) {
         return table ? table->oid : kInvalidOid;
     };
     if (parts.size() >= 2) {
-        TRY(require_schema_usage(parts[parts.size() - 2], session_));
-        const SchemaDescriptor* schema = catalog.find_schema(parts[parts.size() - 2]);
+        const std::string& written = parts[parts.size() - 2];
+        TRY(require_schema_usage(written, session_));
+        const SchemaDescriptor* schema =
+            catalog.find_schema(written == "pg_temp" ? session_.temporary_schema_name() : written);
         if (!schema)
             return error(SqlState::kUndefinedTable, "relation \"{}.{}\" does not exist",
-                         parts[parts.size() - 2], parts.back());
+                         written, parts.back());
         if (Oid found = in_schema(schema->oid, parts.back())) return found;
         return error(SqlState::kUndefinedTable, "relation \"{}.{}\" does not exist", schema->name,
                      parts.back());

@@ -274,6 +274,9 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
                          format_type({type}));
         part.operator_class = name;
     }
+    // Without its class, the printed definition of such an index would be rejected.
+    if (index.method == "gist" && type_info(base_type(part.type).oid).category != 'R')
+        part.operator_class = name;
     return part;
 }
 

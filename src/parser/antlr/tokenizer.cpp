@@ -344,6 +344,14 @@ void Tokenizer::look_ahead() {
             case sql::K_OPERATOR:
                 if (next == sql::LP) token.type = sql::OPERATOR_LA;
                 break;
+            case sql::K_IS:
+            case sql::K_ISNULL:
+            case sql::K_NOTNULL:
+                // The name of a function, unless a PL/pgSQL cursor is declared with IS (query).
+                if (next == sql::LP && i > 0 && tokens_[i - 1].type != sql::RP &&
+                    tokens_[i - 1].type != sql::K_CURSOR)
+                    token.type = sql::IDENT;
+                break;
             case sql::K_WITHOUT:
                 if (next == sql::K_TIME) token.type = sql::WITHOUT_LA;
                 break;

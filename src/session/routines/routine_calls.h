@@ -72,6 +72,7 @@ class RoutineCalls {
     using ArgumentTypes = boost::container::small_vector<Oid, 4>;
 
     Result<ProgramPtr> program_of(const Routine& routine, std::span<const Value> arguments);
+    Result<ProgramPtr> trigger_program(const Routine& routine, const RelationDescriptor& table);
     Status run(plpgsql::Program& program, const Routine& routine, plpgsql::Activation& function);
     Status give_arguments(plpgsql::Activation& function, std::span<Value> arguments);
     Result<Value> result_of(plpgsql::Activation& function, Type wanted);

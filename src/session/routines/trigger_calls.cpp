@@ -111,6 +111,15 @@ void RoutineCalls::set_trigger_facts(const TriggerCall& call, Activation& functi
     set("tg_argv", Value::of<std::string_view>({type_oid::kTextArray}, bytes));
 }
 
+Result<RoutineCalls::ProgramPtr> RoutineCalls::trigger_program(const Routine& routine,
+                                                               const RelationDescriptor& table) {
+    // The row type is part of the cache key, because the plans of the program depend on it.
+    const Value row = Value::null({table.row_type != kInvalidOid ? table.row_type : type_oid::kRecord});
+    ProgramPtr program = TRY(program_of(routine, {&row, 1}));
+    program->trigger_row = table.row_type;
+    return program;
+}
+
 Status RoutineCalls::begin_trigger(const TriggerCall& call, Activation& function) {
     const Program& program = function.program;
     function.result_type = {type_oid::kRecord};
@@ -144,7 +153,7 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
         return error(SqlState::kUndefinedFunction, "function with OID {} does not exist",
                      call.trigger->function);
     const Routine& routine = *found;
-    const ProgramPtr program = TRY(program_of(routine, {}));
+    const ProgramPtr program = TRY(trigger_program(routine, *call.table));
     Activation function(*program, sql_);
     TRY(begin_trigger(call, function));
     {
@@ -179,7 +188,7 @@ Chunk RoutineCalls::fire_quietly(const TriggerCall& call, const Chunk* before, c
     Chunk rows;
     const RoutinePtr routine = session_.catalog().routines().find(call.trigger->function);
     if (!routine || !routine->descriptor.settings.empty()) return rows;
-    const Result<ProgramPtr> program = program_of(*routine, {});
+    const Result<ProgramPtr> program = trigger_program(*routine, *call.table);
     if (!program.ok()) return rows;
     Activation function(**program, sql_);
     if (!begin_trigger(call, function).ok()) return rows;

@@ -97,18 +97,26 @@ std::vector<Value> Activation::row_of(std::uint32_t record) const {
     return {first, first + static_cast<std::ptrdiff_t>(shape->fields.size())};
 }
 
+Type Activation::type_of(std::uint32_t record) const {
+    const Variable& variable = program.variables[record];
+    const bool is_row_of_trigger = (record == program.new_row || record == program.old_row) &&
+                                   program.trigger_row != kInvalidOid &&
+                                   shapes[record] == variable.shapes.front().get();
+    return is_row_of_trigger ? Type{program.trigger_row} : variable.type;
+}
+
 Value Activation::value_of(std::uint32_t number) const {
     const Variable& variable = program.variables[number];
     if (!variable.is_record) return values[variable.slot];
     const Shape* shape = shapes[number];
-    if (!shape || values[shape->existence()].is_null()) return Value::null(variable.type);
+    if (!shape || values[shape->existence()].is_null()) return Value::null(type_of(number));
     RecordBuilder builder(shape->fields.size());
     for (std::size_t i = 0; i < shape->fields.size(); ++i) {
         Value value = values[shape->first + i];
         value.set_type(shape->fields[i].type);
         builder.add(shape->fields[i].name, Vector::constant(value), 0);
     }
-    return Value::of<std::string_view>(variable.type, builder.bytes());
+    return Value::of<std::string_view>(type_of(number), builder.bytes());
 }
 
 Status Place::assign(Activation& function, Value value) const {
@@ -187,7 +195,9 @@ Status Places::assign(Activation& function, const std::vector<RowTypeField>& fie
         }
     }
     if (is_record) {
-        if (row.empty()) row.resize(0);
+        // No row is a row of NULLs, not a NULL record.
+        if (row.empty())
+            for (const RowTypeField& field : fields) row.push_back(Value::null(field.type));
         return function.assign_row(places.front().variable, fields, std::move(row));
     }
     for (std::size_t i = 0; i < places.size(); ++i) {
@@ -203,7 +213,7 @@ Result<bool> FirstRows::push(Chunk& chunk) {
         std::vector<Value>& row = rows.emplace_back();
         for (const Vector& column : chunk.columns) row.push_back(column.value(at));
     }
-    return rows.size() < most_;
+    return drains_ || rows.size() < most_;
 }
 
 std::vector<RowTypeField> fields_of(const Prepared& prepared) {

@@ -1,7 +1,24 @@
 #include "session/routines/plpgsql/program.h"
 #include "types/type_info.h"
+#include "parser/parser.h"
 
 namespace aerolith::plpgsql {
+namespace {
+
+/// Returns the whole text if it has one statement or a syntax error, which prepare() then reports.
+std::vector<std::string_view> split_statements(std::string_view text) {
+    const bool is_blank = text.find_first_not_of(" \t\r\n") == text.npos;
+    if (!is_blank && text.find(';') == text.npos) return {text};
+    const Result<std::vector<RawStatement>> parsed = Parser().parse(text);
+    if (!parsed.ok() || parsed->size() == 1) return {text};
+    std::vector<std::string_view> statements;
+    for (const RawStatement& raw : *parsed)
+        statements.push_back(text.substr(static_cast<std::size_t>(raw.begin),
+                                         static_cast<std::size_t>(raw.length)));
+    return statements;
+}
+
+}  // namespace
 
 /// What names in SQL stand for, from where it stands; notes the records that it reads.
 class EmbeddedSql::Names final : public Variables {
@@ -64,7 +81,7 @@ class EmbeddedSql::Names final : public Variables {
                     {field.name, shape->first + static_cast<std::uint32_t>(i), field.type});
         }
         found.is_record = rest.empty();
-        found.row_type = base_type(variable.type).oid;
+        found.row_type = base_type(function_.type_of(number)).oid;
         if (rest.empty()) found.existence = Place{"", shape->existence(), {type_oid::kBool}};
         if (found.places.empty() && !rest.empty())
             return error(SqlState::kUndefinedColumn, "record \"{}\" has no field \"{}\"",
@@ -232,9 +249,7 @@ Result<std::string> EmbeddedSql::open(Activation& function, std::string name,
     return opened;
 }
 
-Status QueryText::use(
-    Activation& function,
-    const std::function<Status(EmbeddedSql& sql, Activation& values)>& use) const {
+Status QueryText::use(Activation& function, const Use& use, const Use& leading) const {
     if (!is_dynamic) return use(*sql, function);
     const Value text = TRY(sql->evaluate(function));
     if (text.is_null())
@@ -256,8 +271,14 @@ Status QueryText::use(
     inner.tables = function.tables;
     inner.table_names = function.table_names;
     const Scope scope;
-    EmbeddedSql dynamic(std::string(text.as<std::string_view>()), scope);
-    return use(dynamic, inner);
+    const std::vector<std::string_view> statements =
+        leading ? split_statements(text.as<std::string_view>())
+                : std::vector{text.as<std::string_view>()};
+    for (const std::string_view& statement : statements) {
+        EmbeddedSql dynamic(std::string(statement), scope);
+        TRY((&statement == &statements.back() ? use : leading)(dynamic, inner));
+    }
+    return {};
 }
 
 }  // namespace aerolith::plpgsql

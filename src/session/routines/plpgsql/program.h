@@ -67,6 +67,7 @@ struct Program {
     Variables::Conflict conflict = Variables::Conflict::kRefuse;
     std::vector<std::uint32_t> outputs;  // OUT parameters
     std::optional<std::uint32_t> found, new_row, old_row;
+    Oid trigger_row = kInvalidOid;  // the row type of the table that the program was compiled for
     bool is_trigger = false;                             // of a table or of an event
     std::map<std::string, std::uint32_t> trigger_facts;  // tg_op ..., if the body may name one
 
@@ -125,6 +126,8 @@ class Activation {
     Status assign_row(std::uint32_t record, const std::vector<RowTypeField>& fields,
                       std::vector<Value> row);
     Status check_row(std::uint32_t record);
+    /// Returns the declared type, or for NEW and OLD the row type of the trigger's table.
+    Type type_of(std::uint32_t record) const;
     /// Of a record all of it, as one value.
     Value value_of(std::uint32_t variable) const;
     std::vector<Value> row_of(std::uint32_t record) const;
@@ -228,9 +231,10 @@ using SqlPtr = std::unique_ptr<EmbeddedSql>;
 /// are the values of USING.
 class QueryText {
   public:
-    /// Calls `use` with the SQL and the values that it reads.
-    Status use(Activation& function,
-               const std::function<Status(EmbeddedSql& sql, Activation& values)>& use) const;
+    using Use = std::function<Status(EmbeddedSql& sql, Activation& values)>;
+    /// Calls `use` with the SQL and the values that it reads. If `leading` is given, a dynamic text
+    /// may have any number of statements, and `leading` gets all but the last.
+    Status use(Activation& function, const Use& use, const Use& leading = nullptr) const;
 
     SqlPtr sql;  // the query, or what gives its text
     bool is_dynamic = false;
@@ -267,13 +271,17 @@ class Places {
 /// The first rows of a query.
 class FirstRows final : public PushTarget {
   public:
-    explicit FirstRows(std::size_t most) : most_(most) {}
+    /// With `drains`, the query runs to its end and the other rows are discarded.
+    explicit FirstRows(std::size_t most, bool drains = false) : most_(most), drains_(drains) {}
     Result<bool> push(Chunk& chunk) override;
-    std::uint64_t wanted() const override { return std::max(most_ - rows.size(), std::size_t{1}); }
+    std::uint64_t wanted() const override {
+        return drains_ ? UINT64_MAX : std::max(most_ - rows.size(), std::size_t{1});
+    }
     std::vector<std::vector<Value>> rows;
 
   private:
     std::size_t most_;
+    bool drains_;
 };
 
 std::vector<RowTypeField> fields_of(const Prepared& prepared);

@@ -84,9 +84,15 @@ class ExecuteStep final : public Step {
     }
 
     Result<Flow> run(Activation& function) override {
-        TRY(query.use(function, [&](EmbeddedSql& sql, Activation& values) {
+        const auto last = [&](EmbeddedSql& sql, Activation& values) {
             return run(sql, values, function);
-        }));
+        };
+        const auto leading = [&](EmbeddedSql& sql, Activation& values) -> Status {
+            const PreparedPtr prepared = TRY(sql.prepare(values));
+            TRY(execute(sql, *prepared, values, function));
+            return {};
+        };
+        TRY(query.use(function, std::cref(last), std::cref(leading)));
         return Flow::kNext;
     }
 
@@ -103,11 +109,15 @@ class ExecuteStep final : public Step {
         bool is_select = false;
     };
 
+    Result<Outcome> execute(EmbeddedSql& sql, const Prepared& prepared, Activation& values,
+                            Activation& function) const {
+        return prepared.is_query ? run_query(sql, prepared, values)
+                                 : run_other(sql, prepared, values, function);
+    }
+
     Status run(EmbeddedSql& sql, Activation& values, Activation& function) const {
         const PreparedPtr prepared = TRY(sql.prepare(values));
-        const Outcome outcome = prepared->is_query
-                                    ? TRY(run_query(sql, *prepared, values))
-                                    : TRY(run_other(sql, *prepared, values, function));
+        const Outcome outcome = TRY(execute(sql, *prepared, values, function));
         function.row_count = outcome.count;
         if (!query.is_dynamic && prepared->is_query) function.set_found(outcome.count > 0);
         if (into.empty()) return {};
@@ -140,8 +150,9 @@ class ExecuteStep final : public Step {
             return outcome;
         }
         // A change of data runs to its end, whatever is wanted of its rows.
-        FirstRows first(outcome.is_select && !strict ? 1 : 2);
+        FirstRows first(outcome.is_select && !strict ? 1 : 2, query.is_dynamic);
         outcome.count = TRY(sql.run(values, first));
+        if (outcome.is_select && !query.is_dynamic) outcome.count = first.rows.size();
         outcome.rows = std::move(first.rows);
         return outcome;
     }
