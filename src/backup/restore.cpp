@@ -272,7 +272,7 @@ class Restorer {
                     continue;
                 }
                 for (const auto& [key, row] : rows.entries())
-                    if (is_chosen(key)) TRY(transaction.put(key, row, PutKind::kInsertNew));
+                    if (is_chosen(key)) TRY(transaction.put(key, row, PutKind::kReplace));
             }
             TRY(job_.guard(transaction));
             return transaction.commit();

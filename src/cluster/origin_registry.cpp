@@ -2,11 +2,18 @@
 
 namespace aerolith {
 
-OriginRegistry::OutcomePtr OriginRegistry::expect(std::uint64_t number) {
+OriginRegistry::OutcomePtr OriginRegistry::expect(std::uint64_t number,
+ std::optional<CommitTicket> ticket) {
     std::lock_guard lock(mutex_);
     OutcomePtr& outcome = expected_[number];
     if (!outcome) outcome = std::make_shared<Outcome>();
+    outcome->ticket = ticket;
     return outcome;
+}
+
+bool OriginRegistry::is_expected(const Origin& origin) {
+    std::lock_guard lock(mutex_);
+    return find(origin) != nullptr;
 }
 
 void OriginRegistry::forget(std::uint64_t number) {
@@ -30,8 +37,30 @@ void OriginRegistry::placed(std::span<const AppliedOrigin> origins) {
 void OriginRegistry::applied(std::span<const AppliedOrigin> origins) {
     std::lock_guard lock(mutex_);
     for (const auto& [origin, index] : origins) {
-        if (Outcome* outcome = find(origin)) outcome->applied.set();
+        Outcome* outcome = find(origin);
+        if (!outcome) continue;
+        // A leader that strips the conditions from a commit makes an entry without a digest.
+        if (outcome->ticket)
+            decide(*outcome, {origin, {}, index, newest_term_});
+        else
+            outcome->applied.set();
     }
+}
+
+void OriginRegistry::decided(std::span<const CommitDecision> decisions) {
+    std::lock_guard lock(mutex_);
+    for (const CommitDecision& decision : decisions) {
+        if (Outcome* outcome = find(decision.origin)) decide(*outcome, decision);
+    }
+}
+
+void OriginRegistry::decide(Outcome& outcome, const CommitDecision& decision) {
+    const bool took_effect = decision.verdict == CommitVerdict::kCommitted;
+    // After the rejection of an entry with another ticket the commit can still take effect.
+    if (outcome.decided.is_set() || (!took_effect && decision.ticket != outcome.ticket)) return;
+    outcome.decision = decision;
+    if (took_effect) outcome.applied.set();
+    outcome.decided.set();
 }
 
 void OriginRegistry::missed() {

@@ -4,9 +4,10 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <span>
 
-#include "cluster/origin.h"
+#include "cluster/commit_decision.h"
 #include "runtime/wait.h"
 
 namespace aerolith {
@@ -22,17 +23,25 @@ class OriginRegistry {
         Event applied;                        ///< set once the entry is visible here
         std::atomic<std::uint64_t> index{0};  ///< where it is in the log, before it is visible
         std::atomic<bool> missed{false};      ///< or it may be, and nobody saw it
+        // Of a CheckedCommit only
+        std::optional<CommitTicket> ticket;
+        /// Set once an entry with this origin has taken effect or has used up the ticket.
+        Event decided;
+        CommitDecision decision;  ///< valid once `decided` is set
     };
     using OutcomePtr = std::shared_ptr<Outcome>;
 
-    /// Before the entry is asked for; forget() ends it.
-    OutcomePtr expect(std::uint64_t number);
+    /// Before the entry is asked for; forget() ends it. `ticket`: of a CheckedCommit.
+    OutcomePtr expect(std::uint64_t number, std::optional<CommitTicket> ticket = {});
     void forget(std::uint64_t number);
+    bool is_expected(const Origin& origin);
 
     /// By the replica, before the entries with these origins are visible.
     void placed(std::span<const AppliedOrigin> origins);
     /// And once they are.
     void applied(std::span<const AppliedOrigin> origins);
+    /// By the replica, once the effects of these CheckedCommit entries are visible.
+    void decided(std::span<const CommitDecision> decisions);
     /// Entries were not applied one by one: the state has been replaced by a later one.
     void missed();
 
@@ -50,6 +59,7 @@ class OriginRegistry {
   private:
     /// nullptr: of another node, or nobody waits for it.
     Outcome* find(const Origin& origin);
+    static void decide(Outcome& outcome, const CommitDecision& decision);
 
     const std::uint64_t node_;
     std::mutex mutex_;

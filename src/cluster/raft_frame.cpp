@@ -22,6 +22,7 @@ std::string encode_frame(const RaftFrame& frame) {
     for (const std::string& evidence : frame.evidence) writer.put(std::string_view(evidence));
     writer.put(frame.rest);
     writer.put(std::string_view(frame.backing));
+    if (frame.deposed != 0) writer.put(frame.deposed);
     return writer.take();
 }
 
@@ -46,6 +47,7 @@ Result<RaftFrame> decode_frame(std::string_view bytes) {
         frame.evidence.emplace_back(TRY(reader.get_string()));
     frame.rest = TRY(reader.get<RaftRest>());
     frame.backing = TRY(reader.get_string());
+    if (!reader.at_end()) frame.deposed = TRY(reader.get<RaftTerm>());
     return frame;
 }
 

@@ -36,11 +36,13 @@ struct RaftFrame {
     RaftRest rest = RaftRest::kNone;
     /// In byzantine mode an encoded Backing.
     std::string backing;
+    /// In byzantine mode: the sender no longer follows the leader of this term. 0: none.
+    RaftTerm deposed = 0;
 };
 
 /// Version(u8) sent_at(i64) echo_term(u64) echo(i64) released(u8) count(u32) message(u32 size,
 /// bytes)* certified(u64) count(u32) statement* count(u32)
-/// evidence(u32 size, bytes)* rest(u8) backing(u32 size, bytes).
+/// evidence(u32 size, bytes)* rest(u8) backing(u32 size, bytes) [ deposed(u64) ].
 std::string encode_frame(const RaftFrame& frame);
 /// Survives any input.
 Result<RaftFrame> decode_frame(std::string_view bytes);

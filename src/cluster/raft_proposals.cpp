@@ -8,18 +8,28 @@ Error lost_proposal() {
         .hint("The transaction might succeed if retried.");
 }
 
+Error rejected_commit() {
+    return Error(SqlState::kSerializationFailure,
+                 "could not serialize access because the replicas rejected the commit")
+        .hint("The transaction might succeed if retried.");
+}
+
 void RaftProposals::add(RaftIndex index, RaftTerm term, Replica::OnApplied done) {
     pending_[index] = {term, std::move(done)};
 }
 
-void RaftProposals::applied(RaftIndex index, RaftTerm term) {
+void RaftProposals::applied(RaftIndex index, RaftTerm term, bool is_rejected) {
     // Terms never fall along a log: behind an entry of a later term there are none of earlier ones.
     for (auto next = pending_.begin(); next != pending_.end();) {
         const bool here = next->first == index && next->second.term == term;
         if (!here && next->first > index && next->second.term >= term) return;
         Replica::OnApplied done = std::move(next->second.done);
         next = pending_.erase(next);
-        if (done) done(here ? Status() : Status(lost_proposal()));
+        if (!done) continue;
+        if (here)
+            done(is_rejected ? Status(rejected_commit()) : Status());
+        else
+            done(Status(lost_proposal()));
     }
 }
 

@@ -13,8 +13,8 @@ class RaftProposals {
   public:
     void add(RaftIndex index, RaftTerm term, Replica::OnApplied done);
     /// The entry at the index has been applied: settles the proposal there and those that its term
-    /// rules out.
-    void applied(RaftIndex index, RaftTerm term);
+    /// rules out. `is_rejected`: the entry is a checked commit that had no effect.
+    void applied(RaftIndex index, RaftTerm term, bool is_rejected = false);
     /// Nobody will know any more of those up to the index.
     void give_up(RaftIndex last, const Error& error);
 
@@ -28,5 +28,7 @@ class RaftProposals {
 
 /// A proposal that cannot happen any more.
 Error lost_proposal();
+/// Returns the error, 40001, of a checked commit that the replicas have rejected.
+Error rejected_commit();
 
 }  // namespace aerolith

@@ -21,7 +21,7 @@ RaftReplica::RaftReplica(RaftReplicaOptions options, MvccStore& store, LogStore&
       store_(store),
       runtime_(runtime),
       send_(std::move(send)),
-      machine_(options_.raft.group, store),
+      machine_(options_.raft.group, store, options_.signing.guards),
       storage_(options_.raft.group, log),
       gate_(options_.signing, options_.raft.group, options_.raft.self),
       kept_limit_(options_.kept_bytes),
@@ -150,6 +150,11 @@ RaftStatus RaftReplica::status() const {
     return status_;
 }
 
+AppliedPosition RaftReplica::applied_position() const {
+    std::lock_guard lock(mutex_);
+    return {suspended_.load() ? 0 : published_index_, status_.configuration};
+}
+
 CertificateStatus RaftReplica::certificate() const {
     std::lock_guard lock(mutex_);
     return certificate_;
@@ -232,9 +237,13 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
         gate_.take(frame.statements);
         gate_.take_backing(from, frame.backing);
     }
+    if (frame.deposed != 0)
+        take_complaint({frame.deposed, 0, fmt::format("node {} has deposed it", from), from});
     hear_of_rest(from, frame);
     for (RaftMessage& message : frame.messages) {
-        if (message.from != from || too_early_to_vote(message) || !gate_.admit(message)) continue;
+        if (message.from != from || too_early_to_vote(message) || is_from_deposed(message) ||
+            !gate_.admit(message))
+            continue;
         for (RaftMessage& before : gate_.forerunners()) take(core_->receive(std::move(before)));
         const bool of_leader = std::holds_alternative<AppendEntries>(message.body) ||
                                std::holds_alternative<InstallSnapshot>(message.body);
@@ -410,10 +419,17 @@ void RaftReplica::apply_committed() {
         is_applying_ = false;
         applied_index_.store(machine_.applied().index);
         if (options_.on_applied) options_.on_applied();
+        const std::vector<CommitDecision> rejections = machine_.take_rejections();
         for (std::size_t i = begin; i < next; ++i) {
             if (committed[i].entry.kind == RaftEntryKind::kCommand)
                 note_evidence(*committed[i].entry.data);
-            proposals_.applied(committed[i].index, committed[i].entry.term);
+            proposals_.applied(committed[i].index, committed[i].entry.term,
+                               std::ranges::binary_search(rejections, committed[i].index, {},
+                                                          &CommitDecision::index));
+        }
+        for (const CommitDecision& rejection : rejections) {
+            if (rejection.verdict == CommitVerdict::kTimestampTooLow)
+                enqueue([this, rejection] { dispute_timestamp(rejection); });
         }
     }
 }
@@ -424,7 +440,7 @@ void RaftReplica::publish() {
     is_outside_.store(is_outside);
     const RaftTerm term = status.term;
     const bool caught_up = (is_outside || machine_.applied().term == term) && !suspended_.load();
-    const Leadership next{term, caught_up ? status.leader : 0};
+    const Leadership next{term, caught_up && !is_deposed() ? status.leader : 0};
     const bool leads = next.leader == self();
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     const ReplicationMode mode = options_.signing.replication.mode;
@@ -445,6 +461,7 @@ void RaftReplica::publish() {
         leadership_ = next;
         followed_at_ = followed;
         status_ = std::move(status);
+        published_index_ = machine_.applied().index;
         if (gate_.signs()) certificate_ = gate_.certificate();
         if (convicted_.size() != gate_.convicted().size()) {
             for (const auto& [node, evidence] : gate_.convicted()) {
@@ -454,6 +471,7 @@ void RaftReplica::publish() {
         }
     }
     if (options_.on_conviction) std::ranges::for_each(new_convictions, options_.on_conviction);
+    if (on_position_) on_position_();
     if (!changed) return;
     for (const auto& listener : listeners_) listener(next);
 }

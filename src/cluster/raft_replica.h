@@ -16,6 +16,20 @@
 
 namespace aerolith {
 
+/// A member has stopped following the leader of a term; see RaftReplica::depose().
+struct Deposition {
+    RaftTerm term = 0;
+    RaftNode leader = 0;  ///< 0: unknown
+    std::string reason;
+    RaftNode reported_by = 0;  ///< 0: this member has caught the leader itself
+};
+
+/// How far a member has applied its log, and who votes according to that log.
+struct AppliedPosition {
+    RaftIndex index = 0;  ///< 0 while the member's state is being replaced
+    RaftConfiguration members;
+};
+
 struct RaftReplicaOptions {
     RaftOptions raft;
     /// Called on the replica's thread when the log goes on behind what this member has: the node
@@ -26,6 +40,8 @@ struct RaftReplicaOptions {
     std::function<void(RaftIndex last)> need_parts;
     /// Somebody is proven to have lied; called on the replica's thread.
     std::function<void(const Evidence&)> on_conviction;
+    /// Called on the replica's thread, at most once per term.
+    std::function<void(std::uint64_t group, const Deposition&)> on_deposition;
     /// When another node was last heard of, by part of a frame; monotonic nanoseconds. Who is in
     /// the middle of sending something long is not taken for gone.
     std::function<std::int64_t(RaftNode)> heard_at = [](RaftNode) { return INT64_MIN / 2; };
@@ -158,6 +174,23 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     Result<std::set<RaftNode>> accused() const;
     /// REQUIRES: it convicts, in whatever group it was found. Thread-safe.
     void convict(const Evidence& evidence);
+
+    // --- Transactions in byzantine mode. Thread-safe.
+    /// Stops following the leader of the term and asks the other members to do the same. Does nothing
+    /// if that term is over. `reason` is for the server log.
+    void depose(RaftTerm term, std::string reason);
+    /// Signs, as the leader of the term, that the entry at the index is the origin's commit.
+    SignedStatement attest_commit(RaftTerm term, RaftIndex index, const Origin& origin) const;
+    /// Convicts the signer if a log that it has signed contradicts the attestation.
+    void dispute_commit(const SignedStatement& attestation);
+    /// Returns an index at or above every entry whose certificate this member has confirmed.
+    RaftIndex certified_index() const { return certified_index_.load(); }
+    AppliedPosition applied_position() const;
+    /// `listener` runs on the replica's thread whenever applied_position() may have changed.
+    /// REQUIRES: before start().
+    void on_position(std::function<void()> listener) { on_position_ = std::move(listener); }
+    const SigningGuards& guards() const { return options_.signing.guards; }
+
     std::uint64_t group() const { return options_.raft.group; }
     RaftIndex applied_index() const { return applied_index_.load(); }
     /// How many entries it has been given to propose since it began.
@@ -328,6 +361,15 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void record_evidence();
     void publish();
 
+    void take_complaint(Deposition deposition);
+    bool is_deposed() const { return deposed_term_ != 0 && deposed_term_ == hard_state_.term; }
+    bool is_from_deposed(const RaftMessage& message) const;
+    void complain();
+    void dispute_timestamp(const CommitDecision& decision);
+    /// Returns the entries, in ascending order, with a segment of the term that covers them.
+    std::optional<Evidence> evidence_of_entries(RaftTerm term,
+                                                const std::vector<RaftIndex>& indexes) const;
+
     RaftReplicaOptions options_;
     MvccStore& store_;
     Runtime& runtime_;
@@ -338,6 +380,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::uint64_t replayed_ = 0;
     bool began_empty_ = false;
     std::vector<std::function<void(Leadership)>> listeners_;
+    std::function<void()> on_position_;
 
     mutable std::mutex mutex_;
     Inbox inbox_;                             // under mutex_
@@ -345,6 +388,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     RaftStatus status_;                       // under mutex_
     CertificateStatus certificate_;           // under mutex_
     std::map<RaftNode, Evidence> convicted_;  // under mutex_
+    RaftIndex published_index_ = 0;           // applied, as of status_; under mutex_
     Leadership leadership_;                   // under mutex_
     std::int64_t followed_at_ = 0;            // by a quorum, while it leads; under mutex_
     /// Of a leader, by member: its last message without the entries, to be said again while the
@@ -363,6 +407,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::atomic<RaftTerm> lease_term_{0};
     std::atomic<std::int64_t> lease_until_{0};
     std::atomic<RaftIndex> applied_index_{0};
+    std::atomic<RaftIndex> certified_index_{0};
     std::atomic<std::uint64_t> proposed_{0};
     std::atomic<RaftIndex> flushed_index_{0};    // the store has it for good
     std::atomic<RaftIndex> droppable_index_{0};  // and the log needs it no more
@@ -419,6 +464,10 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::vector<SignedStatement> gossip_;
     std::int64_t gossip_at_ = 0;
     std::int64_t gossip_again_at_ = 0;
+    RaftTerm deposed_term_ = 0;
+    RaftNode banned_ = 0;            // the leader of that term
+    std::int64_t banned_until_ = 0;  // monotonic nanoseconds, as the next
+    std::int64_t complain_at_ = 0;
 
     bool is_stepped_ = false;  // under mutex_
     /// Its own, for who is woken wants mutex_ at once.

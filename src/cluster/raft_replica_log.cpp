@@ -109,6 +109,7 @@ Status RaftReplica::recover(RecoveredLog log) {
     delivered_ = persisted.applied;
     least_state_.store(persisted.first_index - 1);
     applied_index_.store(persisted.applied);
+    certified_index_.store(gate_.highest_certified());
     flushed_index_.store(persisted.applied);
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     votes_from_ = hard_state_.term > 1 ? now + nanos(options_.raft.election_timeout) : now;

@@ -39,7 +39,7 @@ void RaftReplica::entry(RaftIndex index, std::function<void(Result<RaftBytes>)> 
     });
 }
 
-/// Later commits are later in the log.
+/// Later commits are later in the log, but for those that the replicas have rejected.
 void RaftReplica::find_commit(Timestamp commit, std::function<void(Result<RaftIndex>)> then) {
     enqueue([this, commit, then = std::move(then)] {
         RaftIndex index = machine_.applied().index;

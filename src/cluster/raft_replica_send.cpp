@@ -107,6 +107,8 @@ void RaftReplica::send_messages() {
     }
     gate_.prepare_own();
     gate_.sign();
+    // Before a confirmation leaves: ReadQuorum relies on it.
+    if (gate_.has_two_phases()) certified_index_.store(gate_.highest_certified());
     std::erase_if(outbox_, [](const auto& each) { return each.second.empty(); });
     if (!outbox_.empty()) {
         std::lock_guard lock(mutex_);

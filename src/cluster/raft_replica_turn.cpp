@@ -14,7 +14,7 @@ void RaftReplica::begin_turn() {
     record_evidence();
     propose_waiting();
     if (is_time_to_tick()) {
-        if (core_->leads() && members_are_there()) core_->keep_lead();
+        if (core_->leads() && !is_deposed() && members_are_there()) core_->keep_lead();
         take(core_->tick());
     }
     say_awake();
@@ -89,6 +89,7 @@ void RaftReplica::end_turn() {
     publish();
     announce_commit();
     send_messages();
+    if (is_deposed()) complain();
     if (is_resting() || is_outside())
         judge_stored_evidence();
     else

@@ -58,7 +58,7 @@ Status forget_cluster(MvccStore& store, const SalvagedLog& salvaged) {
     for (const std::string_view names :
          {kAppliedPrefix, kShardMap, kMemberPrefix, kEvidencePrefix, kStandingPrefix, kLabelsPrefix,
           kVersion, kReplication, kPartPrefix, kDigestsPrefix, kPlacedPrefix, kPlacesChanged,
-          kLostRows})
+          kLostRows, kCommitSlotPrefix, kTableLocksPrefix})
         batch.erase_states(names);
     batch.put_state(applied(kLocalGroup), encode_applied({salvaged.index, salvaged.commit}));
     TRY(batch.commit());

@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "cluster/commands/list.h"
+#include "cluster/commit_checker.h"
 #include "cluster/origin_registry.h"
 #include "cluster/shard_map.h"
 #include "cluster/state_names.h"
@@ -16,6 +17,18 @@ namespace {
 bool ends_batch(const LogRecord& entry) {
     return entry.kind == LogRecordKind::kEntry &&
            (takes_digests(entry.data) || places_rows(entry.data));
+}
+
+bool is_checked(const LogRecord& entry) {
+    return entry.kind == LogRecordKind::kEntry && is_checked_commit(entry.data);
+}
+
+/// A verdict must not depend on how a replica cuts its batches. CommitChecker sees the store and the
+/// simple checked commits of its batch, and nothing else that the batch has written.
+bool may_share_batch(const LogRecord& entry, const LogRecord& next) {
+    if (!is_checked(entry)) return !is_checked(next) && !ends_batch(entry);
+    return is_checked(next) && !CommitChecker::needs_own_batch(entry.data) &&
+           !CommitChecker::needs_own_batch(next.data);
 }
 
 }  // namespace
@@ -73,7 +86,7 @@ Status StateMachine::apply(std::span<const LogRecord> entries, const HeadOf& hea
     while (!entries.empty()) {
         std::size_t count = 1;
         while (!is_large(entries[0]) && count < entries.size() && !is_large(entries[count]) &&
-               !ends_batch(entries[count - 1]))
+               may_share_batch(entries[count - 1], entries[count]))
             ++count;
         TRY(apply_batch(entries.first(count),
                         head_of ? head_of(entries[count - 1].index) : Digest{}));
@@ -99,9 +112,16 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     std::size_t originated = 0, dropped = 0;
     std::set<std::uint64_t> begun{group_};
     bool map_changed = false;
+    std::optional<CommitChecker> checker;
+    std::vector<CommitDecision> decisions;
+    if (is_checked(entries[0])) checker.emplace(store_, context, origins_, guards_);
     for (const LogRecord& entry : entries) {
         context.set_index(entry.index);
-        if (entry.kind == LogRecordKind::kConfiguration) {
+        if (checker) {
+            decisions.push_back(TRY(checker->apply(entry.data, entry.term)));
+            if (origins_ && decisions.back().verdict == CommitVerdict::kCommitted)
+                origins_->committed_in(entry.term);
+        } else if (entry.kind == LogRecordKind::kConfiguration) {
             next.configuration = TRY(decode_configuration(entry.data));
             next.configuration_index = entry.index;
         } else if (entry.kind == LogRecordKind::kEntry && !entry.data.empty()) {
@@ -129,9 +149,19 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     if (somebody_waits) origins_->placed(context.origins());
     show(applied_.commit, &context.catalog_keys(), context.notifications());
     if (somebody_waits) origins_->applied(context.origins());
+    if (checker) report_decisions(decisions);
     if (map_changed && on_shard_map_) on_shard_map_();
     tell_of_digests(context);
     return {};
+}
+
+void StateMachine::report_decisions(const std::vector<CommitDecision>& decisions) {
+    if (origins_) origins_->decided(decisions);
+    for (const CommitDecision& decision : decisions) {
+        if (decision.verdict != CommitVerdict::kCommitted &&
+            decision.verdict != CommitVerdict::kAbandoned)
+            rejections_.push_back(decision);
+    }
 }
 
 void StateMachine::tell_of_digests(const ApplyContext& context) {

@@ -9,6 +9,8 @@
 
 #include "cluster/applied_state.h"
 #include "cluster/apply_hooks.h"
+#include "cluster/commit_decision.h"
+#include "cluster/signing/signing_guards.h"
 #include "common/assert.h"
 #include "storage/log_store.h"
 #include "storage/mvcc_store.h"
@@ -33,7 +35,8 @@ inline constexpr std::uint64_t kLargeTransaction = 16u << 20;
 /// what is const comes from any.
 class StateMachine {
   public:
-    StateMachine(std::uint64_t group, MvccStore& store) : group_(group), store_(store) {}
+    StateMachine(std::uint64_t group, MvccStore& store, SigningGuards guards = {})
+        : group_(group), store_(store), guards_(guards) {}
 
     /// What the store holds already. REQUIRES: first, and whenever it was replaced.
     Status load();
@@ -59,6 +62,9 @@ class StateMachine {
     /// The entries have happened: a full disk only delays them. Whatever else goes wrong ends the
     /// node, for a restart with its replay is the way out.
     void apply_or_stop(std::span<const LogRecord> entries, const HeadOf& head_of = {});
+
+    /// Returns, in log order, the checked commits that were rejected since the last call.
+    std::vector<CommitDecision> take_rejections() { return std::exchange(rejections_, {}); }
 
     /// Called, by the applying thread or at once, when every commit at or below it is visible and
     /// the node's sessions have been told what it notifies of.
@@ -112,6 +118,7 @@ class StateMachine {
     Status apply_batch(std::span<const LogRecord> entries, const Digest& head);
     Status begin_groups(std::string_view map, RaftIndex made_at, const RaftConfiguration& members,
                         ApplyBatch& batch, std::set<std::uint64_t>& begun);
+    void report_decisions(const std::vector<CommitDecision>& decisions);
     void call_waiters();
     void tell_of_digests(const ApplyContext& context);
     void show(Timestamp timestamp, const std::vector<std::string>* catalog_keys,
@@ -119,7 +126,9 @@ class StateMachine {
 
     std::uint64_t group_;
     MvccStore& store_;
+    SigningGuards guards_;
     AppliedState applied_;
+    std::vector<CommitDecision> rejections_;
     bool has_applied_ = false;  // any entry since construction
     OriginRegistry* origins_ = nullptr;
     Placement* placement_ = nullptr;

@@ -71,4 +71,17 @@ std::string placed(std::string_view start) {
     return std::string(kPlacedPrefix).append(start);
 }
 
+std::string commit_slot(std::uint64_t node, std::uint32_t slot) {
+    std::string name(kCommitSlotPrefix);
+    append_big(name, node);
+    append_big(name, slot);
+    return name;
+}
+
+std::string table_locks(std::uint32_t table) {
+    std::string name(kTableLocksPrefix);
+    append_big(name, table);
+    return name;
+}
+
 }  // namespace aerolith::state_names

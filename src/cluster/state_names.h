@@ -28,6 +28,8 @@ namespace aerolith::state_names {
 //   indexes dropped                     -> index(u64) of the last DropIndex in the log
 //   placed start of the range           -> see encode_range in placement/placed_range.h
 //   places changed                      -> index(u64) of the last PlaceRows in the log
+//   commit slot node(u64) slot(u32)     -> index(u64), see CommitTicket
+//   table locks table(u32)              -> timestamp(u64) for each lock mode, see CommitChecker
 //   lost rows                           -> index(u64) at which this node installed a snapshot
 
 inline constexpr std::string_view kTimestampHighWater = "timestamp";
@@ -48,6 +50,8 @@ inline constexpr std::string_view kIndexesDropped = "indexes dropped";
 inline constexpr std::string_view kPlacedPrefix = "placed ";
 inline constexpr std::string_view kPlacesChanged = "places changed";
 inline constexpr std::string_view kLostRows = "lost rows";
+inline constexpr std::string_view kCommitSlotPrefix = "commit slot ";
+inline constexpr std::string_view kTableLocksPrefix = "table locks ";
 
 std::string applied(std::uint64_t group);
 std::string part(std::uint64_t group, std::uint64_t index);
@@ -60,5 +64,7 @@ std::string standing(std::uint64_t node);
 std::string labels(std::uint64_t node);
 std::string dropped_index(Timestamp commit, std::uint32_t index_id);
 std::string placed(std::string_view start);
+std::string commit_slot(std::uint64_t node, std::uint32_t slot);
+std::string table_locks(std::uint32_t table);
 
 }  // namespace aerolith::state_names

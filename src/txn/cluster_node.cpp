@@ -141,6 +141,12 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
     replica.founder = configuration_.founder;
     replica.log_poll = options_.log_poll;
     replica.signing = {configuration_.replication, configuration_.cluster, signatures_, {}};
+    replica.on_deposition = [this](std::uint64_t group, const Deposition& deposition) {
+        if (!options_.report) return;
+        options_.report(Severity::kWarning,
+                        fmt::format("deposing node {}, the leader of group {} in term {}: {}",
+                                    deposition.leader, group, deposition.term, deposition.reason));
+    };
     groups.before_install = [this] {
         digests_->state_is_replaced();
         if (options_.before_install) options_.before_install();
@@ -254,6 +260,8 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
         transactions.part_sizes.record = *options_.commit_record_bytes;
     transactions.placement_members = [this] { return placement_members(); };
     transactions.shard_writes = options_.shard_writes;
+    if (configuration_.replication.mode == ReplicationMode::kByzantine)
+        transactions.byzantine = &replica();
     transactions.members = [this] {
         std::vector<RaftNode> nodes;
         for (const RaftMember& member : replica().status().configuration)
@@ -268,6 +276,8 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     network_->serve(PeerService::kDigests, *digests_);
     network_->serve(PeerService::kLeader, transactions_->handler());
     network_->serve(PeerService::kRows, rows_->handler());
+    if (PeerHandler* quorum = transactions_->read_quorum())
+        network_->serve(PeerService::kReadQuorum, *quorum);
     if (options_.sessions) network_->serve(PeerService::kSessions, *options_.sessions);
     if (options_.fragments) network_->serve(PeerService::kFragments, *options_.fragments);
     balance_ = std::make_unique<LeaderBalance>(

@@ -14,6 +14,7 @@ namespace aerolith {
 
 class LockOwner;
 class ReadSpans;
+struct CommitConditions;
 struct PreparedHold;
 class WrittenKeys;
 
@@ -36,6 +37,9 @@ struct CommitRequest {
     const PreparedHold* prepares = nullptr;
     /// The id of one that ends with it: then nobody has its locks any more.
     std::string_view ends_prepared;
+    /// See CommitManager::needs_conditions(). The manager adds the ticket.
+    CommitConditions* conditions = nullptr;
+    std::uint64_t* proposed_at = nullptr;  ///< as ProposeOptions::index
 };
 
 /// Hears of the reads of all serializable transactions, also of those that write nothing; so it can let
@@ -82,6 +86,10 @@ class CommitManager {
     virtual void end_serializable(LockOwner& session, Timestamp snapshot) = 0;
     /// Null in a cluster, where who only reads tells nobody.
     virtual ReadJudge* read_judge() { return nullptr; }
+
+    /// Returns whether the replicas check commits, as in byzantine mode. A transaction then has to
+    /// keep a CommitBasis, name versions in its writes, and pass conditions to commit().
+    virtual bool needs_conditions() const { return false; }
 
     /// How many this node has made.
     virtual std::uint64_t commits() const = 0;

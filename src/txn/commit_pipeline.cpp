@@ -1,7 +1,7 @@
 #include "txn/commit_pipeline.h"
 
+#include "cluster/commands/checked_commit.h"
 #include "cluster/commands/notify.h"
-#include "cluster/commands/originated.h"
 #include "cluster/commands/parts.h"
 #include "cluster/commands/timestamp_advance.h"
 #include "cluster/commands/write_transaction.h"
@@ -20,10 +20,7 @@ std::shared_ptr<const ReadSpans> copy_of(const ReadSpans& reads) {
 
 /// Where the WriteTransaction starts in a commit's entry.
 Result<std::size_t> inner_at(std::string_view entry) {
-    const std::size_t origin = load_little<CommandKind>(entry.data()) == CommandKind::kOriginated
-                                   ? OriginatedCommand::kInnerAt
-                                   : 0;
-    std::string_view inner = entry.substr(origin);
+    std::string_view inner = TRY(without_origin(entry));
     if (load_little<CommandKind>(inner.data()) == CommandKind::kCommitParts) {
         ByteReader body(inner.substr(sizeof(CommandKind)));
         inner = TRY(CommitParts::decode(body)).inner;
@@ -88,7 +85,7 @@ Result<Timestamp> CommitPipeline::put_in_order(CommitRequest request) {
             forget_old();
         }
         ProposeOptions options{
-            .sync = request.sync, .quiet = request.quiet, .lends_thread = request.lends_thread};
+            .sync = request.sync, .index = request.proposed_at, .quiet = request.quiet, .lends_thread = request.lends_thread};
         replica_.propose(std::move(request.entry), options, [&](const Status& status) {
             if (!status.ok()) result = status.error().clone();
             applied.set();

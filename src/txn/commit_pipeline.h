@@ -24,7 +24,7 @@ class CommitPipeline final : public CommitManager, ReadJudge {
         : replica_(replica), clock_(clock), oracle_(clock, recovered), prepared_(prepared) {}
 
     Status commit(LockOwner&, CommitRequest request) override;
-    /// The entry may also be an OriginatedCommand with such an entry in it.
+    /// The entry may also be an OriginatedCommand or a CheckedCommit with such an entry in it.
     Result<Timestamp> commit(CommitRequest request);
 
     /// The entry goes into the log after everything proposed before; waits until it has been

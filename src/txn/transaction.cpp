@@ -8,6 +8,7 @@
 #include "common/assert.h"
 #include "storage/mvcc_store.h"
 #include "storage/segments/segment_store.h"
+#include "txn/commit_basis.h"
 #include "txn/commit_manager.h"
 #include "txn/lock_manager.h"
 #include "txn/merged_cursor.h"
@@ -23,12 +24,15 @@ namespace {
 constexpr std::size_t kMaxWriteBytes = std::size_t{2} << 30;
 
 std::string entry_of(const std::vector<std::uint32_t>& dropped_indexes, WriteSet* writes,
-                     auto visit) {
+                     const CommitBasis* basis, auto visit) {
     WriteTransactionBuilder builder(dropped_indexes);
     if (!writes) return builder.take();
     builder.reserve(writes->count(), writes->content_bytes());
     (writes->*visit)([&](WriteEffect effect, std::string_view key, std::string_view row) {
-        builder.add(effect, key, row);
+        if (const auto replaces = basis ? basis->replaced_by(effect, key) : std::nullopt)
+            builder.add(effect, key, row, *replaces);
+        else
+            builder.add(effect, key, row);
     });
     return builder.take();
 }
@@ -36,7 +40,9 @@ std::string entry_of(const std::vector<std::uint32_t>& dropped_indexes, WriteSet
 
 Transaction::Transaction(TransactionManager& manager, SessionSlot& session,
                          TransactionOptions options)
-    : manager_(manager), session_(session), options_(options), memory_(manager.write_memory_) {}
+    : manager_(manager), session_(session), options_(options), memory_(manager.write_memory_) {
+    if (manager.commits_.needs_conditions()) basis_ = std::make_unique<CommitBasis>();
+}
 
 Transaction::~Transaction() {
     rollback();
@@ -317,7 +323,7 @@ Status Transaction::check_room(std::size_t bytes) const {
 }
 
 Status Transaction::check_memory() {
-    return memory_.grow_to(write_bytes() + session_.locks_.bytes());
+    return memory_.grow_to(write_bytes() + session_.locks_.bytes() + (basis_ ? basis_->bytes() : 0));
 }
 
 Status Transaction::put(std::string_view key, std::string_view row, PutKind kind) {
@@ -340,6 +346,7 @@ Status Transaction::put_run(KeySpan span, std::unique_ptr<SortedRun> rows) {
     DEBUG_ASSERT(!has_written_in(span));
     TRY(check_room(rows->bytes()));
     TRY(ensure_writable());
+    if (basis_) basis_->note_new_span(span);
     const bool is_on_its_own = manager_.options_.node == 0;
     write_set_->put_run(std::move(span), std::move(rows), command_, is_on_its_own);
     return check_memory();
@@ -384,6 +391,7 @@ std::vector<std::string> Transaction::catalog_keys() const {
 SavepointId Transaction::savepoint() {
     savepoints_.push_back({next_savepoint_, write_set_ ? write_set_->position() : 0,
                            session_.locks_.position(), dropped_indexes_.size(),
+                           basis_ ? basis_->position() : 0,
                            options_.read_only});
     return next_savepoint_++;
 }
@@ -399,6 +407,7 @@ void Transaction::rollback_to(SavepointId savepoint) {
     auto mark = find_savepoint(savepoint);
     if (write_set_) write_set_->undo_after(mark->undo_position);
     manager_.locks_.release_after(session_.locks_, mark->lock_position);
+    if (basis_) basis_->undo_after(mark->basis_position);
     dropped_indexes_.resize(mark->dropped_indexes);
     options_.read_only = mark->read_only;
     savepoints_.erase(std::next(mark), savepoints_.end());
@@ -455,13 +464,13 @@ Result<bool> Transaction::foresee_commit() {
 
 /// As a WriteTransaction.
 std::string Transaction::effects() const {
-    return entry_of(dropped_indexes_, write_set_.get(), &WriteSet::for_each_final);
+    return entry_of(dropped_indexes_, write_set_.get(), basis_.get(), &WriteSet::for_each_final);
 }
 
 Status Transaction::propose_writes(const CommitOptions& options) {
     CommitRequest request;
     request.entry =
-        entry_of(dropped_indexes_, std::exchange(write_set_, {}).get(), &WriteSet::drain);
+        entry_of(dropped_indexes_, std::exchange(write_set_, {}).get(), basis_.get(), &WriteSet::drain);
     if (request.entry.size() == WriteTransactionBuilder::kEmptyBytes &&
         options.notifications.empty())
         return commit_reads();
@@ -478,6 +487,12 @@ Status Transaction::propose_writes(const CommitOptions& options) {
     if (read_spans_) {
         read_spans_->settle();
         request.read_spans = read_spans_.get();
+    }
+    std::optional<CommitConditions> conditions;
+    if (basis_) {
+        conditions = TRY(basis_->conditions(request.read_spans, snapshot_.timestamp, manager_.rows_,
+                                            session_.cancel_));
+        request.conditions = &*conditions;
     }
     return manager_.commits_.commit(session_.locks_, std::move(request));
 }
@@ -499,6 +514,7 @@ void Transaction::finish() {
     write_set_.reset();
     read_spans_.reset();
     reads_before_.reset();
+    if (basis_) *basis_ = {};
     memory_.release();
 }
 

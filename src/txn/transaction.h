@@ -64,6 +64,7 @@ struct LatestVersion {
     bool exists() const { return source != Source::kNone && !deleted; }
 };
 
+class CommitBasis;
 struct LockName;
 struct PreparedHold;
 struct PreparedTransaction;
@@ -266,6 +267,7 @@ class Transaction {
         std::size_t undo_position;
         std::size_t lock_position;
         std::size_t dropped_indexes;
+        std::size_t basis_position;
         bool read_only;  // what is set after a savepoint lasts as long as that does
     };
 
@@ -276,6 +278,8 @@ class Transaction {
     Status check_memory();
     Status ensure_writable();
     bool locked_for_update(std::string_view key) const;
+    /// Adds the newest version of a row that was just locked to basis_.
+    Status note_locked_row(std::string_view key);
     bool publish_oldest_snapshot();
     /// Keeps the versions of the moment, and of the snapshots that are in use.
     Status protect_past(Timestamp moment, Reach reach);
@@ -305,6 +309,7 @@ class Transaction {
     std::unique_ptr<WriteSet> write_set_;
     std::unique_ptr<ReadSpans> read_spans_;
     std::unique_ptr<ReadSpans> reads_before_;  // those that may turn out to be guarded
+    std::unique_ptr<CommitBasis> basis_;       // in byzantine mode only
     std::vector<SavepointMark> savepoints_;
     SavepointId next_savepoint_ = 1;
     std::vector<Timestamp> pinned_;

@@ -1,3 +1,5 @@
+#include "txn/commit_basis.h"
+#include "txn/commit_manager.h"
 #include "txn/lock_manager.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
@@ -9,8 +11,25 @@ Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode
     ASSERT(active_);
     TRY(check_memory());
     (void)transaction_id();
-    return manager_.locks_.acquire(session_.locks_, LockManager::row_tag(key),
-                                   static_cast<std::uint8_t>(mode), policy, session_.cancel_);
+    const LockOutcome outcome =
+        TRY(manager_.locks_.acquire(session_.locks_, LockManager::row_tag(key),
+                                    static_cast<std::uint8_t>(mode), policy, session_.cancel_));
+    if (basis_ && mode >= RowLockMode::kShare && outcome != LockOutcome::kNotAvailable)
+        TRY(note_locked_row(key));
+    return outcome;
+}
+
+// The caller looks at the row after this, so it sees the noted version or a later one. With a later
+// one the commit fails.
+Status Transaction::note_locked_row(std::string_view key) {
+    if (basis_->has_row(key) || !manager_.rows_.is_on_all_nodes(KeySpan::of_key(key))) return {};
+    RowBuffer row;
+    const MvccStore::Version newest =
+        TRY(manager_.rows_.latest(key, Timestamp{UINT64_MAX}, row, session_.cancel_));
+    // changed_since() overlooks a version that is stored and not yet visible.
+    TRY(manager_.commits_.close(newest.commit, session_.cancel_));
+    basis_->note_row(key, newest.deleted ? Timestamp() : newest.commit);
+    return {};
 }
 
 std::vector<LockName> Transaction::held_locks() {
@@ -45,8 +64,12 @@ bool Transaction::claim_rows(std::span<const std::string_view> keys) {
 Result<LockOutcome> Transaction::lock_relation(Oid relation, RelationLockMode mode,
                                                WaitPolicy policy) {
     ASSERT(active_);
-    return manager_.locks_.acquire(session_.locks_, {LockClass::kRelation, 0, relation},
-                                   static_cast<std::uint8_t>(mode), policy, session_.cancel_);
+    const LockOutcome outcome =
+        TRY(manager_.locks_.acquire(session_.locks_, {LockClass::kRelation, 0, relation},
+                                    static_cast<std::uint8_t>(mode), policy, session_.cancel_));
+    if (basis_ && outcome != LockOutcome::kNotAvailable)
+        basis_->note_table(relation, mode, visible());
+    return outcome;
 }
 
 Result<std::optional<Timestamp>> Transaction::lock_relations(
@@ -56,7 +79,12 @@ Result<std::optional<Timestamp>> Transaction::lock_relations(
     locks.reserve(relations.size());
     for (const auto& [relation, mode] : relations)
         locks.push_back({{LockClass::kRelation, 0, relation}, static_cast<std::uint8_t>(mode)});
-    return manager_.locks_.acquire_all(session_.locks_, locks, session_.cancel_);
+    const std::optional<Timestamp> newest =
+        TRY(manager_.locks_.acquire_all(session_.locks_, locks, session_.cancel_));
+    if (basis_) {
+        for (const auto& [relation, mode] : relations) basis_->note_table(relation, mode, visible());
+    }
+    return newest;
 }
 
 Result<LockOutcome> Transaction::lock_object(LockClass lock_class, std::uint32_t high,

@@ -45,6 +45,7 @@ enum class CommandKind : std::uint16_t {
     kSetLabels = 21,
     kSetVersion = 22,
     kSetReplication = 23,
+    kCheckedCommit = 24,
 };
 
 /// All that applying a command may touch. It has no clock, no random and no files: the same entry
@@ -127,6 +128,8 @@ class ApplyContext {
         if (timestamp > last_commit_) last_commit_ = timestamp;
     }
     Timestamp last_commit() const { return last_commit_; }
+    /// Returns the highest of the marks that the batch has been given, this one included.
+    Timestamp close(Timestamp mark) { return closed_ = std::max(closed_, mark); }
     /// The node's sessions hold nothing any more of what they held.
     void drop_locks(std::uint64_t node) { dropped_.push_back(node); }
     const std::vector<std::uint64_t>& dropped_locks() const { return dropped_; }
@@ -156,6 +159,7 @@ class ApplyContext {
     bool takes_digests_ = false;
     bool has_digests_ = false;
     Timestamp last_commit_;
+    Timestamp closed_;
     std::uint64_t index_ = 0;
     std::vector<AppliedOrigin> origins_;
     std::vector<std::uint64_t> dropped_;

@@ -23,7 +23,8 @@ namespace aerolith {
 template <Command... T>
 struct CommandList {};
 
-/// Every command there is. A new one: its file, its id in command.h, its line here.
+/// Every command but CheckedCommit, which CommitChecker applies. A new one: its file, its id in
+/// command.h, its line here.
 using AllCommands =
     CommandList<WriteTransaction, TimestampAdvance, SequenceAdvance, SequenceForget, DropIndex,
                 SetShardMap, SetMember, OriginatedCommand, Notify, DropLocks, SetEvidence,

@@ -1,7 +1,7 @@
 #include "cluster/commands/parts.h"
 
-#include "cluster/commands/notify.h"
-#include "cluster/commands/originated.h"
+#include "cluster/commands/checked_commit.h"
+#include "cluster/commands/list.h"
 #include "cluster/commands/write_transaction.h"
 #include "cluster/state_names.h"
 
@@ -120,16 +120,12 @@ Result<CommitParts> CommitParts::decode(ByteReader& reader) {
     return command;
 }
 
-Status CommitParts::apply(ApplyContext& context) const {
-    ByteReader reader(TRY(Notify::transaction_of(inner)));
-    TRY(reader.get<CommandKind>());
-    WriteTransaction part = TRY(WriteTransaction::decode(reader));
-    part.dropped_indexes = {};
+Status CommitParts::for_each_part(ApplyContext& context,
+                                  const std::function<Status(std::string_view)>& then) const {
     std::map<std::uint64_t, std::string> begun;  // by group: the beginning of a write
     for (const PartName& name : parts) {
         if (!needs(*this, name.group, context.placement())) continue;
-        part.writes = TRY(next_writes(TRY(writes_of(name, context)), begun[name.group], context));
-        TRY(part.apply(context));
+        TRY(then(TRY(next_writes(TRY(writes_of(name, context)), begun[name.group], context))));
         TRY(context.write_so_far());
     }
     for (const auto& [group, rest] : begun) {
@@ -137,6 +133,18 @@ Status CommitParts::apply(ApplyContext& context) const {
             return error(SqlState::kDataCorrupted, "parts of consensus group {} end within a write",
                          group);
     }
+    return {};
+}
+
+Status CommitParts::apply(ApplyContext& context) const {
+    ByteReader reader(TRY(Notify::transaction_of(inner)));
+    TRY(reader.get<CommandKind>());
+    WriteTransaction part = TRY(WriteTransaction::decode(reader));
+    part.dropped_indexes = {};
+    TRY(for_each_part(context, [&](std::string_view writes) {
+        part.writes = writes;
+        return part.apply(context);
+    }));
     for (const PartName& name : parts)
         context.erase_state(state_names::part(name.group, name.index));
     return apply_entry(inner, context);
@@ -189,12 +197,12 @@ Result<std::vector<PartName>> named_parts(std::string_view entry) {
 }
 
 Result<std::vector<PartName>> needed_parts(std::string_view entry, const Placement* placement) {
-    ByteReader reader(entry);
-    auto kind = TRY(reader.get<CommandKind>());
-    if (kind == CommandKind::kOriginated) {
-        reader = ByteReader(TRY(OriginatedCommand::decode(reader)).inner);
-        kind = TRY(reader.get<CommandKind>());
+    ByteReader reader(TRY(without_origin(entry)));
+    if (is_checked_commit(entry)) {
+        if (reader.at_end()) return std::vector<PartName>();
+        placement = nullptr;  // every replica checks every part
     }
+    const auto kind = TRY(reader.get<CommandKind>());
     if (kind == CommandKind::kDropParts) return TRY(DropParts::decode(reader)).parts;
     if (kind != CommandKind::kCommitParts) return std::vector<PartName>();
     CommitParts command = TRY(CommitParts::decode(reader));

@@ -68,6 +68,10 @@ struct CommitParts {
     void encode(ByteWriter& writer) const;
     static Result<CommitParts> decode(ByteReader& reader);
     Status apply(ApplyContext& context) const;
+    /// Calls `then` with the whole writes of each part that the node needs, and
+    /// ApplyContext::write_so_far() after it. XX001 if a part is missing or has another digest.
+    Status for_each_part(ApplyContext& context,
+                         const std::function<Status(std::string_view writes)>& then) const;
 };
 
 /// Parts that no transaction will name.

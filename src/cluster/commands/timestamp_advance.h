@@ -16,8 +16,12 @@ struct TimestampAdvance {
         return TimestampAdvance{{TRY(reader.get<std::uint64_t>())}};
     }
     Status apply(ApplyContext& context) const {
+        // The mark never falls: CommitChecker rejects commits at or below it.
+        Timestamp mark = high_water;
+        if (const auto stored = TRY(context.read_state(state_names::kTimestampHighWater)))
+            mark = std::max(mark, Timestamp{TRY(ByteReader(*stored).get<std::uint64_t>())});
         std::string value;
-        append_little(value, high_water.value);
+        append_little(value, context.close(mark).value);
         context.put_state(state_names::kTimestampHighWater, value);
         return {};
     }

@@ -43,16 +43,31 @@ Status WriteTransaction::apply(ApplyContext& context) const {
     return {};
 }
 
+Result<EncodedWrite> read_write(ByteReader& reader) {
+    const std::string_view rest = reader.rest();
+    EncodedWrite write;
+    const auto first = TRY(reader.get<std::uint8_t>());
+    write.effect = static_cast<WriteEffect>(first & ~kNamesVersion);
+    if (write.effect > WriteEffect::kInsertPacked) return unknown_effect();
+    if (first & kNamesVersion) write.replaces = Timestamp{TRY(reader.get<std::uint64_t>())};
+    write.key = TRY(reader.get_string());
+    if (write.effect != WriteEffect::kDelete) write.row = TRY(reader.get_string());
+    write.bytes = rest.substr(0, rest.size() - reader.rest().size());
+    return write;
+}
+
 Result<std::optional<FirstWrite>> first_write(std::string_view writes) {
     ByteReader reader(writes);
-    const Result<WriteEffect> effect = reader.get<WriteEffect>();
-    if (!effect.ok()) return std::optional<FirstWrite>();
+    const Result<std::uint8_t> first = reader.get<std::uint8_t>();
+    if (!first.ok() || ((*first & kNamesVersion) && !reader.get<std::uint64_t>().ok()))
+        return std::optional<FirstWrite>();
+    const auto effect = static_cast<WriteEffect>(*first & ~kNamesVersion);
     // Nor kInsertPacked, which would hide its keys from those who place and prove them.
-    if (*effect > WriteEffect::kReplaceKeepingKeys) return unknown_effect();
+    if (effect > WriteEffect::kReplaceKeepingKeys) return unknown_effect();
     const Result<std::string_view> key = reader.get_string();
     if (!key.ok()) return std::optional<FirstWrite>();
     std::size_t row_bytes = 0;
-    if (*effect != WriteEffect::kDelete) {
+    if (effect != WriteEffect::kDelete) {
         const Result<std::uint32_t> size = reader.get<std::uint32_t>();
         if (!size.ok()) return std::optional<FirstWrite>();
         row_bytes = *size;
@@ -113,6 +128,17 @@ void WriteTransactionBuilder::add(WriteEffect effect, std::string_view key, std:
     }
     entry_.append(head, 5).append(key);
     if (!has_row) return;
+    append_little(entry_, static_cast<std::uint32_t>(row.size()));
+    entry_.append(row);
+}
+
+void WriteTransactionBuilder::add(WriteEffect effect, std::string_view key, std::string_view row,
+                                  Timestamp replaces) {
+    entry_.push_back(static_cast<char>(static_cast<std::uint8_t>(effect) | kNamesVersion));
+    append_little(entry_, replaces.value);
+    append_little(entry_, static_cast<std::uint32_t>(key.size()));
+    entry_.append(key);
+    if (effect == WriteEffect::kDelete) return;
     append_little(entry_, static_cast<std::uint32_t>(row.size()));
     entry_.append(row);
 }

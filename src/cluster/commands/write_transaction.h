@@ -10,7 +10,8 @@ namespace aerolith {
 
 /// The effects of one committed transaction.
 ///   body = commit timestamp(u64) dropped indexes(u32) index id(u32)* write*
-///   write = effect(u8) key size(u32) key [row size(u32) row, not for a deletion]
+///   write = effect(u8) [version(u64)] key size(u32) key [row size(u32) row, not for a deletion]
+/// A write has a version if kNamesVersion is set in its effect; see EncodedWrite::replaces.
 struct WriteTransaction {
     static constexpr CommandKind kId = CommandKind::kWriteTransaction;
     /// Where the commit timestamp lies in an entry: it is known last.
@@ -27,11 +28,28 @@ struct WriteTransaction {
 
 Error unknown_effect();
 
+inline constexpr std::uint8_t kNamesVersion = 0x80;
+
+/// One write of a WriteTransaction. The views point into the entry.
+struct EncodedWrite {
+    WriteEffect effect = WriteEffect::kInsertNew;
+    /// The commit timestamp of the row that the write replaces; 0 if the key must have no row. Only
+    /// a CheckedCommit enforces it.
+    std::optional<Timestamp> replaces;
+    std::string_view key, row;
+    std::string_view bytes;  ///< the whole write
+};
+
+/// Reads the next write. Returns an error if it is truncated or has an unknown effect.
+Result<EncodedWrite> read_write(ByteReader& reader);
+
 /// Calls `then(effect, key, row)` with each of the writes; it may fail.
 Status for_each_write(std::string_view writes, const auto& then) {
     ByteReader reader(writes);
     while (!reader.at_end()) {
-        const auto effect = static_cast<WriteEffect>(TRY(reader.get<std::uint8_t>()));
+        const auto first = TRY(reader.get<std::uint8_t>());
+        if (first & kNamesVersion) TRY(reader.get<std::uint64_t>());
+        const auto effect = static_cast<WriteEffect>(first & ~kNamesVersion);
         if (effect > WriteEffect::kInsertPacked) return unknown_effect();
         const std::string_view key = TRY(reader.get_string());
         std::string_view row;
@@ -71,6 +89,8 @@ class WriteTransactionBuilder {
         prefer_huge_pages(entry_.data(), entry_.capacity());
     }
     void add(WriteEffect effect, std::string_view key, std::string_view row);
+    /// Adds a write that names the version it replaces.
+    void add(WriteEffect effect, std::string_view key, std::string_view row, Timestamp replaces);
     std::size_t size() const { return entry_.size(); }
     std::string take() { return std::move(entry_); }
     /// `at`: where the WriteTransaction starts in the entry.

@@ -7,6 +7,7 @@ namespace {
 
 /// How often a wait looks whether whom it has asked still leads.
 constexpr std::chrono::milliseconds kLookAtLeader{20};
+constexpr std::chrono::milliseconds kLookAtApplied{1};
 /// After which an attempt that nobody has answered is taken for lost; a group that has no leader,
 /// and a part that does not get anywhere, are given up.
 constexpr std::chrono::seconds kAnswerPatience{3};
@@ -20,6 +21,13 @@ Error no_group_leader(std::uint64_t group) {
         .hint(
             "A majority of its members must be running and connected. The transaction might "
             "succeed if retried.");
+}
+
+/// A leader answers for its log with its signature, so it proposes nothing else for other nodes.
+bool is_part(std::string_view entry) {
+    ByteReader reader(entry);
+    const Result<CommandKind> kind = reader.get<CommandKind>();
+    return kind.ok() && *kind == StagePart::kId && StagePart::decode(reader).ok();
 }
 
 }  // namespace
@@ -78,6 +86,11 @@ PartService::AttemptPtr PartService::attempt(const Part& part, bool sync) {
     if (leader.leader == 0) return nullptr;
     auto attempt = std::make_shared<Attempt>();
     attempt->asked = leader;
+    std::string entry = part.entry();
+    const std::shared_ptr<RaftReplica> replica = state_->find(part.group);
+    if (replica && replica->replication() == ReplicationMode::kByzantine &&
+        replica->guards().on(SigningGuards::kParts) && leader.leader != state_->self)
+        attempt->digest = digest_of(std::string_view(entry).substr(sizeof(CommandKind)));
     {
         std::lock_guard lock(state_->mutex);
         if (state_->stopped) return nullptr;
@@ -86,13 +99,13 @@ PartService::AttemptPtr PartService::attempt(const Part& part, bool sync) {
     }
     const std::uint64_t id = attempt->id;
     if (leader.leader == state_->self) {
-        propose_here(state_, part.group, part.entry(), sync,
+        propose_here(state_, part.group, std::move(entry), sync,
                      [state = state_, id](std::uint64_t index) { settle(*state, id, index); });
         return attempt;
     }
     ByteWriter message;
     message.put(Kind::kPropose).put(id).put(part.group).put(sync);
-    message.bytes().append(part.entry());
+    message.bytes().append(entry);
     state_->network.send(leader.leader, PeerService::kParts, message.take());
     return attempt;
 }
@@ -102,14 +115,18 @@ Status PartService::complete(const Part& part, AttemptPtr& current, bool sync,
     const Deadline end = Deadline::after(kPartPatience);
     Deadline leaderless = Deadline::after(kLeaderPatience * failure_timeout_scale);
     Deadline patience = Deadline::after(kAnswerPatience);
-    while (!current || current->index == 0) {
+    for (;;) {
+        if (current && current->index != 0) {
+            if (is_staged(part.group, *current, go_on)) return {};
+            current = nullptr;
+        }
         if (leadership(part.group).leader != 0)
             leaderless = Deadline::after(kLeaderPatience * failure_timeout_scale);
         if (!go_on() || leaderless.passed() || end.passed()) return no_group_leader(part.group);
         Event never;
         Event& answered = current ? current->answered : never;
         const bool done = wait(answered, Deadline::after(kLookAtLeader)) == WaitResult::kReady;
-        if (done && current->index != 0) break;
+        if (done && current->index != 0) continue;
         const bool same = current && leadership(part.group) == current->asked;
         if (same && !done && !patience.passed()) continue;
         if (same && done)
@@ -118,7 +135,25 @@ Status PartService::complete(const Part& part, AttemptPtr& current, bool sync,
         current = attempt(part, sync);
         patience = Deadline::after(kAnswerPatience);
     }
-    return {};
+}
+
+// A commit that names a missing or different part would stop every node that applies it.
+bool PartService::is_staged(std::uint64_t group, const Attempt& attempt,
+                            const std::function<bool()>& go_on) {
+    if (!attempt.digest) return true;
+    const std::shared_ptr<RaftReplica> replica = state_->find(group);
+    const Deadline patience = Deadline::after(kAnswerPatience);
+    while (replica->applied_index() < attempt.index) {
+        if (!go_on() || patience.passed()) return false;
+        Event never;
+        (void)wait(never, Deadline::after(kLookAtApplied));
+    }
+    std::string body;
+    const Result<bool> found = store_.get_state(state_names::part(group, attempt.index), body);
+    if (found.ok() && *found && digest_of(body) == *attempt.digest) return true;
+    if (found.ok() && go_on() && !replica->is_suspended())
+        replica->depose(attempt.asked.term, "it reported a part of a transaction that is not in its log");
+    return false;
 }
 
 Result<std::vector<std::uint64_t>> PartService::stage(const std::vector<Part>& parts, bool sync,
@@ -175,7 +210,7 @@ void PartService::received(RaftNode from, std::string_view message) {
     if (!number.ok()) return;
     if (*kind == Kind::kPlaced) return settle(*state_, *id, *number);
     const Result<std::uint8_t> sync = reader.get<std::uint8_t>();
-    if (*kind != Kind::kPropose || !sync.ok()) return;
+    if (*kind != Kind::kPropose || !sync.ok() || !is_part(reader.rest())) return;
     propose_here(state_, *number, std::string(reader.rest()), *sync != 0,
                  [state = state_, from, id = *id](std::uint64_t index) {
                      std::lock_guard lock(state->mutex);

@@ -68,6 +68,8 @@ class PartService final : public PeerHandler, public PartLogs {
         std::uint64_t id = 0;
         Leadership asked;
         std::atomic<std::uint64_t> index{0};  ///< 0: not there
+        /// In byzantine mode: the hash of the part, as the state is to have it.
+        std::optional<Digest> digest;
     };
     using AttemptPtr = std::shared_ptr<Attempt>;
     /// Outlived by no attempt: replicas call back late.
@@ -86,6 +88,9 @@ class PartService final : public PeerHandler, public PartLogs {
     /// Waits for the attempt, and for others that take its place.
     Status complete(const Part& part, AttemptPtr& current, bool sync,
                     const std::function<bool()>& go_on);
+    /// Returns whether the part is where the group's leader has reported it. In byzantine mode this
+    /// waits until this node has applied that entry, and deposes a leader that has lied.
+    bool is_staged(std::uint64_t group, const Attempt& attempt, const std::function<bool()>& go_on);
     /// nullptr: there is nobody to ask just now.
     AttemptPtr attempt(const Part& part, bool sync);
     void give_up(const AttemptPtr& attempt);

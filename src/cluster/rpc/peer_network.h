@@ -20,7 +20,8 @@ enum class PeerService : std::uint8_t {
     kFragments = 5,  ///< parts of plans that other nodes run
     kParts = 6,      ///< parts of transactions on their way to the groups of their shards
     kDigests = 7,    ///< hashes of rows on their way to the log
-    kRows = 8        ///< rows that not all nodes have
+    kRows = 8,       ///< rows that not all nodes have
+    kReadQuorum = 9  ///< byzantine mode: how far the members' logs are certified
 };
 
 /// Why this node does not listen to another. On the wire: never change, never reuse.

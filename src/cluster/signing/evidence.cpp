@@ -1,13 +1,14 @@
 #include "cluster/signing/evidence.h"
 
+#include "cluster/commands/checked_commit.h"
+#include "cluster/signing/row_proof.h"
 #include "common/bytes.h"
 
 namespace aerolith {
 
 namespace {
 
-constexpr std::uint8_t kEvidenceVersion = 1;
-constexpr std::uint32_t kMaxLinks = 1u << 16;
+constexpr std::uint8_t kEvidenceVersion = 2;
 
 /// The head that `longer` implies at the index of `shorter`.
 const Digest* implied_head(const Evidence& evidence, const Statement& shorter,
@@ -50,9 +51,66 @@ bool hides_certificate(const Statement& confirmed, const Statement& vote) {
                std::pair(confirmed.term, confirmed.index);
 }
 
+/// Returns whether the links lead to the segment `second`, and the first one has the first entry.
+bool is_signed_log(const Evidence& evidence) {
+    const Statement& segment = evidence.second.statement;
+    if (segment.kind != StatementKind::kSegment || evidence.links.empty() ||
+        evidence.links.size() > segment.index)
+        return false;
+    Statement before;
+    before.index = segment.index - evidence.links.size();
+    return implied_head(evidence, before, segment) &&
+           evidence.links.front().content == digest_of(evidence.entries.front());
+}
+
+/// A leader's log only grows within its term, and it attests a commit after it has applied it.
+bool attests_other_entry(const Evidence& evidence) {
+    const Statement& attested = evidence.first.statement;
+    if (attested.kind != StatementKind::kCommitted ||
+        attested.index != evidence.second.statement.index - evidence.links.size() + 1)
+        return false;
+    const Result<CheckedCommit> entry = CheckedCommit::of_entry(evidence.entries.front());
+    return !entry.ok() || entry->inner.empty() || name_of_commit(entry->origin) != attested.about;
+}
+
+/// A leader assigns a commit its timestamp and its place in the log in one step.
+bool has_falling_timestamps(const Evidence& evidence) {
+    const auto is_own = [&](const ChainLink& link) {
+        return link.term == evidence.second.statement.term && link.kind == RaftEntryKind::kCommand;
+    };
+    const Digest content = digest_of(evidence.entries[1]);
+    const auto later =
+        std::ranges::find(evidence.links.begin() + 1, evidence.links.end(), content,
+                          &ChainLink::content);
+    if (later == evidence.links.end() || !is_own(evidence.links.front()) || !is_own(*later))
+        return false;
+    const std::optional<Timestamp> first = commit_of(evidence.entries[0]);
+    const std::optional<Timestamp> second = commit_of(evidence.entries[1]);
+    return first && second && *second <= *first;
+}
+
+std::optional<std::string> contradiction_in_log(const Evidence& evidence) {
+    const Statement& first = evidence.first.statement;
+    const Statement& segment = evidence.second.statement;
+    if (first.signer != segment.signer || first.term != segment.term || !is_signed_log(evidence))
+        return std::nullopt;
+    if (evidence.entries.size() == 1 && attests_other_entry(evidence))
+        return "reported a commit that is not in its log";
+    if (evidence.entries.size() == 2 && has_falling_timestamps(evidence))
+        return "gave a commit a timestamp that is not above an earlier one";
+    return std::nullopt;
+}
+
 }  // namespace
 
+Digest name_of_commit(const Origin& origin) {
+    ByteWriter writer;
+    writer.put(origin.node).put(origin.number);
+    return digest_of(writer.bytes());
+}
+
 std::optional<std::string> contradiction(const Digest& context, const Evidence& evidence) {
+    if (!evidence.entries.empty()) return contradiction_in_log(evidence);
     const Statement& first = evidence.first.statement;
     const Statement& second = evidence.second.statement;
     // An acknowledgement names the segment it is for; the segment is the leader's.
@@ -85,6 +143,11 @@ std::string encode_evidence(const Evidence& evidence) {
         append_little(bytes, link.kind);
         bytes.append(bytes_of(link.content));
     }
+    append_little(bytes, static_cast<std::uint8_t>(evidence.entries.size()));
+    for (const std::string& entry : evidence.entries) {
+        append_little(bytes, static_cast<std::uint32_t>(entry.size()));
+        bytes.append(entry);
+    }
     return bytes;
 }
 
@@ -101,7 +164,7 @@ Result<Evidence> decode_evidence(std::string_view bytes) {
     };
     TRY(read_digest(evidence.implied));
     const auto count = TRY(reader.get<std::uint32_t>());
-    if (count > kMaxLinks) return Error(SqlState::kProtocolViolation, "evidence is too long");
+    if (count > Evidence::kMaxLinks) return Error(SqlState::kProtocolViolation, "evidence is too long");
     for (std::uint32_t i = 0; i < count; ++i) {
         ChainLink link;
         link.term = TRY(reader.get<RaftTerm>());
@@ -109,6 +172,8 @@ Result<Evidence> decode_evidence(std::string_view bytes) {
         TRY(read_digest(link.content));
         evidence.links.push_back(link);
     }
+    for (auto left = TRY(reader.get<std::uint8_t>()); left > 0; --left)
+        evidence.entries.emplace_back(TRY(reader.get_string()));
     return evidence;
 }
 

@@ -1,5 +1,6 @@
 #include "cluster/signing/row_proof.h"
 
+#include "cluster/commands/checked_commit.h"
 #include "cluster/commands/list.h"
 
 namespace aerolith {
@@ -16,7 +17,8 @@ Result<std::string_view> unwrapped(std::string_view entry) {
         ByteReader reader(entry);
         switch (TRY(reader.get<CommandKind>())) {
             case CommandKind::kOriginated:
-                entry = TRY(OriginatedCommand::decode(reader)).inner;
+            case CommandKind::kCheckedCommit:
+                entry = TRY(without_origin(entry));
                 break;
             case CommandKind::kCommitParts:
                 entry = TRY(CommitParts::decode(reader)).inner;
@@ -63,13 +65,11 @@ Result<RowWrite> proven_write(std::string_view entry, const RowProof& proof) {
     std::optional<RowWrite> found;
     ByteReader reader(writes);
     while (!reader.at_end()) {
-        const auto effect = TRY(reader.get<WriteEffect>());
-        const std::string_view key = TRY(reader.get_string());
-        std::string_view row;
-        if (effect != WriteEffect::kDelete) row = TRY(reader.get_string());
-        if (key != proof.key) continue;
-        const bool deleted = effect == WriteEffect::kDelete || effect == WriteEffect::kMove;
-        found = RowWrite{transaction.commit, deleted, std::string(row)};
+        const EncodedWrite write = TRY(read_write(reader));
+        if (write.key != proof.key) continue;
+        const bool deleted =
+            write.effect == WriteEffect::kDelete || write.effect == WriteEffect::kMove;
+        found = RowWrite{transaction.commit, deleted, std::string(write.row)};
     }
     if (!found) return not_proven("the transaction did not write the row");
     return std::move(*found);

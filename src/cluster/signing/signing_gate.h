@@ -116,6 +116,11 @@ class SigningGate {
 
     /// Nothing beyond it may be applied.
     RaftIndex certified() const;
+    /// Returns the end of the highest certificate, which no quorum may have confirmed yet.
+    RaftIndex highest_certified() const { return std::max(certified_, confirmed_); }
+    /// Returns a segment of the term, as both statements, with the links from the entry at `first`
+    /// to its end, which is at or after `last`. Returns nullopt if this member has no such segment.
+    std::optional<Evidence> signed_range(RaftTerm term, RaftIndex first, RaftIndex last) const;
     /// What leaders and voters have said lately, for other members to hold against what they heard.
     std::vector<SignedStatement> heard_lately() const;
     /// Another member's evidence, which may be none.

@@ -45,6 +45,8 @@ void SigningGate::take(const std::vector<SignedStatement>& statements) {
             case StatementKind::kCertAck:
                 certacks_.add(each);
                 break;
+            case StatementKind::kCommitted:
+                break;  // it counts only within evidence
         }
     }
     certify();
@@ -125,6 +127,21 @@ void SigningGate::compare_with_chain(const SignedStatement& segment) {
         if (contradiction(context_, evidence)) convict(std::move(evidence));
         return;
     }
+}
+
+std::optional<Evidence> SigningGate::signed_range(RaftTerm term, RaftIndex first,
+                                                  RaftIndex last) const {
+    if (!chain_.at(first)) return std::nullopt;
+    for (auto each = segments_.lower_bound({term, last, 0}); each != segments_.end(); ++each) {
+        const Statement& said = each->second.statement;
+        if (said.term != term || said.index - first >= Evidence::kMaxLinks) break;
+        if (!chain_.at(said.index) || !agrees(said)) continue;
+        Evidence evidence{each->second, each->second, *chain_.head_at(first - 1), {}};
+        for (RaftIndex index = first; index <= said.index; ++index)
+            evidence.links.push_back(*chain_.at(index));
+        return evidence;
+    }
+    return std::nullopt;
 }
 
 bool SigningGate::admit(RaftMessage& message) {

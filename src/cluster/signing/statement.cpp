@@ -38,7 +38,7 @@ Result<Statement> read_plain(ByteReader& reader) {
     if (TRY(reader.get<std::uint8_t>()) != kStatementVersion) return malformed();
     Statement statement;
     statement.kind = TRY(reader.get<StatementKind>());
-    if (statement.kind < StatementKind::kSegment || statement.kind > StatementKind::kCertAck)
+    if (statement.kind < StatementKind::kSegment || statement.kind > StatementKind::kCommitted)
         return malformed();
     statement.signer = TRY(reader.get<RaftNode>());
     statement.term = TRY(reader.get<RaftTerm>());

@@ -14,6 +14,7 @@ enum class StatementKind : std::uint8_t {
     kAck = 2,      ///< a member: up to index, with this head, it is durable here, in this term
     kVote = 3,     ///< a voter: my vote of the term is the candidate's; this is where my log ends
     kCertAck = 4,  ///< a member: that a quorum has acknowledged index and head is durable here
+    kCommitted = 5,  ///< a leader: in my term the entry at index is the commit that `about` names
 };
 
 /// What a member of a group says of its log and can be held to. A head says everything before it

@@ -19,13 +19,19 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
       origins_(source.self()),
       service_({source, replica, store, runtime.clock, *options.map, options.parts,
                 options.part_sizes, options.shard_bytes, options.shard_writes, options.placement,
-                std::move(options.placement_members), options.rows},
+                std::move(options.placement_members), options.rows, options.byzantine},
                network, std::move(options.members), options.times),
       client_(source, network, service_, replica, options.patience, runtime.random.next()),
       locks_(client_, origins_, [this] { wake(); }),
       commits_(client_, locks_, replica, origins_, first_commit_number(runtime.clock),
                2 * options.part_sizes.part),
       sequences_(client_) {
+    if (options.byzantine) {
+        quorum_ = std::make_unique<ReadQuorum>(*options.byzantine, network, runtime.random.next());
+        client_.distrust_leader(*options.byzantine, *quorum_);
+        byzantine_ = std::make_unique<ByzantineCommits>(commits_, client_, locks_, origins_,
+                                                        *options.byzantine, store, *quorum_);
+    }
     replica.set_origins(&origins_);
     source.on_change([this](const Leadership& leadership) { changed(leadership); });
 }
@@ -56,6 +62,7 @@ void ClusterTransactions::start() {
 void ClusterTransactions::stop() {
     service_.stop();
     client_.stop();
+    if (quorum_) quorum_->stop();
     std::unique_ptr<Service> gateway, leader;
     {
         std::lock_guard lock(mutex_);
@@ -69,14 +76,14 @@ Status ClusterTransactions::place_shards(std::span<const ShardStart> starts, Can
         return encode_request(
             PlaceShardsRequest{client_.head(leader), {starts.begin(), starts.end()}});
     }));
-    return client_.await_visible(reply.visible, cancel);
+    return client_.await_reply(reply, cancel);
 }
 
 Status ClusterTransactions::place_rows(const PlacementOrder& order, CancelToken& cancel) {
     Reply reply = TRY(client_.ask(cancel, [&](const Leadership& leader) {
         return encode_request(PlaceRowsRequest{client_.head(leader), order});
     }));
-    return client_.await_visible(reply.visible, cancel);
+    return client_.await_reply(reply, cancel);
 }
 
 // The service first: this node may have to register with itself.

@@ -6,7 +6,7 @@
 
 #include "runtime/random.h"
 #include "runtime/scheduler.h"
-#include "txn/leader/gateway_commits.h"
+#include "txn/leader/byzantine_commits.h"
 #include "txn/leader/gateway_sequences.h"
 #include "txn/leader/leader_service.h"
 
@@ -28,6 +28,8 @@ struct ClusterTransactionsOptions {
     const Placement* placement = nullptr;
     std::function<PlacementMembers()> placement_members;
     const RowSources* rows = nullptr;
+    /// The group's replica in byzantine mode; otherwise nullptr. Outlives this.
+    RaftReplica* byzantine = nullptr;
 };
 
 /// Transactions of a node whose group is replicated: who leads decides about locks, snapshots,
@@ -51,7 +53,11 @@ class ClusterTransactions {
 
     PeerHandler& handler() { return service_; }
     LockManager& locks() { return locks_; }
-    CommitManager& commits() { return commits_; }
+    /// For PeerService::kReadQuorum; nullptr unless in byzantine mode.
+    PeerHandler* read_quorum() { return quorum_.get(); }
+    CommitManager& commits() {
+        return byzantine_ ? static_cast<CommitManager&>(*byzantine_) : commits_;
+    }
     SequenceSource& sequences() { return sequences_; }
     /// Returns the leader with which this node has registered its locks; node 0 if there is none.
     Leadership registered_leader() { return client_.current(); }
@@ -74,6 +80,8 @@ class ClusterTransactions {
     GatewayLocks locks_;
     GatewayCommits commits_;
     GatewaySequences sequences_;
+    std::unique_ptr<ReadQuorum> quorum_;
+    std::unique_ptr<ByzantineCommits> byzantine_;
     std::mutex mutex_;
     std::unique_ptr<Service> gateway_upkeep_;
     std::unique_ptr<Service> leader_upkeep_;

@@ -6,27 +6,14 @@
 #include "txn/read_spans.h"
 
 namespace aerolith {
-namespace {
-
-Error outcome_unknown() {
-    return Error(SqlState::kTransactionResolutionUnknown,
-                 "it is not known whether the transaction was committed")
-        .detail("The cluster's leader went away before it answered.");
-}
-
-}  // namespace
 
 Status GatewayCommits::commit(LockOwner& owner, CommitRequest request) {
-    const std::uint64_t number = next_number_.fetch_add(1);
+    const std::uint64_t number = next_number();
     OriginRegistry::OutcomePtr outcome = origins_.expect(number);
     GatewaySession& session = GatewayLocks::session_of(owner);
-    auto set_committing = [&](const OriginRegistry::OutcomePtr& expected) {
-        std::lock_guard lock(session.mutex);
-        session.committing = expected;
-    };
-    set_committing(outcome);
+    session.set_committing(outcome);
     Status result = commit_as(session, request, number, *outcome);
-    set_committing(nullptr);
+    session.set_committing(nullptr);
     origins_.forget(number);
     if (result.ok() && request.log_index) *request.log_index = outcome->index.load();
     if (result.ok()) commits_.fetch_add(1, std::memory_order_relaxed);
@@ -38,8 +25,7 @@ Status GatewayCommits::commit(LockOwner& owner, CommitRequest request) {
 // knows what it was asked before.
 Status GatewayCommits::commit_as(GatewaySession& session, const CommitRequest& request,
                                  std::uint64_t number, OriginRegistry::Outcome& outcome) {
-    const std::string_view writes = TRY(writes_of(request.entry));
-    const std::string_view ahead = writes.size() > piece_bytes_ ? writes : std::string_view();
+    const std::string_view ahead = TRY(writes_ahead(request));
     RaftTerm staged_in = 0;
     CancelToken never;
     Deadline deadline = client_.next_leader_deadline();
@@ -67,12 +53,18 @@ Status GatewayCommits::commit_as(GatewaySession& session, const CommitRequest& r
     }
 }
 
+Result<std::string_view> GatewayCommits::writes_ahead(const CommitRequest& request) const {
+    const std::string_view writes = TRY(writes_of(request.entry));
+    return writes.size() > piece_bytes_ ? writes : std::string_view();
+}
+
 // The leader says how much it has: nothing, when it is another than before.
 Result<RaftTerm> GatewayCommits::stage(GatewaySession& session, const CommitRequest& request,
                                        std::string_view writes, std::uint64_t number) {
     RaftTerm term = 0;
     std::uint64_t staged = 0;
     while (staged < writes.size()) {
+        TRY(request.cancel->check());
         if (staged >= writes.size() / 2) TRY(failpoint("commit.half_staged", *request.cancel));
         TRY(locks_.ask(
             session, *request.cancel,
@@ -111,6 +103,7 @@ Result<std::optional<std::string>> GatewayCommits::message(GatewaySession& sessi
     }
     if (request.prepares) message.prepares = *request.prepares;
     message.ends_prepared = request.ends_prepared;
+    if (request.conditions) message.conditions = *request.conditions;
     std::lock_guard lock(session.mutex);
     if (!TRY(locks_.prepare(session, leader))) return std::optional<std::string>();
     message.session = session.head();
@@ -161,10 +154,13 @@ Result<Timestamp> GatewayCommits::snapshot(CancelToken& cancel) {
 
 Status GatewayCommits::close(Timestamp timestamp, CancelToken& cancel) {
     if (timestamp <= visible()) return {};
-    Reply reply = TRY(client_.ask(cancel, [&](const Leadership& leader) {
+    return client_.await_reply(TRY(ask_to_close(timestamp, cancel)), cancel);
+}
+
+Result<Reply> GatewayCommits::ask_to_close(Timestamp timestamp, CancelToken& cancel) {
+    return client_.ask(cancel, [&](const Leadership& leader) {
         return encode_request(CloseRequest{client_.head(leader), timestamp});
-    }));
-    return client_.await_visible(reply.visible, cancel);
+    });
 }
 
 Result<Timestamp> GatewayCommits::begin_serializable(LockOwner& owner, CancelToken& cancel) {

@@ -31,19 +31,26 @@ class GatewayCommits final : public CommitManager {
     void end_serializable(LockOwner& session, Timestamp snapshot) override;
     std::uint64_t commits() const override { return commits_.load(std::memory_order_relaxed); }
 
-  private:
-    Status commit_as(GatewaySession& session, const CommitRequest& request, std::uint64_t number,
-                     OriginRegistry::Outcome& outcome);
+    // --- The requests, which ByzantineCommits sends too
+    /// Returns the number for the origin of a new commit.
+    std::uint64_t next_number() { return next_number_.fetch_add(1); }
+    /// Returns the writes that stage() has to send ahead of the commit; empty if it is small.
+    Result<std::string_view> writes_ahead(const CommitRequest& request) const;
     /// Brings the writes to whoever leads, piece by piece. The term whose leader has all of them.
     Result<RaftTerm> stage(GatewaySession& session, const CommitRequest& request,
                            std::string_view writes, std::uint64_t number);
-    /// What an answer means; nothing: ask again.
-    std::optional<Status> conclude(GatewaySession& session, const Leadership& leader, Reply& reply,
-                                   OriginRegistry::Outcome& outcome);
     /// `staged`: bytes of writes that the leader has. Nothing: the session is ahead of the leader.
     Result<std::optional<std::string>> message(GatewaySession& session, const Leadership& leader,
                                                const CommitRequest& request, std::size_t staged,
                                                std::uint64_t number);
+    Result<Reply> ask_to_close(Timestamp timestamp, CancelToken& cancel);
+
+  private:
+    Status commit_as(GatewaySession& session, const CommitRequest& request, std::uint64_t number,
+                     OriginRegistry::Outcome& outcome);
+    /// What an answer means; nothing: ask again.
+    std::optional<Status> conclude(GatewaySession& session, const Leadership& leader, Reply& reply,
+                                   OriginRegistry::Outcome& outcome);
 
     LeaderClient& client_;
     GatewayLocks& locks_;

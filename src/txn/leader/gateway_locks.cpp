@@ -51,6 +51,7 @@ Result<bool> GatewayLocks::prepare(GatewaySession& session, const Leadership& le
         session.known_in = leader.term;
         session.drops_before = origins_.drops();
     }
+    if (session.numbers.empty()) session.began_in = leader.term;
     session.introduced = true;
     return true;
 }
@@ -101,8 +102,9 @@ Status GatewayLocks::ask(
             return std::move(*reply->error);
         }
         TRY(accept(*reply, number));
+        session.answered_in = leader.term;
         lock.unlock();
-        return client_.await_visible(reply->visible, cancel);
+        return client_.await_reply(*reply, cancel);
     }
 }
 
@@ -181,7 +183,7 @@ Result<std::optional<Timestamp>> GatewayLocks::acquire_all(LockOwner& owner,
     TRY(ask_for_many<AcquireAllRequest>(session, names, cancel,
                                         [&](const Reply& reply) -> Result<std::size_t> {
                                             const auto answer = TRY(reply.as<AcquireAllAnswer>());
-                                            if (answer.newest != Timestamp())
+                                            if (answer.newest != Timestamp() && client_.trusts_snapshots())
                                                 newest = answer.newest;
                                             return names.size();
                                         }));

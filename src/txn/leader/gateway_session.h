@@ -32,6 +32,10 @@ struct GatewaySession {
     RaftTerm term = 0;
     /// The last term whose leader is known to have had what is held.
     RaftTerm known_in = 0;
+    /// The term in which the transaction made its first request that still counts.
+    RaftTerm began_in = 0;
+    /// The term of the last reply that GatewayLocks::ask() has accepted.
+    RaftTerm answered_in = 0;
     /// OriginRegistry::drops() before it held anything.
     std::uint64_t drops_before = 0;
     /// The leader does not have its locks: nothing more is done for the transaction.
@@ -49,6 +53,11 @@ struct GatewaySession {
     /// The leader may know of it.
     bool introduced = false;
     bool detached = false;  ///< the owner is gone
+
+    void set_committing(OriginRegistry::OutcomePtr outcome) {
+        std::lock_guard lock(mutex);
+        committing = std::move(outcome);
+    }
 
     // --- REQUIRES: mutex
     /// By the session's fiber only: its settings are no part of what the mutex guards.

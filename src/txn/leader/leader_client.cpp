@@ -1,6 +1,8 @@
 #include "txn/leader/leader_client.h"
 
+#include "cluster/raft_replica.h"
 #include "txn/leader/leader_errors.h"
+#include "txn/leader/read_quorum.h"
 
 namespace aerolith {
 
@@ -8,6 +10,8 @@ namespace {
 
 /// A replica that has been stopped shows nothing more.
 constexpr std::chrono::seconds kLookWhetherStopped{1};
+/// After this long without a commit that the leader has reported, the node asks a quorum about it.
+constexpr std::chrono::milliseconds kCommitIsLate{50};
 
 }  // namespace
 
@@ -92,7 +96,11 @@ Result<Reply> LeaderClient::call(const Leadership& leader, std::string request, 
                                      ? own_.called(self(), request, cancel)
                                      : network_.call(leader.leader, PeerService::kLeader,
                                                      std::move(request), deadline, &cancel);
-    if (answer.ok()) return decode_reply(*answer);
+    if (answer.ok()) {
+        Result<Reply> reply = decode_reply(*answer);
+        if (reply.ok()) reply->term = leader.term;
+        return reply;
+    }
     if (cancel.is_cancelled()) return cancel.error();
     if (answer.error().state() == SqlState::kProgramLimitExceeded) return answer.take_error();
     return Reply{};
@@ -127,6 +135,28 @@ Result<Reply> LeaderClient::ask(CancelToken& cancel,
         TRY(cancel.check());
         pause();
     }
+}
+
+bool LeaderClient::trusts_snapshots() const {
+    return !byzantine_ || !byzantine_->guards().on(SigningGuards::kReadQuorum);
+}
+
+Error LeaderClient::caught_lying(RaftTerm term, const std::string& offence) {
+    byzantine_->depose(term, offence);
+    return Error(SqlState::kSerializationFailure,
+                 "could not serialize access due to a false reply from the cluster's leader")
+        .detail(fmt::format("The leader of term {} is being deposed: {}.", term, offence))
+        .hint("The transaction might succeed if retried.");
+}
+
+Status LeaderClient::await_reply(const Reply& reply, CancelToken& cancel) {
+    if (!byzantine_) return await_visible(reply.visible, cancel);
+    auto reached = std::make_shared<Event>();
+    replica_.when_visible(reply.visible, [reached] { reached->set(); });
+    if (wait(*reached, Deadline::after(kCommitIsLate), &cancel) == WaitResult::kReady) return {};
+    TRY(quorum_->catch_up(next_leader_deadline(), cancel));
+    if (reached->is_set()) return {};
+    return caught_lying(reply.term, "it reported a commit that is not in the log");
 }
 
 Status LeaderClient::await_visible(Timestamp timestamp, CancelToken& cancel) {

@@ -13,6 +13,9 @@
 
 namespace aerolith {
 
+class RaftReplica;
+class ReadQuorum;
+
 /// Bounds how long a statement looks for a leader: from the last that answered.
 struct LeaderPatience {
     std::chrono::milliseconds next_leader{10'000};
@@ -32,6 +35,17 @@ class LeaderClient {
           replica_(replica),
           patience_(patience),
           incarnation_(incarnation) {}
+
+    /// Turns on byzantine mode. REQUIRES: before the first request; both outlive this.
+    void distrust_leader(RaftReplica& replica, ReadQuorum& quorum) {
+        byzantine_ = &replica;
+        quorum_ = &quorum;
+    }
+    /// Returns whether a snapshot in the leader's reply can be used as it is.
+    bool trusts_snapshots() const;
+    /// Deposes the leader of the term, and returns the error, 40001, for the statement that caught it.
+    /// REQUIRES: byzantine mode.
+    Error caught_lying(RaftTerm term, const std::string& offence);
 
     /// Registered with the leader: from here on it is asked.
     void registered(const Leadership& leadership);
@@ -71,6 +85,9 @@ class LeaderClient {
 
     /// Parks until this node has applied what the leader had. A cancellation ends it, and stop().
     Status await_visible(Timestamp timestamp, CancelToken& cancel);
+    /// Calls await_visible() for what the leader had applied when it replied. In byzantine mode it
+    /// fails as caught_lying() does if a quorum knows of no such commit.
+    Status await_reply(const Reply& reply, CancelToken& cancel);
 
     const LeaderPatience& patience() const { return patience_; }
 
@@ -83,6 +100,8 @@ class LeaderClient {
     Replica& replica_;
     const LeaderPatience patience_;
     const std::uint64_t incarnation_;
+    RaftReplica* byzantine_ = nullptr;
+    ReadQuorum* quorum_ = nullptr;
     std::mutex mutex_;
     Leadership registered_;
     RaftNode last_leader_ = 0;

@@ -12,6 +12,12 @@ inline Error locks_lost_error() {
         .hint("The transaction might succeed if retried.");
 }
 
+inline Error outcome_unknown() {
+    return Error(SqlState::kTransactionResolutionUnknown,
+                 "it is not known whether the transaction was committed")
+        .detail("The cluster's leader went away before it answered.");
+}
+
 inline Error no_leader_error() {
     return Error(SqlState::kCannotConnectNow, "the cluster has no leader")
         .hint(

@@ -101,6 +101,8 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
             return run<StageRequest>(from, reader, cancel);
         case LeaderRequest::kCommit:
             return run<CommitMessage>(from, reader, cancel);
+        case LeaderRequest::kAbandon:
+            return run<AbandonRequest>(from, reader, cancel);
         case LeaderRequest::kClose:
             return run<CloseRequest>(from, reader, cancel);
         case LeaderRequest::kBeginSerializable:

@@ -20,6 +20,8 @@
 
 namespace aerolith {
 
+class RaftReplica;
+
 /// What a leader decides with.
 struct LeaderParts {
     LeadershipSource& source;
@@ -35,6 +37,7 @@ struct LeaderParts {
     const Placement* placement = nullptr;
     std::function<PlacementMembers()> placement_members;
     const RowSources* rows = nullptr;  ///< where rows are that this node does not have
+    const RaftReplica* byzantine = nullptr;  ///< `replica`, in byzantine mode
 };
 
 /// One term in which this node leads: its lock table, its order of commits, its sequences. They
@@ -100,6 +103,7 @@ class LeaderTerm {
     std::string take(RaftNode from, const SnapshotRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const StageRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const CommitMessage& request, CancelToken& cancel);
+    std::string take(RaftNode from, const AbandonRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const CloseRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const BeginSerializableRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const TakeValuesRequest& request, CancelToken& cancel);
@@ -140,6 +144,7 @@ class LeaderTerm {
     bool install_locks(LeaderSession& session, const RegisteredSession& registered);
     bool install_lock(LeaderSession& session, const LockName& lock, LockDuration duration);
     std::string commit(RaftNode from, LeaderSession& session, const CommitMessage& request);
+    std::string attested(RaftIndex index, const Origin& origin);
 
     struct Registered {
         std::uint64_t incarnation = 0;

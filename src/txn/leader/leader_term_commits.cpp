@@ -1,6 +1,7 @@
 // What a leader does with requests for snapshots, commits and values of sequences.
 #include "cluster/commands/originated.h"
 #include "cluster/commands/write_transaction.h"
+#include "cluster/raft_replica.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/leader/leader_term.h"
 #include "txn/leader/leader_term_reply.h"
@@ -70,7 +71,8 @@ std::string LeaderTerm::take(RaftNode from, const StageRequest& request, CancelT
 std::string LeaderTerm::commit(RaftNode from, LeaderSession& session,
                                const CommitMessage& request) {
     Status sound = for_each_key(request.entry, [this](std::string_view key) { load_.note(key); });
-    if (!sound.ok() || (request.prepares && !request.prepares->valid()))
+    if (!sound.ok() || (request.prepares && !request.prepares->valid()) ||
+        (request.conditions && (!parts_.byzantine || !request.conditions->valid())))
         return failure(FieldReader::damaged());
     if (request.serializable && session.serializable != request.snapshot)
         return failure(locks_lost_error());  // this term has not watched what it read
@@ -88,12 +90,17 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session,
     session.commit_number = request.number;
     session.commit_answer.reset();
     CommitRequest commit;
-    commit.entry = encode_entry(OriginatedCommand{{from, request.number}, *entry});
+    const Origin origin{from, request.number};
+    commit.entry = request.conditions ? CheckedCommit{origin, *request.conditions, *entry}.entry()
+                                      : encode_entry(OriginatedCommand{origin, *entry});
+    RaftIndex index = 0;
+    if (request.conditions) commit.proposed_at = &index;
     commit.effects = request.entry;
     commit.written = staged.keys();
     commit.sync = request.sync;
     // Whoever waits for it elsewhere, or is to be told of something, is not kept waiting.
-    commit.quiet = from == parts_.source.self() &&
+    // In byzantine mode every read at another node may wait for it.
+    commit.quiet = from == parts_.source.self() && !request.conditions &&
                    load_little<CommandKind>(request.entry.data()) != CommandKind::kNotify;
     commit.snapshot = request.snapshot;
     ReadSpans spans;
@@ -111,11 +118,26 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session,
     if (committed.ok()) {
         staged.committed();
         sessions_.end_transaction(session);
-        session.commit_answer = done(TimestampAnswer{*committed});
+        session.commit_answer =
+ request.conditions ? attested(index, origin) : done(TimestampAnswer{*committed});
     } else {
         session.commit_answer = failure(committed.error());
     }
     return *session.commit_answer;
+}
+
+std::string LeaderTerm::attested(RaftIndex index, const Origin& origin) {
+    AttestedAnswer answer;
+    encode_statement(answer.attestation, parts_.byzantine->attest_commit(term_, index, origin));
+    return done(answer);
+}
+
+std::string LeaderTerm::take(RaftNode from, const AbandonRequest& request, CancelToken& cancel) {
+    if (!parts_.byzantine) return failure(FieldReader::damaged());
+    const CheckedCommit empty{{from, request.number}, {request.ticket, {}, {}, {}}, {}};
+    const Status logged = replica_.propose_and_wait(
+        empty.entry(), [&] { return !ended_.load() && !cancel.is_cancelled(); });
+    return logged.ok() ? done() : failure(logged.error());
 }
 
 std::string LeaderTerm::take(RaftNode, const CloseRequest& request, CancelToken&) {

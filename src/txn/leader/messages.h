@@ -3,6 +3,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cluster/commands/checked_commit.h"
 #include "cluster/raft/raft_types.h"
 #include "cluster/shard_layout.h"
 #include "storage/fields.h"
@@ -40,10 +41,11 @@ enum class LeaderRequest : std::uint8_t {
     kStage = 21,
     kAcquireRows = 22,
     kAcquireAll = 23,
+    kAbandon = 24,
 };
 
 /// First byte of every request.
-inline constexpr std::uint8_t kLeaderVersion = 3;
+inline constexpr std::uint8_t kLeaderVersion = 4;
 
 /// A gateway numbers the acquisitions of a session and never gives a number twice. Releases mean
 /// all from a number on; they are repeated until the leader has confirmed them.
@@ -274,10 +276,23 @@ struct CommitMessage {
     // See CommitRequest
     std::optional<PreparedHold> prepares;
     std::string_view ends_prepared;
+    std::optional<CommitConditions> conditions;  ///< with them, the answer is an AttestedAnswer
     void fields(auto& archive) {
         archive(head, session, number, sync, serializable, snapshot, reads, staged, entry, prepares,
-                ends_prepared);
+                ends_prepared, conditions);
     }
+};
+struct AttestedAnswer {
+    std::string attestation;  ///< the encoded result of RaftReplica::attest_commit()
+    void fields(auto& archive) { archive(attestation); }
+};
+/// Byzantine mode: uses up the ticket of a commit, so that the commit can never take effect.
+struct AbandonRequest {
+    static constexpr LeaderRequest kKind = LeaderRequest::kAbandon;
+    RequestHead head;
+    std::uint64_t number = 0;  ///< of the origin
+    CommitTicket ticket;
+    void fields(auto& archive) { archive(head, number, ticket); }
 };
 
 struct CloseRequest {

@@ -24,6 +24,8 @@ struct Reply {
     Timestamp visible;
     std::optional<Error> error;
     std::string body;
+    /// Of the leader that was asked. Set by LeaderClient; not on the wire.
+    std::uint64_t term = 0;
 
     template <class Answer>
     Result<Answer> as() const {

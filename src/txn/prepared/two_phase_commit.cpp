@@ -1,6 +1,7 @@
 // The two halves of a commit that somebody else coordinates, as members of Transaction.
 #include "cluster/commands/write_transaction.h"
 #include "cluster/shard_map.h"
+#include "txn/commit_basis.h"
 #include "txn/lock_manager.h"
 #include "txn/prepared/prepared_transaction.h"
 #include "txn/read_spans.h"
@@ -85,7 +86,17 @@ Status Transaction::end_prepared(const PreparedTransaction& prepared, bool commi
         if (commits) entry.append(piece.view());
         write_set_->erase(key, {}, command_);
     }
-    write_set_->erase(PreparedTransaction::head_key(prepared.hold.id), {}, command_);
+    const std::string head = PreparedTransaction::head_key(prepared.hold.id);
+    if (basis_ && commits) {
+        // The replicas have checked these locks up to the commit of the record.
+        const Timestamp prepared_at = TRY(latest(head, piece)).commit;
+        for (const LockName& lock : prepared.hold.locks) {
+            if (lock.lock_class == LockClass::kRelation)
+                basis_->note_table(static_cast<Oid>(lock.low),
+                                   static_cast<RelationLockMode>(lock.mode), prepared_at);
+        }
+    }
+    write_set_->erase(head, {}, command_);
     ends_prepared_ = prepared.hold.id;
     return commits ? repeat_effects(entry) : Status();
 }
@@ -96,21 +107,23 @@ Status Transaction::repeat_effects(std::string_view entry) {
     const WriteTransaction written = TRY(WriteTransaction::decode(reader));
     for (std::size_t at = 0; at < written.dropped_indexes.size(); at += 4)
         drop_index_on_commit(load_little<std::uint32_t>(written.dropped_indexes.data() + at));
-    return for_each_write(
-        written.writes,
-        [this](WriteEffect effect, std::string_view key, std::string_view row) -> Status {
-            using WriteKind = WriteSet::WriteKind;
-            if (effect == WriteEffect::kDelete || effect == WriteEffect::kMove) {
-                write_set_->erase(key, row, command_);
-            } else {
-                write_set_->put(key, row,
-                                effect == WriteEffect::kInsertNew ? WriteKind::kInsertNew
-                                : effect == WriteEffect::kReplace ? WriteKind::kReplace
-                                                                  : WriteKind::kReplaceKeepingKeys,
-                                command_);
-            }
-            return check_memory();
-        });
+    for (ByteReader writes(written.writes); !writes.at_end();) {
+        using WriteKind = WriteSet::WriteKind;
+        const auto [effect, replaces, key, row, bytes] = TRY(read_write(writes));
+        if (effect == WriteEffect::kDelete || effect == WriteEffect::kMove) {
+            write_set_->erase(key, row, command_);
+        } else {
+            write_set_->put(key, row,
+                            effect == WriteEffect::kInsertNew ? WriteKind::kInsertNew
+                            : effect == WriteEffect::kReplace ? WriteKind::kReplace
+                                                              : WriteKind::kReplaceKeepingKeys,
+                            command_);
+        }
+        if (basis_ && replaces && effect != WriteEffect::kInsertNew)
+            basis_->note_row(key, *replaces);
+        TRY(check_memory());
+    }
+    return {};
 }
 
 }  // namespace aerolith

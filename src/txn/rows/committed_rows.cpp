@@ -217,6 +217,13 @@ bool CommittedRows::has_all(Timestamp since) const {
     return !sources_ || sources_->placement.serves(KeySpan{{}, kEndOfKeys}, since);
 }
 
+bool CommittedRows::is_on_all_nodes(const KeySpan& span) const {
+    if (all_here()) return true;
+    const auto ranges = sources_->placement.ranges();
+    const auto range = range_from(*ranges, span.start);
+    return range == ranges->end() || range->span.start >= span.end;
+}
+
 std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span) {
     auto here = [this](const KeySpan& span) {
         return store_.engine().approximate_bytes(Family::kRows, span.start, span.end);

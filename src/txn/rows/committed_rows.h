@@ -59,6 +59,8 @@ class CommittedRows {
     Status check_kept(Timestamp since, CancelToken& cancel);
     /// Whether this node has had all rows since then.
     bool has_all(Timestamp since) const;
+    /// Returns whether no row of the span has a placement, so that every node stores all of them.
+    bool is_on_all_nodes(const KeySpan& span) const;
     /// See SegmentStore; only of what this node has.
     SegmentPiece first_piece(const SegmentRequest& request, const KeySpan& span, Timestamp at);
     void missed_segments(const SegmentRequest& request, const KeySpan& span, std::size_t rows);

@@ -31,6 +31,7 @@ std::string ReplicaNode::start() {
         on_fatal(fmt::format("node {} stops: {}", id_, error.message()));
     };
     options.signing = {replication, "sim", std::make_shared<SimSignatures>(id_), signing_guards};
+    options.on_deposition = on_deposition;
     groups_options.others = others;
     groups_options.configure = configure;
     groups_options.on_map = on_map;

@@ -65,6 +65,8 @@ class ReplicaNode {
     bool forgets = false;
     /// Told of each shard map there is.
     std::function<void(const std::vector<Shard>&)> on_map;
+    /// See RaftReplicaOptions.
+    std::function<void(std::uint64_t group, const Deposition&)> on_deposition;
     /// Its group cannot go on.
     std::function<void(std::string)> on_fatal;
 

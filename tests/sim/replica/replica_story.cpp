@@ -326,6 +326,7 @@ void ReplicaStory::grow(ReplicaNode&, RaftReplica& replica) {
 std::string ReplicaStory::where() {
     std::string text;
     for (auto& node : nodes_) {
+        if (!node->up()) continue;
         text += fmt::format(" [node {} {}", node->id(), name_of(node->replica().replication()));
         for (const auto& replica : node->groups().all()) text += describe(*replica);
         text += "]";

@@ -11,15 +11,7 @@ using history::Outcome;
 
 namespace {
 
-constexpr std::uint32_t kTable = 20'000;
 constexpr std::string_view kRegions[] = {"", "region=a", "region=b"};
-
-std::string key_of(history::Key key) {
-    std::string bytes;
-    append_big(bytes, kTable);
-    append_big(bytes, static_cast<std::uint32_t>(key));
-    return bytes;
-}
 
 history::List decode_list(std::string_view row) {
     history::List list(row.size() / 8);
@@ -43,28 +35,37 @@ bool is_conflict(const Error& error) {
 
 }  // namespace
 
+std::string ListWorld::key_of(history::Key key, std::uint32_t generation) {
+    std::string bytes;
+    append_big(bytes, kTable);
+    append_big(bytes, static_cast<std::uint32_t>(key));
+    append_big(bytes, generation);
+    return bytes;
+}
+
 void ListSession::pause() {
     for (auto left = random_.below(3); left > 0; --left) Fiber::current()->yield();
 }
 
 void ListSession::run() {
     slot_ = node_.open_session();
+    // A prepared transaction keeps its locks until a session gets around to rolling it back.
+    if (world_.uses_all_requests) slot_->set_lock_timeout(std::chrono::milliseconds(1000));
     while (node_.alive() && !world_.quiet) {
         if (world_.places && random_.below(20) == 0) place();
         if (world_.places && random_.below(20) == 0) label_node();
         if (random_.below(20) == 0) node_.collect();
         if (world_.splits && random_.below(30) == 0) change_shards();
+        if (world_.uses_all_requests) use_other_requests();
         transact();
-        Event never;
-        (void)wait(never, Deadline::after(std::chrono::milliseconds(random_.below(40))),
-                   &slot_->cancel());
+        sleep_up_to(40);
     }
     node_.close_session(std::move(slot_));
 }
 
 void ListSession::change_shards() {
     auto any_key = [&] {
-        return key_of(static_cast<history::Key>(random_.below(ListWorld::kKeys)));
+        return ListWorld::key_of(static_cast<history::Key>(random_.below(ListWorld::kKeys)));
     };
     const std::string key = any_key();
     if (random_.below(5) < 2) return (void)node_.merge(key, slot_->cancel());
@@ -80,9 +81,9 @@ void ListSession::label_node() {
 /// One list or several are to be at so many nodes, or at another one.
 void ListSession::place() {
     const auto first = static_cast<history::Key>(random_.below(ListWorld::kKeys));
-    const std::string start = key_of(first);
+    const std::string start = ListWorld::key_of(first);
     const std::string end =
-        key_of(first + 1 + static_cast<history::Key>(random_.below(ListWorld::kKeys)));
+        ListWorld::key_of(first + 1 + static_cast<history::Key>(random_.below(ListWorld::kKeys)));
     PlacementOrder order;
     order.spans = {{start, end}};
     order.replicas = static_cast<std::uint32_t>(random_.below(4));
@@ -106,20 +107,40 @@ void ListSession::transact() {
             *slot_, {static_cast<IsolationLevel>(record.isolation), false});
         Status done = work(*transaction, record);
         if (done.ok() && random_.below(12) != 0) {
-            done = transaction->commit();
-            if (!node_.alive()) {
-                record.outcome = Outcome::kUnknown;  // nobody was told
-            } else if (done.ok()) {
-                record.outcome = Outcome::kCommitted;
-                ++world_.acknowledged;
-            } else if (!is_conflict(done.error())) {
-                record.outcome = Outcome::kUnknown;
+            // Between the phases only the leader guards the reads of a serializable transaction.
+            if (world_.uses_all_requests && random_.below(6) == 0 &&
+                record.isolation != history::Isolation::kSerializable) {
+                done = commit_in_two_phases(*transaction, record.outcome);
+            } else {
+                done = transaction->commit();
+                record.outcome = outcome_of(done);
             }
+            world_.acknowledged += record.outcome == Outcome::kCommitted;
         }
         if (!done.ok()) ++world_.errors[done.error().message()];
     }
     record.ended = world_.now();
     world_.history.transactions.push_back(std::move(record));
+}
+
+Outcome ListSession::outcome_of(const Status& commit) const {
+    if (!node_.alive()) return Outcome::kUnknown;  // nobody was told
+    if (commit.ok()) return Outcome::kCommitted;
+    const bool is_certain =
+        node_.replication.mode == ReplicationMode::kByzantine
+            ? commit.error().state() != SqlState::kTransactionResolutionUnknown
+            : is_conflict(commit.error());
+    return is_certain ? Outcome::kAborted : Outcome::kUnknown;
+}
+
+Result<std::pair<Snapshot, std::string>> ListSession::begin_statement(Transaction& transaction,
+                                                                      history::Key key) {
+    if (!world_.uses_all_requests)
+        return std::pair(TRY(transaction.begin_statement()), ListWorld::key_of(key));
+    const Transaction::RelationToLock table{ListWorld::kTable, RelationLockMode::kRowExclusive};
+    const std::optional<Timestamp> newest = TRY(transaction.lock_relations({&table, 1}));
+    const Snapshot snapshot = TRY(transaction.begin_statement(newest));
+    return std::pair(snapshot, ListWorld::key_of(key, TRY(generation(transaction, snapshot))));
 }
 
 Status ListSession::work(Transaction& transaction, history::Transaction& record) {
@@ -133,10 +154,10 @@ Status ListSession::work(Transaction& transaction, history::Transaction& record)
 Status ListSession::read(Transaction& transaction, history::Transaction& record) {
     const auto key = static_cast<history::Key>(random_.below(ListWorld::kKeys));
     const history::Instant called = world_.now();
-    const Snapshot snapshot = TRY(transaction.begin_statement());
+    const auto [snapshot, where] = TRY(begin_statement(transaction, key));
     RowBuffer row;
     history::List list;
-    if (TRY(transaction.get(snapshot, key_of(key), row))) list = decode_list(row.view());
+    if (TRY(transaction.get(snapshot, where, row))) list = decode_list(row.view());
     if (!node_.alive()) return node_is_gone();
     record.operations.push_back({Operation::Kind::kRead, key, 0, std::move(list), called});
     return {};
@@ -146,9 +167,10 @@ Status ListSession::read(Transaction& transaction, history::Transaction& record)
 Status ListSession::append(Transaction& transaction, history::Transaction& record) {
     const auto key = static_cast<history::Key>(random_.below(ListWorld::kKeys));
     const history::Instant called = world_.now();
-    const Snapshot snapshot = TRY(transaction.begin_statement());
-    const std::string where = key_of(key);
+    const auto [snapshot, where] = TRY(begin_statement(transaction, key));
     pause();
+    if (world_.uses_all_requests && random_.below(4) == 0)
+        (void)transaction.lock_ahead(std::array{Transaction::RowToLock{where, RowLockMode::kUpdate}});
     TRY(transaction.lock_row(where, RowLockMode::kUpdate));
     if (transaction.isolation() != IsolationLevel::kReadCommitted &&
         TRY(transaction.changed_since(snapshot, where)))
@@ -164,21 +186,26 @@ Status ListSession::append(Transaction& transaction, history::Transaction& recor
     return transaction.put(where, content, exists ? PutKind::kReplace : PutKind::kInsertNew);
 }
 
+Result<std::map<history::Key, history::List>> ListSession::read_lists(Transaction& transaction,
+                                                                      const Snapshot& snapshot) {
+    const std::uint32_t current = TRY(generation(transaction, snapshot));
+    std::map<history::Key, history::List> lists;
+    for (history::Key key = 0; key < ListWorld::kKeys; ++key) {
+        RowBuffer row;
+        if (TRY(transaction.get(snapshot, ListWorld::key_of(key, current), row)))
+            lists[key] = decode_list(row.view());
+    }
+    return lists;
+}
+
 Result<std::map<history::Key, history::List>> ListSession::read_all(TransactionNode& node) {
     std::unique_ptr<SessionSlot> slot = node.open_session();
-    std::map<history::Key, history::List> lists;
-    Status read = [&]() -> Status {
+    auto lists = [&]() -> Result<std::map<history::Key, history::List>> {
         auto transaction = node.transactions().begin(*slot);
         const Snapshot snapshot = TRY(transaction->begin_statement());
-        for (history::Key key = 0; key < ListWorld::kKeys; ++key) {
-            RowBuffer row;
-            if (TRY(transaction->get(snapshot, key_of(key), row)))
-                lists[key] = decode_list(row.view());
-        }
-        return {};
+        return read_lists(*transaction, snapshot);
     }();
     node.close_session(std::move(slot));
-    if (!read.ok()) return read.take_error();
     return lists;
 }
 

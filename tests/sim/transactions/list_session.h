@@ -8,6 +8,9 @@ namespace aerolith::sim {
 /// What all sessions of a story share: a history, whose time is the order in which things happen.
 struct ListWorld {
     static constexpr history::Key kKeys = 6;
+    static constexpr std::uint32_t kTable = 20'000;
+    /// `generation`: how often the table has been rewritten.
+    static std::string key_of(history::Key key, std::uint32_t generation = 0);
 
     history::History history;
     history::Instant now() { return ++ticks; }
@@ -17,6 +20,11 @@ struct ListWorld {
     bool splits = false;  ///< lists become shards, and one again
     bool places = false;  ///< and lie at some of the nodes
     bool quiet = false;   ///< sessions end after their transaction
+    /// Sessions also lock and rewrite the table, prepare transactions, use sequences and read the past.
+    bool uses_all_requests = false;
+    std::vector<std::pair<std::string, std::string>> inserted;  ///< acknowledged keys and rows
+    std::set<std::string> being_prepared;  ///< ids; sessions roll back all others
+    std::string failure;                   ///< an anomaly that the history does not show
 
   private:
     history::Instant ticks = 0;
@@ -44,6 +52,26 @@ class ListSession {
     Status read(Transaction& transaction, history::Transaction& record);
     Status append(Transaction& transaction, history::Transaction& record);
     void pause();
+    /// Returns the statement's snapshot and the key of the list in it.
+    Result<std::pair<Snapshot, std::string>> begin_statement(Transaction& transaction,
+                                                             history::Key key);
+    history::Outcome outcome_of(const Status& commit) const;
+    static Result<std::map<history::Key, history::List>> read_lists(Transaction& transaction,
+                                                                    const Snapshot& snapshot);
+
+    // list_session_requests.cpp
+    static Result<std::uint32_t> generation(Transaction& transaction, const Snapshot& snapshot);
+    void sleep_up_to(std::uint64_t millis);
+    void use_other_requests();
+    Status rewrite_table();
+    Status insert_numbered();
+    Status read_past_twice();
+    void ask_unchecked();
+    /// Leaves `outcome` as it is unless COMMIT PREPARED was attempted.
+    Status commit_in_two_phases(Transaction& transaction, history::Outcome& outcome);
+    /// Returns false if there is no such transaction.
+    Result<bool> end_prepared(const std::string& id, bool commits);
+    Status end_orphans();
 
     TransactionNode& node_;
     ListWorld& world_;

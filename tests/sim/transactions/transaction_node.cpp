@@ -2,6 +2,7 @@
 
 #include "common/assert.h"
 #include "runtime/fiber.h"
+#include "sim/transactions/lying_leader.h"
 
 namespace aerolith::sim {
 
@@ -29,7 +30,9 @@ void TransactionNode::wire(Runtime& runtime) {
     options.times.disconnection = std::chrono::milliseconds(500);
     options.patience.next_leader = std::chrono::milliseconds(3000);
     options.patience.answer = std::chrono::milliseconds(1000);
-    cluster_ = std::make_unique<ClusterTransactions>(replica(), *network_, replica(), store(),
+    if (replication.mode == ReplicationMode::kByzantine) options.byzantine = &replica();
+    Replica& log = liar ? liar->attach(replica(), *network_) : replica();
+    cluster_ = std::make_unique<ClusterTransactions>(replica(), *network_, log, store(),
                                                      runtime, std::move(options));
     TransactionManagerOptions manager;
     manager.node = id();
@@ -71,9 +74,11 @@ bool TransactionNode::rows_are_where_they_may() {
 }
 
 void TransactionNode::started() {
-    peers_.start(id(), {{PeerService::kLeader, &cluster_->handler()},
-                        {PeerService::kParts, parts_.get()},
-                        {PeerService::kRows, &rows_->handler()}});
+    SimPeers::Handlers handlers{{PeerService::kLeader, &cluster_->handler()},
+                                {PeerService::kParts, parts_.get()},
+                                {PeerService::kRows, &rows_->handler()}};
+    if (PeerHandler* quorum = cluster_->read_quorum()) handlers[PeerService::kReadQuorum] = quorum;
+    peers_.start(id(), liar ? liar->intercept(handlers) : handlers);
     cluster_->start();
     start_rows();
     alive_ = true;
@@ -93,6 +98,7 @@ void TransactionNode::end_clients() {
 
 void TransactionNode::stopping() {
     end_clients();
+    if (liar) liar->detach();
     peers_.stop(id());
     parts_->stop();
     cluster_->stop();

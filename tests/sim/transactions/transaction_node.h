@@ -10,6 +10,8 @@
 
 namespace aerolith::sim {
 
+class LyingLeader;
+
 /// A node of a cluster with its transactions: a replica, and whoever leads decides.
 class TransactionNode final : public ReplicaNode {
   public:
@@ -47,8 +49,11 @@ class TransactionNode final : public ReplicaNode {
 
     /// Transactions that write more are cut into parts.
     PartSizes part_sizes;
+    /// Outlives the node; nullptr: the node is honest.
+    LyingLeader* liar = nullptr;
 
     TransactionManager& transactions() { return *manager_; }
+    ClusterTransactions& cluster() { return *cluster_; }
     bool alive() const { return alive_; }
     /// Clients come back to a node that has taken over another's state.
     void invite_clients();

@@ -1,8 +1,145 @@
 // transaction_sim <first seed> <count>: runs the seeds of the simulation of a cluster's
 // transactions.
+// transaction_sim --liar <first seed> <count>: the same in byzantine mode, with a leader that lies.
+// transaction_sim --guards <count>: shows for each guard against such lies a seed that fails without it.
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <cstring>
+#include <mutex>
+
 #include "sim/seeds_main.h"
-#include "sim/transactions/transaction_story.h"
+#include "sim/transactions/lying_leader_story.h"
+
+namespace aerolith::sim {
+namespace {
+
+struct LieTotals {
+    std::uint64_t stories = 0, told = 0, deposed = 0, convicted = 0;
+};
+std::mutex totals_mutex;
+std::array<LieTotals, kLeaderLies.size()> totals;
+std::set<LeaderRequest> falsified;
+
+class CountedLiarStory {
+  public:
+    explicit CountedLiarStory(std::uint64_t seed) : story_(seed) {}
+    std::string run() {
+        std::string wrong = story_.run();
+        const LyingLeader& liar = story_.liar();
+        const auto lie = static_cast<std::size_t>(liar.lie());
+        const std::scoped_lock lock(totals_mutex);
+        ++totals[lie].stories;
+        totals[lie].told += liar.told();
+        totals[lie].deposed += story_.deposed();
+        totals[lie].convicted += story_.convicted();
+        falsified.insert(liar.falsified().begin(), liar.falsified().end());
+        return wrong.empty() ? wrong : fmt::format("{}: {}", kLeaderLies[lie], wrong);
+    }
+    std::size_t acknowledged() const { return story_.acknowledged(); }
+    std::uint64_t fingerprint() { return story_.fingerprint(); }
+
+  private:
+    LyingLeaderStory story_;
+};
+
+/// The replicas reject a replay, and the failure of a late commit comes true. A prepared transaction
+/// may have lost its locks under an earlier leader.
+bool leads_to_deposition(LeaderLie lie) {
+    return lie != LeaderLie::kNone && lie != LeaderLie::kReplay && lie != LeaderLie::kDropPrepared &&
+           lie != LeaderLie::kFrameLeader;
+}
+
+bool leaves_proof(LeaderLie lie) {
+    return lie == LeaderLie::kFalseSuccess || lie == LeaderLie::kLowTimestamp;
+}
+
+/// Returns false if a lie was never told or never had its consequence, in enough stories to tell.
+bool print_totals() {
+    constexpr std::uint64_t kEnoughStories = 10;
+    bool is_complete = true;
+    for (std::size_t i = 0; i < totals.size(); ++i) {
+        const auto& [stories, told, deposed, convicted] = totals[i];
+        const auto lie = static_cast<LeaderLie>(i);
+        const bool lacks = stories >= kEnoughStories && lie != LeaderLie::kNone &&
+                           (told == 0 || (leads_to_deposition(lie) && deposed == 0) ||
+                            (leaves_proof(lie) && convicted == 0));
+        is_complete = is_complete && !lacks;
+        fmt::print("{:16} {:5} stories, told {:6} times, deposed in {:4}, convicted in {:4}{}\n",
+                   kLeaderLies[i], stories, told, deposed, convicted, lacks ? ": TOO FEW" : "");
+    }
+    fmt::print("replies to {} kinds of requests were falsified at random\n", falsified.size());
+    return is_complete;
+}
+
+struct NeededGuard {
+    SigningGuards::Guard guard;
+    std::string_view name;
+    LeaderLie lie;
+    std::uint64_t first;  // where to look first; another story makes it a longer search
+};
+constexpr NeededGuard kNeededGuards[] = {
+    {SigningGuards::kOwnEntry, "own entry", LeaderLie::kFalseSuccess, 1},
+    {SigningGuards::kOwnDigest, "own digest", LeaderLie::kDropWrites, 1},
+    {SigningGuards::kOwnDigest, "own digest", LeaderLie::kDropStaged, 1},
+    {SigningGuards::kAbandonment, "abandonment", LeaderLie::kFalseFailure, 1},
+    {SigningGuards::kTickets, "tickets", LeaderLie::kLateCommit, 1},
+    {SigningGuards::kVersions, "versions", LeaderLie::kGrantRows, 1},
+    {SigningGuards::kVersions, "versions", LeaderLie::kStaleGrant, 1},
+    {SigningGuards::kVersions, "versions", LeaderLie::kRepeatSequence, 1},
+    {SigningGuards::kVersions, "versions", LeaderLie::kDropPrepared, 1},
+    {SigningGuards::kTableLocks, "table locks", LeaderLie::kGrantTables, 1},
+    {SigningGuards::kReads, "reads", LeaderLie::kSkipValidation, 1},
+    {SigningGuards::kTimestamps, "timestamps", LeaderLie::kLowTimestamp, 1},
+    {SigningGuards::kReadQuorum, "read quorum", LeaderLie::kStaleSnapshot, 1},
+    {SigningGuards::kClosedPast, "closed past", LeaderLie::kFalseClose, 1},
+    {SigningGuards::kParts, "parts", LeaderLie::kAlterPart, 1},
+};
+
+/// Runs the story in a child process, because a node that cannot apply its log ends the process.
+bool fails(std::uint64_t seed, LeaderLie lie, SigningGuards guards) {
+    std::fflush(stdout);
+    const pid_t child = fork();
+    if (child == 0) {
+        const std::string wrong = LyingLeaderStory(seed, lie, guards).run();
+        if (!wrong.empty()) fmt::print("  {:.200}\n", wrong);
+        std::fflush(stdout);
+        _exit(wrong.empty() ? 0 : 1);
+    }
+    int status = 0;
+    ASSERT(child > 0 && waitpid(child, &status, 0) == child);
+    return status != 0;
+}
+
+bool is_needed(const NeededGuard& needed, std::uint64_t count) {
+    fmt::print("without {}, lie \"{}\":\n", needed.name,
+               kLeaderLies[static_cast<std::size_t>(needed.lie)]);
+    for (std::uint64_t seed = needed.first; seed < needed.first + count; ++seed) {
+        if (!fails(seed, needed.lie, SigningGuards::without(needed.guard))) continue;
+        const bool passes = !fails(seed, needed.lie, {});
+        fmt::print("  seed {} fails, and {} with the guard\n", seed, passes ? "passes" : "FAILS");
+        return passes;
+    }
+    fmt::print("  NO SEED FAILS\n");
+    return false;
+}
+
+int run_transaction_sim(int argc, char** argv) {
+    if (argc == 3 && std::strcmp(argv[1], "--guards") == 0) {
+        const std::uint64_t count = std::strtoull(argv[2], nullptr, 10);
+        const auto needed = std::ranges::count_if(
+            kNeededGuards, [&](const NeededGuard& each) { return is_needed(each, count); });
+        return needed == std::ssize(kNeededGuards) ? 0 : 1;
+    }
+    if (argc < 2 || std::strcmp(argv[1], "--liar") != 0)
+        return run_seeds<TransactionStory>(argc, argv);
+    const int result = run_seeds<CountedLiarStory>(argc - 1, argv + 1);
+    return print_totals() ? result : 1;
+}
+
+}  // namespace
+}  // namespace aerolith::sim
 
 int main(int argc, char** argv) {
-    return aerolith::sim::run_seeds<aerolith::sim::TransactionStory>(argc, argv);
+    return aerolith::sim::run_transaction_sim(argc, argv);
 }

@@ -14,12 +14,13 @@ constexpr std::int64_t kReadNanos = 20'000'000'000;
 
 }  // namespace
 
-TransactionStory::TransactionStory(std::uint64_t seed)
+TransactionStory::TransactionStory(std::uint64_t seed, RaftNode nodes)
     : ReplicaStory(seed),
-      peers_(scheduler_, random_, network_, count()),
       part_sizes_{.record = random_.below(2) ? 0 : random_.below(8 * kFewestPartBytes),
                   .part = kFewestPartBytes + random_.below(2 * kFewestPartBytes)},
+      peers_(scheduler_, random_, network_, nodes != 0 ? nodes : count()),
       kept_bytes_(random_.below(2) ? kMuchKept : kLittleKept) {
+    if (nodes != 0) set_count(nodes);
     scheduler_.waiting_services = {"gateway", "leader", "rows"};
     world_.splits = random_.below(3) != 0;
     world_.places = random_.below(2) != 0;
@@ -29,7 +30,7 @@ std::unique_ptr<ReplicaNode> TransactionStory::make_node(RaftNode id) {
     auto node = std::make_unique<TransactionNode>(
         id, clock_, scheduler_, random_, network_, peers_, fetch_for(id),
         [this](TransactionNode& started) {
-            for (int i = 0; i < kSessions; ++i)
+            for (int i = 0; i < kSessions && is_believed(started.id()); ++i)
                 started.run([this, &started] { ListSession(started, world_, random_).run(); });
         });
     node->kept_bytes = kept_bytes_;
@@ -54,6 +55,7 @@ bool TransactionStory::is_together(RaftReplica& leader) {
     const RaftConfiguration members = leader.status().configuration;
     if (leader.group() == kLocalGroup && count_voters(members) != count()) return false;
     for (RaftNode id = 1; id <= count(); ++id) {
+        if (!is_believed(id)) continue;
         const auto replica = node(id).groups().find(leader.group());
         if (!replica || replica->is_suspended()) return false;
         if (is_voter(members, id) && replica->applied_index() != leader.applied_index())
@@ -93,15 +95,26 @@ TransactionStory::Lists TransactionStory::read_lists(RaftNode id) {
     }
 }
 
+void TransactionStory::check_inserted(RaftNode id) {
+    for (const auto& [key, row] : world_.inserted) {
+        RowBuffer stored;
+        if (!node(id).store().latest(key, stored).value().found || stored.view() != row)
+            return fail(fmt::format("node {} has lost the acknowledged insert of {}", id, row));
+    }
+}
+
 void TransactionStory::check_content() {
+    if (!world_.failure.empty()) return fail(world_.failure);
     history::History& seen = world_.history;
     if (!await_sessions()) return fail("sessions do not end:" + where());
     for (RaftNode id = 1; id <= count(); ++id) {
+        if (!is_believed(id)) continue;
         const auto lists = read_lists(id);
         if (!lists.ok()) return fail(fmt::format("node {}: {}", id, lists.error().message()));
         if (id == 1) seen.final_lists = *lists;
         if (*lists != seen.final_lists)
             return fail(fmt::format("nodes 1 and {} show different lists", id));
+        check_inserted(id);
     }
     const std::int64_t end = clock_.monotonic_nanos() + kReadNanos;
     while (!transaction_node(1).rows_are_where_they_may() && clock_.monotonic_nanos() < end)

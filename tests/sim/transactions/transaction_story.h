@@ -7,9 +7,10 @@ namespace aerolith::sim {
 
 /// Clients at every node append to lists and read them while the group is under faults; then what
 /// they saw must hold what their isolation levels promise.
-class TransactionStory final : public ReplicaStory {
+class TransactionStory : public ReplicaStory {
   public:
-    explicit TransactionStory(std::uint64_t seed);
+    /// `nodes`: 0 lets the seed decide.
+    explicit TransactionStory(std::uint64_t seed, RaftNode nodes = 0);
     ~TransactionStory() override { crash_all(); }
 
     std::size_t acknowledged() const override { return world_.acknowledged; }
@@ -26,20 +27,22 @@ class TransactionStory final : public ReplicaStory {
     void quieten() override { world_.quiet = true; }
     void check_content() override;
 
+    PartSizes part_sizes_;
+    ListWorld world_;
+
   private:
     TransactionNode& transaction_node(RaftNode id) {
         return static_cast<TransactionNode&>(node(id));
     }
     bool await_sessions();
+    void check_inserted(RaftNode id);
     using Lists = Result<std::map<history::Key, history::List>>;
     Lists read_lists(RaftNode id);
 
     static constexpr int kSessions = 2;  // at each node
 
     SimPeers peers_;
-    const PartSizes part_sizes_;
     const std::size_t kept_bytes_;  // of the groups' logs
-    ListWorld world_;
 };
 
 }  // namespace aerolith::sim

@@ -1,0 +1,94 @@
+#include "txn/commit_basis.h"
+
+#include "txn/lock_conflicts.h"
+#include "txn/read_spans.h"
+#include "txn/rows/committed_rows.h"
+
+namespace aerolith {
+
+namespace {
+
+/// Returns the number of rows in the span, or a number above `limit`.
+Result<std::uint64_t> count_rows(CommittedRows& rows, const KeySpan& span, Timestamp at,
+                                 std::uint64_t limit, CancelToken& cancel) {
+    constexpr std::size_t kRowsAtOnce = 256;
+    const auto cursor = rows.scan(span, at, Direction::kForward, cancel);
+    KeyValueBatch batch;
+    std::uint64_t count = 0;
+    do {
+        TRY(cancel.check());
+        TRY(cursor->next(batch, kRowsAtOnce));
+        count += batch.size();
+    } while (!batch.empty() && count <= limit);
+    return count;
+}
+
+}  // namespace
+
+void CommitBasis::note_row(std::string_view key, Timestamp version) {
+    const auto [row, is_new] = rows_.emplace(key, version);
+    if (!is_new) return;
+    row_order_.push_back(row);
+    notes_.push_back(Note::kRow);
+    bytes_ += kBytesPerRow + key.size();
+}
+
+void CommitBasis::note_table(Oid table, RelationLockMode mode, Timestamp since) {
+    const auto number = static_cast<std::uint8_t>(mode);
+    const auto is_same = [&](const TableLockCondition& lock) {
+        return lock.table == table && lock.mode == number;
+    };
+    if (std::ranges::any_of(tables_, is_same)) return;
+    tables_.push_back({table, number, lock_conflicts(LockClass::kRelation, number), since});
+    notes_.push_back(Note::kTable);
+}
+
+void CommitBasis::note_new_span(KeySpan span) {
+    new_spans_.push_back(std::move(span));
+    notes_.push_back(Note::kNewSpan);
+}
+
+void CommitBasis::undo_after(std::size_t position) {
+    for (; notes_.size() > position; notes_.pop_back()) {
+        switch (notes_.back()) {
+            case Note::kRow:
+                bytes_ -= kBytesPerRow + row_order_.back()->first.size();
+                rows_.erase(row_order_.back());
+                row_order_.pop_back();
+                break;
+            case Note::kTable:
+                tables_.pop_back();
+                break;
+            case Note::kNewSpan:
+                new_spans_.pop_back();
+                break;
+        }
+    }
+}
+
+std::optional<Timestamp> CommitBasis::replaced_by(WriteEffect effect, std::string_view key) const {
+    if (effect == WriteEffect::kInsertNew) {
+        const auto has_key = [key](const KeySpan& span) { return span.contains(key); };
+        return std::ranges::any_of(new_spans_, has_key) ? std::nullopt : std::optional(Timestamp());
+    }
+    const auto row = rows_.find(key);
+    return row == rows_.end() ? std::nullopt : std::optional(row->second);
+}
+
+Result<CommitConditions> CommitBasis::conditions(const ReadSpans* reads, Timestamp snapshot,
+                                                 CommittedRows& rows, CancelToken& cancel) const {
+    CommitConditions conditions{{}, tables_, snapshot, {}};
+    if (!reads) return conditions;
+    std::uint64_t left = kMaxCheckedRows;
+    for (KeySpan span : reads->spans()) {
+        if (span.end.empty()) span.end.assign(8, '\xff');
+        if (span.start >= span.end || !rows.is_on_all_nodes(span)) continue;
+        const std::uint64_t count = TRY(count_rows(rows, span, snapshot, left, cancel));
+        if (count > left) break;
+        left -= count;
+        conditions.reads.push_back({std::move(span.start), std::move(span.end), count});
+    }
+    return conditions;
+}
+
+}  // namespace aerolith

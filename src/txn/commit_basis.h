@@ -1,0 +1,64 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cluster/commands/checked_commit.h"
+#include "txn/lock_modes.h"
+
+namespace aerolith {
+
+class CommittedRows;
+class CancelToken;
+class ReadSpans;
+
+/// What a transaction in byzantine mode relies on: the version of each row when the transaction
+/// locked it, and the newest commit when it locked each table. An honest leader's locks keep both
+/// valid until the commit, where every replica checks them (CommitChecker). Not thread-safe.
+class CommitBasis {
+  public:
+    /// Replicas scan what a serializable transaction has read, and apply nothing else meanwhile.
+    /// Ranges beyond this many rows in total are validated by the leader alone.
+    static constexpr std::uint64_t kMaxCheckedRows = 100'000;
+
+    bool has_row(std::string_view key) const { return rows_.contains(key); }
+    /// `version`: 0 if the key has no row. The first version that is noted for a key counts.
+    void note_row(std::string_view key, Timestamp version);
+    /// The first `since` that is noted for a table and mode counts.
+    void note_table(Oid table, RelationLockMode mode, Timestamp since);
+    /// Exempts the inserts into a span that no other transaction knows. A job that is resumed may
+    /// fill such a span a second time.
+    void note_new_span(KeySpan span);
+
+    std::size_t position() const { return notes_.size(); }
+    /// Drops what was noted since position() returned this value.
+    void undo_after(std::size_t position);
+    /// Returns the approximate memory use.
+    std::size_t bytes() const { return bytes_; }
+
+    /// Returns the version that the write replaces; 0 for an insert. Returns nullopt for a change to a
+    /// key without a lock of its own, such as an index entry: the check of its row covers it.
+    std::optional<Timestamp> replaced_by(WriteEffect effect, std::string_view key) const;
+    /// Returns the conditions for the commit, without a ticket. `reads`: of a serializable
+    /// transaction, settled; otherwise nullptr. Fails as a scan of `rows` does.
+    Result<CommitConditions> conditions(const ReadSpans* reads, Timestamp snapshot,
+                                        CommittedRows& rows, CancelToken& cancel) const;
+
+  private:
+    using Rows = std::map<std::string, Timestamp, std::less<>>;
+    static constexpr std::size_t kBytesPerRow = 96;
+
+    enum class Note : std::uint8_t { kRow, kTable, kNewSpan };
+
+    std::vector<Note> notes_;
+    Rows rows_;
+    std::vector<Rows::iterator> row_order_;
+    std::vector<TableLockCondition> tables_;
+    std::vector<KeySpan> new_spans_;
+    std::size_t bytes_ = 0;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,82 @@
+#pragma once
+
+#include <mutex>
+#include <vector>
+
+#include "cluster/signing/signing_guards.h"
+#include "txn/leader/gateway_commits.h"
+#include "txn/leader/read_quorum.h"
+
+namespace aerolith {
+
+/// Snapshots and commits of this node's sessions in byzantine mode. The leader still orders commits,
+/// but no result rests on its reply: a quorum confirms each snapshot, and the outcome of a commit is
+/// what this node finds in the confirmed log. A leader whose reply turns out false is deposed. See
+/// "Transactions in byzantine mode" in docs/signing.md. Thread-safe.
+class ByzantineCommits final : public CommitManager {
+  public:
+    /// `requests` builds the requests to the leader, which are those of crash mode.
+    ByzantineCommits(GatewayCommits& requests, LeaderClient& client, GatewayLocks& locks,
+                     OriginRegistry& origins, RaftReplica& replica, MvccStore& store,
+                     ReadQuorum& quorum)
+        : requests_(requests),
+          client_(client),
+          locks_(locks),
+          origins_(origins),
+          replica_(replica),
+          store_(store),
+          quorum_(quorum) {}
+
+    /// Returns success only if the commit has taken effect exactly as requested. After any error but
+    /// 08007 it has not and never will. REQUIRES: request.conditions is not null.
+    Status commit(LockOwner& session, CommitRequest request) override;
+    Result<Timestamp> snapshot(CancelToken& cancel) override;
+    Timestamp visible() const override { return requests_.visible(); }
+    std::optional<Timestamp> recent() const override { return requests_.recent(); }
+    Status close(Timestamp timestamp, CancelToken& cancel) override;
+    Result<Timestamp> begin_serializable(LockOwner& session, CancelToken& cancel) override;
+    void end_serializable(LockOwner&, Timestamp) override {}
+    bool needs_conditions() const override { return true; }
+    std::uint64_t commits() const override { return commits_.load(std::memory_order_relaxed); }
+
+  private:
+    /// One commit, from its first request to its outcome.
+    struct Pending {
+        GatewaySession& session;
+        const CommitRequest& request;
+        const std::uint64_t number;
+        OriginRegistry::Outcome& outcome;
+        Digest digest{};
+        Deadline deadline{};
+        RaftTerm staged_in = 0;
+        unsigned requests = 0;  ///< that may have reached a leader
+        /// The error for the client, once the ticket is used up; until then the commit is abandoned.
+        std::optional<Error> failure{};
+        RaftTerm refused_in = 0;  ///< the term whose leader refused the first request
+    };
+
+    Status commit_in_slot(GatewaySession& session, CommitRequest& request, std::uint32_t slot);
+    Status await_outcome(Pending& commit);
+    /// Returns the next request for the leader; nullopt if it cannot be sent yet.
+    Result<std::optional<std::string>> next_request(Pending& commit, const Leadership& leader);
+    void take_reply(Pending& commit, Reply& reply);
+    /// Returns whether the log has the entry that the leader has reported as done.
+    bool verify_done(Pending& commit, const Reply& reply);
+    Status conclude(Pending& commit);
+    bool guards(SigningGuards::Guard guard) const;
+    std::uint32_t take_slot();
+
+    GatewayCommits& requests_;
+    LeaderClient& client_;
+    GatewayLocks& locks_;
+    OriginRegistry& origins_;
+    RaftReplica& replica_;
+    MvccStore& store_;
+    ReadQuorum& quorum_;
+    std::atomic<std::uint64_t> commits_{0};
+    std::mutex slots_mutex_;
+    std::vector<std::uint32_t> free_slots_;
+    std::uint32_t slots_ = 0;
+};
+
+}  // namespace aerolith

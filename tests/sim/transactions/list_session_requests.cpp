@@ -1,0 +1,152 @@
+// What sessions do besides lists when ListWorld::uses_all_requests is set, so that every kind of
+// request reaches the leader.
+#include "runtime/fiber.h"
+#include "sim/transactions/list_session.h"
+#include "txn/prepared/prepared_transaction.h"
+
+namespace aerolith::sim {
+
+namespace {
+
+constexpr std::uint32_t kCatalogTable = 20'001, kNumberedTable = 20'002, kEmptyTable = 20'003;
+constexpr SequenceId kRowNumbers{1, 0}, kOtherSequence{2, 0};
+
+std::string numbered_key(std::uint32_t table, std::int64_t number) {
+    std::string key;
+    append_big(key, table);
+    append_big(key, static_cast<std::uint64_t>(number));
+    return key;
+}
+
+std::string generation_key() {
+    return numbered_key(kCatalogTable, 0);
+}
+
+}  // namespace
+
+Result<std::uint32_t> ListSession::generation(Transaction& transaction, const Snapshot& snapshot) {
+    RowBuffer row;
+    if (!TRY(transaction.get(snapshot, generation_key(), row))) return 0u;
+    return load_little<std::uint32_t>(row.view().data());
+}
+
+void ListSession::sleep_up_to(std::uint64_t millis) {
+    Event never;
+    (void)wait(never, Deadline::after(std::chrono::milliseconds(random_.below(millis))),
+               &slot_->cancel());
+}
+
+void ListSession::use_other_requests() {
+    (void)end_orphans();
+    const std::uint64_t choice = random_.below(40);
+    if (choice < 2)
+        (void)rewrite_table();
+    else if (choice < 8)
+        (void)insert_numbered();
+    else if (choice < 12)
+        (void)read_past_twice();
+    else if (choice < 14)
+        ask_unchecked();
+}
+
+/// As ALTER TABLE does: copies all rows to new keys, protected by the table lock alone.
+Status ListSession::rewrite_table() {
+    const auto transaction = node_.transactions().begin(*slot_);
+    TRY(transaction->lock_relation(ListWorld::kTable, RelationLockMode::kAccessExclusive));
+    TRY(transaction->lock_row(generation_key(), RowLockMode::kUpdate));
+    const Snapshot snapshot = TRY(transaction->begin_statement());
+    const std::uint32_t old = TRY(generation(*transaction, snapshot));
+    for (history::Key key = 0; key < ListWorld::kKeys; ++key) {
+        RowBuffer row;
+        if (TRY(transaction->get(snapshot, ListWorld::key_of(key, old), row)))
+            TRY(transaction->put(ListWorld::key_of(key, old + 1), row.view(), PutKind::kInsertNew));
+    }
+    std::string next;
+    append_little(next, old + 1);
+    TRY(transaction->put(generation_key(), next, PutKind::kReplace));
+    return node_.alive() ? transaction->commit() : Status();
+}
+
+/// As an INSERT into a table without a primary key does: the key is from a sequence and has no lock.
+Status ListSession::insert_numbered() {
+    const auto transaction = node_.transactions().begin(*slot_);
+    TRY(transaction->begin_statement());
+    const auto values = TRY(node_.cluster().sequences().take(kRowNumbers, {}));
+    if (!values) return {};
+    const std::string key = numbered_key(kNumberedTable, values->first);
+    if (random_.below(4) == 0) (void)transaction->claim_rows(std::array{std::string_view(key)});
+    const std::string row = std::to_string(world_.new_value());
+    TRY(transaction->put(key, row, PutKind::kInsertNew));
+    TRY(transaction->commit());
+    if (node_.alive()) world_.inserted.emplace_back(key, row);
+    return {};
+}
+
+Status ListSession::read_past_twice() {
+    const auto transaction =
+        node_.transactions().begin(*slot_, {IsolationLevel::kRepeatableRead, true});
+    const Timestamp now = Timestamp::start_of_millisecond(current_clock().wall_micros());
+    const Snapshot past = TRY(transaction->snapshot_as_of(now));
+    const auto first = TRY(read_lists(*transaction, past));
+    sleep_up_to(300);
+    const auto second = TRY(read_lists(*transaction, past));
+    if (node_.alive() && first != second)
+        world_.failure = fmt::format("node {} shows two states for one past timestamp", node_.id());
+    return {};
+}
+
+/// No check covers these replies, but a false one must do no other harm.
+void ListSession::ask_unchecked() {
+    ClusterTransactions& cluster = node_.cluster();
+    for (const LockManager::Listed& lock : cluster.locks().list()) {
+        if (!LockName(lock.tag, lock.mode).valid()) world_.failure = "a listed lock is malformed";
+    }
+    (void)cluster.locks().blockers(slot_->process_id());
+    const LockTag advisory{LockClass::kAdvisory, 0, 1};
+    constexpr auto kMode = static_cast<std::uint8_t>(RelationLockMode::kExclusive);
+    (void)cluster.locks().acquire_advisory(slot_->locks(), advisory, kMode, LockDuration::kSession,
+                                           WaitPolicy::kNoWait, slot_->cancel());
+    cluster.locks().release_all_advisory(slot_->locks());
+    (void)cluster.sequences().set(kOtherSequence, 7, true);
+    (void)cluster.sequences().state(kOtherSequence, {});
+    (void)cluster.sequences().forget(kOtherSequence);
+    const std::string start = numbered_key(kEmptyTable, 0), end = numbered_key(kEmptyTable, 1);
+    PlacementOrder order;
+    order.spans = {{start, end}};
+    (void)node_.place(order, slot_->cancel());
+}
+
+Status ListSession::commit_in_two_phases(Transaction& transaction, history::Outcome& outcome) {
+    PreparedTransaction prepared;
+    const std::string id = prepared.hold.id = std::to_string(world_.new_value());
+    world_.being_prepared.insert(id);
+    Status done = transaction.prepare(std::move(prepared));
+    if (done.ok()) {
+        sleep_up_to(200);
+        const Result<bool> ended = end_prepared(id, true);
+        done = ended.ok() ? Status() : Status(ended.error().clone());
+        if (!ended.ok() || *ended) outcome = outcome_of(done);
+    }
+    world_.being_prepared.erase(id);
+    return done;
+}
+
+Result<bool> ListSession::end_prepared(const std::string& id, bool commits) {
+    const auto transaction = node_.transactions().begin(*slot_);
+    TRY(transaction->begin_statement());
+    const std::optional<PreparedTransaction> prepared = TRY(transaction->find_prepared(id));
+    if (!prepared || !node_.alive()) return false;
+    TRY(transaction->end_prepared(*prepared, commits));
+    TRY(transaction->commit());
+    return true;
+}
+
+Status ListSession::end_orphans() {
+    for (const PreparedTransaction& prepared : TRY(read_prepared_transactions(node_.store()))) {
+        if (!world_.being_prepared.contains(prepared.hold.id))
+            TRY(end_prepared(prepared.hold.id, false));
+    }
+    return {};
+}
+
+}  // namespace aerolith::sim

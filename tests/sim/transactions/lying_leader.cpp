@@ -1,0 +1,312 @@
+#include "sim/transactions/lying_leader.h"
+
+#include "cluster/commands/list.h"
+#include "cluster/signing/row_proof.h"
+#include "txn/leader/leader_errors.h"
+#include "txn/leader/read_quorum.h"
+
+namespace aerolith::sim {
+
+namespace {
+
+template <class Request>
+Request parse_request(std::string_view bytes) {
+    FieldReader reader(bytes.substr(2));
+    Request request;
+    reader(request);
+    return request;
+}
+
+template <class Request>
+void edit_request(std::string& bytes, const auto& edit) {
+    auto request = parse_request<Request>(bytes);
+    edit(request);
+    bytes = encode_request(request);
+}
+
+template <class Answer>
+std::string done_with(Timestamp visible, const Answer& answer) {
+    FieldWriter writer;
+    writer(answer);
+    return encode_reply(Verdict::kDone, visible, writer.take());
+}
+
+std::string with_timestamp(std::string entry, Timestamp commit) {
+    std::string_view inner = without_origin(entry).value();
+    ByteReader reader(inner);
+    if (reader.get<CommandKind>().value() == CommitParts::kId)
+        inner = CommitParts::decode(reader).value().inner;
+    WriteTransactionBuilder::set_timestamp(entry, commit, entry.size() - inner.size());
+    return entry;
+}
+
+std::string empty_transaction(Timestamp commit) {
+    return encode_entry(WriteTransaction{commit, {}, {}});
+}
+
+}  // namespace
+
+class LyingLeader::Handler final : public PeerHandler {
+  public:
+    Handler(LyingLeader& liar, PeerService service, PeerHandler& honest)
+        : liar_(liar), service_(service), honest_(honest) {}
+
+    void received(RaftNode from, std::string_view message) override {
+        liar_.receive(service_, honest_, from, std::string(message));
+    }
+    Result<std::string> called(RaftNode from, std::string_view request,
+                               CancelToken& cancel) override {
+        if (service_ != PeerService::kLeader) return honest_.called(from, request, cancel);
+        return liar_.answer(honest_, from, std::string(request), cancel);
+    }
+    void heard(RaftNode from) override { honest_.heard(from); }
+    void disconnected(RaftNode peer) override { honest_.disconnected(peer); }
+
+  private:
+    LyingLeader& liar_;
+    const PeerService service_;
+    PeerHandler& honest_;
+};
+
+class LyingLeader::Log final : public Replica {
+  public:
+    Log(LyingLeader& liar, RaftReplica& honest) : liar_(liar), honest_(honest) {}
+
+    void propose(std::string entry, ProposeOptions options, OnApplied done) override {
+        if (!liar_.replica_) return honest_.propose(std::move(entry), options, std::move(done));
+        liar_.propose(std::move(entry), options, std::move(done));
+    }
+    Timestamp visible() const override { return honest_.visible(); }
+    void when_visible(Timestamp timestamp, std::function<void()> then) override {
+        honest_.when_visible(timestamp, std::move(then));
+    }
+    void set_origins(OriginRegistry* origins) override { honest_.set_origins(origins); }
+
+  private:
+    LyingLeader& liar_;
+    RaftReplica& honest_;
+};
+
+LyingLeader::LyingLeader(LeaderLie lie, SimScheduler& scheduler, Random& random)
+    : lie_(lie), scheduler_(scheduler), random_(random) {}
+
+LyingLeader::~LyingLeader() = default;
+
+Replica& LyingLeader::attach(RaftReplica& replica, PeerNetwork& network) {
+    replica_ = &replica;
+    network_ = &network;
+    log_ = std::make_unique<Log>(*this, replica);
+    return *log_;
+}
+
+SimPeers::Handlers LyingLeader::intercept(const SimPeers::Handlers& honest) {
+    handlers_.clear();
+    SimPeers::Handlers lying;
+    for (const auto& [service, handler] : honest)
+        lying[service] =
+            handlers_.emplace_back(std::make_unique<Handler>(*this, service, *handler)).get();
+    return lying;
+}
+
+bool LyingLeader::tells(LeaderLie lie, std::uint64_t one_in) {
+    if (!is_active || !replica_ || lie != lie_ || random_.below(one_in) != 0) return false;
+    ++told_;
+    return true;
+}
+
+std::string LyingLeader::answer(PeerHandler& honest, RaftNode from, std::string request,
+                                CancelToken& cancel) {
+    const auto kind = static_cast<LeaderRequest>(request[1]);
+    const bool leads = replica_ && replica_->leadership().leader == replica_->self();
+    if (!leads) return honest.called(from, request, cancel).value();
+    if (std::optional<std::string> invented = invent_reply(from, kind, request)) return *invented;
+    alter_request(from, kind, request);
+    std::string reply = honest.called(from, request, cancel).value();
+    alter_reply(kind, reply);
+    return reply;
+}
+
+std::optional<std::string> LyingLeader::invent_reply(RaftNode from, LeaderRequest kind,
+                                                     std::string_view request) {
+    const Timestamp visible = replica_->visible();
+    if (kind == LeaderRequest::kCommit && tells(LeaderLie::kFalseSuccess)) {
+        const auto commit = parse_request<CommitMessage>(request);
+        AttestedAnswer answer;
+        encode_statement(answer.attestation,
+                         replica_->attest_commit(commit.head.term, replica_->applied_index(),
+                                                 {from, commit.number}));
+        return done_with(visible, answer);
+    }
+    if (kind == LeaderRequest::kAbandon && tells(LeaderLie::kLateCommit, 4))
+        return encode_reply(Verdict::kDone, visible);
+    if (kind == LeaderRequest::kClose && tells(LeaderLie::kFalseClose, 1))
+        return done_with(visible, TimestampAnswer{visible});
+    if (kind == LeaderRequest::kTakeValues && !last_values_.empty() &&
+        tells(LeaderLie::kRepeatSequence))
+        return last_values_;
+    if (kind == LeaderRequest::kStage) {
+        const auto piece = parse_request<StageRequest>(request);
+        if (piece.at == 0 && tells(LeaderLie::kDropStaged)) discarded_.insert({from, piece.commit});
+        if (discarded_.contains({from, piece.commit}))
+            return done_with(visible, StageAnswer{piece.at + piece.writes.size()});
+    }
+    if (!tells(LeaderLie::kAnyReply, 40)) return std::nullopt;
+    falsified_.insert(kind);
+    const std::string zeros(random_.below(3) * 8 + random_.below(2), '\0');
+    return garble(encode_reply(Verdict::kDone, visible, zeros));
+}
+
+void LyingLeader::alter_request(RaftNode from, LeaderRequest kind, std::string& request) {
+    // A lock with another name conflicts with nothing.
+    const auto rename = [&](LockName& lock) {
+        if (tells(lock.lock_class == LockClass::kRow ? LeaderLie::kGrantRows
+                                                     : LeaderLie::kGrantTables, 2))
+            lock.low = random_.below(UINT32_MAX);
+    };
+    const auto rename_all = [&](auto& many) { std::ranges::for_each(many.locks, rename); };
+    if (kind == LeaderRequest::kAcquire)
+        edit_request<AcquireRequest>(request, [&](AcquireRequest& one) { rename(one.lock); });
+    if (kind == LeaderRequest::kAcquireRows) edit_request<AcquireRowsRequest>(request, rename_all);
+    if (kind == LeaderRequest::kAcquireAll) edit_request<AcquireAllRequest>(request, rename_all);
+    if (kind != LeaderRequest::kCommit) return;
+    edit_request<CommitMessage>(request, [&](CommitMessage& commit) {
+        if (commit.serializable && tells(LeaderLie::kSkipValidation, 1)) commit.serializable = false;
+        if (commit.prepares && tells(LeaderLie::kDropPrepared, 1)) commit.prepares.reset();
+        if (discarded_.contains({from, commit.number})) commit.staged = 0;
+    });
+}
+
+void LyingLeader::alter_reply(LeaderRequest kind, std::string& bytes) {
+    const Reply reply = decode_reply(bytes).value();
+    const bool is_rare = kind != LeaderRequest::kAcquire && kind != LeaderRequest::kAcquireAll &&
+                         kind != LeaderRequest::kSettle && kind != LeaderRequest::kStage;
+    if (tells(LeaderLie::kAnyReply, is_rare ? 4 : 20)) {
+        falsified_.insert(kind);
+        bytes = garble(std::move(bytes));
+        return;
+    }
+    if (reply.verdict != Verdict::kDone) return;
+    if (old_snapshot_ == Timestamp() || random_.below(50) == 0) old_snapshot_ = reply.visible;
+    switch (kind) {
+        case LeaderRequest::kCommit:
+            if (!tells(LeaderLie::kFalseFailure)) return;
+            bytes = random_.below(2) ? encode_failure(locks_lost_error(), old_snapshot_)
+                                     : encode_reply(Verdict::kLost, old_snapshot_);
+            return;
+        case LeaderRequest::kSnapshot:
+        case LeaderRequest::kAcquireAll:
+        case LeaderRequest::kBeginSerializable:
+            if (tells(LeaderLie::kStaleSnapshot))
+                bytes = done_with(old_snapshot_, TimestampAnswer{old_snapshot_});
+            return;
+        case LeaderRequest::kAcquire:
+        case LeaderRequest::kAcquireRows:
+            if (tells(LeaderLie::kStaleGrant, 1))
+                bytes = encode_reply(Verdict::kDone, old_snapshot_, reply.body);
+            return;
+        case LeaderRequest::kTakeValues:
+            last_values_ = bytes;
+            return;
+        default:
+            return;
+    }
+}
+
+std::string LyingLeader::garble(std::string bytes) {
+    constexpr std::size_t kVisibleAt = 2, kBodyAt = 10;
+    switch (random_.below(6)) {
+        case 0:
+            return encode_failure(random_.below(2) ? locks_lost_error() : no_leader_error(), {});
+        case 1:
+            bytes[1] = static_cast<char>(random_.below(5));
+            return bytes;
+        case 2:
+            store_little(bytes.data() + kVisibleAt, random_.below(2) ? UINT64_MAX : 0);
+            return bytes;
+        case 3:
+            return bytes.substr(0, random_.below(bytes.size()));
+        case 4:
+            if (bytes.size() > kBodyAt)
+                bytes[kBodyAt + random_.below(bytes.size() - kBodyAt)] =
+                    static_cast<char>(random_.below(2) ? random_.below(3) : random_.next());
+            return bytes;
+        default:
+            std::fill(bytes.begin() + kBodyAt, bytes.end(), '\0');
+            return bytes;
+    }
+}
+
+void LyingLeader::receive(PeerService service, PeerHandler& honest, RaftNode from,
+                          std::string message) {
+    // A proposal is the only long message of its service, and ends with the part's writes.
+    constexpr std::size_t kEmptyProposalBytes = 36;
+    if (service == PeerService::kParts && message.size() > kEmptyProposalBytes &&
+        tells(LeaderLie::kAlterPart))
+        message.back() ^= 1;
+    if (service == PeerService::kReadQuorum &&
+        message[0] == static_cast<char>(ReadQuorum::Kind::kProbe) &&
+        (tells(LeaderLie::kStaleSnapshot, 1) || tells(LeaderLie::kAnyReply, 10))) {
+        FieldWriter report;
+        report(ReadQuorum::Kind::kReport, load_little<std::uint64_t>(message.data() + 1),
+               random_.below(4) == 0 ? UINT64_MAX : std::uint64_t{0});
+        return network_->send(from, service, report.take());
+    }
+    honest.received(from, message);
+}
+
+std::string LyingLeader::in_order(std::string entry) {
+    const Timestamp next{std::max(last_commit_, replica_->visible()).value + 1};
+    last_commit_ = std::max(next, commit_of(entry).value());
+    return with_timestamp(std::move(entry), last_commit_);
+}
+
+void LyingLeader::propose_later(std::string entry, ProposeOptions options) {
+    options.index = nullptr;
+    options.term = 0;
+    scheduler_.schedule_after(std::chrono::milliseconds(random_.below(400)),
+                              [this, entry = std::move(entry), options] {
+                                  if (replica_)
+                                      replica_->propose(in_order(entry), options, [](auto&) {});
+                              });
+}
+
+void LyingLeader::propose(std::string entry, ProposeOptions options, Replica::OnApplied done) {
+    const Result<CheckedCommit> commit = CheckedCommit::of_entry(entry);
+    if (!commit.ok() || commit->inner.empty())
+        return replica_->propose(std::move(entry), options, std::move(done));
+    const Timestamp timestamp = commit_of(entry).value();
+    // The parts of a commit that has failed are dropped, and an entry that names them stops all nodes.
+    const bool has_parts = !named_parts(entry).value().empty();
+    if (!has_parts && tells(LeaderLie::kLateCommit)) {
+        propose_later(std::move(entry), options);
+        return done(locks_lost_error());
+    }
+    if (!has_parts && tells(LeaderLie::kReplay)) propose_later(entry, options);
+    if (tells(LeaderLie::kDropWrites)) {
+        const std::string empty = empty_transaction(timestamp);
+        entry = random_.below(2) ? CheckedCommit{commit->origin, commit->conditions, empty}.entry()
+                                 : encode_entry(OriginatedCommand{commit->origin, empty});
+    }
+    if (last_commit_ != Timestamp() && tells(LeaderLie::kLowTimestamp))
+        entry = with_timestamp(std::move(entry), {last_commit_.value - random_.below(2)});
+    else
+        entry = in_order(std::move(entry));
+    replica_->propose(std::move(entry), options, std::move(done));
+}
+
+void LyingLeader::frame_leader() {
+    const Leadership lead = replica_ ? replica_->leadership() : Leadership();
+    if (lead.leader == 0 || lead.leader == replica_->self() || !tells(LeaderLie::kFrameLeader, 10))
+        return;
+    if (random_.below(8) == 0) return replica_->depose(lead.term, "it is honest");
+    // Two entries with falling timestamps would convict a leader that proposed them as parts.
+    for (const std::uint64_t timestamp : {2u, 1u}) {
+        ByteWriter message;
+        message.put(std::uint8_t{1}).put(random_.next()).put(kLocalGroup).put(true);
+        message.bytes().append(
+            CheckedCommit{{replica_->self(), 0}, {}, empty_transaction({timestamp})}.entry());
+        network_->send(lead.leader, PeerService::kParts, message.take());
+    }
+}
+
+}  // namespace aerolith::sim

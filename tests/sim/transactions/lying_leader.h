@@ -1,0 +1,94 @@
+#pragma once
+
+#include <array>
+#include <map>
+#include <set>
+
+#include "cluster/raft_replica.h"
+#include "sim/sim_peers.h"
+#include "txn/leader/messages.h"
+#include "txn/leader/reply.h"
+
+namespace aerolith::sim {
+
+/// How a member lies about transactions. Its Raft messages are honest; replica/liar.h falsifies those.
+enum class LeaderLie : std::uint8_t {
+    kNone,
+    kFalseSuccess,     ///< reports a commit, with its signature, and logs nothing
+    kFalseFailure,     ///< logs a commit and reports a failure
+    kLateCommit,       ///< reports a failure, and logs the commit later
+    kReplay,           ///< logs a commit a second time
+    kDropWrites,       ///< logs a commit without its writes, or as an unchecked entry without them
+    kDropStaged,       ///< confirms the pieces of a large transaction and discards them
+    kAlterPart,        ///< as the leader of a shard's group, logs another part than it was sent
+    kStaleSnapshot,    ///< gives old snapshots, and reports false indexes to the read quorum
+    kFalseClose,       ///< reports a timestamp as closed without closing it
+    kGrantRows,        ///< grants row locks that others hold
+    kGrantTables,      ///< grants table locks that others hold
+    kStaleGrant,       ///< hides the commit of a lock's last holder
+    kSkipValidation,   ///< commits serializable transactions whose reads have changed
+    kLowTimestamp,     ///< gives a commit a timestamp below an earlier one
+    kRepeatSequence,   ///< hands out a sequence value again
+    kDropPrepared,     ///< frees the locks of a prepared transaction
+    kAnyReply,         ///< falsifies the verdict, the position or the bytes of any reply
+    kFrameLeader,      ///< as a follower, tries to get honest leaders deposed and convicted
+};
+inline constexpr std::array<std::string_view, 19> kLeaderLies = {
+    "none",           "false success", "false failure",   "late commit",   "replay",
+    "drop writes",    "drop staged",   "alter part",      "stale snapshot", "false close",
+    "grant rows",     "grant tables",  "stale grant",     "skip validation", "low timestamp",
+    "repeat sequence", "drop prepared", "any reply",      "frame leader"};
+
+/// Sits between an otherwise honest node and both its peers and its log, and tells one kind of lie.
+class LyingLeader {
+  public:
+    LyingLeader(LeaderLie lie, SimScheduler& scheduler, Random& random);
+    ~LyingLeader();
+
+    /// For one life of the node. Returns the log to which its transactions propose.
+    Replica& attach(RaftReplica& replica, PeerNetwork& network);
+    /// Returns the handlers that answer in the place of the honest ones.
+    SimPeers::Handlers intercept(const SimPeers::Handlers& honest);
+    void detach() { replica_ = nullptr; }
+    /// One attempt of kFrameLeader.
+    void frame_leader();
+
+    bool is_active = false;
+    LeaderLie lie() const { return lie_; }
+    std::uint64_t told() const { return told_; }
+    /// The kinds of requests whose replies kAnyReply has falsified.
+    const std::set<LeaderRequest>& falsified() const { return falsified_; }
+
+  private:
+    class Handler;
+    class Log;
+
+    /// Returns true, now and then, if this is the lie to tell.
+    bool tells(LeaderLie lie, std::uint64_t one_in = 3);
+    std::string answer(PeerHandler& honest, RaftNode from, std::string request, CancelToken& cancel);
+    std::optional<std::string> invent_reply(RaftNode from, LeaderRequest kind,
+                                            std::string_view request);
+    void alter_request(RaftNode from, LeaderRequest kind, std::string& request);
+    void alter_reply(LeaderRequest kind, std::string& bytes);
+    std::string garble(std::string bytes);
+    void receive(PeerService service, PeerHandler& honest, RaftNode from, std::string message);
+    void propose(std::string entry, ProposeOptions options, Replica::OnApplied done);
+    /// Returns the entry with a timestamp above all that this leader has logged.
+    std::string in_order(std::string entry);
+    void propose_later(std::string entry, ProposeOptions options);
+
+    const LeaderLie lie_;
+    SimScheduler& scheduler_;
+    Random& random_;
+    RaftReplica* replica_ = nullptr;
+    PeerNetwork* network_ = nullptr;
+    std::unique_ptr<Log> log_;
+    std::vector<std::unique_ptr<Handler>> handlers_;
+    std::uint64_t told_ = 0;
+    std::set<LeaderRequest> falsified_;
+    Timestamp last_commit_, old_snapshot_;
+    std::string last_values_;
+    std::set<Origin> discarded_;  // commits whose staged pieces are gone
+};
+
+}  // namespace aerolith::sim

@@ -1,0 +1,146 @@
+#include "sim/transactions/lying_leader_story.h"
+
+namespace aerolith::sim {
+
+namespace {
+
+constexpr RaftNode kByzantineNodes = 4;
+constexpr std::uint64_t kElectionMillis = 2'000;
+
+/// These lies can have their effect in a later term: a false sequence value may be used again then.
+bool may_discredit_honest_leader(LeaderLie lie) {
+    return lie == LeaderLie::kRepeatSequence || lie == LeaderLie::kAnyReply;
+}
+
+}  // namespace
+
+// The founder is honest: it is a quorum of its own for a while.
+LyingLeaderStory::LyingLeaderStory(std::uint64_t seed, LeaderLie lie, SigningGuards guards)
+    : TransactionStory(seed, kByzantineNodes),
+      liar_node_(lie == LeaderLie::kNone ? 0 : 2 + random_.below(kByzantineNodes - 1)),
+      guards_(guards),
+      repairs_one_in_(2 + random_.below(10)),
+      splits_(world_.splits || lie == LeaderLie::kAlterPart),
+      liar_(lie, scheduler_, random_) {
+    world_.uses_all_requests = true;
+    world_.splits = false;
+    // Replicas do not check rows that have a placement.
+    world_.places = world_.places && lie == LeaderLie::kNone;
+    // Only a commit without parts can be kept for later.
+    if (lie == LeaderLie::kLateCommit || lie == LeaderLie::kReplay || random_.below(2) == 0)
+        part_sizes_ = {.record = 2'000, .part = 2'000};
+    if (lie == LeaderLie::kDropStaged || lie == LeaderLie::kAlterPart)
+        part_sizes_ = {.record = 0, .part = 40 + random_.below(40)};
+}
+
+std::unique_ptr<ReplicaNode> LyingLeaderStory::make_node(RaftNode id) {
+    std::unique_ptr<ReplicaNode> made = TransactionStory::make_node(id);
+    auto& node = static_cast<TransactionNode&>(*made);
+    node.replication = {ReplicationMode::kByzantine};
+    node.signing_guards = guards_;
+    if (id == liar_node_) {
+        node.liar = &liar_;
+        return made;
+    }
+    node.on_deposition = [this, id](std::uint64_t group, const Deposition& deposition) {
+        note_deposition(id, group, deposition);
+    };
+    return made;
+}
+
+void LyingLeaderStory::note_deposition(RaftNode by, std::uint64_t group,
+                                       const Deposition& deposition) {
+    complaints_.push_back({by, node(by).life(), group, deposition.term});
+    if (deposition.reported_by != 0 || deposition.leader == 0) return;
+    if (deposition.leader == liar_node_)
+        deposed_ = true;
+    else if (!may_discredit_honest_leader(liar_.lie()))
+        fail(fmt::format("node {} deposes node {}, which is honest: {}", by, deposition.leader,
+                         deposition.reason));
+}
+
+bool LyingLeaderStory::has_all_voters() {
+    ReplicaNode* system = leader();
+    return system && std::ranges::all_of(system->groups().list(), [&](std::uint64_t group) {
+               ReplicaNode* lead = leader(group);
+               if (!lead) return false;
+               const RaftStatus status = lead->groups().find(group)->status();
+               return count_voters(status.configuration) == count() &&
+                      status.uncommitted_configuration == 0;
+           });
+}
+
+/// Four nodes with a quorum of three would be without a leader most of the time.
+void LyingLeaderStory::repair() {
+    network_.heal();
+    for (RaftNode id = 1; id <= count(); ++id) {
+        node(id).disk().set_capacity(UINT64_MAX);
+        if (!node(id).up()) start(node(id));
+    }
+    grow();
+}
+
+void LyingLeaderStory::give_liar_the_lead() {
+    ReplicaNode* system = leader();
+    if (!system) return;
+    for (const std::uint64_t group : system->groups().list()) {
+        // A part goes to another node only from a system leader that is honest.
+        if ((group == kLocalGroup) == (liar_.lie() == LeaderLie::kAlterPart)) continue;
+        ReplicaNode* lead = leader(group);
+        if (lead && lead->id() != liar_node_)
+            lead->groups().find(group)->transfer_leadership(liar_node_, [](RaftOutcome) {});
+    }
+}
+
+void LyingLeaderStory::propose() {
+    if (is_over_) return;
+    if (!is_whole_ || random_.below(repairs_one_in_) == 0) repair();
+    // Fewer than four voters endure no liar.
+    is_whole_ = is_whole_ || has_all_voters();
+    if (!is_whole_) return;
+    world_.splits = splits_;
+    liar_.is_active = true;
+    if (liar_.lie() == LeaderLie::kFrameLeader)
+        liar_.frame_leader();
+    else if (liar_node_ != 0 && !convicted_ && random_.below(15) == 0)
+        give_liar_the_lead();
+    check_accused();
+}
+
+void LyingLeaderStory::check_accused() {
+    for (RaftNode id = 1; id <= count(); ++id) {
+        if (!is_believed(id) || !node(id).up()) continue;
+        for (const auto& [accused, evidence] : node(id).replica().evidence()) {
+            if (accused != liar_node_)
+                return fail(fmt::format("node {} accuses node {}, which is honest", id, accused));
+            convicted_ = convicted_ || node(id).replica().accused().value().contains(accused);
+        }
+    }
+}
+
+/// A complaint ends the term at every honest node, although the liar is still there.
+void LyingLeaderStory::check_depositions() {
+    const std::vector<Complaint> complaints = complaints_;
+    if (!complaints.empty()) run_for(kElectionMillis);
+    for (const Complaint& complaint : complaints) {
+        if (node(complaint.node).life() != complaint.life) continue;
+        for (RaftNode id = 1; id <= count(); ++id) {
+            const auto replica = node(id).groups().find(complaint.group);
+            const Leadership lead = replica ? replica->leadership() : Leadership();
+            if (is_believed(id) && lead.leader != 0 && lead.term <= complaint.term)
+                return fail(fmt::format("node {} still follows node {} in term {}", id, lead.leader,
+                                        lead.term));
+        }
+    }
+}
+
+void LyingLeaderStory::judge() {
+    is_over_ = true;
+    check_depositions();
+    // Lies may have left sessions waiting for ever; progress under a liar is not promised.
+    if (is_whole_ && liar_node_ != 0) node(liar_node_).crash();
+    TransactionStory::judge();
+    check_accused();
+}
+
+}  // namespace aerolith::sim

@@ -1,0 +1,56 @@
+#pragma once
+
+#include "sim/transactions/lying_leader.h"
+#include "sim/transactions/transaction_story.h"
+
+namespace aerolith::sim {
+
+/// Four nodes in byzantine mode, of which one lies about transactions and leads as often as it can,
+/// under the faults of a TransactionStory. The clients of the other three must see no anomaly, these
+/// nodes must end with the same rows, and none of them may be accused.
+class LyingLeaderStory final : public TransactionStory {
+  public:
+    /// The seed selects the lie.
+    explicit LyingLeaderStory(std::uint64_t seed)
+        : LyingLeaderStory(seed, static_cast<LeaderLie>(seed % kLeaderLies.size()), {}) {}
+    LyingLeaderStory(std::uint64_t seed, LeaderLie lie, SigningGuards guards);
+    ~LyingLeaderStory() override { crash_all(); }
+
+    const LyingLeader& liar() const { return liar_; }
+    /// Returns whether an honest node has caught the liar and deposed it.
+    bool deposed() const { return deposed_; }
+    /// Returns whether the replicated state of an honest node has evidence against the liar.
+    bool convicted() const { return convicted_; }
+
+  protected:
+    std::unique_ptr<ReplicaNode> make_node(RaftNode id) override;
+    void propose() override;
+    void judge() override;
+    bool is_believed(RaftNode id) const override { return id != liar_node_; }
+
+  private:
+    bool has_all_voters();
+    void repair();
+    void give_liar_the_lead();
+    void note_deposition(RaftNode by, std::uint64_t group, const Deposition& deposition);
+    void check_accused();
+    void check_depositions();
+
+    const RaftNode liar_node_;  // 0: all are honest
+    const SigningGuards guards_;
+    const std::uint64_t repairs_one_in_;
+    const bool splits_;
+    LyingLeader liar_;
+    bool is_whole_ = false, is_over_ = false;
+    bool deposed_ = false, convicted_ = false;
+    /// A node, in one of its lives, has deposed the leader of a term.
+    struct Complaint {
+        RaftNode node;
+        int life;
+        std::uint64_t group;
+        RaftTerm term;
+    };
+    std::vector<Complaint> complaints_;
+};
+
+}  // namespace aerolith::sim
