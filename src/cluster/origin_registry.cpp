@@ -3,7 +3,7 @@
 namespace aerolith {
 
 OriginRegistry::OutcomePtr OriginRegistry::expect(std::uint64_t number,
- std::optional<CommitTicket> ticket) {
+                                                  std::optional<CommitTicket> ticket) {
     std::lock_guard lock(mutex_);
     OutcomePtr& outcome = expected_[number];
     if (!outcome) outcome = std::make_shared<Outcome>();

@@ -118,7 +118,7 @@ std::size_t SessionEval::other_nodes() {
     // Fragments do not take these along.
     if (!format_->array_nulls || format_->quotes_all_names) return 0;
     const ClusterNode* cluster = session_.storage().cluster();
-    return cluster ? cluster->connected_members().size() : 0;
+    return cluster ? cluster->scan_helpers().size() : 0;
 }
 
 std::vector<std::string> SessionEval::search_path(bool implicit) {

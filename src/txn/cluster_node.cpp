@@ -406,6 +406,11 @@ std::vector<RaftNode> ClusterNode::connected_members() const {
     return nodes;
 }
 
+std::vector<RaftNode> ClusterNode::scan_helpers() const {
+    if (configuration_.replication.mode == ReplicationMode::kByzantine) return {};
+    return connected_members();
+}
+
 std::map<RaftNode, PeerTraffic> ClusterNode::traffic() const {
     return network_->traffic();
 }

@@ -74,6 +74,9 @@ class ClusterNode {
     RaftNode leader_of(std::uint64_t group) const;
     /// The other members that can be asked now.
     std::vector<RaftNode> connected_members() const;
+    /// Returns the members that may run parts of this node's queries. There are none in byzantine
+    /// mode, because a part's rows would be the word of a single node.
+    std::vector<RaftNode> scan_helpers() const;
     PeerNetwork& network();
     std::map<RaftNode, PeerTraffic> traffic() const;
     /// See RaftReplica::receipt; waits for it, a little also for acknowledgements that it needs.

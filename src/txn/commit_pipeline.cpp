@@ -84,8 +84,10 @@ Result<Timestamp> CommitPipeline::put_in_order(CommitRequest request) {
             recent_.add(std::move(ended));
             forget_old();
         }
-        ProposeOptions options{
-            .sync = request.sync, .index = request.proposed_at, .quiet = request.quiet, .lends_thread = request.lends_thread};
+        ProposeOptions options{.sync = request.sync,
+                               .index = request.proposed_at,
+                               .quiet = request.quiet,
+                               .lends_thread = request.lends_thread};
         replica_.propose(std::move(request.entry), options, [&](const Status& status) {
             if (!status.ok()) result = status.error().clone();
             applied.set();

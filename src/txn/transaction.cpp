@@ -323,7 +323,8 @@ Status Transaction::check_room(std::size_t bytes) const {
 }
 
 Status Transaction::check_memory() {
-    return memory_.grow_to(write_bytes() + session_.locks_.bytes() + (basis_ ? basis_->bytes() : 0));
+    return memory_.grow_to(write_bytes() + session_.locks_.bytes() +
+                           (basis_ ? basis_->bytes() : 0));
 }
 
 Status Transaction::put(std::string_view key, std::string_view row, PutKind kind) {
@@ -391,8 +392,7 @@ std::vector<std::string> Transaction::catalog_keys() const {
 SavepointId Transaction::savepoint() {
     savepoints_.push_back({next_savepoint_, write_set_ ? write_set_->position() : 0,
                            session_.locks_.position(), dropped_indexes_.size(),
-                           basis_ ? basis_->position() : 0,
-                           options_.read_only});
+                           basis_ ? basis_->position() : 0, options_.read_only});
     return next_savepoint_++;
 }
 
@@ -469,8 +469,8 @@ std::string Transaction::effects() const {
 
 Status Transaction::propose_writes(const CommitOptions& options) {
     CommitRequest request;
-    request.entry =
-        entry_of(dropped_indexes_, std::exchange(write_set_, {}).get(), basis_.get(), &WriteSet::drain);
+    request.entry = entry_of(dropped_indexes_, std::exchange(write_set_, {}).get(), basis_.get(),
+                             &WriteSet::drain);
     if (request.entry.size() == WriteTransactionBuilder::kEmptyBytes &&
         options.notifications.empty())
         return commit_reads();

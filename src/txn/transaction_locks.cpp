@@ -82,7 +82,8 @@ Result<std::optional<Timestamp>> Transaction::lock_relations(
     const std::optional<Timestamp> newest =
         TRY(manager_.locks_.acquire_all(session_.locks_, locks, session_.cancel_));
     if (basis_) {
-        for (const auto& [relation, mode] : relations) basis_->note_table(relation, mode, visible());
+        for (const auto& [relation, mode] : relations)
+            basis_->note_table(relation, mode, visible());
     }
     return newest;
 }

@@ -161,16 +161,18 @@ class RunningServer final : public Server {
     std::string conninfo_, kind_;
 };
 
-/// Three nodes of ours; every connection goes to another one than that before, but never to one
+/// Three nodes of ours, or four in byzantine mode; every connection goes to another one than that before, but never to one
 /// that is killed.
 class ClusterServer final : public Server {
   public:
     explicit ClusterServer(const ServerChoice& choice)
-        : cluster_(choice.binary, kNodes, choice.options),
-          entrances_(choice.kill_leader > 0 ? kNodes - 1 : kNodes) {
+        : nodes_(choice.server == "byzantine" ? 4 : 3),
+          cluster_(choice.binary, nodes_, choice.options, nullptr,
+                   choice.server == "byzantine" ? "replication byzantine\n" : ""),
+          entrances_(choice.kill_leader > 0 ? nodes_ - 1 : nodes_) {
         if (choice.kill_leader > 0)
             killer_ = std::make_unique<LeaderKiller>(
-                cluster_, kNodes,
+                cluster_, nodes_,
                 std::chrono::milliseconds(static_cast<long>(choice.kill_leader * 1000)));
     }
 
@@ -180,9 +182,9 @@ class ClusterServer final : public Server {
     std::string kind() const override { return "aerolith"; }
     bool restart(bool kill) override {
         if (killer_) killer_->pause();
-        for (int node = 1; node <= kNodes; ++node) cluster_.signal(node, kill ? SIGKILL : SIGTERM);
-        for (int node = 1; node <= kNodes; ++node) cluster_.start(node);
-        for (int node = 1; node <= kNodes; ++node) cluster_.wait_until_it_answers(node);
+        for (int node = 1; node <= nodes_; ++node) cluster_.signal(node, kill ? SIGKILL : SIGTERM);
+        for (int node = 1; node <= nodes_; ++node) cluster_.start(node);
+        for (int node = 1; node <= nodes_; ++node) cluster_.wait_until_it_answers(node);
         if (killer_) killer_->resume();
         return true;
     }
@@ -205,8 +207,7 @@ class ClusterServer final : public Server {
     std::string log_tail() override { return cluster_.log_tail(1); }
 
   private:
-    static constexpr int kNodes = 3;
-
+    const int nodes_;
     Cluster cluster_;
     const int entrances_;
     mutable int connections_ = 0;
@@ -233,7 +234,8 @@ TemporaryDirectory::~TemporaryDirectory() {
 
 std::unique_ptr<Server> start_server(const ServerChoice& choice) {
     if (choice.server == "aerolith") return std::make_unique<AerolithServer>(choice);
-    if (choice.server == "cluster") return std::make_unique<ClusterServer>(choice);
+    if (choice.server == "cluster" || choice.server == "byzantine")
+        return std::make_unique<ClusterServer>(choice);
     if (choice.server == "postgres") return std::make_unique<PostgresServer>();
     return std::make_unique<RunningServer>(choice.server);
 }

@@ -43,8 +43,9 @@ class Server {
 };
 
 struct ServerChoice {
-    std::string server = "aerolith";   ///< aerolith, cluster, postgres, or a connection string
-    std::string binary;                ///< of ours
+    std::string server =
+        "aerolith";      ///< aerolith, cluster, byzantine, postgres, or a connection string
+    std::string binary;  ///< of ours
     std::vector<std::string> options;  ///< more arguments for `aerolith start`
     double kill_leader = 0;            ///< of a cluster, every so many seconds; 0: never
 };

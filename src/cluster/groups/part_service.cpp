@@ -152,7 +152,8 @@ bool PartService::is_staged(std::uint64_t group, const Attempt& attempt,
     const Result<bool> found = store_.get_state(state_names::part(group, attempt.index), body);
     if (found.ok() && *found && digest_of(body) == *attempt.digest) return true;
     if (found.ok() && go_on() && !replica->is_suspended())
-        replica->depose(attempt.asked.term, "it reported a part of a transaction that is not in its log");
+        replica->depose(attempt.asked.term,
+                        "it reported a part of a transaction that is not in its log");
     return false;
 }
 

@@ -79,9 +79,8 @@ bool has_falling_timestamps(const Evidence& evidence) {
         return link.term == evidence.second.statement.term && link.kind == RaftEntryKind::kCommand;
     };
     const Digest content = digest_of(evidence.entries[1]);
-    const auto later =
-        std::ranges::find(evidence.links.begin() + 1, evidence.links.end(), content,
-                          &ChainLink::content);
+    const auto later = std::ranges::find(evidence.links.begin() + 1, evidence.links.end(), content,
+                                         &ChainLink::content);
     if (later == evidence.links.end() || !is_own(evidence.links.front()) || !is_own(*later))
         return false;
     const std::optional<Timestamp> first = commit_of(evidence.entries[0]);
@@ -164,7 +163,8 @@ Result<Evidence> decode_evidence(std::string_view bytes) {
     };
     TRY(read_digest(evidence.implied));
     const auto count = TRY(reader.get<std::uint32_t>());
-    if (count > Evidence::kMaxLinks) return Error(SqlState::kProtocolViolation, "evidence is too long");
+    if (count > Evidence::kMaxLinks)
+        return Error(SqlState::kProtocolViolation, "evidence is too long");
     for (std::uint32_t i = 0; i < count; ++i) {
         ChainLink link;
         link.term = TRY(reader.get<RaftTerm>());

@@ -17,17 +17,17 @@ class SigningGuards {
         kSecondPhase,   ///< byzantine mode: to answer when there is no more than a certificate
         kNewTerm,       ///< byzantine mode: leaders whose log lacks what their voters had certified
         // Transactions in byzantine mode
-        kOwnEntry,      ///< a commit succeeds only when its node has applied the entry
-        kOwnDigest,     ///< and the entry has the digest of what the node has sent
-        kAbandonment,   ///< a commit fails only when its ticket is used up
-        kTickets,       ///< an entry without a valid ticket is rejected
-        kVersions,      ///< a write must name the newest version of its row
-        kTableLocks,    ///< no holder of a conflicting table lock may have committed
-        kReads,         ///< the reads of a serializable transaction must be unchanged
-        kTimestamps,    ///< commit timestamps must rise
-        kReadQuorum,    ///< a quorum confirms every snapshot
-        kClosedPast,    ///< a past timestamp is read only when the log has closed it
-        kParts,         ///< a part counts as staged only when it has been applied here
+        kOwnEntry,     ///< a commit succeeds only when its node has applied the entry
+        kOwnDigest,    ///< and the entry has the digest of what the node has sent
+        kAbandonment,  ///< a commit fails only when its ticket is used up
+        kTickets,      ///< an entry without a valid ticket is rejected
+        kVersions,     ///< a write must name the newest version of its row
+        kTableLocks,   ///< no holder of a conflicting table lock may have committed
+        kReads,        ///< the reads of a serializable transaction must be unchanged
+        kTimestamps,   ///< commit timestamps must rise
+        kReadQuorum,   ///< a quorum confirms every snapshot
+        kClosedPast,   ///< a past timestamp is read only when the log has closed it
+        kParts,        ///< a part counts as staged only when it has been applied here
         kCount
     };
 

@@ -1,5 +1,7 @@
 #include <doctest/doctest.h>
 
+#include "cluster/commands/checked_commit.h"
+#include "cluster/commands/write_transaction.h"
 #include "cluster/signing/evidence.h"
 #include "cluster/signing/replication_mode.h"
 #include "common/bytes.h"
@@ -166,6 +168,55 @@ TEST_SUITE("signing") {
         CHECK(!convicts(kContext, judge, agreeing));
         agreeing.implied = a;  // does not lead to the longer one's head
         CHECK(!convicts(kContext, judge, agreeing));
+    }
+
+    TEST_CASE("a false commit and a falling timestamp convict a leader, an honest log does not") {
+        const auto commit = [](std::uint64_t number, std::uint64_t timestamp) {
+            const std::string inner = encode_entry(WriteTransaction{{timestamp}, {}, {}});
+            return CheckedCommit{{2, number}, {}, inner}.entry();
+        };
+        // The leader of term 2 has inherited the first entry, and lies with the last.
+        const std::vector<std::string> log{commit(1, 50), commit(2, 10), commit(3, 11),
+                                           commit(4, 11)};
+        std::vector<RaftEntry> entries;
+        for (const std::string& entry : log)
+            entries.push_back({entries.empty() ? 1u : 2u, RaftEntryKind::kCommand,
+                               std::make_shared<const std::string>(entry)});
+        const HashChain chain = chain_of(entries);
+        const auto showing = [&](RaftIndex first, RaftIndex last, std::vector<std::string> shown) {
+            const SignedStatement end =
+                say(1, StatementKind::kSegment, 2, last, *chain.head_at(last));
+            Evidence evidence{end, end, *chain.head_at(first - 1), {}, std::move(shown)};
+            for (RaftIndex index = first; index <= last; ++index)
+                evidence.links.push_back(*chain.at(index));
+            return evidence;
+        };
+        const auto guilty = [](const Evidence& evidence) {
+            return convicts(kContext, signatures_of(4),
+                            decode_evidence(encode_evidence(evidence)).value());
+        };
+        CHECK(guilty(showing(3, 4, {log[2], log[3]})));
+        CHECK(!guilty(showing(1, 3, {log[0], log[1]})));         // of another term
+        CHECK(!guilty(showing(2, 3, {log[1], log[2]})));         // rising
+        CHECK(!guilty(showing(2, 3, {log[2], log[1]})));         // in the wrong order
+        CHECK(!guilty(showing(2, 3, {log[1], log[1]})));         // one entry twice
+        CHECK(!guilty(showing(2, 3, {log[1], commit(9, 1)})));   // not in the log
+        CHECK(!guilty(showing(2, 3, {commit(9, 99), log[2]})));  // neither
+
+        const auto attested = [&](Evidence evidence, RaftNode signer, RaftTerm term,
+                                  RaftIndex index, std::uint64_t number) {
+            Statement said{StatementKind::kCommitted, signer, term, index};
+            said.about = name_of_commit({2, number});
+            evidence.first = sign_statements(kContext, signatures_of(signer), {said}).front();
+            return evidence;
+        };
+        CHECK(guilty(attested(showing(2, 3, {log[1]}), 1, 2, 2, 9)));
+        CHECK(!guilty(attested(showing(2, 3, {log[1]}), 1, 2, 2, 2)));        // true
+        CHECK(!guilty(attested(showing(2, 3, {log[1]}), 1, 2, 3, 3)));        // of another index
+        CHECK(!guilty(attested(showing(2, 3, {commit(9, 1)}), 1, 2, 2, 2)));  // not in the log
+        CHECK(!guilty(attested(showing(2, 3, {log[1]}), 1, 3, 2, 9)));        // of another term
+        CHECK(!guilty(attested(showing(2, 3, {log[1]}), 3, 2, 2, 9)));        // of another leader
+        CHECK(!guilty(showing(2, 3, {log[1]})));                              // no attestation
     }
 
     TEST_CASE("an acknowledgement of another head than its segment's convicts who made it") {

@@ -10,10 +10,10 @@ namespace aerolith {
 
 /// On the wire and in proofs: never change.
 enum class StatementKind : std::uint8_t {
-    kSegment = 1,  ///< a leader: in my term the log up to index has this head
-    kAck = 2,      ///< a member: up to index, with this head, it is durable here, in this term
-    kVote = 3,     ///< a voter: my vote of the term is the candidate's; this is where my log ends
-    kCertAck = 4,  ///< a member: that a quorum has acknowledged index and head is durable here
+    kSegment = 1,    ///< a leader: in my term the log up to index has this head
+    kAck = 2,        ///< a member: up to index, with this head, it is durable here, in this term
+    kVote = 3,       ///< a voter: my vote of the term is the candidate's; this is where my log ends
+    kCertAck = 4,    ///< a member: that a quorum has acknowledged index and head is durable here
     kCommitted = 5,  ///< a leader: in my term the entry at index is the commit that `about` names
 };
 

@@ -58,7 +58,7 @@ std::vector<RaftNode> ParallelPipeline::helping_nodes() const {
         transaction.isolation() == IsolationLevel::kSerializable && !transaction.read_only();
     if (divided_.division.nodes == 0 || !context_.cluster || transaction.has_writes() || tracked)
         return {};
-    return context_.cluster->connected_members();
+    return context_.cluster->scan_helpers();
 }
 
 Result<bool> ParallelPipeline::prepare() {

@@ -180,13 +180,12 @@ Result<std::optional<Timestamp>> GatewayLocks::acquire_all(LockOwner& owner,
     if (names.empty()) return newest;
     if (!client_.has_remote_leader()) return LockManager::acquire_all(owner, wanted, cancel);
     const Waiting waiting(wait_event_of(names.front().tag().lock_class));
-    TRY(ask_for_many<AcquireAllRequest>(session, names, cancel,
-                                        [&](const Reply& reply) -> Result<std::size_t> {
-                                            const auto answer = TRY(reply.as<AcquireAllAnswer>());
-                                            if (answer.newest != Timestamp() && client_.trusts_snapshots())
-                                                newest = answer.newest;
-                                            return names.size();
-                                        }));
+    TRY(ask_for_many<AcquireAllRequest>(
+        session, names, cancel, [&](const Reply& reply) -> Result<std::size_t> {
+            const auto answer = TRY(reply.as<AcquireAllAnswer>());
+            if (answer.newest != Timestamp() && client_.trusts_snapshots()) newest = answer.newest;
+            return names.size();
+        }));
     return newest;
 }
 

@@ -76,7 +76,7 @@ Leadership LeaderClient::current() {
 
 bool LeaderClient::has_remote_leader() {
     const Leadership leader = current();
-    return !leads(leader) && network_.connected(leader.leader);
+    return leader.leader != 0 && !leads(leader) && network_.connected(leader.leader);
 }
 
 void LeaderClient::pause() {

@@ -36,7 +36,7 @@ struct LeaderParts {
     /// nullptr: all nodes have all rows, for good.
     const Placement* placement = nullptr;
     std::function<PlacementMembers()> placement_members;
-    const RowSources* rows = nullptr;  ///< where rows are that this node does not have
+    const RowSources* rows = nullptr;        ///< where rows are that this node does not have
     const RaftReplica* byzantine = nullptr;  ///< `replica`, in byzantine mode
 };
 

@@ -119,7 +119,7 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session,
         staged.committed();
         sessions_.end_transaction(session);
         session.commit_answer =
- request.conditions ? attested(index, origin) : done(TimestampAnswer{*committed});
+            request.conditions ? attested(index, origin) : done(TimestampAnswer{*committed});
     } else {
         session.commit_answer = failure(committed.error());
     }

@@ -211,6 +211,7 @@ ReplicaNode* ReplicaStory::leader(std::uint64_t group) {
 void ReplicaStory::disturb() {
     const std::uint64_t choice = random_.below(100);
     ReplicaNode& node = some_node();
+    if (choice >= 72 && skips_fault()) return;
     if (choice < 55) {
         if (!is_changing_mode()) propose();
     } else if (choice < 65) {

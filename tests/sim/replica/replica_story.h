@@ -38,6 +38,8 @@ class ReplicaStory {
     /// The faults have stopped: what has to come about, and what has to hold then.
     virtual void judge();
     virtual bool checks_leases() const { return true; }
+    /// Returns whether the fault that was just drawn is left out.
+    virtual bool skips_fault() { return false; }
     /// Whether the mode of replication may change on the way.
     virtual bool changes_mode() const { return true; }
     /// Whether nothing happens when nobody proposes.
@@ -51,10 +53,14 @@ class ReplicaStory {
     void crash_all();
     RaftNode count() const { return count_; }
     void set_count(RaftNode count) { count_ = count; }
+    /// propose() is called only while all nodes are in this mode.
+    void set_replication(Replication replication) { replication_ = replication; }
     FetchState fetch_for(RaftNode id);
     void fail(std::string what) {
         if (failure_.empty()) failure_ = std::move(what);
     }
+    /// Once it has, run_for() lets no time pass.
+    bool has_failed() const { return !failure_.empty(); }
     /// How far each replica of each node is.
     std::string where();
     ReplicaNode& node(RaftNode id) { return *nodes_[id - 1]; }

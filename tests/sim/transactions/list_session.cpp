@@ -126,10 +126,9 @@ void ListSession::transact() {
 Outcome ListSession::outcome_of(const Status& commit) const {
     if (!node_.alive()) return Outcome::kUnknown;  // nobody was told
     if (commit.ok()) return Outcome::kCommitted;
-    const bool is_certain =
-        node_.replication.mode == ReplicationMode::kByzantine
-            ? commit.error().state() != SqlState::kTransactionResolutionUnknown
-            : is_conflict(commit.error());
+    const bool is_certain = node_.replication.mode == ReplicationMode::kByzantine
+                                ? commit.error().state() != SqlState::kTransactionResolutionUnknown
+                                : is_conflict(commit.error());
     return is_certain ? Outcome::kAborted : Outcome::kUnknown;
 }
 
@@ -170,7 +169,8 @@ Status ListSession::append(Transaction& transaction, history::Transaction& recor
     const auto [snapshot, where] = TRY(begin_statement(transaction, key));
     pause();
     if (world_.uses_all_requests && random_.below(4) == 0)
-        (void)transaction.lock_ahead(std::array{Transaction::RowToLock{where, RowLockMode::kUpdate}});
+        (void)transaction.lock_ahead(
+            std::array{Transaction::RowToLock{where, RowLockMode::kUpdate}});
     TRY(transaction.lock_row(where, RowLockMode::kUpdate));
     if (transaction.isolation() != IsolationLevel::kReadCommitted &&
         TRY(transaction.changed_since(snapshot, where)))

@@ -160,7 +160,8 @@ void LyingLeader::alter_request(RaftNode from, LeaderRequest kind, std::string& 
     // A lock with another name conflicts with nothing.
     const auto rename = [&](LockName& lock) {
         if (tells(lock.lock_class == LockClass::kRow ? LeaderLie::kGrantRows
-                                                     : LeaderLie::kGrantTables, 2))
+                                                     : LeaderLie::kGrantTables,
+                  2))
             lock.low = random_.below(UINT32_MAX);
     };
     const auto rename_all = [&](auto& many) { std::ranges::for_each(many.locks, rename); };
@@ -170,7 +171,8 @@ void LyingLeader::alter_request(RaftNode from, LeaderRequest kind, std::string& 
     if (kind == LeaderRequest::kAcquireAll) edit_request<AcquireAllRequest>(request, rename_all);
     if (kind != LeaderRequest::kCommit) return;
     edit_request<CommitMessage>(request, [&](CommitMessage& commit) {
-        if (commit.serializable && tells(LeaderLie::kSkipValidation, 1)) commit.serializable = false;
+        if (commit.serializable && tells(LeaderLie::kSkipValidation, 1))
+            commit.serializable = false;
         if (commit.prepares && tells(LeaderLie::kDropPrepared, 1)) commit.prepares.reset();
         if (discarded_.contains({from, commit.number})) commit.staged = 0;
     });

@@ -14,30 +14,31 @@ namespace aerolith::sim {
 /// How a member lies about transactions. Its Raft messages are honest; replica/liar.h falsifies those.
 enum class LeaderLie : std::uint8_t {
     kNone,
-    kFalseSuccess,     ///< reports a commit, with its signature, and logs nothing
-    kFalseFailure,     ///< logs a commit and reports a failure
-    kLateCommit,       ///< reports a failure, and logs the commit later
-    kReplay,           ///< logs a commit a second time
-    kDropWrites,       ///< logs a commit without its writes, or as an unchecked entry without them
-    kDropStaged,       ///< confirms the pieces of a large transaction and discards them
-    kAlterPart,        ///< as the leader of a shard's group, logs another part than it was sent
-    kStaleSnapshot,    ///< gives old snapshots, and reports false indexes to the read quorum
-    kFalseClose,       ///< reports a timestamp as closed without closing it
-    kGrantRows,        ///< grants row locks that others hold
-    kGrantTables,      ///< grants table locks that others hold
-    kStaleGrant,       ///< hides the commit of a lock's last holder
-    kSkipValidation,   ///< commits serializable transactions whose reads have changed
-    kLowTimestamp,     ///< gives a commit a timestamp below an earlier one
-    kRepeatSequence,   ///< hands out a sequence value again
-    kDropPrepared,     ///< frees the locks of a prepared transaction
-    kAnyReply,         ///< falsifies the verdict, the position or the bytes of any reply
-    kFrameLeader,      ///< as a follower, tries to get honest leaders deposed and convicted
+    kFalseSuccess,    ///< reports a commit, with its signature, and logs nothing
+    kFalseFailure,    ///< logs a commit and reports a failure
+    kLateCommit,      ///< reports a failure, and logs the commit later
+    kReplay,          ///< logs a commit a second time
+    kDropWrites,      ///< logs a commit without its writes, or as an unchecked entry without them
+    kDropStaged,      ///< confirms the pieces of a large transaction and discards them
+    kAlterPart,       ///< as the leader of a shard's group, logs another part than it was sent
+    kStaleSnapshot,   ///< gives old snapshots, and reports false indexes to the read quorum
+    kFalseClose,      ///< reports a timestamp as closed without closing it
+    kGrantRows,       ///< grants row locks that others hold
+    kGrantTables,     ///< grants table locks that others hold
+    kStaleGrant,      ///< hides the commit of a lock's last holder
+    kSkipValidation,  ///< commits serializable transactions whose reads have changed
+    kLowTimestamp,    ///< gives a commit a timestamp below an earlier one
+    kRepeatSequence,  ///< hands out a sequence value again
+    kDropPrepared,    ///< frees the locks of a prepared transaction
+    kAnyReply,        ///< falsifies the verdict, the position or the bytes of any reply
+    kFrameLeader,     ///< as a follower, tries to get honest leaders deposed and convicted
 };
 inline constexpr std::array<std::string_view, 19> kLeaderLies = {
-    "none",           "false success", "false failure",   "late commit",   "replay",
-    "drop writes",    "drop staged",   "alter part",      "stale snapshot", "false close",
-    "grant rows",     "grant tables",  "stale grant",     "skip validation", "low timestamp",
-    "repeat sequence", "drop prepared", "any reply",      "frame leader"};
+    "none",           "false success",   "false failure", "late commit",
+    "replay",         "drop writes",     "drop staged",   "alter part",
+    "stale snapshot", "false close",     "grant rows",    "grant tables",
+    "stale grant",    "skip validation", "low timestamp", "repeat sequence",
+    "drop prepared",  "any reply",       "frame leader"};
 
 /// Sits between an otherwise honest node and both its peers and its log, and tells one kind of lie.
 class LyingLeader {
@@ -65,7 +66,8 @@ class LyingLeader {
 
     /// Returns true, now and then, if this is the lie to tell.
     bool tells(LeaderLie lie, std::uint64_t one_in = 3);
-    std::string answer(PeerHandler& honest, RaftNode from, std::string request, CancelToken& cancel);
+    std::string answer(PeerHandler& honest, RaftNode from, std::string request,
+                       CancelToken& cancel);
     std::optional<std::string> invent_reply(RaftNode from, LeaderRequest kind,
                                             std::string_view request);
     void alter_request(RaftNode from, LeaderRequest kind, std::string& request);

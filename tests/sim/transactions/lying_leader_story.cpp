@@ -6,6 +6,7 @@ namespace {
 
 constexpr RaftNode kByzantineNodes = 4;
 constexpr std::uint64_t kElectionMillis = 2'000;
+constexpr std::int64_t kBanNanos = 3'000'000'000;
 
 /// These lies can have their effect in a later term: a false sequence value may be used again then.
 bool may_discredit_honest_leader(LeaderLie lie) {
@@ -19,9 +20,10 @@ LyingLeaderStory::LyingLeaderStory(std::uint64_t seed, LeaderLie lie, SigningGua
     : TransactionStory(seed, kByzantineNodes),
       liar_node_(lie == LeaderLie::kNone ? 0 : 2 + random_.below(kByzantineNodes - 1)),
       guards_(guards),
-      repairs_one_in_(2 + random_.below(10)),
+      faults_one_in_(2 + random_.below(10)),
       splits_(world_.splits || lie == LeaderLie::kAlterPart),
       liar_(lie, scheduler_, random_) {
+    set_replication({ReplicationMode::kByzantine});
     world_.uses_all_requests = true;
     world_.splits = false;
     // Replicas do not check rows that have a placement.
@@ -51,6 +53,7 @@ std::unique_ptr<ReplicaNode> LyingLeaderStory::make_node(RaftNode id) {
 void LyingLeaderStory::note_deposition(RaftNode by, std::uint64_t group,
                                        const Deposition& deposition) {
     complaints_.push_back({by, node(by).life(), group, deposition.term});
+    if (deposition.leader == liar_node_) liar_banned_until_ = clock_.monotonic_nanos() + kBanNanos;
     if (deposition.reported_by != 0 || deposition.leader == 0) return;
     if (deposition.leader == liar_node_)
         deposed_ = true;
@@ -70,7 +73,6 @@ bool LyingLeaderStory::has_all_voters() {
            });
 }
 
-/// Four nodes with a quorum of three would be without a leader most of the time.
 void LyingLeaderStory::repair() {
     network_.heal();
     for (RaftNode id = 1; id <= count(); ++id) {
@@ -82,7 +84,8 @@ void LyingLeaderStory::repair() {
 
 void LyingLeaderStory::give_liar_the_lead() {
     ReplicaNode* system = leader();
-    if (!system) return;
+    // A transfer to a node that gets no votes would stall the group.
+    if (!system || clock_.monotonic_nanos() < liar_banned_until_) return;
     for (const std::uint64_t group : system->groups().list()) {
         // A part goes to another node only from a system leader that is honest.
         if ((group == kLocalGroup) == (liar_.lie() == LeaderLie::kAlterPart)) continue;
@@ -94,7 +97,7 @@ void LyingLeaderStory::give_liar_the_lead() {
 
 void LyingLeaderStory::propose() {
     if (is_over_) return;
-    if (!is_whole_ || random_.below(repairs_one_in_) == 0) repair();
+    if (!is_whole_ || random_.below(10) == 0) repair();
     // Fewer than four voters endure no liar.
     is_whole_ = is_whole_ || has_all_voters();
     if (!is_whole_) return;
@@ -102,7 +105,7 @@ void LyingLeaderStory::propose() {
     liar_.is_active = true;
     if (liar_.lie() == LeaderLie::kFrameLeader)
         liar_.frame_leader();
-    else if (liar_node_ != 0 && !convicted_ && random_.below(15) == 0)
+    else if (liar_node_ != 0 && !convicted_ && random_.below(6) == 0)
         give_liar_the_lead();
     check_accused();
 }

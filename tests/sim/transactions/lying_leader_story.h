@@ -26,6 +26,8 @@ class LyingLeaderStory final : public TransactionStory {
     std::unique_ptr<ReplicaNode> make_node(RaftNode id) override;
     void propose() override;
     void judge() override;
+    /// With all faults, four nodes with a quorum of three have no leader most of the time.
+    bool skips_fault() override { return random_.below(faults_one_in_) != 0; }
     bool is_believed(RaftNode id) const override { return id != liar_node_; }
 
   private:
@@ -38,9 +40,10 @@ class LyingLeaderStory final : public TransactionStory {
 
     const RaftNode liar_node_;  // 0: all are honest
     const SigningGuards guards_;
-    const std::uint64_t repairs_one_in_;
+    const std::uint64_t faults_one_in_;
     const bool splits_;
     LyingLeader liar_;
+    std::int64_t liar_banned_until_ = 0;
     bool is_whole_ = false, is_over_ = false;
     bool deposed_ = false, convicted_ = false;
     /// A node, in one of its lives, has deposed the leader of a term.

@@ -32,8 +32,8 @@ void TransactionNode::wire(Runtime& runtime) {
     options.patience.answer = std::chrono::milliseconds(1000);
     if (replication.mode == ReplicationMode::kByzantine) options.byzantine = &replica();
     Replica& log = liar ? liar->attach(replica(), *network_) : replica();
-    cluster_ = std::make_unique<ClusterTransactions>(replica(), *network_, log, store(),
-                                                     runtime, std::move(options));
+    cluster_ = std::make_unique<ClusterTransactions>(replica(), *network_, log, store(), runtime,
+                                                     std::move(options));
     TransactionManagerOptions manager;
     manager.node = id();
     manager.write_memory_bytes = 64u << 20;

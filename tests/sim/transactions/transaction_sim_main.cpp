@@ -43,11 +43,9 @@ class CountedLiarStory {
     LyingLeaderStory story_;
 };
 
-/// The replicas reject a replay, and the failure of a late commit comes true. A prepared transaction
-/// may have lost its locks under an earlier leader.
+/// The replicas reject a replay, but an honest leader may also log a request twice.
 bool leads_to_deposition(LeaderLie lie) {
-    return lie != LeaderLie::kNone && lie != LeaderLie::kReplay && lie != LeaderLie::kDropPrepared &&
-           lie != LeaderLie::kFrameLeader;
+    return lie != LeaderLie::kNone && lie != LeaderLie::kReplay && lie != LeaderLie::kFrameLeader;
 }
 
 bool leaves_proof(LeaderLie lie) {
@@ -89,7 +87,7 @@ constexpr NeededGuard kNeededGuards[] = {
     {SigningGuards::kVersions, "versions", LeaderLie::kRepeatSequence, 1},
     {SigningGuards::kVersions, "versions", LeaderLie::kDropPrepared, 1},
     {SigningGuards::kTableLocks, "table locks", LeaderLie::kGrantTables, 1},
-    {SigningGuards::kReads, "reads", LeaderLie::kSkipValidation, 1},
+    {SigningGuards::kReads, "reads", LeaderLie::kSkipValidation, 8},
     {SigningGuards::kTimestamps, "timestamps", LeaderLie::kLowTimestamp, 1},
     {SigningGuards::kReadQuorum, "read quorum", LeaderLie::kStaleSnapshot, 1},
     {SigningGuards::kClosedPast, "closed past", LeaderLie::kFalseClose, 1},

@@ -69,7 +69,7 @@ bool TransactionStory::await_sessions() {
     for (RaftNode id = 1; id <= count();) {
         if (transaction_node(id).running() == 0) {
             ++id;
-        } else if (clock_.monotonic_nanos() < end) {
+        } else if (clock_.monotonic_nanos() < end && !has_failed()) {
             run_for(10);
         } else {
             return false;
@@ -86,7 +86,7 @@ TransactionStory::Lists TransactionStory::read_lists(RaftNode id) {
         // It may come when nobody waits any more.
         auto lists = std::make_shared<std::optional<Lists>>();
         asked.run([&asked, lists] { *lists = ListSession::read_all(asked); });
-        while (!*lists && clock_.monotonic_nanos() < end) run_for(10);
+        while (!*lists && clock_.monotonic_nanos() < end && !has_failed()) run_for(10);
         if (!*lists) return error(SqlState::kCannotConnectNow, "does not answer");
         if ((*lists)->ok() || (*lists)->error().state() != SqlState::kSnapshotTooOld ||
             clock_.monotonic_nanos() >= end)
@@ -117,7 +117,8 @@ void TransactionStory::check_content() {
         check_inserted(id);
     }
     const std::int64_t end = clock_.monotonic_nanos() + kReadNanos;
-    while (!transaction_node(1).rows_are_where_they_may() && clock_.monotonic_nanos() < end)
+    while (!transaction_node(1).rows_are_where_they_may() && clock_.monotonic_nanos() < end &&
+           !has_failed())
         run_for(10);
     if (!transaction_node(1).rows_are_where_they_may()) return fail("rows are where they may not");
     seen.complete = true;
