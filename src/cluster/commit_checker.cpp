@@ -20,7 +20,27 @@ std::shared_ptr<const PlacedRanges> placed_ranges(const ApplyContext& context) {
     return placement && !placement->is_everywhere() ? placement->ranges() : nullptr;
 }
 
+Result<CommitChecker::LastHolders> read_last_holders(MvccStore& store, std::uint32_t table) {
+    CommitChecker::LastHolders last{};
+    std::string value;
+    if (!TRY(store.get_state(state_names::table_locks(table), value))) return last;
+    ByteReader reader(value);
+    for (Timestamp& holder : last) holder.value = TRY(reader.get<std::uint64_t>());
+    return last;
+}
+
+bool conflicts(const TableLockCondition& lock, const CommitChecker::LastHolders& last) {
+    for (unsigned mode = 1; mode <= last.size(); ++mode) {
+        if ((lock.conflicts >> mode & 1u) != 0 && last[mode - 1] > lock.since) return true;
+    }
+    return false;
+}
+
 }  // namespace
+
+Result<bool> still_holds(MvccStore& store, const TableLockCondition& lock) {
+    return !conflicts(lock, TRY(read_last_holders(store, lock.table)));
+}
 
 Result<CommitTicket> next_ticket(MvccStore& store, std::uint64_t node, std::uint32_t slot) {
     return CommitTicket{slot, TRY(read_number(store, state_names::commit_slot(node, slot)))};
@@ -97,7 +117,8 @@ Status CommitChecker::for_all_writes(const Content& content,
 Result<CommitVerdict> CommitChecker::check(const CommitConditions& conditions,
                                            const Content& content) {
     for (const TableLockCondition& lock : conditions.locks) {
-        if (guards_.on(SigningGuards::kTableLocks) && !TRY(holds(lock)))
+        if (guards_.on(SigningGuards::kTableLocks) &&
+            conflicts(lock, *TRY(last_holders(lock.table))))
             return CommitVerdict::kTableLocked;
     }
     bool versions_match = true;
@@ -118,14 +139,6 @@ Result<bool> CommitChecker::is_in_order(Timestamp commit) {
     if (!guards_.on(SigningGuards::kTimestamps)) return true;
     if (!closed_) closed_ = TRY(closed_timestamp(store_));
     return commit > std::max(*closed_, context_.newest_commit());
-}
-
-Result<bool> CommitChecker::holds(const TableLockCondition& lock) {
-    const LastHolders& last = *TRY(last_holders(lock.table));
-    for (unsigned mode = 1; mode <= last.size(); ++mode) {
-        if ((lock.conflicts >> mode & 1u) != 0 && last[mode - 1] > lock.since) return false;
-    }
-    return true;
 }
 
 // A live row that is no newer than the snapshot was in the snapshot. If all rows are, and they are
@@ -171,8 +184,12 @@ Result<Digest> CommitChecker::digest(const CheckedCommit& command, const Content
 
 Status CommitChecker::commit(const CommitConditions& conditions, const Content& content) {
     for (const TableLockCondition& lock : conditions.locks) {
+        if (lock.mode == 0) continue;
         LastHolders& last = *TRY(last_holders(lock.table));
-        last[lock.mode - 1u] = content.commit;
+        const bool is_barrier = lock.conflicts == 0;
+        Timestamp& held_until = last[lock.mode - 1u];
+        held_until = std::max(held_until,
+                              is_barrier ? std::min(lock.since, content.commit) : content.commit);
         std::string value;
         for (const Timestamp holder : last) append_little(value, holder.value);
         context_.put_state(state_names::table_locks(lock.table), value);
@@ -196,11 +213,7 @@ Result<std::uint64_t*> CommitChecker::slot(const std::string& name) {
 
 Result<CommitChecker::LastHolders*> CommitChecker::last_holders(std::uint32_t table) {
     const auto [found, is_new] = tables_.try_emplace(table);
-    std::string value;
-    if (is_new && TRY(store_.get_state(state_names::table_locks(table), value))) {
-        ByteReader reader(value);
-        for (Timestamp& holder : found->second) holder.value = TRY(reader.get<std::uint64_t>());
-    }
+    if (is_new) found->second = TRY(read_last_holders(store_, table));
     return &found->second;
 }
 

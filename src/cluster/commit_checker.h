@@ -18,6 +18,9 @@ Result<CommitTicket> next_ticket(MvccStore& store, std::uint64_t node, std::uint
 /// Returns the highest timestamp that a TimestampAdvance has closed; 0 if there was none.
 Result<Timestamp> closed_timestamp(MvccStore& store);
 
+/// Returns whether the condition holds in the store now. One that does not never will again.
+Result<bool> still_holds(MvccStore& store, const TableLockCondition& lock);
+
 /// Applies the CheckedCommit entries of one batch: it checks the conditions of each, and writes the
 /// rows of those that pass. See "Transactions in byzantine mode" in docs/signing.md.
 ///
@@ -39,10 +42,10 @@ class CommitChecker {
     /// entry is malformed or the store has failed.
     Result<CommitDecision> apply(std::string_view entry, std::uint64_t term);
 
-  private:
     /// By lock mode, from 1: the last commit of a transaction that held the table in that mode.
     using LastHolders = std::array<Timestamp, TableLockCondition::kModes>;
 
+  private:
     /// The entry's transaction, decoded.
     struct Content {
         CommitParts parts;  ///< none if all writes are in the entry
@@ -55,7 +58,6 @@ class CommitChecker {
                           const std::function<Status(std::string_view writes)>& then);
     Result<CommitVerdict> check(const CommitConditions& conditions, const Content& content);
     Result<bool> is_in_order(Timestamp commit);
-    Result<bool> holds(const TableLockCondition& lock);
     Result<bool> holds(const ReadCondition& read, Timestamp snapshot);
     Result<bool> versions_hold(std::string_view writes);
     Result<Digest> digest(const CheckedCommit& command, const Content& content);

@@ -1,5 +1,6 @@
 #include "txn/commit_basis.h"
 
+#include "cluster/commit_checker.h"
 #include "txn/lock_conflicts.h"
 #include "txn/read_spans.h"
 #include "txn/rows/committed_rows.h"
@@ -46,6 +47,44 @@ void CommitBasis::note_table(Oid table, RelationLockMode mode, Timestamp since) 
 void CommitBasis::note_new_span(KeySpan span) {
     new_spans_.push_back(std::move(span));
     notes_.push_back(Note::kNewSpan);
+}
+
+Status CommitBasis::check_tables(MvccStore& store) const {
+    for (const TableLockCondition& lock : tables_) {
+        if (TRY(still_holds(store, lock))) continue;
+        return Error(
+                   SqlState::kSerializationFailure,
+                   "could not serialize access because the leader granted conflicting table locks")
+            .hint("The transaction might succeed if retried.");
+    }
+    return {};
+}
+
+CommitConditions CommitBasis::barrier(Oid table, RelationLockMode mode, Timestamp began) const {
+    CommitConditions conditions;
+    for (const TableLockCondition& lock : tables_) {
+        if (lock.table == table) conditions.locks.push_back({table, 0, lock.conflicts, lock.since});
+    }
+    conditions.locks.push_back({table, static_cast<std::uint8_t>(mode), 0, began});
+    return conditions;
+}
+
+void CommitBasis::pass_barrier(Oid table, Timestamp began) {
+    for (TableLockCondition& lock : tables_) {
+        if (lock.table == table) lock.since = std::max(lock.since, began);
+    }
+}
+
+// The commit of the record counts as a holder of these locks. A lock that conflicts with one of them
+// therefore dates from that commit, up to which it has been checked.
+void CommitBasis::note_prepared(const std::vector<TableLockCondition>& locks,
+                                Timestamp prepared_at) {
+    std::map<Oid, LockMask> held;
+    for (const TableLockCondition& lock : locks) held[lock.table] |= lock_bit(lock.mode);
+    for (const TableLockCondition& lock : locks) {
+        note_table(lock.table, static_cast<RelationLockMode>(lock.mode),
+                   (lock.conflicts & held[lock.table]) != 0 ? prepared_at : lock.since);
+    }
 }
 
 void CommitBasis::undo_after(std::size_t position) {

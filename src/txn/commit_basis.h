@@ -33,6 +33,21 @@ class CommitBasis {
     /// fill such a span a second time.
     void note_new_span(KeySpan span);
 
+    /// Returns 40001 if a holder of a conflicting table lock has committed, which only a lying leader
+    /// allows. The table may have been rewritten, so a newer snapshot would lack the own writes.
+    Status check_tables(MvccStore& store) const;
+
+    /// Returns the conditions of a barrier: an empty commit after which no transaction can commit that
+    /// has had a lock in conflict with `mode` since before `began`.
+    CommitConditions barrier(Oid table, RelationLockMode mode, Timestamp began) const;
+    /// Exempts this transaction from that barrier, whose commit has checked its locks instead.
+    void pass_barrier(Oid table, Timestamp began);
+
+    /// Returns the table locks, for the record of a prepared transaction.
+    const std::vector<TableLockCondition>& tables() const { return tables_; }
+    /// Takes over the table locks of a transaction that was prepared at the timestamp.
+    void note_prepared(const std::vector<TableLockCondition>& locks, Timestamp prepared_at);
+
     std::size_t position() const { return notes_.size(); }
     /// Drops what was noted since position() returned this value.
     void undo_after(std::size_t position);

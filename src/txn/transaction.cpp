@@ -70,6 +70,7 @@ Result<Snapshot> Transaction::begin_recent_statement() {
 Result<Snapshot> Transaction::start_statement(bool recent, std::optional<Timestamp> newest) {
     ++command_;
     if (!snapshot_fixed_) TRY(take_snapshot(recent, newest));
+    if (basis_ && write_set_ && !snapshot_fixed_) TRY(basis_->check_tables(manager_.store_));
     snapshot_.visible_before = command_;
     return snapshot_;
 }

@@ -1,10 +1,33 @@
+#include "cluster/commands/write_transaction.h"
 #include "txn/commit_basis.h"
 #include "txn/commit_manager.h"
+#include "txn/leader/leader_errors.h"
 #include "txn/lock_manager.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
+
+namespace {
+
+/// Commits an empty transaction with the conditions, in a session of its own that holds no locks.
+Status commit_barrier(CommitConditions conditions, LockManager& locks, CommitManager& commits,
+                      SessionSlot& session) {
+    CommitRequest request;
+    request.entry = WriteTransactionBuilder({}).take();
+    request.cancel = &session.cancel();
+    request.conditions = &conditions;
+    LockOwner owner(session.process_id());
+    locks.attach(owner);
+    Status committed = commits.commit(owner, std::move(request));
+    locks.detach(owner);
+    // The client's own transaction is not in doubt.
+    if (!committed.ok() && committed.error().state() == SqlState::kTransactionResolutionUnknown)
+        return no_leader_error();
+    return committed;
+}
+
+}  // namespace
 
 Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode,
                                           WaitPolicy policy) {
@@ -64,11 +87,18 @@ bool Transaction::claim_rows(std::span<const std::string_view> keys) {
 Result<LockOutcome> Transaction::lock_relation(Oid relation, RelationLockMode mode,
                                                WaitPolicy policy) {
     ASSERT(active_);
+    const Timestamp began = basis_ ? visible() : Timestamp();
     const LockOutcome outcome =
         TRY(manager_.locks_.acquire(session_.locks_, {LockClass::kRelation, 0, relation},
                                     static_cast<std::uint8_t>(mode), policy, session_.cancel_));
     if (basis_ && outcome != LockOutcome::kNotAvailable)
         basis_->note_table(relation, mode, visible());
+    if (basis_ && policy == WaitPolicy::kOutwait) {
+        // Only the leader says that the holders have ended. Those that have not must never commit.
+        TRY(commit_barrier(basis_->barrier(relation, mode, began), manager_.locks_,
+                           manager_.commits_, session_));
+        basis_->pass_barrier(relation, began);
+    }
     return outcome;
 }
 

@@ -22,7 +22,7 @@ aerolith_suite(sim.groups groups_sim 1 500 COST 90)
 # A member joins late and knows only one old voter, which acknowledges after the quorum.
 aerolith_suite(sim.groups.late groups_sim 5000108 1)
 aerolith_suite(sim.transactions transaction_sim 1 200 COST 110)
-aerolith_suite(sim.transactions.liar transaction_sim --liar 1 57 3 COST 20)
+aerolith_suite(sim.transactions.liar transaction_sim --liar 1 60 3 COST 20)
 aerolith_suite(sim.transactions.guards transaction_sim --guards 50 COST 10)
 aerolith_suite(sim.lies lies_sim 1 600 COST 40)
 aerolith_suite(sim.lies.guards lies_sim --guards 20000 COST 40)

@@ -23,7 +23,7 @@ std::string encode_conditions(const CommitConditions& conditions) {
 
 bool CommitConditions::valid() const {
     const auto is_mode = [](const TableLockCondition& lock) {
-        return lock.mode >= 1 && lock.mode <= TableLockCondition::kModes;
+        return lock.mode <= TableLockCondition::kModes;
     };
     const auto is_range = [](const ReadCondition& read) { return read.start < read.end; };
     return std::ranges::all_of(locks, is_mode) && std::ranges::all_of(reads, is_range);

@@ -1,6 +1,7 @@
 // The two halves of a commit that somebody else coordinates, as members of Transaction.
 #include "cluster/commands/write_transaction.h"
 #include "cluster/shard_map.h"
+#include "storage/fields.h"
 #include "txn/commit_basis.h"
 #include "txn/lock_manager.h"
 #include "txn/prepared/prepared_transaction.h"
@@ -25,7 +26,7 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
     PreparedHold& hold = prepared.hold;
     hold.transaction_id = transaction_id();
     hold.locks = held_locks();
-    const std::string entry = effects();
+    std::string entry = effects();
     if (read_spans_) {
         read_spans_->settle();
         for (const KeySpan& span : read_spans_->spans()) {
@@ -42,6 +43,9 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
         return error(SqlState::kDuplicateObject, "transaction identifier \"{}\" is already in use",
                      hold.id);
     }
+    FieldWriter table_locks;
+    table_locks(basis_ ? basis_->tables() : std::vector<TableLockCondition>());
+    entry.insert(0, ByteWriter().put(std::string_view(table_locks.take())).take());
     write_set_ = std::make_unique<WriteSet>();
     using WriteKind = WriteSet::WriteKind;
     for (std::size_t at = 0; at < entry.size(); at += PreparedTransaction::kPieceBytes) {
@@ -87,18 +91,17 @@ Status Transaction::end_prepared(const PreparedTransaction& prepared, bool commi
         write_set_->erase(key, {}, command_);
     }
     const std::string head = PreparedTransaction::head_key(prepared.hold.id);
-    if (basis_ && commits) {
-        // The replicas have checked these locks up to the commit of the record.
-        const Timestamp prepared_at = TRY(latest(head, piece)).commit;
-        for (const LockName& lock : prepared.hold.locks) {
-            if (lock.lock_class == LockClass::kRelation)
-                basis_->note_table(static_cast<Oid>(lock.low),
-                                   static_cast<RelationLockMode>(lock.mode), prepared_at);
-        }
-    }
+    const Timestamp prepared_at = TRY(latest(head, piece)).commit;
     write_set_->erase(head, {}, command_);
     ends_prepared_ = prepared.hold.id;
-    return commits ? repeat_effects(entry) : Status();
+    if (!commits) return {};
+    ByteReader stored(entry);
+    FieldReader fields(TRY(stored.get_string()));
+    std::vector<TableLockCondition> table_locks;
+    fields(table_locks);
+    TRY(fields.finish());
+    if (basis_) basis_->note_prepared(table_locks, prepared_at);
+    return repeat_effects(stored.rest());
 }
 
 /// Under the locks that are kept for it, nobody has changed what they were made of.

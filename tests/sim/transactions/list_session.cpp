@@ -133,19 +133,24 @@ Outcome ListSession::outcome_of(const Status& commit) const {
 }
 
 Result<std::pair<Snapshot, std::string>> ListSession::begin_statement(Transaction& transaction,
-                                                                      history::Key key) {
+                                                                      history::Key key,
+                                                                      bool writes) {
     if (!world_.uses_all_requests)
         return std::pair(TRY(transaction.begin_statement()), ListWorld::key_of(key));
     const Transaction::RelationToLock table{ListWorld::kTable, RelationLockMode::kRowExclusive};
     const std::optional<Timestamp> newest = TRY(transaction.lock_relations({&table, 1}));
     const Snapshot snapshot = TRY(transaction.begin_statement(newest));
-    return std::pair(snapshot, ListWorld::key_of(key, TRY(generation(transaction, snapshot))));
+    const TableState state = TRY(table_state(transaction, snapshot));
+    if (writes && state.is_frozen) return changed_meanwhile();
+    return std::pair(snapshot, ListWorld::key_of(key, state.generation));
 }
 
 Status ListSession::work(Transaction& transaction, history::Transaction& record) {
     for (auto left = 1 + random_.below(3); left > 0; --left) {
         TRY(random_.below(2) ? read(transaction, record) : append(transaction, record));
         pause();
+        // Some transactions outlast a whole rewrite of the table.
+        if (world_.uses_all_requests && random_.below(20) == 0) sleep_up_to(600);
     }
     return {};
 }
@@ -153,7 +158,7 @@ Status ListSession::work(Transaction& transaction, history::Transaction& record)
 Status ListSession::read(Transaction& transaction, history::Transaction& record) {
     const auto key = static_cast<history::Key>(random_.below(ListWorld::kKeys));
     const history::Instant called = world_.now();
-    const auto [snapshot, where] = TRY(begin_statement(transaction, key));
+    const auto [snapshot, where] = TRY(begin_statement(transaction, key, false));
     RowBuffer row;
     history::List list;
     if (TRY(transaction.get(snapshot, where, row))) list = decode_list(row.view());
@@ -166,7 +171,7 @@ Status ListSession::read(Transaction& transaction, history::Transaction& record)
 Status ListSession::append(Transaction& transaction, history::Transaction& record) {
     const auto key = static_cast<history::Key>(random_.below(ListWorld::kKeys));
     const history::Instant called = world_.now();
-    const auto [snapshot, where] = TRY(begin_statement(transaction, key));
+    const auto [snapshot, where] = TRY(begin_statement(transaction, key, true));
     pause();
     if (world_.uses_all_requests && random_.below(4) == 0)
         (void)transaction.lock_ahead(
@@ -188,7 +193,7 @@ Status ListSession::append(Transaction& transaction, history::Transaction& recor
 
 Result<std::map<history::Key, history::List>> ListSession::read_lists(Transaction& transaction,
                                                                       const Snapshot& snapshot) {
-    const std::uint32_t current = TRY(generation(transaction, snapshot));
+    const std::uint32_t current = TRY(table_state(transaction, snapshot)).generation;
     std::map<history::Key, history::List> lists;
     for (history::Key key = 0; key < ListWorld::kKeys; ++key) {
         RowBuffer row;

@@ -52,18 +52,27 @@ class ListSession {
     Status read(Transaction& transaction, history::Transaction& record);
     Status append(Transaction& transaction, history::Transaction& record);
     void pause();
-    /// Returns the statement's snapshot and the key of the list in it.
+    /// Returns the statement's snapshot and the key of the list in it. A write to a frozen table fails.
     Result<std::pair<Snapshot, std::string>> begin_statement(Transaction& transaction,
-                                                             history::Key key);
+                                                             history::Key key, bool writes);
     history::Outcome outcome_of(const Status& commit) const;
     static Result<std::map<history::Key, history::List>> read_lists(Transaction& transaction,
                                                                     const Snapshot& snapshot);
 
     // list_session_requests.cpp
-    static Result<std::uint32_t> generation(Transaction& transaction, const Snapshot& snapshot);
+    /// The table's descriptor.
+    struct TableState {
+        std::uint32_t generation = 0;
+        bool is_frozen = false;  ///< appends fail until the table has been rewritten
+    };
+    static Result<TableState> table_state(Transaction& transaction, const Snapshot& snapshot);
+    static Status set_table_state(Transaction& transaction, TableState state);
+    static Status copy_table(Transaction& transaction, const Snapshot& snapshot, TableState state);
     void sleep_up_to(std::uint64_t millis);
     void use_other_requests();
     Status rewrite_table();
+    Status freeze_table();
+    Status rewrite_frozen_table();
     Status insert_numbered();
     Status read_past_twice();
     void ask_unchecked();

@@ -18,16 +18,34 @@ std::string numbered_key(std::uint32_t table, std::int64_t number) {
     return key;
 }
 
-std::string generation_key() {
+std::string descriptor_key() {
     return numbered_key(kCatalogTable, 0);
 }
 
 }  // namespace
 
-Result<std::uint32_t> ListSession::generation(Transaction& transaction, const Snapshot& snapshot) {
+Result<ListSession::TableState> ListSession::table_state(Transaction& transaction,
+                                                         const Snapshot& snapshot) {
     RowBuffer row;
-    if (!TRY(transaction.get(snapshot, generation_key(), row))) return 0u;
-    return load_little<std::uint32_t>(row.view().data());
+    if (!TRY(transaction.get(snapshot, descriptor_key(), row))) return TableState();
+    return TableState{load_little<std::uint32_t>(row.view().data()), row.view().back() != 0};
+}
+
+Status ListSession::set_table_state(Transaction& transaction, TableState state) {
+    return transaction.put(descriptor_key(),
+                           ByteWriter().put(state.generation).put(state.is_frozen).take(),
+                           PutKind::kReplace);
+}
+
+Status ListSession::copy_table(Transaction& transaction, const Snapshot& snapshot,
+                               TableState state) {
+    for (history::Key key = 0; key < ListWorld::kKeys; ++key) {
+        RowBuffer row;
+        if (TRY(transaction.get(snapshot, ListWorld::key_of(key, state.generation), row)))
+            TRY(transaction.put(ListWorld::key_of(key, state.generation + 1), row.view(),
+                                PutKind::kInsertNew));
+    }
+    return set_table_state(transaction, {state.generation + 1, false});
 }
 
 void ListSession::sleep_up_to(std::uint64_t millis) {
@@ -39,7 +57,10 @@ void ListSession::sleep_up_to(std::uint64_t millis) {
 void ListSession::use_other_requests() {
     (void)end_orphans();
     const std::uint64_t choice = random_.below(40);
-    if (choice < 2)
+    if (choice == 0) (void)freeze_table();
+    if (choice == 0 || choice >= 32)
+        (void)rewrite_frozen_table();
+    else if (choice < 3)
         (void)rewrite_table();
     else if (choice < 8)
         (void)insert_numbered();
@@ -53,17 +74,32 @@ void ListSession::use_other_requests() {
 Status ListSession::rewrite_table() {
     const auto transaction = node_.transactions().begin(*slot_);
     TRY(transaction->lock_relation(ListWorld::kTable, RelationLockMode::kAccessExclusive));
-    TRY(transaction->lock_row(generation_key(), RowLockMode::kUpdate));
+    TRY(transaction->lock_row(descriptor_key(), RowLockMode::kUpdate));
     const Snapshot snapshot = TRY(transaction->begin_statement());
-    const std::uint32_t old = TRY(generation(*transaction, snapshot));
-    for (history::Key key = 0; key < ListWorld::kKeys; ++key) {
-        RowBuffer row;
-        if (TRY(transaction->get(snapshot, ListWorld::key_of(key, old), row)))
-            TRY(transaction->put(ListWorld::key_of(key, old + 1), row.view(), PutKind::kInsertNew));
-    }
-    std::string next;
-    append_little(next, old + 1);
-    TRY(transaction->put(generation_key(), next, PutKind::kReplace));
+    TRY(copy_table(*transaction, snapshot, TRY(table_state(*transaction, snapshot))));
+    return node_.alive() ? transaction->commit() : Status();
+}
+
+Status ListSession::freeze_table() {
+    const auto transaction = node_.transactions().begin(*slot_);
+    TRY(transaction->lock_row(descriptor_key(), RowLockMode::kUpdate));
+    const Snapshot snapshot = TRY(transaction->begin_statement());
+    TRY(set_table_state(*transaction, {TRY(table_state(*transaction, snapshot)).generation, true}));
+    return node_.alive() ? transaction->commit() : Status();
+}
+
+/// As an online ALTER TABLE does: waits for the writers that may not know of the changed descriptor,
+/// and then copies the rows without a table lock.
+Status ListSession::rewrite_frozen_table() {
+    const auto transaction = node_.transactions().begin(*slot_);
+    const TableState before = TRY(table_state(*transaction, TRY(transaction->begin_statement())));
+    if (!before.is_frozen) return {};
+    TRY(transaction->lock_relation(ListWorld::kTable, RelationLockMode::kShare,
+                                   WaitPolicy::kOutwait));
+    TRY(transaction->lock_row(descriptor_key(), RowLockMode::kUpdate));
+    const Snapshot snapshot = TRY(transaction->begin_statement());
+    if (TRY(table_state(*transaction, snapshot)).generation != before.generation) return {};
+    TRY(copy_table(*transaction, snapshot, before));
     return node_.alive() ? transaction->commit() : Status();
 }
 

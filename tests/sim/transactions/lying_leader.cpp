@@ -141,6 +141,10 @@ std::optional<std::string> LyingLeader::invent_reply(RaftNode from, LeaderReques
         return encode_reply(Verdict::kDone, visible);
     if (kind == LeaderRequest::kClose && tells(LeaderLie::kFalseClose, 1))
         return done_with(visible, TimestampAnswer{visible});
+    if (kind == LeaderRequest::kAcquire &&
+        parse_request<AcquireRequest>(request).policy == WaitPolicy::kOutwait &&
+        tells(LeaderLie::kSkipWait, 1))
+        return done_with(visible, AcquireAnswer{LockOutcome::kNotAvailable});
     if (kind == LeaderRequest::kTakeValues && !last_values_.empty() &&
         tells(LeaderLie::kRepeatSequence))
         return last_values_;

@@ -25,6 +25,7 @@ enum class LeaderLie : std::uint8_t {
     kFalseClose,      ///< reports a timestamp as closed without closing it
     kGrantRows,       ///< grants row locks that others hold
     kGrantTables,     ///< grants table locks that others hold
+    kSkipWait,        ///< reports that the holders of a table lock have ended while they run
     kStaleGrant,      ///< hides the commit of a lock's last holder
     kSkipValidation,  ///< commits serializable transactions whose reads have changed
     kLowTimestamp,    ///< gives a commit a timestamp below an earlier one
@@ -33,12 +34,11 @@ enum class LeaderLie : std::uint8_t {
     kAnyReply,        ///< falsifies the verdict, the position or the bytes of any reply
     kFrameLeader,     ///< as a follower, tries to get honest leaders deposed and convicted
 };
-inline constexpr std::array<std::string_view, 19> kLeaderLies = {
-    "none",           "false success",   "false failure", "late commit",
-    "replay",         "drop writes",     "drop staged",   "alter part",
-    "stale snapshot", "false close",     "grant rows",    "grant tables",
-    "stale grant",    "skip validation", "low timestamp", "repeat sequence",
-    "drop prepared",  "any reply",       "frame leader"};
+inline constexpr std::array<std::string_view, 20> kLeaderLies = {
+    "none",          "false success",   "false failure", "late commit",    "replay",
+    "drop writes",   "drop staged",     "alter part",    "stale snapshot", "false close",
+    "grant rows",    "grant tables",    "skip wait",     "stale grant",    "skip validation",
+    "low timestamp", "repeat sequence", "drop prepared", "any reply",      "frame leader"};
 
 /// Sits between an otherwise honest node and both its peers and its log, and tells one kind of lie.
 class LyingLeader {
