@@ -7,3 +7,8 @@ aerolith_suite(cluster.isolation isolation_runner --server cluster
   --binary ${server} ${cluster_specs} LABELS sanitize package
   ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 aerolith_suite(oracle.isolation isolation_runner --server postgres ${CMAKE_CURRENT_SOURCE_DIR} COST 50)
+# In byzantine mode the replicas must reject no commit that an honest leader has ordered.
+set(byzantine_specs lost_update new_indexes unique_key_reuse upserts waited_ddl write_skew)
+list(TRANSFORM byzantine_specs REPLACE ".+" "${CMAKE_CURRENT_SOURCE_DIR}/\\0.spec")
+aerolith_suite(cluster.isolation.byzantine isolation_runner --server byzantine --binary ${server} ${byzantine_specs}
+  ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)

@@ -10,12 +10,14 @@
 namespace aerolith {
 
 /// A table lock of the transaction. No transaction that held one of the modes in `conflicts` (bit n
-/// is mode n) may have committed after `since`.
+/// is mode n) may have committed after `since`. The commit is then recorded as the last holder of
+/// `mode`, with two exceptions for barriers (CommitBasis::barrier): mode 0 records nothing, and a
+/// condition without conflicts records `since` instead of the commit.
 struct TableLockCondition {
     static constexpr std::uint8_t kModes = 8;
 
     std::uint32_t table = 0;
-    std::uint8_t mode = 1;  ///< 1 to kModes
+    std::uint8_t mode = 1;  ///< at most kModes
     std::uint16_t conflicts = 0;
     Timestamp since;
 

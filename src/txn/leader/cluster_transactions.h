@@ -37,7 +37,8 @@ struct ClusterTransactionsOptions {
 ///
 /// To wire a node, in this order: the store, the replica without having applied anything yet; this,
 /// which takes the replica's set_origins() and the source's on_change(); handler() to the network
-/// as PeerService::kLeader; start the replica and the network; start(). Then a TransactionManager
+/// as PeerService::kLeader, and read_quorum() if there is one;
+/// start the replica and the network; start(). Then a TransactionManager
 /// over locks() and commits(), with TransactionManagerOptions::node, and a SequenceManager over
 /// sequences(). To close: the sessions, stop(), the replica, so that nobody waits for it
 /// any more, the network, this.

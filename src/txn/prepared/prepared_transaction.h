@@ -33,7 +33,8 @@ struct PreparedHold {
 /// A transaction between PREPARE TRANSACTION and COMMIT PREPARED or ROLLBACK PREPARED, as it is
 /// kept: rows of a system index that every node has. On disk: never change.
 ///   head   index 3: "h" id 00                  -> format(u8) and the fields
-///   writes index 3: "w" id 00 number(u32 BE)   -> a piece of its WriteTransaction
+///   writes index 3: "w" id 00 number(u32 BE)   -> a piece of: table locks(u32 size, fields of
+///                                                 TableLockCondition) and its WriteTransaction
 struct PreparedTransaction {
     struct Sequence {
         Oid oid = kInvalidOid;
