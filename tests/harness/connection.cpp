@@ -43,13 +43,14 @@ std::unique_ptr<Connection> Connection::open(const std::string& conninfo, std::s
         return nullptr;
     }
     PQsetNoticeProcessor(
-        raw, [](void*, const char*) {}, nullptr);
+        raw, [](void* self, const char* text) { static_cast<Connection*>(self)->notices_.emplace_back(text); }, connection.get());
     PQsetnonblocking(raw, 0);
     return connection;
 }
 
 bool Connection::send(const std::string& sql) {
     pending_ = Answer{};
+    notices_.clear();
     failed_ = false;
     return PQsendQuery(connection_.get(), sql.c_str()) == 1;
 }
@@ -80,6 +81,7 @@ std::optional<Answer> Connection::receive(std::chrono::milliseconds patience,
         pending_.sqlstate = "08006";
         pending_.message = PQerrorMessage(raw);
     }
+    pending_.notices = std::move(notices_);
     return std::move(pending_);
 }
 
@@ -108,6 +110,7 @@ void Connection::absorb(PGresult* result, std::string_view copy_data) {
             pending_.message = field(result, PG_DIAG_MESSAGE_PRIMARY);
             pending_.detail = field(result, PG_DIAG_MESSAGE_DETAIL);
             pending_.hint = field(result, PG_DIAG_MESSAGE_HINT);
+            pending_.context = field(result, PG_DIAG_CONTEXT);
             if (pending_.sqlstate.empty()) {
                 pending_.sqlstate = "08006";
                 pending_.message = PQresultErrorMessage(result);

@@ -29,7 +29,8 @@ struct Answer {
     long long affected = -1;  ///< by the command tag; -1: it has no count
     std::string sqlstate;     ///< of the error; "08006" when the connection was lost
     bool timed_out = false;   ///< the test stopped waiting; the error is not the server's
-    std::string message, detail, hint;
+    std::string message, detail, hint, context;
+    std::vector<std::string> notices;     ///< each with all of its fields, as psql prints it
     std::vector<std::string> copied_out;  ///< lines of COPY TO STDOUT
 };
 
@@ -68,6 +69,7 @@ class Connection {
 
     std::unique_ptr<PGconn, Finish> connection_;
     Answer pending_;
+    std::vector<std::string> notices_;  ///< received since the last send()
     bool failed_ = false;
 };
 

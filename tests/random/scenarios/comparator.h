@@ -1,0 +1,56 @@
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "database.h"
+#include "statement.h"
+
+namespace aerolith::testing {
+
+/// The result of running one statement on both servers.
+struct ScenarioOutcome {
+    enum class Verdict { kSameResult, kSameError, kSkipped, kDifferent };
+
+    Verdict verdict;
+    /// For kDifferent, a description without names and numbers, equal for similar differences.
+    std::string signature;
+    /// Both answers for kDifferent, otherwise PostgreSQL's error or command tag.
+    std::string report;
+    /// True if the two databases may no longer have the same contents.
+    bool diverged = false;
+    /// True if a later statement may depend on this one.
+    bool had_effect = false;
+};
+
+/// Runs statements on the server under test and on PostgreSQL. Not thread-safe.
+class ScenarioComparator {
+  public:
+    /// Returns the queries by which a role reads every secret that it is entitled to.
+    using Probes = std::function<Script()>;
+
+    /// Starts both servers. With `compares_sqlstates`, two errors agree only if their codes do.
+    ScenarioComparator(const ServerChoice& tested, bool compares_sqlstates)
+        : ours_(tested), theirs_({.server = "postgres"}), compares_sqlstates_(compares_sqlstates) {}
+
+    /// Empties both databases. Throws std::runtime_error if that fails.
+    void reset();
+    /// Runs the statement on both servers. Throws std::runtime_error if PostgreSQL crashes.
+    ScenarioOutcome compare(const ScenarioStatement& statement, const Probes& probes);
+
+    ScenarioDatabase& reference() { return theirs_; }
+
+  private:
+    ScenarioOutcome compare_restore();
+    /// Returns a secret in `ours` that PostgreSQL shows the role neither for the statement nor for
+    /// a probe. The plan decides which row raises an error or a notice, so the statement alone
+    /// does not show what the role is entitled to.
+    std::optional<std::string> find_leak(const ScenarioStatement& statement, const Answer& ours,
+                                         const Probes& probes);
+
+    ScenarioDatabase ours_, theirs_;
+    bool compares_sqlstates_;
+};
+
+}  // namespace aerolith::testing
