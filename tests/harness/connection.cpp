@@ -43,7 +43,11 @@ std::unique_ptr<Connection> Connection::open(const std::string& conninfo, std::s
         return nullptr;
     }
     PQsetNoticeProcessor(
-        raw, [](void* self, const char* text) { static_cast<Connection*>(self)->notices_.emplace_back(text); }, connection.get());
+        raw,
+        [](void* self, const char* text) {
+            static_cast<Connection*>(self)->notices_.emplace_back(text);
+        },
+        connection.get());
     PQsetnonblocking(raw, 0);
     return connection;
 }

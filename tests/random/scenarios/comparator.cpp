@@ -26,7 +26,8 @@ std::string format_diagnostics(const Answer& answer) {
     std::string text = answer.ok() ? "" : answer.summary();
     for (const std::string& field : {answer.detail, answer.hint, answer.context})
         if (!field.empty()) text += "\n  " + field;
-    for (const std::string& notice : answer.notices) text += "\n  " + notice.substr(0, notice.size() - 1);
+    for (const std::string& notice : answer.notices)
+        text += "\n  " + notice.substr(0, notice.size() - 1);
     return text;
 }
 
@@ -113,16 +114,19 @@ ScenarioOutcome ScenarioComparator::compare(const ScenarioStatement& statement,
         outcome.report += "\n" + ours_.log_tail();
         outcome.diverged = true;
     } else if (leak && ours.ok() == theirs.ok()) {
-        outcome = difference(fmt::format("leak in {}: {}", command, error_signature(ours)), ours, theirs);
+        outcome =
+            difference(fmt::format("leak in {}: {}", command, error_signature(ours)), ours, theirs);
         outcome.report += "\nleaked: " + *leak;
     } else if (theirs.sqlstate == "XX000" && ours.ok()) {
         // An internal error of PostgreSQL is no reference result.
         outcome.verdict = Verdict::kSkipped;
         outcome.diverged = had_effect;
+    } else if (ours.sqlstate == "42501" && theirs.ok() && is_planned_away(statement)) {
+        outcome.verdict = Verdict::kSkipped;
     } else if (ours.ok() != theirs.ok() || is_internal_error ||
                (compares_sqlstates_ && ours.sqlstate != theirs.sqlstate)) {
-        outcome = difference(fmt::format("{}: ours: {}; PostgreSQL: {}", command, error_signature(ours),
-                                         error_signature(theirs)),
+        outcome = difference(fmt::format("{}: ours: {}; PostgreSQL: {}", command,
+                                         error_signature(ours), error_signature(theirs)),
                              ours, theirs);
         outcome.diverged = had_effect;
     } else if (ours.ok() && statement.has_comparable_rows() &&
@@ -148,6 +152,12 @@ ScenarioOutcome ScenarioComparator::compare_restore() {
     ours_.switch_to_restored();
     theirs_.switch_to_restored();
     return {.verdict = Verdict::kSameResult, .had_effect = true};
+}
+
+bool ScenarioComparator::is_planned_away(const ScenarioStatement& statement) {
+    const std::string explain = statement.sql.starts_with("EXPLAIN") ? "" : "EXPLAIN ";
+    const Answer plan = theirs_.try_out(statement.role, explain + statement.sql);
+    return printed_rows(plan).find("One-Time Filter: false") != std::string::npos;
 }
 
 std::optional<std::string> ScenarioComparator::find_leak(const ScenarioStatement& statement,

@@ -43,6 +43,9 @@ class ScenarioComparator {
 
   private:
     ScenarioOutcome compare_restore();
+    /// Returns true if PostgreSQL's planner finds a part of the statement empty. PostgreSQL then
+    /// omits privilege checks for that part, and our server may be stricter.
+    bool is_planned_away(const ScenarioStatement& statement);
     /// Returns a secret in `ours` that PostgreSQL shows the role neither for the statement nor for
     /// a probe. The plan decides which row raises an error or a notice, so the statement alone
     /// does not show what the role is entitled to.

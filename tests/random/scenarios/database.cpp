@@ -72,8 +72,8 @@ void ScenarioDatabase::reset() {
     spare_name_ = "restored";
     administer("DROP DATABASE IF EXISTS " + spare_name_);
     administer("DROP DATABASE IF EXISTS " + name_);
-    const Answer roles =
-        admin_->execute("SELECT rolname FROM pg_roles WHERE rolname !~ '^(pg_|postgres$|aerolith)'");
+    const Answer roles = admin_->execute(
+        "SELECT rolname FROM pg_roles WHERE rolname !~ '^(pg_|postgres$|aerolith)'");
     expect(roles.ok(), roles.summary());
     for (const auto& row : roles.rows) administer("DROP ROLE " + *row[0]);
     administer("CREATE DATABASE " + name_);
@@ -111,8 +111,8 @@ Answer ScenarioDatabase::dump_and_restore() {
     administer("DROP DATABASE IF EXISTS " + spare_name_);
     administer("CREATE DATABASE " + spare_name_);
     return run_client({"psql", "-Xq", "-o", "/dev/null", "-v", "ON_ERROR_STOP=1", "--echo-errors",
-                         "-f", dump, conninfo(spare_name_)},
-                        log);
+                       "-f", dump, conninfo(spare_name_)},
+                      log);
 }
 
 void ScenarioDatabase::switch_to_restored() {

@@ -189,7 +189,8 @@ class ScenarioRunner {
         ScenarioDatabase& reference = comparator_.reference();
         const Answer answer = kind == Grammar::Kind::kQuery ? reference.inspect(sql)
                                                             : reference.execute("postgres", sql);
-        expect(answer.ok(), fmt::format("a query of the grammar failed: {}: {}", sql, answer.summary()));
+        expect(answer.ok(),
+               fmt::format("a query of the grammar failed: {}: {}", sql, answer.summary()));
         for (const Answer::Row& row : answer.rows) {
             GrammarExpander::Row& values = entry->second.emplace_back();
             for (const auto& value : row) values.push_back(value.value_or("NULL"));
