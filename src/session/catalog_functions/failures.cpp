@@ -6,8 +6,11 @@ namespace aerolith {
 namespace {
 
 std::size_t descend(std::size_t depth) {
+    // Large frames keep the recursion shallow: TSan stores the whole call stack of each allocation.
+    volatile char frame[4096];
+    frame[0] = 0;
     const std::string kept(100, 'x');
-    return depth == SIZE_MAX ? 0 : descend(depth + 1) + kept.size();
+    return depth == SIZE_MAX ? 0 : descend(depth + 1) + kept.size() + frame[0];
 }
 
 /// What must end only the statement that it happens to.
