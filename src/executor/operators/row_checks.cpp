@@ -31,6 +31,10 @@ Status RowChecks::check(RowCheck::Kind kind, std::uint8_t operation, const Chunk
     for (std::size_t i = 0; i < conditions_.size(); ++i) {
         const RowCheck& check = modify_.checks[i];
         if (check.kind != kind || !(check.operations & operation)) continue;
+        if (check.denial) {
+            if (rows.size == 0) continue;
+            return check.denial->clone();
+        }
         // What is not known breaks no constraint, and makes no row visible.
         const bool passes_nulls = kind == RowCheck::Kind::kConstraint;
         const Vector truth = TRY(conditions_[i]->evaluate(rows));

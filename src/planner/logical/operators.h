@@ -358,8 +358,10 @@ struct RowCheck {
     std::string name;  // of the constraint, policy or view; empty: of several policies
     ExprPtr condition;
     std::uint8_t operations = 0xff;  // TriggerDescriptor's: those that it is for
+    /// If the role may not execute a function in the condition: the error for the first row.
+    std::shared_ptr<const Error> denial = nullptr;
 
-    RowCheck clone() const { return {kind, name, condition->clone(), operations}; }
+    RowCheck clone() const { return {kind, name, condition->clone(), operations, denial}; }
 };
 
 struct AssignmentTarget {

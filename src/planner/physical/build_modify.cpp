@@ -58,7 +58,7 @@ void PhysicalBuilder::fill_modify(const LogicalModify& op, PhysicalModify& node,
     Slots row = ids_of(op.row);
     for (const RowCheck& check : op.checks)
         node.checks.push_back(
-            {check.kind, check.name, resolve(*check.condition, row), check.operations});
+            {check.kind, check.name, resolve(*check.condition, row), check.operations, check.denial});
     node.given = op.given;
     for (const AssignmentTarget& target : op.generated)
         node.generated.push_back({position_of(op.row, target.number), resolve(*target.expr, row)});

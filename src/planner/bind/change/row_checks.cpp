@@ -54,8 +54,12 @@ Status bind_checks(BindContext& context, LogicalModify& modify) {
     bind_foreign_keys(context, modify);
     for (const ConstraintDescriptor& constraint : modify.table->constraints) {
         if (constraint.kind != 'c') continue;
-        modify.checks.push_back({RowCheck::Kind::kConstraint, constraint.name,
-                                 TRY(bind_stored(context, *constraint.check, modify.table.get(), modify.row))});
+        RowCheck check{RowCheck::Kind::kConstraint, constraint.name};
+        {
+            const auto lazily = context.uses.deny_at_evaluation(check.denial);
+            check.condition = TRY(bind_stored(context, *constraint.check, modify.table.get(), modify.row));
+        }
+        modify.checks.push_back(std::move(check));
     }
     // PostgreSQL checks constraints in the order of their names.
     std::ranges::sort(modify.checks.begin() + of_views, modify.checks.end(), {}, &RowCheck::name);

@@ -53,6 +53,14 @@ void StatementUses::note_columns(const Expr& expr) {
 }
 
 void StatementUses::add_object(ObjectAccess access) {
+    if (denial_) {
+        Status allowed = Authority(environment_.catalog, environment_.database_oid)
+                             .require(environment_.role, access.kind, access.object);
+        if (!allowed.ok()) {
+            if (!*denial_) *denial_ = std::make_shared<const Error>(allowed.take_error());
+            return;
+        }
+    }
     if (std::ranges::find(objects_, access) == objects_.end()) objects_.push_back(access);
 }
 
@@ -65,7 +73,7 @@ Status StatementUses::use_schema(Oid schema) {
 Status StatementUses::use_function(Oid function) {
     if (!is_executable() || calls_ == Calls::kNotMade) return {};
     add_object({AclKind::kFunction, function});
-    if (calls_ == Calls::kDeferred) return {};
+    if (calls_ == Calls::kDeferred || denial_) return {};
     return Authority(environment_.catalog, environment_.database_oid)
         .require(environment_.role, AclKind::kFunction, function);
 }

@@ -53,6 +53,10 @@ class StatementUses {
     [[nodiscard]] ScopedValue<Calls> defer_checks() { return {calls_, Calls::kDeferred}; }
     /// For expressions that are only compared with others and never evaluated.
     [[nodiscard]] ScopedValue<Calls> without_calls() { return {calls_, Calls::kNotMade}; }
+    /// Stores a missing EXECUTE privilege in `denial` instead of failing the statement. The executor
+    /// must raise it instead of evaluating the expressions that are bound meanwhile.
+    using Denial = std::shared_ptr<const Error>;
+    [[nodiscard]] ScopedValue<Denial*> deny_at_evaluation(Denial& denial) { return {denial_, &denial}; }
     const std::vector<ObjectAccess>& objects() const { return objects_; }
     /// See BindPurpose::kDescribe.
     void describe_only() { purpose_ = BindPurpose::kDescribe; }
@@ -82,6 +86,7 @@ class StatementUses {
     const BindEnvironment& environment_;
     BindPurpose purpose_;
     Calls calls_ = Calls::kChecked;
+    Denial* denial_ = nullptr;
     std::vector<ObjectAccess> objects_;
     Oid check_as_ = kInvalidOid;
     std::vector<TableUse> tables_;
