@@ -30,9 +30,10 @@ class RowPace {
     /// Returns whether `failure` of a batch of `rows` may come from a row that the target will not
     /// take, as after LIMIT. The caller then retries with fewer rows.
     bool should_retry(const Error& failure, const PushTarget& target, std::size_t rows) const {
-        constexpr std::string_view kDataException = "22";
-        return !is_volatile_ && rows > 1 && target.wanted() < rows &&
-               code_of(failure.diagnostic()).starts_with(kDataException);
+        return !is_volatile_ && rows > 1 && target.wanted() < rows && is_data_exception(failure);
+    }
+    static bool is_data_exception(const Error& failure) {
+        return code_of(failure.diagnostic()).starts_with("22");
     }
     /// Calls `step(Chunk&)` for one part after another, until it says false.
     template <typename Step>

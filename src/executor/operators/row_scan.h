@@ -163,7 +163,11 @@ class RowScan final : public BatchSource {
     Result<Batch> narrow(Chunk& chunk) {
         counter_.read(chunk.size);
         if (filter_.is_volatile() || overflow_.reader().has_roots(chunk)) return Batch::kUnchecked;
-        TRY(filter_.filter(chunk));
+        if (Status filtered = filter_.filter(chunk); !filtered.ok()) {
+            // Predicate::push() raises the error only if the consumer reaches its row.
+            if (RowPace::is_data_exception(filtered.error())) return Batch::kUnchecked;
+            return filtered.take_error();
+        }
         runtime_filters_.filter(chunk);
         return Batch::kMatching;
     }
