@@ -15,7 +15,7 @@ dropFunctions
 functionReference : functionName functionParameters? ;
 functionParameters : LP (STAR | functionParameterList? (K_ORDER K_BY functionParameterList)?) RP ;
 functionParameterList : functionParameter (COMMA functionParameter)* ;
-functionParameter : (parameterMode word? | word parameterMode?)? typeName ;
+functionParameter : (parameterMode parameterName? | parameterName parameterMode?)? typeName ;
 parameterMode : K_IN K_OUT? | K_OUT | K_INOUT | K_VARIADIC ;
 
 truncateStatement

@@ -16,6 +16,8 @@ Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& elem
         return Error(SqlState::kInvalidObjectDefinition,
                      "functions in index expression must be marked IMMUTABLE");
     }
+    if (element.expr->is<ast::ColumnRef>() && bound->kind == ExprKind::kColumn)
+        return IndexColumn{static_cast<std::int16_t>(bound->column()), nullptr, bound->type};
     return IndexColumn{0,
                        TRY(define_expression(*element.expr, BoundTree::Kind::kKey, &table_, environment)),
                        bound->type};

@@ -114,6 +114,9 @@ std::size_t Tokenizer::one_token(std::size_t at) {
         case sql::K_ROWS:
         case sql::K_AT:
         case sql::K_OPERATOR:
+        case sql::K_IS:
+        case sql::K_ISNULL:
+        case sql::K_NOTNULL:
         case sql::K_WITHOUT:
         case sql::K_JSON:
             needs_look_ahead_ = true;

@@ -7,11 +7,12 @@
 #include "types/range/range_facts.h"
 #include "types/type_info.h"
 #include "planner/bind/context/symbols.h"
+#include "planner/bind/parent_row.h"
 
 namespace aerolith {
 namespace {
 
-enum class Pathway { kNone, kRelabel, kFunction, kInOut, kElements };
+enum class Pathway { kNone, kRelabel, kFunction, kInOut, kElements, kAncestorRow };
 
 struct CoercionPathway {
     Pathway pathway = Pathway::kNone;
@@ -52,6 +53,8 @@ CoercionPathway find_pathway(Oid from, Oid to, CastContext context, const Catalo
     const TypeInfo* target = find_type(to);
     if (!source || !target) return {};
     if (source->kind == 'c' && to == type_oid::kRecord) return {Pathway::kRelabel};
+    if (source->kind == 'c' && target->kind == 'c' && is_row_of_descendant(from, to, catalog))
+        return {Pathway::kAncestorRow};
     // What fields a record has is known only when it is there.
     if (from == type_oid::kRecord && target->kind == 'c') return {Pathway::kInOut};
     if (target->element == type_oid::kRecord && source->element &&
@@ -326,6 +329,9 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
             return error(SqlState::kCannotCoerce, "cannot cast type {} to {}", format_type({from}),
                          format_type({to.oid}))
                 .at(location);
+        case Pathway::kAncestorRow:
+            if (!keep_form_) return as_row_of_ancestor(std::move(child[0]), to.oid);
+            [[fallthrough]];  // it is printed like any cast
         case Pathway::kRelabel:
             converted = make_expr(ExprKind::kRelabel, {to.oid}, std::move(child), location);
             break;

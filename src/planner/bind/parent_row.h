@@ -1,0 +1,15 @@
+#pragma once
+
+#include "catalog/catalog.h"
+#include "planner/logical/expr.h"
+
+/// The implicit cast from the row type of a child table or partition to that of an ancestor.
+namespace aerolith {
+
+/// Returns whether both are row types of tables and the first table inherits from the second.
+bool is_row_of_descendant(Oid type, Oid ancestor_type, const Catalog& catalog);
+
+/// Returns the ancestor's columns of `row`, matched by name. REQUIRES: is_row_of_descendant().
+ExprPtr as_row_of_ancestor(ExprPtr row, Oid ancestor_type);
+
+}  // namespace aerolith
