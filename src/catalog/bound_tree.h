@@ -108,6 +108,7 @@ StoredTree renumbered(const StoredTree& tree, const RelationDescriptor& from,
                       const RelationDescriptor& to);
 
 /// Returns the tree of an expression that names only built-in objects. Asserts that `sql` parses.
-StoredTree built_in_expression(std::string_view sql, BoundTree::Kind kind, Oid target = kInvalidOid);
+StoredTree built_in_expression(std::string_view sql, BoundTree::Kind kind,
+                               Oid target = kInvalidOid);
 
 }  // namespace aerolith

@@ -47,30 +47,30 @@ MEMBERS(RoleDescriptor, d.oid, d.name, d.superuser, d.inherit, d.create_role, d.
 MEMBERS(ObjectHead, d.oid, d.schema, d.name, d.owner, d.acl, d.comment)
 MEMBERS(Type, d.oid, d.typmod)
 MEMBERS(ColumnDescriptor, d.number, d.name, d.type, d.not_null, d.dropped, d.identity, d.generated,
-        d.default_oid, d.default_value, d.missing_value, d.acl, d.comment,
-        d.statistics_target, d.storage, d.compression, d.is_local, d.collation)
-MEMBERS(IndexColumn, d.number, d.expression, d.type, d.descending, d.nulls_first,
-        d.operator_class, d.collation)
+        d.default_oid, d.default_value, d.missing_value, d.acl, d.comment, d.statistics_target,
+        d.storage, d.compression, d.is_local, d.collation)
+MEMBERS(IndexColumn, d.number, d.expression, d.type, d.descending, d.nulls_first, d.operator_class,
+        d.collation)
 MEMBERS(IndexDescriptor, d.oid, d.storage, d.name, d.unique, d.primary, d.nulls_not_distinct,
-        d.constraint, d.columns, d.included, d.stores_included, d.predicate, d.options,
-        d.comment, d.method, d.valid, d.parent, d.clustered, not_stored)
+        d.constraint, d.columns, d.included, d.stores_included, d.predicate, d.options, d.comment,
+        d.method, d.valid, d.parent, d.clustered, not_stored)
 MEMBERS(ConstraintDescriptor, d.oid, d.name, d.kind, d.columns, d.check, d.index, d.no_inherit,
         d.validated, d.referenced_table, d.referenced_columns, d.match_type, d.on_update,
         d.on_delete, d.set_columns, d.deferrable, d.deferred, d.comment, d.is_local, d.parent,
         d.operators)
 MEMBERS(TriggerDescriptor, d.oid, d.name, d.function, d.timing, d.each_row, d.events, d.columns,
-        d.when, d.arguments, d.old_table, d.new_table, d.enabled, d.constraint,
-        d.referenced_table, d.deferrable, d.deferred, d.comment, d.parent)
+        d.when, d.arguments, d.old_table, d.new_table, d.enabled, d.constraint, d.referenced_table,
+        d.deferrable, d.deferred, d.comment, d.parent)
 MEMBERS(ObjectUse, d.object, d.column)
 MEMBERS(BoundColumn, d.number, d.name)
 MEMBERS(BoundCast, d.source, d.target, d.context, d.method, d.function)
 MEMBERS(BoundParameter, d.name, d.type)
 MEMBERS(BoundTree, d.kind, d.nodes, d.label, d.target, d.parameters, d.objects, d.schemas, d.rows,
         d.constants, d.casts, d.uses, d.collations)
-MEMBERS(PolicyDescriptor, d.oid, d.name, d.command, d.permissive, d.roles, d.visible,
-        d.writable, d.comment)
-MEMBERS(RuleDescriptor, d.oid, d.name, d.event, d.instead, d.enabled, d.condition,
-        d.actions, d.comment)
+MEMBERS(PolicyDescriptor, d.oid, d.name, d.command, d.permissive, d.roles, d.visible, d.writable,
+        d.comment)
+MEMBERS(RuleDescriptor, d.oid, d.name, d.event, d.instead, d.enabled, d.condition, d.actions,
+        d.comment)
 MEMBERS(Sharding, d.slot_hash, d.shards, d.colocated_with)
 MEMBERS(RowCopy, d.journal, d.storages)
 MEMBERS(SequenceDescriptor, d.type, d.start, d.increment, d.minimum, d.maximum, d.cache, d.cycle,
@@ -81,9 +81,9 @@ MEMBERS(PartitionBound, d.is_default, d.values, d.upper, d.modulus, d.remainder)
 MEMBERS(RelationDescriptor, static_cast<ObjectHead&>(d), d.kind, d.row_type, d.row_array, d.columns,
         d.indexes, d.constraints, d.triggers, d.policies, d.rules, d.row_security,
         d.forces_row_security, d.options, d.storage, d.key_columns, d.overflow, d.sharding, d.copy,
-        d.was_copied, not_stored, d.replicas, d.placement, d.query, d.populated,
-        d.sequence, d.temporary, d.on_commit, d.triggers_disabled, d.next_column, d.parents,
-        d.server, d.partition_key, d.partition_bound, d.detach_pending, not_stored)
+        d.was_copied, not_stored, d.replicas, d.placement, d.query, d.populated, d.sequence,
+        d.temporary, d.on_commit, d.triggers_disabled, d.next_column, d.parents, d.server,
+        d.partition_key, d.partition_bound, d.detach_pending, not_stored)
 MEMBERS(LargeObjectDescriptor, d.oid, d.owner, d.acl, d.comment)
 MEMBERS(FunctionParameter, d.name, d.type, d.mode, d.default_value)
 MEMBERS(AggregateMethod, d.state, d.initial, d.transition, d.inverse, d.final, d.final_extra,

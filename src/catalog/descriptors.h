@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "catalog/acl.h"
+#include "catalog/bound_tree.h"
 #include "common/oid.h"
 #include "common/result.h"
 #include "types/type.h"
-#include "catalog/bound_tree.h"
 
 namespace aerolith {
 
@@ -215,9 +215,9 @@ struct PolicyDescriptor {
     std::string name;
     char command = '*';  // pg_policy.polcmd: r select, a insert, w update, d delete, * all
     bool permissive = true;
-    std::vector<Oid> roles;    // empty: everybody
-    StoredTree visible;   // USING
-    StoredTree writable;  // WITH CHECK
+    std::vector<Oid> roles;  // empty: everybody
+    StoredTree visible;      // USING
+    StoredTree writable;     // WITH CHECK
     std::string comment;
 };
 
@@ -227,7 +227,7 @@ struct RuleDescriptor {
     std::string name;
     std::uint8_t event = 0;  // one of TriggerDescriptor's
     bool instead = false;
-    char enabled = 'O';         // as a trigger's
+    char enabled = 'O';  // as a trigger's
     StoredTree condition;
     std::vector<StoredTree> actions;
     std::string comment;
@@ -335,7 +335,7 @@ struct RelationDescriptor : ObjectHead {
     bool too_new = false;
     std::uint16_t replicas = 0;  ///< how many nodes of a cluster are to have its rows; 0: all
     std::string placement;       ///< labels that these nodes have: "region=eu"; empty: any
-    StoredTree query;  ///< of a view or materialized view
+    StoredTree query;            ///< of a view or materialized view
     /// Of a materialized view: its query has been run.
     bool populated = true;
     std::optional<SequenceDescriptor> sequence;

@@ -53,7 +53,7 @@ struct FunctionDescriptor : ObjectHead {
     float cost = 100;
     float rows = 0;
     std::vector<std::string> settings;  // SET clauses, "name=value"
-    std::string body;  // empty for a SQL-standard body
+    std::string body;                   // empty for a SQL-standard body
     /// The form of a SQL-standard body: r RETURN, a BEGIN ATOMIC; 0 if the body is a string.
     char standard_body = 0;
     std::vector<StoredTree> statements;  // of a SQL-standard body; RETURN x is SELECT x

@@ -3,8 +3,8 @@
 #include <fmt/ranges.h>
 
 #include "catalog/inheritance.h"
-#include "functions/text/text_functions.h"
 #include "catalog/value_bytes.h"
+#include "functions/text/text_functions.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -16,8 +16,8 @@ std::string value_text(const BoundValue& value, Oid type) {
     std::string plain;
     type_info(type).print(value_from_bytes({type}, value.bytes).datum(), FormatSettings(), plain);
     if (type == type_oid::kBool) return plain == "t" ? "true" : "false";
-    const bool is_number = type == type_oid::kInt4 ||
-                           (type == type_oid::kNumeric && plain.find('.') != plain.npos);
+    const bool is_number =
+        type == type_oid::kInt4 || (type == type_oid::kNumeric && plain.find('.') != plain.npos);
     if (is_number && !plain.starts_with('-')) return plain;
     std::string text = "'";
     for (char c : plain) text.append(c == '\'' ? 2 : 1, c);

@@ -21,13 +21,15 @@ std::vector<TypeDescriptor> make_domains() {
         return domain;
     };
     auto check = [&](std::string name, std::string_view sql) {
-        domains.back().checks.push_back({next++, std::move(name), built_in_expression(sql, BoundTree::Kind::kCheck)});
+        domains.back().checks.push_back(
+            {next++, std::move(name), built_in_expression(sql, BoundTree::Kind::kCheck)});
     };
     add("cardinal_number", {type_oid::kInt4});
     check("cardinal_number_domain_check", "(VALUE >= 0)");
     add("character_data", {type_oid::kVarchar});
     add("sql_identifier", {type_oid::kName});
-    add("time_stamp", {type_oid::kTimestamptz, 2}).default_value = built_in_expression("CURRENT_TIMESTAMP(2)", BoundTree::Kind::kDefault);
+    add("time_stamp", {type_oid::kTimestamptz, 2}).default_value =
+        built_in_expression("CURRENT_TIMESTAMP(2)", BoundTree::Kind::kDefault);
     add("yes_or_no", {type_oid::kVarchar, kThreeCharacters});
     check("yes_or_no_check", "VALUE IN ('YES', 'NO')");
     return domains;

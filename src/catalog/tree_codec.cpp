@@ -9,7 +9,9 @@ namespace aerolith {
 namespace {
 
 template <class T>
-concept IsBaseNode = requires { typename tree_fields::Derived<T>::Types; };
+concept IsBaseNode = requires {
+    typename tree_fields::Derived<T>::Types;
+};
 
 template <class T>
 concept IsScalarField = std::is_integral_v<T> || std::is_enum_v<T>;
@@ -21,7 +23,8 @@ bool any_derived(const auto& visit) {
     using Types = typename tree_fields::Derived<Base>::Types;
     return [&]<std::size_t... I>(std::index_sequence<I...>) {
         return (visit.template operator()<std::tuple_element_t<I, Types>>(I + 1) || ...);
-    }(std::make_index_sequence<std::tuple_size_v<Types>>());
+    }
+    (std::make_index_sequence<std::tuple_size_v<Types>>());
 }
 
 class TreeEncoder {
@@ -95,7 +98,8 @@ class TreeDecoder {
   private:
     void fail() {
         if (status_.ok())
-            status_ = Error(SqlState::kDataCorrupted, "a stored expression in the catalog is corrupt");
+            status_ =
+                Error(SqlState::kDataCorrupted, "a stored expression in the catalog is corrupt");
         rest_ = {};
     }
     template <class T>

@@ -11,9 +11,9 @@
 namespace aerolith::tree_fields {
 
 // NOLINTBEGIN(bugprone-macro-parentheses): Node is a type
-#define FIELDS(Node, ...)                               \
-    inline auto of([[maybe_unused]] ast::Node& n) {     \
-        return std::tie(__VA_ARGS__);                   \
+#define FIELDS(Node, ...)                           \
+    inline auto of([[maybe_unused]] ast::Node& n) { \
+        return std::tie(__VA_ARGS__);               \
     }
 // NOLINTEND(bugprone-macro-parentheses)
 
@@ -103,12 +103,13 @@ template <class Base>
 struct Derived;
 template <>
 struct Derived<ast::Expr> {
-    using Types = std::tuple<
-        ast::ColumnRef, ast::Constant, ast::Param, ast::TypeCast, ast::Operator, ast::BoolExpr,
-        ast::NullTest, ast::BooleanTest, ast::CaseExpr, ast::CoalesceExpr, ast::MinMaxExpr,
-        ast::FunctionCall, ast::SqlValueFunction, ast::SubLink, ast::RowExpr, ast::ArrayExpr,
-        ast::Indirection, ast::CollateExpr, ast::GroupingExpr, ast::SetToDefault, ast::MultiAssign,
-        ast::CurrentOf, ast::JsonQuery, ast::JsonCall>;
+    using Types =
+        std::tuple<ast::ColumnRef, ast::Constant, ast::Param, ast::TypeCast, ast::Operator,
+                   ast::BoolExpr, ast::NullTest, ast::BooleanTest, ast::CaseExpr, ast::CoalesceExpr,
+                   ast::MinMaxExpr, ast::FunctionCall, ast::SqlValueFunction, ast::SubLink,
+                   ast::RowExpr, ast::ArrayExpr, ast::Indirection, ast::CollateExpr,
+                   ast::GroupingExpr, ast::SetToDefault, ast::MultiAssign, ast::CurrentOf,
+                   ast::JsonQuery, ast::JsonCall>;
 };
 template <>
 struct Derived<ast::TableRef> {

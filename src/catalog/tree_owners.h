@@ -27,8 +27,9 @@ struct TreeAddress {
 
 struct OwnedTree {
     TreeAddress address;
-    std::string_view name;  ///< of the part, or of the column for a default; points into the relation
-    StoredTree tree;        ///< never null
+    std::string_view
+        name;         ///< of the part, or of the column for a default; points into the relation
+    StoredTree tree;  ///< never null
 };
 
 std::vector<OwnedTree> trees_of(const RelationDescriptor& relation);

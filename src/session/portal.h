@@ -29,8 +29,8 @@ struct Prepared {
     std::string name;
     std::string text;
     std::optional<RawStatement> raw;  // nullopt: the empty query
-    StoredTree stored;  // of a statement of a SQL-standard body; bound instead of `raw`
-    bool is_query = false;            // SELECT, INSERT, UPDATE, DELETE
+    StoredTree stored;          // of a statement of a SQL-standard body; bound instead of `raw`
+    bool is_query = false;      // SELECT, INSERT, UPDATE, DELETE
     bool fixed_result = false;  // its columns have been promised: a new plan may not change them
     bool from_sql = false;      // PREPARE, for pg_prepared_statements
     std::int64_t prepare_time = 0;

@@ -225,8 +225,8 @@ Result<Oid> SessionEval::relation_oid(std::string_view text) {
         const SchemaDescriptor* schema =
             catalog.find_schema(written == "pg_temp" ? session_.temporary_schema_name() : written);
         if (!schema)
-            return error(SqlState::kUndefinedTable, "relation \"{}.{}\" does not exist",
-                         written, parts.back());
+            return error(SqlState::kUndefinedTable, "relation \"{}.{}\" does not exist", written,
+                         parts.back());
         if (Oid found = in_schema(schema->oid, parts.back())) return found;
         return error(SqlState::kUndefinedTable, "relation \"{}.{}\" does not exist", schema->name,
                      parts.back());

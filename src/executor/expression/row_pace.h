@@ -25,7 +25,8 @@ class RowPace {
     /// At least one of the `left` rows. REQUIRES: left > 0.
     std::size_t next(const PushTarget& target, std::size_t left) const {
         if (!is_volatile_) return left;
-        return in_turn_ ? 1 : static_cast<std::size_t>(std::min<std::uint64_t>(target.wanted(), left));
+        return in_turn_ ? 1
+                        : static_cast<std::size_t>(std::min<std::uint64_t>(target.wanted(), left));
     }
     /// Returns whether `failure` of a batch of `rows` may come from a row that the target will not
     /// take, as after LIMIT. The caller then retries with fewer rows.

@@ -1,6 +1,7 @@
 #include "executor/foreign_keys/foreign_keys.h"
 
 #include "catalog/partitions.h"
+#include "common/scoped_value.h"
 #include "executor/context.h"
 #include "executor/foreign_keys/exclusion.h"
 #include "executor/foreign_keys/referenced_rows.h"
@@ -9,7 +10,6 @@
 #include "functions/text/text_functions.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
-#include "common/scoped_value.h"
 
 namespace aerolith {
 namespace {

@@ -115,7 +115,8 @@ Error Router::no_partition(const Stop& stop, const Chunk& rows, std::size_t row)
         if (!value.ok() || !context_.eval.may_show(table.oid, std::span(&column.number, 1)))
             return none;
         key.columns.push_back(std::move(*value));
-        Result<std::string> name = print_key(column, table, {{*context_.catalog, {}}, context_.eval});
+        Result<std::string> name =
+            print_key(column, table, {{*context_.catalog, {}}, context_.eval});
         if (!name.ok()) return none;
         names.push_back(std::move(*name));
     }

@@ -93,7 +93,8 @@ class ProjectOperator final : public RenewableOperator {
             std::size_t count = std::min(slice_, pace_.next(target, chunk.size - from));
             Chunk out;
             bool whole = count == chunk.size;
-            bool fits = TRY(evaluate(whole ? chunk : rows_between(chunk, from, from + count), target, out));
+            bool fits =
+                TRY(evaluate(whole ? chunk : rows_between(chunk, from, from + count), target, out));
             if (!fits) {
                 slice_ = (count + 1) / 2;
                 narrow_ = 0;

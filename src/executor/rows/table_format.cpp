@@ -4,6 +4,7 @@
 
 #include "catalog/index_cover.h"
 #include "catalog/system_columns.h"
+#include "catalog/value_bytes.h"
 #include "common/bytes.h"
 #include "executor/overflow/stored_pieces.h"
 #include "executor/rows/entry_value.h"
@@ -13,7 +14,6 @@
 #include "storage/key_slot.h"
 #include "storage/segments/row_shape.h"
 #include "types/type_info.h"
-#include "catalog/value_bytes.h"
 
 namespace aerolith {
 namespace {

@@ -1,8 +1,9 @@
+#include "catalog/value_bytes.h"
 #include "executor/expression/evaluator.h"
 #include "executor/statements/alter_identity.h"
-#include "executor/statements/stored_expressions.h"
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/row_places.h"
+#include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_alteration.h"
 #include "executor/statements/table_builder.h"
 #include "executor/statements/table_rewrite.h"
@@ -10,7 +11,6 @@
 #include "planner/bind/binder.h"
 #include "planner/deparse/catalog_names.h"
 #include "types/type_info.h"
-#include "catalog/value_bytes.h"
 
 namespace aerolith {
 namespace {

@@ -36,8 +36,7 @@ Status check_may_be_key(const IndexDescriptor& index, int location) {
     if (!index.unique) return refuse(fmt::format("\"{}\" is not a unique index", index.name));
     if (std::ranges::count(index.columns, 0, &IndexColumn::number) > 0)
         return refuse(fmt::format("index \"{}\" contains expressions", index.name));
-    if (index.predicate)
-        return refuse(fmt::format("\"{}\" is a partial index", index.name));
+    if (index.predicate) return refuse(fmt::format("\"{}\" is a partial index", index.name));
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         if (index.columns[i].descending || index.columns[i].nulls_first)
             return refuse(

@@ -136,8 +136,9 @@ Status TableAlteration::follow_columns(const ast::AlterTableCommand& command,
             }
             TRY(check_shape_unused());
             RelationDescriptor changed = *table_;
-            ColumnDescriptor* added = TRY(
-                TableBuilder(changed, context_).place_column(TRY(inherited_column(column, context_))));
+            ColumnDescriptor* added =
+                TRY(TableBuilder(changed, context_)
+                        .place_column(TRY(inherited_column(column, context_))));
             added->default_value = renumbered(added->default_value, *parent, changed);
             TRY(fill_new_column(changed));
             TRY(save(changed));

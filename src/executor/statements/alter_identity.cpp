@@ -56,8 +56,7 @@ Status add_identity(const ast::AlterTableCommand& command, RelationDescriptor& t
         return wrong_state(table, column, "must be declared NOT NULL before identity can be added");
     }
     if (column.identity) return wrong_state(table, column, "is already an identity column");
-    if (column.default_value)
-        return wrong_state(table, column, "already has a default value");
+    if (column.default_value) return wrong_state(table, column, "already has a default value");
     return TableBuilder(table, context).add_identity(column, *command.constraint);
 }
 

@@ -6,8 +6,8 @@
 #include "executor/statements/parents.h"
 #include "executor/statements/partition_bound.h"
 #include "executor/statements/partition_parts.h"
-#include "executor/statements/table_alteration.h"
 #include "executor/statements/stored_expressions.h"
+#include "executor/statements/table_alteration.h"
 
 namespace aerolith {
 namespace {
@@ -177,7 +177,8 @@ Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) 
     changed.partition_bound = TRY(admit_bound(*command.bound, table->name, *table_, context_));
     if (const std::string within = TRY(print_partition_condition(changed, portable_sql(context_)));
         !within.empty()) {
-        if (const RelationPtr holder = TRY(find_row_where(*table, "NOT (" + within + ")", context_)))
+        if (const RelationPtr holder =
+                TRY(find_row_where(*table, "NOT (" + within + ")", context_)))
             return error(SqlState::kCheckViolation,
                          "partition constraint of relation \"{}\" is violated by some row",
                          holder->name);
@@ -208,13 +209,14 @@ Status attach_index_partition(const ast::AlterTableStatement& statement,
     const auto [table, own] = TRY(find_index(statement.commands[0].relation, context));
     if (own->parent == index->oid) return {};
     const bool is_partition = table->partition_bound && table->parents[0] == parent->oid;
-    const char* obstacle =
-        !is_partition ? "It is not an index on a partition of that index's table."
-        : own->parent ? "It is already attached to another index."
-        : partition_of_index(*table, index->oid)
-            ? "Another index is already attached for its partition."
-        : !TRY(index_matches(*own, *table, *index, *parent, context)) ? "The index definitions do not match."
-                                                        : nullptr;
+    const char* obstacle = !is_partition
+                               ? "It is not an index on a partition of that index's table."
+                           : own->parent ? "It is already attached to another index."
+                           : partition_of_index(*table, index->oid)
+                               ? "Another index is already attached for its partition."
+                           : !TRY(index_matches(*own, *table, *index, *parent, context))
+                               ? "The index definitions do not match."
+                               : nullptr;
     if (obstacle)
         return error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot attach index \"{}\" as a partition of index \"{}\"", own->name,

@@ -4,7 +4,6 @@
 
 #include "executor/statements/alter_identity.h"
 #include "executor/statements/authorize.h"
-#include "executor/statements/stored_expressions.h"
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/referencing.h"
 #include "executor/statements/stored_expressions.h"

@@ -63,12 +63,12 @@ EvaluatorPtr AlteredRows::evaluator(ExprPtr bound, const RelationDescriptor& tab
     return make_evaluator(*resolved_.back(), *exec_);
 }
 
-Result<EvaluatorPtr> AlteredRows::stored_evaluator(const BoundTree& tree, std::optional<Type> type) {
+Result<EvaluatorPtr> AlteredRows::stored_evaluator(const BoundTree& tree,
+                                                   std::optional<Type> type) {
     BindEnvironment environment = context_.bind_environment();
     ParameterTypes parameters({}, false);
     Binder binder(environment, parameters);
-    ExprPtr bound =
-        TRY(binder.bind_stored(tree, after_.get(), table_columns(*after_)));
+    ExprPtr bound = TRY(binder.bind_stored(tree, after_.get(), table_columns(*after_)));
     if (type)
         bound = TRY(binder.coercer().coerce(std::move(bound), *type, CastContext::kAssignment));
     return evaluator(std::move(bound), *after_);
@@ -80,8 +80,7 @@ Status AlteredRows::add_generated(const RelationDescriptor& before) {
         const ColumnDescriptor& column = after_->column(columns[position].number);
         if (column.generated && column.number >= before.next_column)
             generated_.push_back(
-                {position,
-                 TRY(stored_evaluator(*column.default_value, column.type))});
+                {position, TRY(stored_evaluator(*column.default_value, column.type))});
     }
     return {};
 }
@@ -97,8 +96,7 @@ Status AlteredRows::add_checks(const RelationDescriptor& before, const NewValues
         if (constraint.kind != 'c' || !constraint.validated ||
             was_checked(before, values, constraint))
             continue;
-        checks_.push_back(
-            {&constraint, TRY(stored_evaluator(*constraint.check))});
+        checks_.push_back({&constraint, TRY(stored_evaluator(*constraint.check))});
     }
     return {};
 }

@@ -163,7 +163,8 @@ DropPlan::Item DropPlan::column_item(const RelationPtr& relation, const ColumnDe
             fmt::format("column {} of {}", name, describe(*relation)),
             std::move(on),
             std::nullopt,
-            fmt::format("ALTER TABLE {}{} DROP COLUMN IF EXISTS {} CASCADE", relation->partition_key ? "" : "ONLY ",
+            fmt::format("ALTER TABLE {}{} DROP COLUMN IF EXISTS {} CASCADE",
+                        relation->partition_key ? "" : "ONLY ",
                         CatalogNames{context_.catalog(), {}}.relation(relation->oid), name)};
 }
 
@@ -209,7 +210,8 @@ void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
                              fmt::format("column {} of composite type {}", name, of_type), on,
                              std::nullopt,
                              fmt::format("ALTER TYPE {} DROP ATTRIBUTE {} CASCADE",
-                                         CatalogNames{catalog, {}}.type({other->oid}), name), other->owner});
+                                         CatalogNames{catalog, {}}.type({other->oid}), name),
+                             other->owner});
         }
         if (!is_used(other->base.oid)) continue;
         SchemaObject user = object_of(*other, context_);
@@ -372,8 +374,7 @@ Status DropPlan::execute_parts() {
         const std::vector<RawStatement> parsed = TRY(Parser().parse(item.removal));
         const ast::Statement& statement = *parsed[0].statement;
         // CASCADE needs no right to what it takes along.
-        const ActingAs owner(item.relation ? item.relation->owner : item.owner,
-                             context_);
+        const ActingAs owner(item.relation ? item.relation->owner : item.owner, context_);
         TRY(find_utility(statement.kind)(statement, context_));
     }
     for (const Item& item : items_)

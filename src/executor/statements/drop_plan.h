@@ -62,7 +62,8 @@ class DropPlan {
     void find_readers(ObjectUse used, const std::string& on, std::vector<Item>& found) const;
     std::optional<Item> reader_item(const RelationPtr& relation, const OwnedTree& owned,
                                     ObjectUse used, const std::string& on) const;
-    Item index_item(const RelationPtr& relation, const IndexDescriptor& index, std::string on) const;
+    Item index_item(const RelationPtr& relation, const IndexDescriptor& index,
+                    std::string on) const;
     void find_owned_sequences(const RelationDescriptor& table, std::int16_t column,
                               std::vector<Item>& found) const;
     /// Depth first, newer objects first: reported back to front.

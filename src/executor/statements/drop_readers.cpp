@@ -43,7 +43,8 @@ std::optional<DropPlan::Item> DropPlan::reader_item(const RelationPtr& relation,
     if (!depends_on(owned.tree, used, outlives_column ? relation->oid : kInvalidOid))
         return std::nullopt;
     const Oid part = owned.address.part;
-    if (part == kInvalidOid) return Item{relation, 0, relation->oid, false, describe(*relation), on};
+    if (part == kInvalidOid)
+        return Item{relation, 0, relation->oid, false, describe(*relation), on};
     const std::string name = quoted_name(owned.name);
     const std::string table = CatalogNames{context_.catalog(), {}}.relation(relation->oid);
     const auto part_item = [&](std::string_view word, std::string removal) {
@@ -83,7 +84,10 @@ std::optional<DropPlan::Item> DropPlan::reader_item(const RelationPtr& relation,
         case kRuleAction:
             return dropped_on_table("rule");
         default:
-            return Item{relation, relation->find_column(owned.name)->number, part, false,
+            return Item{relation,
+                        relation->find_column(owned.name)->number,
+                        part,
+                        false,
                         fmt::format("default value for column {} of {}", name, describe(*relation)),
                         on};
     }

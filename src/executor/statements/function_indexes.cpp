@@ -28,10 +28,10 @@ std::set<Oid> callers_of(Oid function, const Catalog& catalog) {
         pending.pop_back();
         for (const auto& [oid, other] : catalog.routines()) {
             const FunctionDescriptor& caller = other->descriptor;
-            const bool calls =
-                (routine && may_call(caller, routine->descriptor)) ||
-                std::ranges::any_of(caller.trees(),
-                                    [&](const StoredTree& tree) { return uses_any(tree, callee); });
+            const bool calls = (routine && may_call(caller, routine->descriptor)) ||
+                               std::ranges::any_of(caller.trees(), [&](const StoredTree& tree) {
+                                   return uses_any(tree, callee);
+                               });
             if (calls && found.insert(oid).second) pending.push_back(oid);
         }
         for (const auto& [oid, op] : catalog.operators())
@@ -47,10 +47,12 @@ std::vector<std::pair<RelationPtr, const IndexDescriptor*>> candidates(const Cat
     std::vector<std::pair<RelationPtr, const IndexDescriptor*>> found;
     for (const auto& [oid, table] : catalog.relations())
         for (const IndexDescriptor& index : table->indexes) {
-            const bool has_trees = index.predicate || std::ranges::any_of(index.columns, [](const IndexColumn& key) {
-                                       return key.expression != nullptr;
-                                   });
-            if (has_trees && index.valid && !table->partition_key) found.emplace_back(table, &index);
+            const bool has_trees =
+                index.predicate || std::ranges::any_of(index.columns, [](const IndexColumn& key) {
+                    return key.expression != nullptr;
+                });
+            if (has_trees && index.valid && !table->partition_key)
+                found.emplace_back(table, &index);
         }
     return found;
 }

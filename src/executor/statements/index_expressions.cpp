@@ -18,9 +18,9 @@ Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& elem
     }
     if (element.expr->is<ast::ColumnRef>() && bound->kind == ExprKind::kColumn)
         return IndexColumn{static_cast<std::int16_t>(bound->column()), nullptr, bound->type};
-    return IndexColumn{0,
-                       TRY(define_expression(*element.expr, BoundTree::Kind::kKey, &table_, environment)),
-                       bound->type};
+    return IndexColumn{
+        0, TRY(define_expression(*element.expr, BoundTree::Kind::kKey, &table_, environment)),
+        bound->type};
 }
 
 Result<std::vector<std::int16_t>> TableBuilder::columns_read_by(const IndexDescriptor& index) {
@@ -99,8 +99,8 @@ Status TableBuilder::set_generation(ColumnDescriptor& column, const ast::Constra
                      column.name, format_type({column.type.oid}), format_type({bound->type.oid}))
             .hint("You will need to rewrite or cast the expression.");
     }
-    column.default_value =
-        TRY(define_expression(*syntax.expr, BoundTree::Kind::kGenerated, &table_, environment, column.type.oid));
+    column.default_value = TRY(define_expression(*syntax.expr, BoundTree::Kind::kGenerated, &table_,
+                                                 environment, column.type.oid));
     column.default_oid = TRY(context_.new_oid());
     return {};
 }

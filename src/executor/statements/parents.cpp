@@ -5,9 +5,9 @@
 #include "executor/statements/names.h"
 #include "executor/statements/partition_bound.h"
 #include "executor/statements/partition_parts.h"
+#include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_builder.h"
 #include "types/type_info.h"
-#include "executor/statements/stored_expressions.h"
 
 namespace aerolith {
 
@@ -85,7 +85,9 @@ Result<ColumnDescriptor> inherited_column(const ColumnDescriptor& column,
     return copy;
 }
 
-Status check_merges(const ConstraintDescriptor& own, const RelationDescriptor& table, const ConstraintDescriptor& inherited, const RelationDescriptor& parent, CatalogView& session) {
+Status check_merges(const ConstraintDescriptor& own, const RelationDescriptor& table,
+                    const ConstraintDescriptor& inherited, const RelationDescriptor& parent,
+                    CatalogView& session) {
     if (!TRY(same_expression(own.check, table, inherited.check, parent, session)))
         return error(SqlState::kDuplicateObject,
                      "constraint \"{}\" for relation \"{}\" already exists", own.name, table.name);
@@ -101,7 +103,8 @@ Error has_other_type(const RelationDescriptor& child, const ColumnDescriptor& co
                  column.name);
 }
 
-Status check_fits(const RelationDescriptor& child, const RelationDescriptor& parent, CatalogView& session) {
+Status check_fits(const RelationDescriptor& child, const RelationDescriptor& parent,
+                  CatalogView& session) {
     constexpr SqlState kMismatch = SqlState::kDatatypeMismatch;
     for (const ColumnDescriptor& column : parent.columns) {
         if (column.dropped) continue;
@@ -118,7 +121,8 @@ Status check_fits(const RelationDescriptor& child, const RelationDescriptor& par
         if (column.generated && !own->generated)
             return error(kMismatch, "column \"{}\" in child table must be a generated column",
                          own->name);
-        if (column.generated && !TRY(same_expression(own->default_value, child, column.default_value, parent, session)))
+        if (column.generated &&
+            !TRY(same_expression(own->default_value, child, column.default_value, parent, session)))
             return error(kMismatch,
                          "column \"{}\" in child table has a conflicting generation expression",
                          own->name);
@@ -215,7 +219,8 @@ Status NewChild::complete(ColumnDescriptor& column) {
             context_.catalog().relation(parent)->find_column(column.name);
         if (!source) continue;
         ColumnDescriptor given = TRY(inherited_column(*source, context_));
-        given.default_value = renumbered(given.default_value, *context_.catalog().relation(parent), table_);
+        given.default_value =
+            renumbered(given.default_value, *context_.catalog().relation(parent), table_);
         if (std::exchange(generated, given.generated).value_or(given.generated) != given.generated)
             return error(SqlState::kDatatypeMismatch,
                          "inherited column \"{}\" has a generation conflict", column.name);
@@ -233,8 +238,9 @@ Status NewChild::complete(ColumnDescriptor& column) {
                          "column \"{}\" inherits from generated column but specifies {}",
                          column.name, column.identity ? "identity" : "default");
         if (has_own || !given.default_value) continue;
-        if (column.default_value &&
-            (!TRY(same_expression(column.default_value, table_, given.default_value, table_, context_)) || column.generated != given.generated))
+        if (column.default_value && (!TRY(same_expression(column.default_value, table_,
+                                                          given.default_value, table_, context_)) ||
+                                     column.generated != given.generated))
             return error(SqlState::kInvalidColumnDefinition,
                          "column \"{}\" inherits conflicting {}", column.name,
                          given.generated ? "generation expressions" : "default values")

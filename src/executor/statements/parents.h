@@ -20,13 +20,16 @@ Status lock_family(Oid table, RelationLockMode mode, StatementContext& context);
 Result<ColumnDescriptor> inherited_column(const ColumnDescriptor& column,
                                           StatementContext& context);
 /// Whether a table's own check can stand for the inherited one of its name.
-Status check_merges(const ConstraintDescriptor& own, const RelationDescriptor& table, const ConstraintDescriptor& inherited, const RelationDescriptor& parent, CatalogView& session);
+Status check_merges(const ConstraintDescriptor& own, const RelationDescriptor& table,
+                    const ConstraintDescriptor& inherited, const RelationDescriptor& parent,
+                    CatalogView& session);
 /// Gives the table those checks of its parents that it lacks. 42710: it has another under the name
 /// of one. REQUIRES: it has their columns.
 Status inherit_checks(RelationDescriptor& table, StatementContext& context);
 
 /// A table that is there already has to have all that it would inherit.
-Status check_fits(const RelationDescriptor& child, const RelationDescriptor& parent, CatalogView& session);
+Status check_fits(const RelationDescriptor& child, const RelationDescriptor& parent,
+                  CatalogView& session);
 Error has_other_type(const RelationDescriptor& child, const ColumnDescriptor& column);
 Error circular_inheritance(const RelationDescriptor& parent, const RelationDescriptor& child);
 

@@ -1,14 +1,14 @@
 #include "executor/statements/partition_bound.h"
 
 #include "catalog/partitions.h"
+#include "catalog/value_bytes.h"
 #include "executor/expression/evaluator.h"
 #include "executor/statements/acting_as.h"
 #include "executor/statements/parents.h"
+#include "executor/statements/stored_expressions.h"
 #include "planner/bind/binder.h"
 #include "planner/deparse/catalog_names.h"
 #include "types/type_info.h"
-#include "catalog/value_bytes.h"
-#include "executor/statements/stored_expressions.h"
 
 namespace aerolith {
 namespace {
@@ -74,7 +74,8 @@ class BoundReader {
             return error(SqlState::kDatatypeMismatch,
                          "specified value cannot be cast to type {} for column \"{}\"",
                          format_type({column.type.oid}),
-                         column.number ? parent_.column(column.number).name : TRY(print_key(column, parent_, portable_sql(context_))))
+                         column.number ? parent_.column(column.number).name
+                                       : TRY(print_key(column, parent_, portable_sql(context_))))
                 .at(syntax.location);
         expr = TRY(binder.coercer().coerce(std::move(expr), column.type, CastContext::kAssignment));
         const Value value = TRY(evaluate_scalar(*expr, *context_.make_exec_context()));
@@ -196,8 +197,8 @@ Result<PartitionBound> admit_bound(const ast::PartitionBound& syntax, std::strin
     const RelationPtr rest = default_partition(parent, context.catalog());
     if (!rest) return bound;
     TRY(lock_family(rest->oid, RelationLockMode::kAccessExclusive, context));
-    const RelationPtr holder =
-        TRY(find_row_where(*rest, TRY(print_bound_condition(bound, parent, portable_sql(context))), context));
+    const RelationPtr holder = TRY(find_row_where(
+        *rest, TRY(print_bound_condition(bound, parent, portable_sql(context))), context));
     if (!holder) return bound;
     return error(SqlState::kCheckViolation,
                  "updated partition constraint for default partition \"{}\" would be violated by "

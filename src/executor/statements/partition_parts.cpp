@@ -2,11 +2,11 @@
 
 #include "catalog/partitions.h"
 #include "catalog/system_columns.h"
+#include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_builder.h"
 #include "executor/statements/table_like.h"
 #include "types/text/collation.h"
 #include "types/type_info.h"
-#include "executor/statements/stored_expressions.h"
 
 namespace aerolith {
 namespace {
@@ -61,7 +61,8 @@ Status take_index(const IndexDescriptor& index, const RelationPtr& parent,
                   RelationDescriptor& partition, StatementContext& context) {
     if (!index.valid || partition_of_index(partition, index.oid)) return {};
     for (IndexDescriptor& own : partition.indexes) {
-        if (!own.valid || own.parent || !TRY(index_matches(own, partition, index, *parent, context)))
+        if (!own.valid || own.parent ||
+            !TRY(index_matches(own, partition, index, *parent, context)))
             continue;
         attach_index(own, partition, index);
         return {};

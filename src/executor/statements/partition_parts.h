@@ -23,7 +23,8 @@ Status check_same_persistence(const RelationDescriptor& partition, const Relatio
 
 /// Whether an index of a partition can stand for that of its parent.
 Result<bool> index_matches(const IndexDescriptor& own, const RelationDescriptor& partition,
-                   const IndexDescriptor& index, const RelationDescriptor& parent, CatalogView& session);
+                           const IndexDescriptor& index, const RelationDescriptor& parent,
+                           CatalogView& session);
 /// It does from now on, and its constraint for the other's.
 void attach_index(IndexDescriptor& own, RelationDescriptor& partition,
                   const IndexDescriptor& index);

@@ -71,7 +71,8 @@ Status check_may_alter(const RoleDescriptor& role, ast::List<ast::RoleOption> op
     // Everybody may have another password.
     const bool only_password = std::ranges::all_of(
         options, [](const ast::RoleOption& entry) { return entry.option.name == "password"; });
-    return only_password && role.oid == context.current_role() ? Status() : denied("permission denied");
+    return only_password && role.oid == context.current_role() ? Status()
+                                                               : denied("permission denied");
 }
 
 Status check_membership(const RoleDescriptor& group, const RoleDescriptor& member,

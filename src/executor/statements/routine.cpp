@@ -3,6 +3,7 @@
 #include "executor/statements/authorize.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/definitions.h"
+#include "executor/statements/function_indexes.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
@@ -11,7 +12,6 @@
 #include "planner/bind/polymorphic.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
-#include "executor/statements/function_indexes.h"
 
 /// CREATE and ALTER of functions and procedures.
 namespace aerolith {
@@ -21,7 +21,8 @@ using OptionKind = ast::RoutineOptionKind;
 
 /// Returns the routine that `function` would replace, or null.
 RoutinePtr same_signature(const FunctionDescriptor& function, StatementContext& context) {
-    for (const RoutinePtr& known : context.catalog().routines().named(function.schema, function.name))
+    for (const RoutinePtr& known :
+         context.catalog().routines().named(function.schema, function.name))
         if (known->descriptor.input_types() == function.input_types()) return known;
     return nullptr;
 }
@@ -379,7 +380,8 @@ Result<std::string> execute_create_routine(const ast::Statement& syntax,
     const Oid schema = TRY(creation_schema(relation_name(statement.name), context));
     FunctionDescriptor function = TRY(RoutineMaker(statement, context).make());
     function.schema = schema;
-    if (Status bound = statement.has_standard_body ? bind_standard_body(function, context) : Status();
+    if (Status bound =
+            statement.has_standard_body ? bind_standard_body(function, context) : Status();
         !bound.ok())
         return without_position(bound.take_error());
     const RoutinePtr replaced = same_signature(function, context);
@@ -404,7 +406,8 @@ Result<std::string> execute_alter_routine(const ast::Statement& syntax, Statemen
         TRY(apply_routine_option(option, changed, routine->is_procedure(), context));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
-    if (changed.strict != routine->descriptor.strict || changed.settings != routine->descriptor.settings)
+    if (changed.strict != routine->descriptor.strict ||
+        changed.settings != routine->descriptor.settings)
         TRY(rebuild_indexes_that_call(changed.oid, context));
     return std::string(statement.object_type == ast::ObjectType::kProcedure ? "ALTER PROCEDURE"
                        : statement.object_type == ast::ObjectType::kRoutine ? "ALTER ROUTINE"

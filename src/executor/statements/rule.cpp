@@ -1,9 +1,9 @@
 
+#include "parser/ast/rule.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/table_alteration.h"
-#include "parser/ast/rule.h"
 #include "planner/bind/stored/define.h"
 
 namespace aerolith {

@@ -8,7 +8,8 @@ namespace aerolith {
 namespace {
 
 Result<StoredTree> defined_again(const BoundTree& tree, const RelationDescriptor& before,
-                                 const RelationDescriptor& table, Oid target, CatalogView& session) {
+                                 const RelationDescriptor& table, Oid target,
+                                 CatalogView& session) {
     const bool has_row = tree.kind != BoundTree::Kind::kDefault;
     const std::string sql = TRY(print_tree(tree, &before, portable_sql(session)));
     const std::shared_ptr<const ast::Expr> syntax = TRY(Parser().parse_expression(sql));
@@ -112,8 +113,8 @@ Status check_type_may_change(ObjectUse column, std::string_view name, StatementC
                                      name);
     }
     const auto any_depends = [&](const std::vector<StoredTree>& trees) {
-        return std::ranges::any_of(trees,
-                                   [&](const StoredTree& tree) { return depends_on(tree, column); });
+        return std::ranges::any_of(
+            trees, [&](const StoredTree& tree) { return depends_on(tree, column); });
     };
     for (const auto& [oid, routine] : catalog.routines())
         if (any_depends(routine->descriptor.trees()))

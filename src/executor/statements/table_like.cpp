@@ -2,8 +2,8 @@
 
 #include "executor/statements/alter_identity.h"
 #include "executor/statements/authorize.h"
-#include "planner/bind/binder.h"
 #include "executor/statements/stored_expressions.h"
+#include "planner/bind/binder.h"
 
 namespace aerolith {
 namespace {

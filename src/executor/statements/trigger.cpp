@@ -6,10 +6,10 @@
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
+#include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_alteration.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/stored/stored_trees.h"
-#include "executor/statements/stored_expressions.h"
 
 namespace aerolith {
 namespace {

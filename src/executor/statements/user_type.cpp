@@ -3,15 +3,15 @@
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/default_privileges.h"
+#include "executor/statements/drop_plan.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/objects.h"
 #include "executor/statements/stored_expressions.h"
 #include "executor/statements/stored_type.h"
+#include "planner/bind/stored/stored_trees.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
-#include "planner/bind/stored/stored_trees.h"
-#include "executor/statements/drop_plan.h"
 
 /// CREATE and ALTER of enums, composite types and domains.
 namespace aerolith {
@@ -270,14 +270,15 @@ class TypeChange {
 
     /// The attribute keeps its place, because stored trees refer to attributes by number.
     Status drop_attribute(ColumnDescriptor& attribute, ast::DropBehavior behavior) {
-        const std::string what = fmt::format(
-            "column {} of composite type {}", quoted_name(attribute.name),
-            CatalogNames{context_.catalog(), context_.search_path()}.type({type_.oid}));
+        const std::string what =
+            fmt::format("column {} of composite type {}", quoted_name(attribute.name),
+                        CatalogNames{context_.catalog(), context_.search_path()}.type({type_.oid}));
         DropPlan plan(context_);
         plan.add_readers({type_.relation, attribute.number}, what);
         TRY(plan.settle(behavior == ast::DropBehavior::kCascade, what));
         if (!plan.is_empty()) TRY(plan.execute());
-        attribute = {attribute.number, fmt::format("........pg.dropped.{}........", attribute.number),
+        attribute = {attribute.number,
+                     fmt::format("........pg.dropped.{}........", attribute.number),
                      {type_oid::kInt4}};
         attribute.dropped = true;
         return {};
@@ -336,8 +337,10 @@ Status check_stored_values(const TypeDescriptor& domain, StatementContext& conte
             const std::string name = quoted_name(column.name);
             std::string broken = domain.not_null ? name + " IS NULL" : "false";
             for (const DomainCheck& check : domain.checks)
-                broken += fmt::format(" OR (SELECT NOT ({}) FROM (SELECT x.{}::{} AS value) v)",
-                                      TRY(print_tree(*check.condition, &value, portable_sql(context))), name, portable_sql(context).names.type(domain.base));
+                broken +=
+                    fmt::format(" OR (SELECT NOT ({}) FROM (SELECT x.{}::{} AS value) v)",
+                                TRY(print_tree(*check.condition, &value, portable_sql(context))),
+                                name, portable_sql(context).names.type(domain.base));
             const std::string sql =
                 fmt::format("SELECT 1 FROM ONLY {} x WHERE {} LIMIT 1", table, broken);
             if (TRY(context.internal_queries().inspect({relation->oid}, sql, {})) == 0) continue;

@@ -171,8 +171,8 @@ Status Triggers::after_rows(Operation operation, const Chunk* before, const Chun
     for (std::size_t at = 0; at < count; ++at) {
         for (const TriggerDescriptor* trigger : firing) {
             ForeignKeyEvent event{ForeignKeyEvent::Kind::kTrigger, {}, {}, {}};
-            event.trigger = std::make_shared<const TriggerEvent>(
-                TriggerEvent{table_, trigger->oid, operation, row_, old_rows, new_rows, at, change});
+            event.trigger = std::make_shared<const TriggerEvent>(TriggerEvent{
+                table_, trigger->oid, operation, row_, old_rows, new_rows, at, change});
             context_.foreign_key_events.push_back(std::move(event));
         }
     }
@@ -180,7 +180,8 @@ Status Triggers::after_rows(Operation operation, const Chunk* before, const Chun
 }
 
 Status Triggers::before_statement(Operation operation) {
-    if (!fires_for_statement('b', operation) || std::exchange(change_of(operation)->has_begun, true))
+    if (!fires_for_statement('b', operation) ||
+        std::exchange(change_of(operation)->has_begun, true))
         return {};
     for (const TriggerDescriptor* trigger : triggers_) {
         if (!fires(*trigger, 'b', false, operation)) continue;
@@ -199,8 +200,8 @@ Status Triggers::after_statement(Operation operation) {
     for (const TriggerDescriptor* trigger : triggers_) {
         if (!fires(*trigger, 'a', false, operation)) continue;
         ForeignKeyEvent event{ForeignKeyEvent::Kind::kTrigger, {}, {}, {}};
-        event.trigger = std::make_shared<const TriggerEvent>(
-            TriggerEvent{table_, trigger->oid, operation, row_, nullptr, nullptr, 0, change, change->ending});
+        event.trigger = std::make_shared<const TriggerEvent>(TriggerEvent{
+            table_, trigger->oid, operation, row_, nullptr, nullptr, 0, change, change->ending});
         context_.foreign_key_events.push_back(std::move(event));
     }
     return {};

@@ -2,12 +2,12 @@
 
 #include "functions/misc/domain_value.h"
 #include "functions/registry.h"
+#include "planner/bind/context/symbols.h"
+#include "planner/bind/parent_row.h"
 #include "planner/bind/polymorphic.h"
 #include "types/own/own_types.h"
 #include "types/range/range_facts.h"
 #include "types/type_info.h"
-#include "planner/bind/context/symbols.h"
-#include "planner/bind/parent_row.h"
 
 namespace aerolith {
 namespace {
@@ -34,7 +34,8 @@ std::optional<CastSpec> cast_between(Oid from, Oid to, const Catalog& catalog, S
 
 /// PostgreSQL's find_coercion_pathway: the cast table, then I/O conversion to and from string
 /// types.
-CoercionPathway find_pathway(Oid from, Oid to, CastContext context, const Catalog& catalog, Symbols* symbols = nullptr) {
+CoercionPathway find_pathway(Oid from, Oid to, CastContext context, const Catalog& catalog,
+                             Symbols* symbols = nullptr) {
     from = base_type({from}).oid;
     to = base_type({to}).oid;
     if (from == to) return {Pathway::kRelabel};
@@ -72,7 +73,8 @@ CoercionPathway find_pathway(Oid from, Oid to, CastContext context, const Catalo
     // int2vector and oidvector become arrays, but nothing becomes them.
     bool from_elements = source->element != kInvalidOid && source->category == 'A';
     if (from_elements && is_true_array(*target)) {
-        CoercionPathway element = find_pathway(source->element, target->element, context, catalog, symbols);
+        CoercionPathway element =
+            find_pathway(source->element, target->element, context, catalog, symbols);
         if (element.pathway != Pathway::kNone) return {Pathway::kElements};
     }
     return {};
@@ -217,7 +219,8 @@ bool Coercer::can_coerce(Oid from, Oid to, CastContext context) const {
         const bool is_array = type_info(from).category == 'A';
         return is_array ? !is_any_nonarray(to) : !is_any_array(to);
     }
-    return find_pathway(from, to, context, scope_.catalog, scope_.symbols).pathway != Pathway::kNone;
+    return find_pathway(from, to, context, scope_.catalog, scope_.symbols).pathway !=
+           Pathway::kNone;
 }
 
 Result<ExprPtr> Coercer::coerce_unknown_constant(ExprPtr expr, Type to) const {
@@ -318,9 +321,10 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
         expr->type = {to.oid};
         return apply_typmod(std::move(expr), to, is_explicit);
     }
-    CoercionPathway pathway = from == type_oid::kUnknown
-                                  ? CoercionPathway{Pathway::kInOut}
-                                  : find_pathway(from, to.oid, context, scope_.catalog, scope_.symbols);
+    CoercionPathway pathway =
+        from == type_oid::kUnknown
+            ? CoercionPathway{Pathway::kInOut}
+            : find_pathway(from, to.oid, context, scope_.catalog, scope_.symbols);
     ExprPtr converted;
     std::vector<ExprPtr> child;
     child.push_back(std::move(expr));

@@ -1,10 +1,10 @@
 #include "planner/bind/collations.h"
 
+#include "common/scoped_value.h"
 #include "functions/registry.h"
 #include "functions/text/collation_list.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
-#include "common/scoped_value.h"
 
 namespace aerolith {
 namespace {
@@ -183,7 +183,8 @@ Status Collations::apply(SetFunctionItem& item) {
     for (ExprPtr& argument : item.arguments) TRY(combine(all, TRY(derive(argument)), -1));
     if (item.scalar) all = TRY(derive(item.scalar));
     all.is_explicit = false;
-    if (item.columns.size() == 1 && is_text(item.columns[0].type)) columns_[item.columns[0].id] = all;
+    if (item.columns.size() == 1 && is_text(item.columns[0].type))
+        columns_[item.columns[0].id] = all;
     return {};
 }
 

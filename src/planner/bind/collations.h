@@ -46,7 +46,7 @@ class Collations {
     std::map<ColumnId, Derived> columns_;
     std::map<std::uint32_t, std::vector<ColumnId>> ctes_;
     std::vector<Derived> let_values_;  // of the innermost kLet
-    std::set<ColumnId> keyed_;  // min and max, which yield keys
+    std::set<ColumnId> keyed_;         // min and max, which yield keys
 };
 
 }  // namespace aerolith

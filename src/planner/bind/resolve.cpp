@@ -1,8 +1,8 @@
 #include "planner/bind/resolve.h"
 
 #include "functions/registry.h"
-#include "types/own/own_types.h"
 #include "planner/bind/context/symbols.h"
+#include "types/own/own_types.h"
 
 namespace aerolith {
 namespace {

@@ -1,7 +1,7 @@
 #include "functions/registry.h"
+#include "planner/bind/context/symbols.h"
 #include "planner/bind/resolve.h"
 #include "types/own/own_types.h"
-#include "planner/bind/context/symbols.h"
 
 namespace aerolith {
 namespace {
@@ -24,13 +24,15 @@ std::vector<const OperatorSpec*> stored_operators(std::string_view name, Oid lef
     const TypePtr type = catalog.types().find(base_type({left}).oid);
     if (!type || type->kind != 'b' || base_type({right}).oid != type->oid) return specs;
     for (const auto& own : catalog.operators().named(type->schema, name))
-        if (own->spec.left == type->oid && own->spec.right == type->oid) specs.push_back(&own->spec);
+        if (own->spec.left == type->oid && own->spec.right == type->oid)
+            specs.push_back(&own->spec);
     return specs;
 }
 
 /// Those with so many operands.
 std::vector<const OperatorSpec*> operators_named(std::string_view name, Oid left, Oid right,
-                                                 const CatalogScope& scope, OperatorUse use, const std::string& key) {
+                                                 const CatalogScope& scope, OperatorUse use,
+                                                 const std::string& key) {
     const std::size_t dot = name.rfind('.');
     const std::string_view schema = dot == name.npos ? std::string_view() : name.substr(0, dot);
     std::vector<Oid> path;
@@ -41,7 +43,8 @@ std::vector<const OperatorSpec*> operators_named(std::string_view name, Oid left
                 path.push_back(type->schema);
     std::vector<const OperatorSpec*> specs =
         scope.symbols && scope.symbols->is_replaying()
-            ? stored_operators(name.substr(dot + 1), left, right, scope.catalog, scope.symbols->find(key))
+            ? stored_operators(name.substr(dot + 1), left, right, scope.catalog,
+                               scope.symbols->find(key))
             : RoutineScope{scope.catalog, path}.operators(schema, name.substr(dot + 1));
     std::erase_if(specs, [&](const OperatorSpec* spec) {
         return (spec->left == kInvalidOid) != (left == kInvalidOid);

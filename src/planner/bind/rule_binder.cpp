@@ -1,5 +1,6 @@
 #include "planner/bind/rule_binder.h"
 
+#include "catalog/tree_codec.h"
 #include "common/scoped_value.h"
 #include "parser/ast/notify.h"
 #include "planner/bind/call/calls.h"
@@ -12,7 +13,6 @@
 #include "planner/bind/from/relations.h"
 #include "planner/bind/query/query.h"
 #include "types/type_info.h"
-#include "catalog/tree_codec.h"
 
 namespace aerolith {
 namespace {
@@ -253,7 +253,8 @@ Status RuleBinder::fire_rule(const RuleDescriptor& rule, LogicalModify& change,
     const Scope& scope = describe_rows(change, rule.event, target, values->items);
     values->children.push_back(TRY(source_of(change, target)));
     const auto as_owner = context_.uses.read_as(change.table->owner);
-    ExprPtr condition = rule.condition ? TRY(bind_condition(*rule.condition, scope, *change.table)) : nullptr;
+    ExprPtr condition =
+        rule.condition ? TRY(bind_condition(*rule.condition, scope, *change.table)) : nullptr;
     if (condition && rule.instead) {
         LogicalFilter own;
         own.conditions.push_back(condition->clone());
@@ -279,7 +280,7 @@ Status RuleBinder::fire_rule(const RuleDescriptor& rule, LogicalModify& change,
         if (obstacle_.empty() && (action->kind == ast::StatementKind::kSelect ||
                                   action->kind == ast::StatementKind::kNotify))
             obstacle_ = action->kind == ast::StatementKind::kSelect ? "DO INSTEAD SELECT"
-                                                                   : "DO INSTEAD NOTIFY";
+                                                                    : "DO INSTEAD NOTIFY";
         const bool returns = rule.replaces() && bound.returns_rows && change.returning.present;
         actions_.push_back(
             {returns ? TRY(return_from(std::move(bound), change, target)) : std::move(bound.plan),
@@ -378,7 +379,8 @@ Status RuleBinder::check_action(BindContext& context, const RuleDescriptor& rule
                      "DELETE actions");
     if (!bound.returns_rows) return {};
     if (!rule.replaces())
-        return error(SqlState::kFeatureNotSupported, "RETURNING lists are not supported in {} rules",
+        return error(SqlState::kFeatureNotSupported,
+                     "RETURNING lists are not supported in {} rules",
                      rule.instead ? "conditional" : "non-INSTEAD");
     return check_returning(bound.fields, row_columns(context, *table));
 }

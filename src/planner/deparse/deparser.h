@@ -6,10 +6,10 @@
 
 #include "parser/ast/json.h"
 #include "planner/deparse/catalog_names.h"
+#include "planner/deparse/change_record.h"
 #include "planner/deparse/json_syntax.h"
 #include "planner/deparse/query_record.h"
 #include "types/format_settings.h"
-#include "planner/deparse/change_record.h"
 
 namespace aerolith {
 
@@ -169,7 +169,7 @@ class Deparser {
         inner_labels_;  // of aliased joins
     std::map<ColumnId, const Expr*> outer_aggregates_;
     std::set<const TableRecord*> with_renamed_columns_;  // they need a list of column aliases
-    std::set<std::string_view> cte_names_;  // they hide unqualified relations
+    std::set<std::string_view> cte_names_;               // they hide unqualified relations
     bool omits_table_names_ = false;
     std::set<std::string> taken_;  // aliases of this query and those around it
 };

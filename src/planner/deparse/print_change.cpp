@@ -129,7 +129,8 @@ void Deparser::put_assignments(const std::vector<ChangeRecord::Assignment>& assi
 
 void Deparser::put_conflict(const ChangeRecord::Conflict& conflict) {
     out_ += " ON CONFLICT";
-    if (!conflict.constraint.empty()) out_ += " ON CONSTRAINT " + names_.quoted(conflict.constraint);
+    if (!conflict.constraint.empty())
+        out_ += " ON CONSTRAINT " + names_.quoted(conflict.constraint);
     if (!conflict.arbiters.empty()) {
         const ScopedValue unqualified(omits_table_names_, true);
         for (const ExprPtr& key : conflict.arbiters) {

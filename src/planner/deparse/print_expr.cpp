@@ -13,7 +13,8 @@ bool is_whole_row(const Expr& expr) {
 
 }  // namespace
 
-void Deparser::name_row(const RelationDescriptor& table, const std::string& alias, ColumnId offset) {
+void Deparser::name_row(const RelationDescriptor& table, const std::string& alias,
+                        ColumnId offset) {
     for (const ColumnDescriptor& column : table.columns)
         labels_[offset + static_cast<ColumnId>(column.number)] = {alias, column.name, false, alias};
 }

@@ -127,9 +127,9 @@ void Deparser::put_alias(const QueryRecord& query, const ast::TableRef& ref) {
     out_ += " " + names_.quoted(alias);
     if (function && !ref.as<ast::FunctionRef>().columns.empty())
         return put_definitions(table.functions.front());
-    const bool list = !table.columns.empty() &&
-                      (function || is_renamed ||
-                       (table.relation == kInvalidOid && !ref.alias.columns.empty()));
+    const bool list =
+        !table.columns.empty() &&
+        (function || is_renamed || (table.relation == kInvalidOid && !ref.alias.columns.empty()));
     for (std::size_t i = 0; list && i < table.columns.size(); ++i) {
         out_ += (i ? ", " : "(") + names_.quoted(labels_[table.columns[i].id].column);
     }

@@ -20,7 +20,9 @@ class TreePrinter {
         : tree_(tree),
           options_(options),
           environment_{options.names.catalog, {}, {}, options.eval, parser_},
-          deparser(options.names, options.has_standard_formats ? standard_format_ : options.eval.format(), options.pretty) {}
+          deparser(options.names,
+                   options.has_standard_formats ? standard_format_ : options.eval.format(),
+                   options.pretty) {}
 
     Result<std::string> expression(const RelationDescriptor* table) {
         const std::shared_ptr<const ast::Expr> root = TRY(decode_expression(tree_.nodes));
@@ -68,8 +70,8 @@ class TreePrinter {
     const InsideTree inside_{context, tree_, is_routine_ ? &arguments_ : nullptr};
 };
 
-Result<std::string> print_row_condition(const RelationDescriptor& table, const PrintOptions& options,
-                                        const auto& bind) {
+Result<std::string> print_row_condition(const RelationDescriptor& table,
+                                        const PrintOptions& options, const auto& bind) {
     const BoundTree no_symbols;
     TreePrinter printer(no_symbols, options);
     printer.context.keep_written_form();

@@ -27,7 +27,7 @@ struct TableRecord {
         std::string name;
         std::set<ColumnId> columns;
     };
-    std::string alias;  // the name by which the query refers to it
+    std::string alias;           // the name by which the query refers to it
     Oid relation = kInvalidOid;  // stored or system relation; invalid with a WITH query
     std::vector<Column> columns;
     std::shared_ptr<const QueryRecord> query;  // of a subquery
@@ -42,7 +42,7 @@ struct TableRecord {
 /// expressions what is in them. Made only for printing; the syntax tree must outlive it.
 struct QueryRecord {
     const ast::SelectStatement* syntax = nullptr;
-    std::shared_ptr<const ChangeRecord> change;  // null for SELECT
+    std::shared_ptr<const ChangeRecord> change;            // null for SELECT
     std::vector<std::shared_ptr<const QueryRecord>> ctes;  // by position in syntax->with
     /// A chain of set operations, leftmost first: each joins what stands before it with `query`.
     struct Branch {

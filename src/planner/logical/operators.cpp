@@ -420,9 +420,9 @@ bool deeper_than(const LogicalOp& plan, std::size_t levels) {
 }
 
 bool has_expressions(const IndexDescriptor& index) {
-    return index.predicate ||
-           std::ranges::any_of(index.columns,
-                               [](const IndexColumn& column) { return column.number == 0; });
+    return index.predicate || std::ranges::any_of(index.columns, [](const IndexColumn& column) {
+               return column.number == 0;
+           });
 }
 
 bool is_key_column(const RelationDescriptor& table, std::int16_t number) {

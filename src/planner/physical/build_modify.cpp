@@ -57,8 +57,8 @@ void PhysicalBuilder::fill_modify(const LogicalModify& op, PhysicalModify& node,
     for (const ScanColumn& column : op.system) node.system.push_back(column.number);
     Slots row = ids_of(op.row);
     for (const RowCheck& check : op.checks)
-        node.checks.push_back(
-            {check.kind, check.name, resolve(*check.condition, row), check.operations, check.denial});
+        node.checks.push_back({check.kind, check.name, resolve(*check.condition, row),
+                               check.operations, check.denial});
     node.given = op.given;
     for (const AssignmentTarget& target : op.generated)
         node.generated.push_back({position_of(op.row, target.number), resolve(*target.expr, row)});

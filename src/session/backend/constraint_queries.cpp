@@ -2,12 +2,12 @@
 
 #include "executor/statements/acting_as.h"
 #include "executor/statements/referencing.h"
+#include "executor/statements/stored_expressions.h"
 #include "executor/triggers/row_triggers.h"
 #include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/prepare.h"
 #include "session/run/statement_run.h"
-#include "executor/statements/stored_expressions.h"
 
 namespace aerolith {
 
@@ -223,7 +223,8 @@ std::vector<ForeignKeyEvent> ConstraintQueries::take_events() {
     return std::exchange(internal_events_, {});
 }
 
-Result<std::string> ConstraintQueries::sql_of(const BoundTree& tree, const RelationDescriptor& table) {
+Result<std::string> ConstraintQueries::sql_of(const BoundTree& tree,
+                                              const RelationDescriptor& table) {
     return print_tree(tree, &table, portable_sql(backend_));
 }
 

@@ -3,17 +3,17 @@
 #include <fmt/ranges.h>
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/partitions.h"
+#include "catalog/tree_owners.h"
 #include "executor/statements/objects.h"
 #include "executor/triggers/row_triggers.h"
 #include "planner/bind/settings_update.h"
+#include "planner/bind/stored/stored_trees.h"
 #include "planner/deparse/catalog_names.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/event_triggers/addresses.h"
 #include "types/type_info.h"
-#include "catalog/tree_owners.h"
-#include "planner/bind/stored/stored_trees.h"
 
 namespace aerolith {
 namespace {
@@ -31,7 +31,7 @@ std::string column_list(Backend& session, const RelationDescriptor& table,
 }
 
 Result<std::string> index_column_text(Backend& session, const RelationDescriptor& table,
-                              const IndexColumn& column, bool pretty) {
+                                      const IndexColumn& column, bool pretty) {
     if (column.number != 0) return quoted(session, table.column(column.number).name);
     std::string text = TRY(shown_expression(session, column.expression, &table, pretty));
     // A function call stands alone in an index; anything else needs parentheses.
@@ -69,7 +69,8 @@ Result<Value> get_index_definition(Backend& session, const std::vector<Value>& a
     if (at >= keys)
         return Value::text(
             quoted(session, place.table->column(place.index->included[at - keys]).name));
-    return Value::text(TRY(index_column_text(session, *place.table, place.index->columns[at], pretty)));
+    return Value::text(
+        TRY(index_column_text(session, *place.table, place.index->columns[at], pretty)));
 }
 
 Result<Value> get_constraint_definition(Backend& session, const std::vector<Value>& arguments) {
@@ -89,8 +90,9 @@ Result<Value> get_constraint_definition(Backend& session, const std::vector<Valu
         for (const DomainCheck& check : type->checks) {
             if (check.oid != oid_at(arguments, 0)) continue;
             const RelationDescriptor row = domain_row(type->base);
-            return Value::text("CHECK (" + TRY(shown_expression(session, check.condition, &row, pretty)) +
-                               ")" + (check.validated ? "" : " NOT VALID"));
+            return Value::text("CHECK (" +
+                               TRY(shown_expression(session, check.condition, &row, pretty)) + ")" +
+                               (check.validated ? "" : " NOT VALID"));
         }
     }
     return no_text();
@@ -171,7 +173,8 @@ Result<Value> get_rule_definition(Backend& session, const std::vector<Value>& ar
     for (const auto& [oid, table] : session.catalog().relations())
         for (const RuleDescriptor& rule : table->rules)
             if (rule.oid == oid_at(arguments, 0))
-                return Value::text(TRY(rule_definition(session, *table, rule, arguments.size() > 1 && arguments[1].as<bool>())));
+                return Value::text(TRY(rule_definition(
+                    session, *table, rule, arguments.size() > 1 && arguments[1].as<bool>())));
     const auto* rule = std::ranges::find(kSettingsRules, oid_at(arguments, 0), &SettingsRule::oid);
     if (rule == std::end(kSettingsRules)) return no_text();
     return Value::text(fmt::format("CREATE RULE {} AS\n    ON UPDATE TO pg_catalog.pg_settings{};",
@@ -262,7 +265,7 @@ std::string option_list(const std::vector<std::string>& options) {
 }
 
 Result<std::string> rule_definition(Backend& session, const RelationDescriptor& table,
-                            const RuleDescriptor& rule, bool pretty) {
+                                    const RuleDescriptor& rule, bool pretty) {
     const CatalogNames names{session.catalog(), pretty ? session.search_path() : std::vector<Oid>{},
                              session.format().quotes_all_names};
     std::string text = fmt::format("CREATE RULE {} AS\n    ON {} TO {}", quoted(session, rule.name),
@@ -282,7 +285,8 @@ Result<std::string> rule_definition(Backend& session, const RelationDescriptor& 
 Result<std::string> partition_key_definition(Backend& session, const RelationDescriptor& table) {
     std::string columns;
     for (const IndexColumn& column : table.partition_key->columns)
-        columns += (columns.empty() ? "" : ", ") + TRY(index_column_text(session, table, column, false));
+        columns +=
+            (columns.empty() ? "" : ", ") + TRY(index_column_text(session, table, column, false));
     const char strategy = table.partition_key->strategy;
     return fmt::format("{} ({})",
                        strategy == 'l'   ? "LIST"
@@ -292,7 +296,7 @@ Result<std::string> partition_key_definition(Backend& session, const RelationDes
 }
 
 Result<std::string> index_definition(Backend& session, const RelationDescriptor& table,
-                             const IndexDescriptor& index, bool pretty) {
+                                     const IndexDescriptor& index, bool pretty) {
     CatalogNames names{session.catalog(), pretty ? session.search_path() : std::vector<Oid>{},
                        session.format().quotes_all_names};
     const ConstraintDescriptor* constraint = table.constraint_of(index);
@@ -352,7 +356,7 @@ std::string foreign_key_definition(Backend& session, const RelationDescriptor& t
 }
 
 Result<std::string> exclusion_definition(Backend& session, const RelationDescriptor& table,
-                                 const IndexDescriptor& index, bool pretty) {
+                                         const IndexDescriptor& index, bool pretty) {
     const std::vector<std::string>& operators = table.constraint_of(index)->operators;
     std::string text = "EXCLUDE USING " + index.method + " (";
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
@@ -369,7 +373,7 @@ Result<std::string> exclusion_definition(Backend& session, const RelationDescrip
 }  // namespace
 
 Result<std::string> constraint_definition(Backend& session, const RelationDescriptor& table,
-                                  const ConstraintDescriptor& constraint, bool pretty) {
+                                          const ConstraintDescriptor& constraint, bool pretty) {
     std::string text;
     if (constraint.kind == 'f') {
         text = foreign_key_definition(session, table, constraint);
@@ -377,7 +381,8 @@ Result<std::string> constraint_definition(Backend& session, const RelationDescri
         text = "CHECK (" + TRY(shown_expression(session, constraint.check, &table, pretty)) + ")";
         if (constraint.no_inherit) text += " NO INHERIT";
     } else if (constraint.kind == 'x') {
-        text = TRY(exclusion_definition(session, table, *table.find_index(constraint.index), pretty));
+        text =
+            TRY(exclusion_definition(session, table, *table.find_index(constraint.index), pretty));
     } else {
         const IndexDescriptor* index = table.find_index(constraint.index);
         text = constraint.kind == 'p' ? "PRIMARY KEY" : "UNIQUE";

@@ -18,7 +18,7 @@ RoutinePtr routine_at(Backend& session, const std::vector<Value>& arguments) {
 }
 
 Result<std::string> parameter_text(Backend& session, const FunctionDescriptor& function,
-                           const FunctionParameter& parameter, bool defaults) {
+                                   const FunctionParameter& parameter, bool defaults) {
     std::string text = parameter.mode == 'v'   ? "VARIADIC "
                        : parameter.mode == 'b' ? "INOUT "
                        : parameter.mode == 'o' ? "OUT "
@@ -31,11 +31,13 @@ Result<std::string> parameter_text(Backend& session, const FunctionDescriptor& f
     return text;
 }
 
-Result<std::string> parameter_list(Backend& session, const FunctionDescriptor& function, bool defaults) {
+Result<std::string> parameter_list(Backend& session, const FunctionDescriptor& function,
+                                   bool defaults) {
     std::string text;
     for (const FunctionParameter& parameter : function.parameters) {
         if (parameter.mode == 't') continue;
-        text += (text.empty() ? "" : ", ") + TRY(parameter_text(session, function, parameter, defaults));
+        text += (text.empty() ? "" : ", ") +
+                TRY(parameter_text(session, function, parameter, defaults));
     }
     return text;
 }
@@ -200,7 +202,7 @@ constexpr CatalogFunction kProgramFunctions[] = {
 }  // namespace
 
 Result<std::string> trigger_definition(Backend& session, const RelationDescriptor& table,
-                               const TriggerDescriptor& trigger, bool pretty) {
+                                       const TriggerDescriptor& trigger, bool pretty) {
     const Catalog& catalog = session.catalog();
     std::string text = trigger.constraint ? "CREATE CONSTRAINT TRIGGER " : "CREATE TRIGGER ";
     text += quoted_name(trigger.name);

@@ -10,6 +10,6 @@ class Backend;
 
 /// "CREATE TRIGGER ..."; `pretty` leaves out schemas that the search path finds.
 Result<std::string> trigger_definition(Backend& session, const RelationDescriptor& table,
-                               const TriggerDescriptor& trigger, bool pretty);
+                                       const TriggerDescriptor& trigger, bool pretty);
 
 }  // namespace aerolith

@@ -26,7 +26,10 @@ bool definition_lasts(const TypeDescriptor& old, const TypeDescriptor& current, 
     };
     const auto was_there = [&](const DomainCheck& check) {
         return std::ranges::any_of(old.checks, [&](const DomainCheck& other) {
- return other.condition->nodes == check.condition->nodes && other.condition->constants == check.condition->constants && other.condition->objects == check.condition->objects; });
+            return other.condition->nodes == check.condition->nodes &&
+                   other.condition->constants == check.condition->constants &&
+                   other.condition->objects == check.condition->objects;
+        });
     };
     return old.kind == current.kind && old.array == current.array &&
            old.implementation == current.implementation && old.base == current.base &&

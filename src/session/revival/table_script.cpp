@@ -10,8 +10,8 @@
 #include "session/backend/backend.h"
 #include "session/catalog_functions/definitions.h"
 #include "session/catalog_functions/programs.h"
-#include "types/type_info.h"
 #include "session/catalog_functions/stored_text.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -96,7 +96,7 @@ class ScriptWriter {
         return fmt::format("{} \"{}\" of table \"{}\"", kind, name, table.name);
     }
     Result<std::string> constraint_sql(const RelationDescriptor& table,
-                               const ConstraintDescriptor& constraint) const {
+                                       const ConstraintDescriptor& constraint) const {
         return fmt::format("CONSTRAINT {} {}", quoted_name(constraint.name),
                            TRY(constraint_definition(session_, table, constraint, false)));
     }
@@ -105,13 +105,16 @@ class ScriptWriter {
         return past_.has(parent) || table.name == past_.catalog->relation(table.oid)->name;
     }
 
-    Result<std::string> column_sql(const RelationDescriptor& table, const ColumnDescriptor& column) const {
+    Result<std::string> column_sql(const RelationDescriptor& table,
+                                   const ColumnDescriptor& column) const {
         std::string sql =
             quoted_name(column.name) + " " +
             (column.type.oid < kFirstCatalogType ? type_text(column.type)
                                                  : CatalogNames{now_, {}}.type(column.type));
         if (!column.collation.empty()) sql += " COLLATE " + quoted_name(column.collation);
-        if (column.generated) sql += " GENERATED ALWAYS AS (" + TRY(shown_expression(session_, column.default_value, &table)) + ") STORED";
+        if (column.generated)
+            sql += " GENERATED ALWAYS AS (" +
+                   TRY(shown_expression(session_, column.default_value, &table)) + ") STORED";
         return column.not_null ? sql + " NOT NULL" : sql;
     }
 
@@ -161,8 +164,7 @@ class ScriptWriter {
 
     void add_own_parts(const RelationDescriptor& table) {
         for (const ColumnDescriptor& column : table.columns)
-            if (!column.dropped && !column.generated && !column.identity &&
-                column.default_value)
+            if (!column.dropped && !column.generated && !column.identity && column.default_value)
                 add(default_sql(table, column),
                     part_of(table, "the default of column", column.name));
         for (const ConstraintDescriptor& constraint : table.constraints)
@@ -176,8 +178,7 @@ class ScriptWriter {
     void add_constraint(const RelationDescriptor& table, const ConstraintDescriptor& constraint) {
         Result<std::string> sql = constraint_sql(table, constraint);
         if (sql.ok()) sql->insert(0, alter(table) + " ADD ");
-        add(std::move(sql),
-            part_of(table, "constraint", constraint.name));
+        add(std::move(sql), part_of(table, "constraint", constraint.name));
     }
 
     void join_parents(const RelationDescriptor& table) {
@@ -203,7 +204,8 @@ class ScriptWriter {
                     part_of(table, "trigger", trigger.name));
         for (const RuleDescriptor& rule : table.rules)
             add(rule_definition(session_, table, rule, false), part_of(table, "rule", rule.name));
-        if (Result<std::string> policies = policies_sql(table); !policies.ok() || !policies->empty())
+        if (Result<std::string> policies = policies_sql(table);
+            !policies.ok() || !policies->empty())
             add(std::move(policies), fmt::format("every policy of table \"{}\"", table.name));
     }
 
@@ -215,7 +217,8 @@ class ScriptWriter {
     }
 
     /// Empty: it is for nobody who is left.
-    Result<std::string> policy_sql(const RelationDescriptor& table, const PolicyDescriptor& policy) const {
+    Result<std::string> policy_sql(const RelationDescriptor& table,
+                                   const PolicyDescriptor& policy) const {
         std::vector<std::string> roles;
         for (const Oid old : policy.roles)
             if (const RoleDescriptor* role = past_.role_now(old, now_))
@@ -228,8 +231,10 @@ class ScriptWriter {
             fmt::format("CREATE POLICY {} ON {} AS {} FOR {} TO {}", quoted_name(policy.name),
                         name_of(table.oid), policy.permissive ? "PERMISSIVE" : "RESTRICTIVE",
                         kCommands[kLetters.find(policy.command)], fmt::join(roles, ", "));
-        if (policy.visible) sql += " USING (" + TRY(shown_expression(session_, policy.visible, &table)) + ")";
-        if (policy.writable) sql += " WITH CHECK (" + TRY(shown_expression(session_, policy.writable, &table)) + ")";
+        if (policy.visible)
+            sql += " USING (" + TRY(shown_expression(session_, policy.visible, &table)) + ")";
+        if (policy.writable)
+            sql += " WITH CHECK (" + TRY(shown_expression(session_, policy.writable, &table)) + ")";
         return sql + ";";
     }
 

@@ -7,8 +7,8 @@ namespace aerolith {
 /// The statements that make past tables again.
 struct TableScript {
     struct Step {
-        std::string sql;   ///< one statement or several
-        std::string part;  ///< what is left out when it fails; empty: it has to succeed
+        std::string sql;           ///< one statement or several
+        std::string part;          ///< what is left out when it fails; empty: it has to succeed
         std::string failure = {};  ///< why `sql` could not be written; empty if it was
     };
 

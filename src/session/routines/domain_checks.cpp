@@ -1,10 +1,10 @@
+#include "planner/bind/stored/stored_trees.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/routines/routine_calls.h"
 #include "types/array/array.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
-#include "planner/bind/stored/stored_trees.h"
 
 /// The constraints of domains, for EvalContext::check_domain().
 namespace aerolith {
@@ -18,7 +18,8 @@ Result<RoutineCalls::Domain*> RoutineCalls::domain(Oid oid) {
         return error(SqlState::kUndefinedObject, "type with OID {} does not exist", oid);
     const RelationDescriptor row = domain_row(prepared.type->base);
     for (const DomainCheck& check : prepared.type->checks)
-        prepared.checks.emplace_back(check.name, TRY(sql_.prepare_condition(*check.condition, row)));
+        prepared.checks.emplace_back(check.name,
+                                     TRY(sql_.prepare_condition(*check.condition, row)));
     // Only a complete list of checks may be cached.
     known = std::move(prepared);
     return &known;

@@ -1,8 +1,11 @@
 #include "session/routines/function_sql.h"
 
+#include "catalog/tree_codec.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "functions/text/text_functions.h"
+#include "planner/bind/stored/stored_trees.h"
 #include "planner/physical/plan.h"
+#include "planner/planner.h"
 #include "runtime/stack_depth.h"
 #include "session/backend/backend.h"
 #include "session/routines/kept_rows.h"
@@ -13,9 +16,6 @@
 #include "types/own/own_types.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
-#include "catalog/tree_codec.h"
-#include "planner/bind/stored/stored_trees.h"
-#include "planner/planner.h"
 
 namespace aerolith {
 

@@ -29,8 +29,8 @@ Value record_of(const std::vector<RowTypeField>& fields, const std::vector<Value
 }
 
 bool is_same(const FunctionDescriptor& a, const FunctionDescriptor& b) {
-    return a.body == b.body && a.statements == b.statements && a.language == b.language && a.result == b.result &&
-           a.returns_set == b.returns_set && a.name == b.name &&
+    return a.body == b.body && a.statements == b.statements && a.language == b.language &&
+           a.result == b.result && a.returns_set == b.returns_set && a.name == b.name &&
            std::ranges::equal(a.parameters, b.parameters, [](const auto& x, const auto& y) {
                return x.name == y.name && x.type == y.type && x.mode == y.mode;
            });

@@ -114,7 +114,8 @@ void RoutineCalls::set_trigger_facts(const TriggerCall& call, Activation& functi
 Result<RoutineCalls::ProgramPtr> RoutineCalls::trigger_program(const Routine& routine,
                                                                const RelationDescriptor& table) {
     // The row type is part of the cache key, because the plans of the program depend on it.
-    const Value row = Value::null({table.row_type != kInvalidOid ? table.row_type : type_oid::kRecord});
+    const Value row =
+        Value::null({table.row_type != kInvalidOid ? table.row_type : type_oid::kRecord});
     ProgramPtr program = TRY(program_of(routine, {&row, 1}));
     program->trigger_row = table.row_type;
     return program;

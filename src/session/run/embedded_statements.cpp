@@ -31,7 +31,8 @@ class CountingTarget final : public PushTarget {
 }  // namespace
 
 Result<PreparedPtr> make_embedded(const RawStatement& raw, std::string_view sql,
-                                  Variables& variables, Type wanted, Backend& backend, StoredTree stored) {
+                                  Variables& variables, Type wanted, Backend& backend,
+                                  StoredTree stored) {
     auto prepared = std::make_shared<Prepared>();
     prepared->raw = raw;
     prepared->stored = std::move(stored);

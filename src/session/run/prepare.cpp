@@ -6,8 +6,8 @@
 #include "parser/ast/create_table.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/explain.h"
-#include "session/statements/session_statements.h"
 #include "planner/bind/stored/stored_trees.h"
+#include "session/statements/session_statements.h"
 
 namespace aerolith {
 
@@ -115,8 +115,10 @@ Status plan_prepared(Prepared& prepared, Backend& backend) {
     }
     environment.is_for_cursor = prepared.is_for_cursor;
     environment.past_reads = prepared.past_reads;
-    BoundStatement bound = TRY(prepared.stored ? bind_stored_statement(*prepared.stored, environment) : bind_statement(*prepared.raw->statement, environment,
-                                              prepared.parameters, prepared.more_parameters));
+    BoundStatement bound =
+        TRY(prepared.stored ? bind_stored_statement(*prepared.stored, environment)
+                            : bind_statement(*prepared.raw->statement, environment,
+                                             prepared.parameters, prepared.more_parameters));
     if (prepared.wanted.oid != kInvalidOid)
         TRY(convert_result(bound, prepared.wanted, environment));
     if (prepared.fixed_result && (prepared.plan || !prepared.fields.empty()) &&

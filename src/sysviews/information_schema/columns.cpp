@@ -118,7 +118,8 @@ Status produce_columns(SystemViewContext& context, const VirtualTable::Emit& emi
             else if (column.generated)
                 row.set("is_generated", "ALWAYS")
                     .set("generation_expression",
-                         TRY(shown_expression(context.session, column.default_value, relation.get())));
+                         TRY(shown_expression(context.session, column.default_value,
+                                              relation.get())));
             else if (column.default_value)
                 row.set("column_default",
                         TRY(shown_expression(context.session, column.default_value, nullptr)));

@@ -24,7 +24,8 @@ Status DependencyRows::on_collation(End dependent, std::string_view name) {
     return collation ? add(dependent, {kClassOfCollations, collation->oid}) : Status();
 }
 
-Status DependencyRows::on_trees(End dependent, const std::vector<StoredTree>& trees, Oid own_table) {
+Status DependencyRows::on_trees(End dependent, const std::vector<StoredTree>& trees,
+                                Oid own_table) {
     std::set<ObjectUse> uses;
     std::set<std::string_view> collations;
     // A rule names its table as OLD and NEW.
@@ -37,7 +38,8 @@ Status DependencyRows::on_trees(End dependent, const std::vector<StoredTree>& tr
     }
     for (const ObjectUse& use : uses) {
         const auto next = uses.upper_bound(use);
-        const bool has_columns = use.column == 0 && next != uses.end() && next->object == use.object;
+        const bool has_columns =
+            use.column == 0 && next != uses.end() && next->object == use.object;
         if (use.object == kInvalidOid || use.object == dependent.object || has_columns) continue;
         TRY(add(dependent, {class_of(use), use.object, use.column}));
     }

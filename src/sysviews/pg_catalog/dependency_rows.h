@@ -25,7 +25,8 @@ class DependencyRows {
     Status on_collation(End dependent, std::string_view name);
     /// On everything that the trees use; some may be null. Columns of their own table count only if
     /// `own_table` is given.
-    Status on_trees(End dependent, const std::vector<StoredTree>& trees, Oid own_table = kInvalidOid);
+    Status on_trees(End dependent, const std::vector<StoredTree>& trees,
+                    Oid own_table = kInvalidOid);
 
     CatalogView& session;
     const Catalog& catalog;

@@ -1,6 +1,7 @@
 #include "catalog/built_in_access.h"
 #include "catalog/inheritance.h"
 #include "catalog/system_columns.h"
+#include "catalog/tree_owners.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/facts.h"
@@ -8,7 +9,6 @@
 #include "sysviews/sources.h"
 #include "types/text/collation.h"
 #include "types/type_info.h"
-#include "catalog/tree_owners.h"
 
 namespace aerolith {
 namespace {

@@ -1,11 +1,11 @@
 #include "catalog/inheritance.h"
+#include "catalog/tree_owners.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "session/system_view_context.h"
 #include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "catalog/tree_owners.h"
 
 namespace aerolith {
 
@@ -121,7 +121,8 @@ Status produce_pg_constraint(SystemViewContext& context, const VirtualTable::Emi
                 columns.push_back(std::to_string(constraint.columns[i]));
             if (index) set_exclusion_operators(row, constraint, *index, context.session);
             if (!columns.empty()) row.set("conkey", array_text(columns));
-            if (constraint.check) row.set("conbin", TreeAddress{relation->oid, constraint.oid}.text());
+            if (constraint.check)
+                row.set("conbin", TreeAddress{relation->oid, constraint.oid}.text());
             TRY(row.emit());
         }
         for (const TriggerDescriptor& trigger : relation->triggers) {

@@ -1,10 +1,10 @@
+#include "catalog/tree_owners.h"
 #include "session/system_view_context.h"
 #include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/text/collation.h"
 #include "types/type_info.h"
-#include "catalog/tree_owners.h"
 
 namespace aerolith {
 namespace {
@@ -39,7 +39,8 @@ Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
         .set("indislive", true);
     row.set("indkey", vector_text(numbers)).set("indcollation", vector_text(collations));
     row.set("indclass", vector_text(classes)).set("indoption", vector_text(options));
-    if (std::ranges::count(numbers, 0U) > 0) row.set("indexprs", TreeAddress{table.oid, index.oid}.text());
+    if (std::ranges::count(numbers, 0U) > 0)
+        row.set("indexprs", TreeAddress{table.oid, index.oid}.text());
     if (index.predicate) row.set("indpred", TreeAddress{table.oid, index.oid, true}.text());
     return row.emit();
 }

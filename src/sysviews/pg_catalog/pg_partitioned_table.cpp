@@ -1,10 +1,10 @@
 #include "catalog/partitions.h"
+#include "catalog/tree_owners.h"
 #include "session/system_view_context.h"
 #include "sysviews/fixed_rows.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/type_info.h"
-#include "catalog/tree_owners.h"
 
 namespace aerolith {
 

@@ -1,7 +1,7 @@
+#include "catalog/tree_owners.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "catalog/tree_owners.h"
 
 namespace aerolith {
 

@@ -1,5 +1,6 @@
 #include "catalog/built_in_access.h"
 #include "catalog/plpgsql_oids.h"
+#include "catalog/tree_owners.h"
 #include "functions/registry.h"
 #include "functions/type_functions.h"
 #include "session/names.h"
@@ -7,7 +8,6 @@
 #include "sysviews/acl_text.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "catalog/tree_owners.h"
 
 namespace aerolith {
 namespace {
@@ -88,7 +88,8 @@ Status emit_routine(RowBuilder& row, CatalogView& session, const Routine& routin
         .set("pronargdefaults", routine.scalar.signature.defaults);
     row.set("prorettype", function.result).set("proargtypes", vector_text(inputs));
     set_parameters(row, function);
-    if (routine.scalar.signature.defaults > 0) row.set("proargdefaults", TreeAddress{function.oid}.text());
+    if (routine.scalar.signature.defaults > 0)
+        row.set("proargdefaults", TreeAddress{function.oid}.text());
     if (function.standard_body)
         row.set("prosqlbody", TreeAddress{function.oid, kInvalidOid, true}.text());
     else

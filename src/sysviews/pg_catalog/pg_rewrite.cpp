@@ -1,13 +1,13 @@
 #include <fmt/ranges.h>
+#include "catalog/tree_owners.h"
 #include "planner/bind/settings_update.h"
+#include "planner/bind/stored/stored_trees.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/facts.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/rules.h"
 #include "sysviews/sources.h"
-#include "planner/bind/stored/stored_trees.h"
-#include "catalog/tree_owners.h"
 
 namespace aerolith {
 namespace {

@@ -1,9 +1,9 @@
 #include "catalog/foreign_key_triggers.h"
+#include "catalog/tree_owners.h"
 #include "session/system_view_context.h"
 #include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "catalog/tree_owners.h"
 
 namespace aerolith {
 namespace {

@@ -1,3 +1,4 @@
+#include "catalog/tree_owners.h"
 #include "functions/type_functions.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/system_view_context.h"
@@ -8,7 +9,6 @@
 #include "types/array/array.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
-#include "catalog/tree_owners.h"
 
 namespace aerolith {
 namespace {

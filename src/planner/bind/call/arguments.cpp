@@ -3,9 +3,9 @@
 #include "functions/registry.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/resolve.h"
+#include "planner/bind/stored/stored_trees.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
-#include "planner/bind/stored/stored_trees.h"
 
 namespace aerolith {
 namespace {
@@ -146,8 +146,9 @@ Status order_named_arguments(BindContext& context, const ast::FunctionCall& call
             inputs.push_back(&parameter);
             names.push_back(parameter.name);
         }
-        if (TRY(order_as(names, routine->scalar.signature,
-                         [&](std::size_t i) { return bind_stored_default(context, *inputs[i]); }))) {
+        if (TRY(order_as(names, routine->scalar.signature, [&](std::size_t i) {
+                return bind_stored_default(context, *inputs[i]);
+            }))) {
             context.symbols.note(key, routine->descriptor.oid);
             return {};
         }

@@ -69,7 +69,8 @@ Result<ExprPtr> bind_field_or_cast(BindContext& context, const ast::FunctionCall
     const std::string_view name = call.name.base();
     const TypeInfo* type = find_type_by_name(name);
     const std::vector<RowField> fields = context.row_types.fields_of_row(*arguments.front());
-    if (!fields.empty() && !resolve_call(context, call.name, arguments, false, call.location).ok() &&
+    if (!fields.empty() &&
+        !resolve_call(context, call.name, arguments, false, call.location).ok() &&
         std::ranges::count(fields, context.symbols.field_name(arguments.front()->type.oid, name),
                            &RowField::name) > 0)
         return select_field(context, std::move(arguments.front()), name, call.location);

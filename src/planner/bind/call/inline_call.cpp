@@ -1,10 +1,10 @@
 #include "planner/bind/call/inline_call.h"
 
+#include "catalog/tree_codec.h"
 #include "planner/bind/argument_names.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
 #include "types/type_info.h"
-#include "catalog/tree_codec.h"
 
 namespace aerolith {
 namespace {
@@ -56,8 +56,9 @@ ExprPtr inline_call(BindContext& context, const Routine& routine, std::size_t kn
     const FunctionDescriptor& function = routine.descriptor;
     // Generated SQL is bound without the session's search path, which the body may need.
     if (!context.environment.constrained_tables.empty()) return nullptr;
-    if (context.recorder.is_on() || context.symbols.is_recording() || context.environment.inlined.size() >= kDeepest ||
-        !can_inline(routine) || arguments.size() != function.parameters.size() ||
+    if (context.recorder.is_on() || context.symbols.is_recording() ||
+        context.environment.inlined.size() >= kDeepest || !can_inline(routine) ||
+        arguments.size() != function.parameters.size() ||
         std::ranges::find(context.environment.inlined, function.oid) !=
             context.environment.inlined.end())
         return nullptr;

@@ -1,8 +1,8 @@
 #include "planner/bind/change/arbiters.h"
 
+#include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
-#include "planner/bind/collations.h"
 
 namespace aerolith {
 namespace {
@@ -19,7 +19,8 @@ Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, Logic
     collations.learn(table, insert.row);
     for (const ast::IndexElement& element : syntax.arbiter) {
         if (element.expr) {
-            exprs.push_back(TRY(bind_in_row_scope(context, *element.expr, scope, collations, ExprPlace::kIndex)));
+            exprs.push_back(TRY(
+                bind_in_row_scope(context, *element.expr, scope, collations, ExprPlace::kIndex)));
             continue;
         }
         const ColumnDescriptor* column = table.find_column(element.column);
@@ -61,7 +62,8 @@ Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, Logic
 const ConstraintDescriptor* find_arbiter_constraint(BindContext& context,
                                                     const ast::OnConflict& syntax,
                                                     const RelationDescriptor& table) {
-    const std::string key = context.symbols.key(Symbols::Kind::kConstraint, {&syntax.constraint, 1});
+    const std::string key =
+        context.symbols.key(Symbols::Kind::kConstraint, {&syntax.constraint, 1});
     const auto known =
         std::ranges::find(table.constraints, context.symbols.find(key), &ConstraintDescriptor::oid);
     const ConstraintDescriptor* found =

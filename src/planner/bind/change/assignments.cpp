@@ -55,7 +55,8 @@ Result<std::vector<AssignmentTarget>> bind_assignments(BindContext& context,
         return made;
     };
     for (const ast::Assignment& assignment : assignments) {
-        const ColumnDescriptor* column = context.symbols.find_column(table, assignment.target.column);
+        const ColumnDescriptor* column =
+            context.symbols.find_column(table, assignment.target.column);
         if (!column)
             return undefined_target_column(table, assignment.target.column,
                                            assignment.target.location);

@@ -110,8 +110,7 @@ void FamilyBinder::move_columns(std::vector<ScanColumn>& columns, const Relation
 }
 
 Status FamilyBinder::note_bound(LogicalScan& scan) {
-    scan.partition_condition =
-        TRY(bind_partition_condition(context_, *scan.table, scan.columns));
+    scan.partition_condition = TRY(bind_partition_condition(context_, *scan.table, scan.columns));
     return {};
 }
 

@@ -46,8 +46,7 @@ Status FamilyBinder::extend(Route& route, const std::vector<ScanColumn>& row,
         if (!is_included(*catalog.relation(oid), context_.environment.detaching)) continue;
         Route& next = route.partitions.emplace_back(Route{catalog.relation(oid)});
         if (const PartitionBound& bound = *next.table->partition_bound; !bound.is_default)
-            next.condition =
-                TRY(bind_bound_condition(context_, bound, table, row));
+            next.condition = TRY(bind_bound_condition(context_, bound, table, row));
         ConflictClause own{conflict.action};
         for (Oid arbiter : conflict.arbiters) {
             const IndexDescriptor* index = partition_of_index(*next.table, arbiter);

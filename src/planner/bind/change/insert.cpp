@@ -143,7 +143,8 @@ Status bind_on_conflict(BindContext& context, const ast::OnConflict& syntax,
 
 }  // namespace
 
-Result<std::vector<std::int16_t>> insert_columns(BindContext& context, const RelationDescriptor& table,
+Result<std::vector<std::int16_t>> insert_columns(BindContext& context,
+                                                 const RelationDescriptor& table,
                                                  ast::List<ast::AssignmentTarget> columns) {
     std::vector<std::int16_t> numbers;
     if (columns.empty()) {
@@ -276,7 +277,8 @@ Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatem
     if (statement.alias.empty()) scope.tables.back().schema = context.symbols.schema_name(table);
     for (const ScanColumn& column : insert->row)
         context.uses.remember_source(column.id, table.oid, column.number);
-    if (statement.on_conflict) TRY(bind_on_conflict(context, *statement.on_conflict, scope.tables.back().schema, *insert));
+    if (statement.on_conflict)
+        TRY(bind_on_conflict(context, *statement.on_conflict, scope.tables.back().schema, *insert));
     TRY(bind_returning(context, statement.returning, *insert, scope, bound));
     TRY(ViewChange(context, *insert, nullptr, statement.on_conflict).rewrite());
     if (!context.rules->is_replaced()) TRY(FamilyBinder(context).route_rows(*insert));

@@ -17,7 +17,8 @@ struct InsertedColumns {
     ast::Overriding overriding;
 };
 
-Result<std::vector<std::int16_t>> insert_columns(BindContext& context, const RelationDescriptor& table,
+Result<std::vector<std::int16_t>> insert_columns(BindContext& context,
+                                                 const RelationDescriptor& table,
                                                  ast::List<ast::AssignmentTarget> columns);
 Result<std::vector<ColumnDescriptor>> insert_targets(BindContext& context,
                                                      const RelationDescriptor& table,

@@ -12,7 +12,8 @@ namespace {
 Status bind_generated(BindContext& context, LogicalModify& modify) {
     for (const ColumnDescriptor& column : modify.table->columns) {
         if (column.dropped || !column.generated) continue;
-        ExprPtr value = TRY(bind_stored(context, *column.default_value, modify.table.get(), modify.row));
+        ExprPtr value =
+            TRY(bind_stored(context, *column.default_value, modify.table.get(), modify.row));
         modify.generated.push_back(
             {column.number, TRY(assign_to_column(context, std::move(value), column))});
     }
@@ -57,15 +58,15 @@ Status bind_checks(BindContext& context, LogicalModify& modify) {
         RowCheck check{RowCheck::Kind::kConstraint, constraint.name};
         {
             const auto lazily = context.uses.deny_at_evaluation(check.denial);
-            check.condition = TRY(bind_stored(context, *constraint.check, modify.table.get(), modify.row));
+            check.condition =
+                TRY(bind_stored(context, *constraint.check, modify.table.get(), modify.row));
         }
         modify.checks.push_back(std::move(check));
     }
     // PostgreSQL checks constraints in the order of their names.
     std::ranges::sort(modify.checks.begin() + of_views, modify.checks.end(), {}, &RowCheck::name);
     if (modify.table->partition_key) return {};  // its route checks that
-    if (ExprPtr within = TRY(
-            bind_partition_condition(context, *modify.table, modify.row)))
+    if (ExprPtr within = TRY(bind_partition_condition(context, *modify.table, modify.row)))
         modify.checks.push_back({RowCheck::Kind::kPartition, {}, std::move(within)});
     return {};
 }

@@ -5,9 +5,9 @@
 #include "planner/bind/change/row_checks.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/query/locking.h"
+#include "planner/bind/query/plain_select.h"
 #include "planner/bind/query/recheck.h"
 #include "planner/bind/views/view_change.h"
-#include "planner/bind/query/plain_select.h"
 
 namespace aerolith {
 

@@ -12,7 +12,8 @@ BindContext::BindContext(BindEnvironment& environment, ParameterTypes& parameter
                [this](const ScalarFunction& function) {
                    return function.routine ? uses.use_routine(*function.routine)
                                            : uses.use_function(function.spec->oid);
-               }, &symbols}),
+               },
+               &symbols}),
       names(environment, uses, symbols),
       row_types(environment.catalog, uses),
       ctes(*this),

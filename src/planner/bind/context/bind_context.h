@@ -10,10 +10,10 @@
 #include "planner/bind/context/row_types.h"
 #include "planner/bind/context/set_calls.h"
 #include "planner/bind/context/statement_uses.h"
+#include "planner/bind/context/symbols.h"
 #include "planner/bind/from/row_security.h"
 #include "planner/bind/query/common_tables.h"
 #include "planner/bind/scope.h"
-#include "planner/bind/context/symbols.h"
 
 namespace aerolith {
 

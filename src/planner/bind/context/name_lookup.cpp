@@ -1,10 +1,10 @@
 #include "planner/bind/context/name_lookup.h"
 
+#include "catalog/virtual_table.h"
 #include "parser/ast/expressions.h"
 #include "planner/bind/context/statement_uses.h"
-#include "types/type_info.h"
-#include "catalog/virtual_table.h"
 #include "planner/bind/context/symbols.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -122,7 +122,8 @@ Result<RelationPtr> NameLookup::look_up_relation(const ast::RelationName& name,
 const TypeInfo* NameLookup::find_own_type(const ast::ObjectName& name) const {
     const Catalog& catalog = environment_.catalog;
     auto in_schema = [&](Oid schema) -> const TypeInfo* {
-        if (const TypePtr type = catalog.types().find(schema, name.base())) return find_type(type->oid);
+        if (const TypePtr type = catalog.types().find(schema, name.base()))
+            return find_type(type->oid);
         const RelationPtr relation = catalog.find_relation(schema, name.base());
         return relation ? find_type(relation->row_type) : nullptr;
     };

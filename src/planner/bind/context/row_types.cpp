@@ -1,8 +1,8 @@
 #include "planner/bind/context/row_types.h"
 
+#include "planner/bind/context/statement_uses.h"
 #include "planner/bind/resolve.h"
 #include "types/own/own_types.h"
-#include "planner/bind/context/statement_uses.h"
 #include "types/text/collation.h"
 
 namespace aerolith {

@@ -56,7 +56,9 @@ class StatementUses {
     /// Stores a missing EXECUTE privilege in `denial` instead of failing the statement. The executor
     /// must raise it instead of evaluating the expressions that are bound meanwhile.
     using Denial = std::shared_ptr<const Error>;
-    [[nodiscard]] ScopedValue<Denial*> deny_at_evaluation(Denial& denial) { return {denial_, &denial}; }
+    [[nodiscard]] ScopedValue<Denial*> deny_at_evaluation(Denial& denial) {
+        return {denial_, &denial};
+    }
     const std::vector<ObjectAccess>& objects() const { return objects_; }
     /// See BindPurpose::kDescribe.
     void describe_only() { purpose_ = BindPurpose::kDescribe; }

@@ -128,8 +128,8 @@ void Symbols::name_columns(ScopeTable& table, Oid owner, std::span<const BoundCo
     }
     const std::vector<BoundColumn>* row = row_of(owner);
     if (!row) return;
-    const auto added_before = std::ranges::count_if(std::span(table.columns).first(first),
-                                                    &ScopeColumn::is_added);
+    const auto added_before =
+        std::ranges::count_if(std::span(table.columns).first(first), &ScopeColumn::is_added);
     const std::size_t offset =
         first - static_cast<std::size_t>(added_before) + table.dropped.size();
     std::map<std::int16_t, const BoundColumn*> unmatched;

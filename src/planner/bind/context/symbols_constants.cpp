@@ -17,8 +17,8 @@ std::string constant_key(std::string_view literal, Type type) {
 bool names_an_object(Oid type) {
     using namespace type_oid;
     constexpr Oid kRegoperator = 2204;
-    constexpr Oid kTypes[] = {kRegclass,    kRegtype,      kRegproc,        kRegprocedure,
-                              kRegoper,     kRegoperator,  fts::kRegconfig, fts::kRegdictionary};
+    constexpr Oid kTypes[] = {kRegclass, kRegtype,     kRegproc,        kRegprocedure,
+                              kRegoper,  kRegoperator, fts::kRegconfig, fts::kRegdictionary};
     return std::ranges::count(kTypes, type) > 0;
 }
 

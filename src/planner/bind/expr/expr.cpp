@@ -6,6 +6,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/arrays.h"
 #include "planner/bind/expr/columns.h"
+#include "planner/bind/expr/let.h"
 #include "planner/bind/expr/operators.h"
 #include "planner/bind/expr/parts.h"
 #include "planner/bind/expr/rows.h"
@@ -15,7 +16,6 @@
 #include "planner/bind/resolve.h"
 #include "runtime/stack_depth.h"
 #include "types/type_info.h"
-#include "planner/bind/expr/let.h"
 
 namespace aerolith {
 namespace {

@@ -3,11 +3,11 @@
 #include "planner/bind/call/inline_call.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/let.h"
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/expr/sub_links.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
-#include "planner/bind/expr/let.h"
 
 namespace aerolith {
 namespace {
@@ -21,7 +21,8 @@ Result<ExprPtr> record_row_comparison(BindContext& context, std::string_view nam
     lefts = TRY(bind_row_fields(context, left.fields, scope, place));
     rights = TRY(bind_row_fields(context, right.fields, scope, place));
     for (std::size_t i = 0; i < lefts.size(); ++i) {
-        ExprPtr pair = TRY(make_operator(name, std::move(lefts[i]), std::move(rights.at(i)), context.coercer, -1));
+        ExprPtr pair = TRY(
+            make_operator(name, std::move(lefts[i]), std::move(rights.at(i)), context.coercer, -1));
         op = pair->call().op;
         lefts[i] = std::move(pair->children[0]);
         rights[i] = std::move(pair->children[1]);
@@ -181,8 +182,8 @@ Result<ExprPtr> bind_in_list(BindContext& context, const ast::Operator& op, cons
             contains_kind(*bound, ExprKind::kColumn) || contains_kind(*bound, ExprKind::kSubquery);
         (reads_row ? others : simple).push_back(std::move(bound));
     }
-    return compare_with_list(context, std::move(operand), std::move(simple), std::move(others), name,
-                             op.location);
+    return compare_with_list(context, std::move(operand), std::move(simple), std::move(others),
+                             name, op.location);
 }
 
 }  // namespace
@@ -209,8 +210,8 @@ Result<ExprPtr> compare_with_list(BindContext& context, ExprPtr operand,
     }
     for (std::vector<ExprPtr>* rest : {&constants, &others}) {
         for (ExprPtr& item : *rest) {
-            parts.push_back(TRY(make_operator(name, operand->clone(), std::move(item),
-                                              context.coercer, location)));
+            parts.push_back(TRY(
+                make_operator(name, operand->clone(), std::move(item), context.coercer, location)));
         }
     }
     if (parts.size() == 1) return std::move(parts.front());
@@ -286,7 +287,8 @@ Result<ExprPtr> bind_operator(BindContext& context, const ast::Operator& op, con
         Type type = first->type;
         children.push_back(std::move(equality));
         children.push_back(std::move(first));
-        return std::move(let).around(make_expr(ExprKind::kNullIf, type, std::move(children), op.location));
+        return std::move(let).around(
+            make_expr(ExprKind::kNullIf, type, std::move(children), op.location));
     }
     const std::size_t known_routines = context.uses.routines().size();
     ExprPtr call = TRY(make_operator(full_name, std::move(left), std::move(right), context.coercer,

@@ -169,7 +169,8 @@ Result<Type> type_of_part(BindContext& context, Type type, ast::List<ast::Indire
         const std::size_t count = leading_subscripts(steps);
         if (count == 0) {
             const std::vector<RowField> fields = context.row_types.fields_of_type(type.oid);
-            const auto field = std::ranges::find(fields, context.symbols.field_name(type.oid, steps[0].field), &RowField::name);
+            const auto field = std::ranges::find(
+                fields, context.symbols.field_name(type.oid, steps[0].field), &RowField::name);
             if (field != fields.end()) {
                 type = field->type;
                 target.column = steps[0].field;

@@ -3,11 +3,11 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/columns.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/let.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/resolve.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
-#include "planner/bind/expr/let.h"
 
 namespace aerolith {
 namespace {
@@ -188,8 +188,8 @@ Result<ExprPtr> select_field(BindContext& context, ExprPtr row, std::string_view
     }
     const std::vector<RowField> known = context.row_types.fields_of_row(*row);
     if (const auto found = std::ranges::find(known, field, &RowField::name); found != known.end())
-        return field_of(std::move(row), static_cast<std::size_t>(found - known.begin()),
-                        *found, location);
+        return field_of(std::move(row), static_cast<std::size_t>(found - known.begin()), *found,
+                        location);
     if (!known.empty() && row->type.oid != type_oid::kRecord)
         return error(SqlState::kUndefinedColumn, "column \"{}\" not found in data type {}", field,
                      format_type({row->type.oid}))
@@ -280,7 +280,8 @@ Result<ExprPtr> compare_rows(BindContext& context, std::string_view name, std::v
         branches.push_back(std::move(strict));
         branches.push_back(std::move(result));
         result = std::move(lets[steps.size() / 2])
-                     .around(make_expr(ExprKind::kCase, {type_oid::kBool}, std::move(branches), location));
+                     .around(make_expr(ExprKind::kCase, {type_oid::kBool}, std::move(branches),
+                                       location));
     }
     if (left.size() == 1 || !is_first_repeatable || name.starts_with('~')) return result;
     // What the first pair says alone, in a form that an index serves.

@@ -101,8 +101,8 @@ Result<ExprPtr> record_comparison(BindContext& context, std::string_view name,
                                   const std::vector<Type>& types) {
     const OperatorSpec* op = nullptr;
     for (std::size_t i = 0; i < fields.size(); ++i) {
-        ExprPtr pair = TRY(make_operator(name, std::move(fields[i]),
-                                         make_constant(Value::null(types[i])), context.coercer, -1));
+        ExprPtr pair = TRY(make_operator(
+            name, std::move(fields[i]), make_constant(Value::null(types[i])), context.coercer, -1));
         op = pair->call().op;
         fields[i] = std::move(pair->children[0]);
     }

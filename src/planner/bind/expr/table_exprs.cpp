@@ -6,8 +6,8 @@
 #include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
-#include "types/type_info.h"
 #include "planner/bind/stored/stored_trees.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 
@@ -35,7 +35,8 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
     Scope& scope = context.new_scope();
     Collations collations;
     if (table) {
-        add_row_to_scope(context, row, kOwnRow, context.symbols.own_table_name(*table), true, scope);
+        add_row_to_scope(context, row, kOwnRow, context.symbols.own_table_name(*table), true,
+                         scope);
         collations.learn(*table, row);
         context.uses.note_collations_of(*table);
     }
@@ -54,7 +55,8 @@ Result<ExprPtr> bind_in_row_scope(BindContext& context, const ast::Expr& syntax,
         return context.coercer.coerce_to_boolean(std::move(bound), "CHECK");
     if (place == ExprPlace::kTriggerWhen)
         return context.coercer.coerce_to_boolean(std::move(bound), "WHEN");
-    if (place == ExprPlace::kCopyWhere || place == ExprPlace::kIndexPredicate || place == ExprPlace::kWhere)
+    if (place == ExprPlace::kCopyWhere || place == ExprPlace::kIndexPredicate ||
+        place == ExprPlace::kWhere)
         return context.coercer.coerce_to_boolean(std::move(bound), "WHERE");
     if (place == ExprPlace::kPolicy)
         return context.coercer.coerce_to_boolean(std::move(bound), "POLICY");
@@ -69,7 +71,8 @@ Result<ExprPtr> bind_default(BindContext& context, const ColumnDescriptor& colum
     if (column.default_value && column.default_value->kind == BoundTree::Kind::kIdentity) {
         std::vector<ExprPtr> sequence;
         sequence.push_back(make_constant(Value::of<std::int32_t>(
-            {type_oid::kRegclass}, static_cast<std::int32_t>(column.default_value->uses[0].object))));
+            {type_oid::kRegclass},
+            static_cast<std::int32_t>(column.default_value->uses[0].object))));
         ExprPtr next = make_expr(ExprKind::kFunction, {type_oid::kInt8}, std::move(sequence));
         next->payload = FunctionCall{Registry::instance().scalar(kNextIdentityFunction)};
         return assign_to_column(context, std::move(next), column);
@@ -78,7 +81,8 @@ Result<ExprPtr> bind_default(BindContext& context, const ColumnDescriptor& colum
     StoredTree stored = column.default_value;
     // A domain may have a default, and may refuse NULL.
     for (TypePtr at = context.environment.catalog.types().find(column.type.oid);
-         at && at->kind == 'd' && !stored; at = context.environment.catalog.types().find(at->base.oid))
+         at && at->kind == 'd' && !stored;
+         at = context.environment.catalog.types().find(at->base.oid))
         stored = at->default_value;
     if (!stored) return with_domain_checks(make_constant(Value::null(column.type)));
     return assign_to_column(context, TRY(bind_stored(context, *stored, nullptr, {})), column);
@@ -110,7 +114,8 @@ Result<IndexExpressions> bind_index(BindContext& context, const RelationDescript
                                     ? TRY(bind_stored(context, *column.expression, &table, row))
                                     : ExprPtr());
     if (index.predicate)
-        split_conjunction(TRY(bind_stored(context, *index.predicate, &table, row)), bound.predicate);
+        split_conjunction(TRY(bind_stored(context, *index.predicate, &table, row)),
+                          bound.predicate);
     return bound;
 }
 

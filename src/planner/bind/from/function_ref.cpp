@@ -3,6 +3,7 @@
 #include "functions/registry.h"
 #include "planner/bind/call/arguments.h"
 #include "planner/bind/call/calls.h"
+#include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/column_names.h"
 #include "planner/bind/expr/expr.h"
@@ -11,7 +12,6 @@
 #include "planner/bind/resolve.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
-#include "planner/bind/collations.h"
 
 namespace aerolith {
 namespace {
@@ -179,7 +179,8 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
             continue;
         }
         op->items.push_back(TRY(bind_from_function(
-            context, *function.call, ref.columns.empty() ? function.columns : ref.columns, scope, row_types.emplace_back())));
+            context, *function.call, ref.columns.empty() ? function.columns : ref.columns, scope,
+            row_types.emplace_back())));
     }
     bool one = op->items.size() == 1;
     entry.alias = !ref.alias.name.empty() ? std::string(ref.alias.name)
@@ -203,22 +204,25 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
                 is_whole ? base_type(column.type).oid : kInvalidOid);
             has_rows = has_rows || !fields.empty();
             for (std::size_t i = 0; i < fields.size(); ++i) {
-                columns.push_back({context.new_output(fields[i].name, fields[i].type),
-                                   field_of(make_column(column.id, column.type), i, fields[i],
-                                            ref.location)});
+                columns.push_back(
+                    {context.new_output(fields[i].name, fields[i].type),
+                     field_of(make_column(column.id, column.type), i, fields[i], ref.location)});
                 entry.columns.push_back(
                     {fields[i].name, columns.back().column.id, fields[i].type, 0});
             }
             if (!fields.empty()) {
-                context.symbols.name_fields(entry, column.type.oid, entry.columns.size() - fields.size());
+                context.symbols.name_fields(entry, column.type.oid,
+                                            entry.columns.size() - fields.size());
                 continue;
             }
             columns.push_back({column, make_column(column.id, column.type)});
             const auto position = static_cast<std::size_t>(&column - item.columns.data());
-            if (position < declared.size() && declared[position].collation && !context.recorder.is_on()) {
+            if (position < declared.size() && declared[position].collation &&
+                !context.recorder.is_on()) {
                 ProjectItem& collated = columns.back();
-                collated = {context.new_output(column.name, column.type),
-                            with_collation(std::move(collated.expr), *declared[position].collation)};
+                collated = {
+                    context.new_output(column.name, column.type),
+                    with_collation(std::move(collated.expr), *declared[position].collation)};
                 has_rows = true;
             }
             // A function of one column is named after its alias.

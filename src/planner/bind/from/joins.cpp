@@ -26,8 +26,8 @@ std::size_t find_visible(const Scope& scope, std::size_t begin, std::size_t end,
 }
 
 /// USING (...) AS alias: a table of the merged columns alone.
-Status add_using_alias(const ast::JoinRef& ref,
-                       const std::vector<Scope::Visible>& merged, Scope& scope) {
+Status add_using_alias(const ast::JoinRef& ref, const std::vector<Scope::Visible>& merged,
+                       Scope& scope) {
     ScopeTable entry;
     entry.alias = ref.using_alias;
     for (const Scope::Visible& column : merged) {
@@ -62,7 +62,8 @@ Status merge_columns(BindContext& context, const ast::JoinRef& ref, JoinSides si
         for (std::size_t i = sides.left_begin; i < sides.right_begin; ++i) {
             std::size_t count = 0;
             find_visible(scope, sides.right_begin, sides.end, scope.visible[i].name, count);
-            if (count > 0 && !scope.visible[i].name.empty()) names.push_back({scope.visible[i].name, ref.location});
+            if (count > 0 && !scope.visible[i].name.empty())
+                names.push_back({scope.visible[i].name, ref.location});
         }
     }
     if (names.empty()) return {};

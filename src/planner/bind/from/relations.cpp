@@ -1,6 +1,7 @@
 #include "planner/bind/from/relations.h"
 
 #include "catalog/foreign_tables.h"
+#include "catalog/tree_codec.h"
 #include "common/scoped_value.h"
 #include "planner/bind/change/family_binder.h"
 #include "planner/bind/context/bind_context.h"
@@ -10,7 +11,6 @@
 #include "planner/bind/query/query.h"
 #include "planner/bind/views/simple_view.h"
 #include "types/boolean/boolean.h"
-#include "catalog/tree_codec.h"
 
 namespace aerolith {
 namespace {
@@ -119,8 +119,8 @@ Result<LogicalPtr> scan_system_table(BindContext& context, const VirtualTable& t
 
 /// Appends the relation to the scope. `is_target`: the statement changes it.
 Result<LogicalPtr> scan_relation(BindContext& context, const RelationPtr& relation,
-                                 const ast::RelationRef& ref, std::string_view alias, bool is_target,
-                                 Scope& scope) {
+                                 const ast::RelationRef& ref, std::string_view alias,
+                                 bool is_target, Scope& scope) {
     const Catalog& catalog = context.environment.catalog;
     if (relation->kind == RelationKind::kSequence)
         return scan_sequence(context, relation, alias, scope);

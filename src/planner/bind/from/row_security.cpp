@@ -52,8 +52,7 @@ Result<ExprPtr> RowSecurity::bind_policy(const BoundTree& tree, const RelationDe
     const ScopedValue secured(secured_, std::move(within));
     const std::set<std::int16_t> selected = context_.uses.access(table.oid).selected;
     const InsideDefinition inside(context_);
-    ExprPtr condition =
-        TRY(bind_stored(context_, tree, &table, row));
+    ExprPtr condition = TRY(bind_stored(context_, tree, &table, row));
     context_.uses.access(table.oid).selected = selected;
     return condition;
 }
@@ -72,8 +71,7 @@ Result<std::vector<RowCheck>> RowSecurity::policy_checks(const RelationDescripto
     };
     std::vector<ExprPtr> permitted;
     for (const PolicyDescriptor* policy : policies.permissive)
-        if (tree_of(*policy))
-            permitted.push_back(TRY(bind_policy(*tree_of(*policy), table, row)));
+        if (tree_of(*policy)) permitted.push_back(TRY(bind_policy(*tree_of(*policy), table, row)));
     std::vector<RowCheck> checks;
     if (permitted.empty()) {
         checks.push_back({CheckKind::kPolicy, "", make_constant(Value::boolean(false))});
@@ -85,8 +83,8 @@ Result<std::vector<RowCheck>> RowSecurity::policy_checks(const RelationDescripto
     checks.push_back({CheckKind::kPolicy, "", std::move(any)});
     for (const PolicyDescriptor* policy : policies.restrictive)
         if (tree_of(*policy))
-            checks.push_back(
-                {CheckKind::kPolicy, policy->name, TRY(bind_policy(*tree_of(*policy), table, row))});
+            checks.push_back({CheckKind::kPolicy, policy->name,
+                              TRY(bind_policy(*tree_of(*policy), table, row))});
     return checks;
 }
 

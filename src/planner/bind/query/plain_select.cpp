@@ -48,7 +48,8 @@ Status bind_clauses(BindContext& context, const ast::SelectStatement& select, Se
     level.scope.windows = select.windows;
     level.scope.keeps_subqueries =
         !select.group_by.empty() || select.distinct || !select.distinct_on.empty();
-    level.targets = TRY(bind_target_list(context, select.targets, level.scope, ExprPlace::kSelect, resolve_unknown));
+    level.targets = TRY(bind_target_list(context, select.targets, level.scope, ExprPlace::kSelect,
+                                         resolve_unknown));
     level.visible_targets = level.targets.size();
     if (select.where) {
         ExprPtr condition = TRY(context.coercer.coerce_to_boolean(
@@ -171,8 +172,9 @@ void keep_only(const std::vector<OutputColumn>& columns, LogicalPtr& plan) {
 }  // namespace
 
 Result<std::vector<ProjectItem>> bind_target_list(BindContext& context,
-                                                  ast::List<ast::Target> targets, const Scope& scope,
-                                                  ExprPlace place, bool resolve_unknown) {
+                                                  ast::List<ast::Target> targets,
+                                                  const Scope& scope, ExprPlace place,
+                                                  bool resolve_unknown) {
     std::vector<ProjectItem> items;
     for (const ast::Target& target : targets) {
         if (const auto* ref = target.expr->try_as<ast::ColumnRef>(); ref && ref->star) {

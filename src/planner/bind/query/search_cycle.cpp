@@ -140,7 +140,8 @@ Status SearchCycle::extend(SelectOutput& term, std::span<const OutputColumn> bef
         ExprPtr depth = make_constant(Value::int8(0));
         if (!is_first) {
             ExprPtr last = make_column(sequence->id, sequence->type);
-            depth = TRY(compute("key + 1", field_of(std::move(last), 0, {"*DEPTH*", depth->type}, -1), {}));
+            depth = TRY(
+                compute("key + 1", field_of(std::move(last), 0, {"*DEPTH*", depth->type}, -1), {}));
         }
         values.push_back(row_of(search_->columns, term.columns, std::move(depth)));
     } else if (search_) {

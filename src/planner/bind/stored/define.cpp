@@ -1,5 +1,6 @@
 #include "planner/bind/stored/define.h"
 
+#include "catalog/authority.h"
 #include "catalog/tree_codec.h"
 #include "planner/bind/argument_names.h"
 #include "planner/bind/context/bind_context.h"
@@ -7,7 +8,6 @@
 #include "planner/bind/statement.h"
 #include "planner/bind/stored/display_form.h"
 #include "planner/bind/stored/stored_trees.h"
-#include "catalog/authority.h"
 
 namespace aerolith {
 namespace {
@@ -115,10 +115,9 @@ Result<StoredTree> define_rule_action(const ast::Statement& syntax, const RuleDe
 }
 
 StoredTree define_next_value(const RelationDescriptor& sequence, const Catalog& catalog) {
-    BoundTree tree = *built_in_expression("nextval('sequence'::regclass)",
-                                          sequence.sequence->is_identity
-                                              ? BoundTree::Kind::kIdentity
-                                              : BoundTree::Kind::kDefault);
+    BoundTree tree = *built_in_expression(
+        "nextval('sequence'::regclass)",
+        sequence.sequence->is_identity ? BoundTree::Kind::kIdentity : BoundTree::Kind::kDefault);
     Symbols symbols(catalog);
     {
         const auto recording = symbols.record(tree);

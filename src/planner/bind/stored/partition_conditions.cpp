@@ -82,7 +82,9 @@ class PartitionConditions {
 
     Result<ExprPtr> within(const PartitionBound& bound) {
         const char strategy = parent_.partition_key->strategy;
-        return strategy == 'l' ? in_list(bound) : strategy == 'r' ? in_range(bound) : in_hash(bound);
+        return strategy == 'l'   ? in_list(bound)
+               : strategy == 'r' ? in_range(bound)
+                                 : in_hash(bound);
     }
 
     Result<ExprPtr> outside_others() {
@@ -111,11 +113,12 @@ class PartitionConditions {
         const bool has_null = listed.size() < bound.values.size();
         ExprPtr among;
         if (!listed.empty())
-            among = TRY(compare_with_list(context_, keys_[0]->clone(), std::move(listed), {}, "=", -1));
-        return combined(has_null ? ExprKind::kOr : ExprKind::kAnd,
-                        unary_test(has_null ? ExprKind::kIsNull : ExprKind::kIsNotNull,
-                                   keys_[0]->clone()),
-                        std::move(among));
+            among =
+                TRY(compare_with_list(context_, keys_[0]->clone(), std::move(listed), {}, "=", -1));
+        return combined(
+            has_null ? ExprKind::kOr : ExprKind::kAnd,
+            unary_test(has_null ? ExprKind::kIsNull : ExprKind::kIsNotNull, keys_[0]->clone()),
+            std::move(among));
     }
 
     /// Compares the keys from `at` on, as a row, with one end of a range. Null if all rows pass.
@@ -124,7 +127,8 @@ class PartitionConditions {
         const bool is_last = at + 1 == keys_.size();
         if (is_last || end[at + 1].kind != ValueKind::kValue) {
             const bool is_above = !is_last && end[at + 1].kind == ValueKind::kMaximum;
-            return compare(at, is_lower ? (is_above ? ">" : ">=") : (is_above ? "<=" : "<"), end[at]);
+            return compare(at, is_lower ? (is_above ? ">" : ">=") : (is_above ? "<=" : "<"),
+                           end[at]);
         }
         ExprPtr strictly = TRY(compare(at, is_lower ? ">" : "<", end[at]));
         ExprPtr equal = TRY(compare(at, "=", end[at]));

@@ -1,4 +1,5 @@
 #include "parser/ast/merge.h"
+#include "planner/bind/change/arbiters.h"
 #include "planner/bind/change/insert.h"
 #include "planner/bind/change/target_columns.h"
 #include "planner/bind/context/bind_context.h"
@@ -12,7 +13,6 @@
 #include "planner/bind/query/query.h"
 #include "planner/bind/stored/display_form.h"
 #include "planner/deparse/change_record.h"
-#include "planner/bind/change/arbiters.h"
 
 namespace aerolith {
 namespace {
@@ -53,7 +53,8 @@ class ChangeRecorder {
         Scope& source = context_.new_scope();
         TRY(bind_table_ref(context_, *merge.source, source));
         scope_.tables.insert(scope_.tables.end(), source.tables.begin(), source.tables.end());
-        for (const Scope::Visible& column : source.visible) scope_.visible.push_back(column.clone());
+        for (const Scope::Visible& column : source.visible)
+            scope_.visible.push_back(column.clone());
         query().where = TRY(condition(merge.condition, scope_));
         for (const ast::MergeWhen& when : merge.when) {
             ChangeRecord::Action& action = change_.actions.emplace_back();
@@ -112,8 +113,8 @@ class ChangeRecorder {
             recorded.kind = step.kind;
             if (step.kind == ast::IndirectionStep::Kind::kField)
                 recorded.field = context_.symbols.field_name(target.type.oid, step.field);
-            for (auto [bound, to] : {std::pair(step.lower, &recorded.lower),
-                                     std::pair(step.upper, &recorded.upper)})
+            for (auto [bound, to] :
+                 {std::pair(step.lower, &recorded.lower), std::pair(step.upper, &recorded.upper)})
                 if (bound) *to = TRY(bind_expr(context_, *bound, scope, ExprPlace::kUpdateSource));
             target.type = TRY(type_of_part(context_, column->type, syntax.steps.first(i + 1),
                                            {column->name, syntax.location, &step}));
@@ -202,7 +203,8 @@ class ChangeRecorder {
         ChangeRecord::Conflict& conflict = change_.conflict.emplace();
         // Through a view, the constraint is one of another table.
         const ConstraintDescriptor* constraint =
-            syntax.constraint.empty() ? nullptr : find_arbiter_constraint(context_, syntax, *table_);
+            syntax.constraint.empty() ? nullptr
+                                      : find_arbiter_constraint(context_, syntax, *table_);
         conflict.constraint = constraint ? constraint->name : syntax.constraint;
         for (const ast::IndexElement& element : syntax.arbiter) {
             ast::ColumnRef column;

@@ -1,16 +1,16 @@
 #include "planner/bind/views/simple_view.h"
 
 #include "catalog/system_columns.h"
-#include "planner/bind/context/bind_context.h"
-#include "planner/bind/expr/table_exprs.h"
-#include "runtime/stack_depth.h"
-#include "types/type_info.h"
 #include "catalog/tree_codec.h"
 #include "planner/bind/collations.h"
+#include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/from/relations.h"
 #include "planner/bind/query/plain_select.h"
 #include "planner/bind/stored/stored_trees.h"
+#include "runtime/stack_depth.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -33,7 +33,10 @@ std::string_view obstacle_in_clauses(const ast::SelectStatement& query) {
 class BaseRow {
   public:
     BaseRow(const SimpleView& view, BindContext& context)
-        : view_(view), context_(context), inside_(context, *view.tree), scope_(context.new_scope()) {}
+        : view_(view),
+          context_(context),
+          inside_(context, *view.tree),
+          scope_(context.new_scope()) {}
 
     Status open(const std::vector<ScanColumn>& row) {
         const auto& from = view_.query().from[0]->as<ast::RelationRef>();
@@ -43,7 +46,8 @@ class BaseRow {
         entry.system = &system;
         for (const ScanColumn& column : row) {
             context_.reserve_columns(column.id + 1);
-            if (column.number > 0) entry.columns.push_back({column.name, column.id, column.type, 0});
+            if (column.number > 0)
+                entry.columns.push_back({column.name, column.id, column.type, 0});
         }
         collations_.learn(*view_.base, row);
         context_.uses.note_collations_of(*view_.base);
@@ -63,7 +67,8 @@ class BaseRow {
     bool reads_system_column(const Expr& expr) const {
         std::set<ColumnId> read;
         collect_columns(expr, read);
-        return std::ranges::any_of(system, [&](const ScanColumn& c) { return read.contains(c.id); });
+        return std::ranges::any_of(system,
+                                   [&](const ScanColumn& c) { return read.contains(c.id); });
     }
 
     std::vector<ScanColumn> system;  ///< the system columns that have been named

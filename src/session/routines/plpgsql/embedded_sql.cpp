@@ -1,6 +1,6 @@
+#include "parser/parser.h"
 #include "session/routines/plpgsql/program.h"
 #include "types/type_info.h"
-#include "parser/parser.h"
 
 namespace aerolith::plpgsql {
 namespace {
@@ -13,8 +13,8 @@ std::vector<std::string_view> split_statements(std::string_view text) {
     if (!parsed.ok() || parsed->size() == 1) return {text};
     std::vector<std::string_view> statements;
     for (const RawStatement& raw : *parsed)
-        statements.push_back(text.substr(static_cast<std::size_t>(raw.begin),
-                                         static_cast<std::size_t>(raw.length)));
+        statements.push_back(
+            text.substr(static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length)));
     return statements;
 }
 
@@ -116,7 +116,8 @@ Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
     records_.clear();
     tables_ = function.table_names;
     Names names(*this, function);
-    Result<PreparedPtr> prepared = stored_ ? function.sql.prepare(stored_, names) : function.sql.prepare(text_, names, wanted_);
+    Result<PreparedPtr> prepared = stored_ ? function.sql.prepare(stored_, names)
+                                           : function.sql.prepare(text_, names, wanted_);
     if (!prepared.ok()) {
         prepared_.reset();
         Error failure = prepared.take_error();

@@ -68,7 +68,7 @@ struct Program {
     std::vector<std::uint32_t> outputs;  // OUT parameters
     std::optional<std::uint32_t> found, new_row, old_row;
     Oid trigger_row = kInvalidOid;  // the row type of the table that the program was compiled for
-    bool is_trigger = false;                             // of a table or of an event
+    bool is_trigger = false;        // of a table or of an event
     std::map<std::string, std::uint32_t> trigger_facts;  // tg_op ..., if the body may name one
 
     const Shape& shape_of(std::uint32_t record, const std::vector<RowTypeField>& fields);
@@ -167,8 +167,7 @@ class EmbeddedSql {
     EmbeddedSql(std::string text, const Scope& scope, Type wanted = {}, bool is_expression = false)
         : text_(std::move(text)), scope_(scope), wanted_(wanted), is_expression_(is_expression) {}
     /// A statement of a SQL-standard body.
-    EmbeddedSql(StoredTree statement, const Scope& scope)
-        : EmbeddedSql(std::string(), scope) {
+    EmbeddedSql(StoredTree statement, const Scope& scope) : EmbeddedSql(std::string(), scope) {
         stored_ = std::move(statement);
     }
 
