@@ -31,7 +31,8 @@ CopyWriter::CopyWriter(Client& client, CopyOptions options, std::vector<CopyColu
       options_(std::move(options)),
       columns_(std::move(columns)),
       format_(format),
-      encoder_(options_, columns_, format_) {}
+      // The names of regclass and related types are attached to the session's own settings.
+      encoder_(options_, columns_, prints_anywhere() ? format_ : format) {}
 
 bool CopyWriter::prints_anywhere() const {
     return std::ranges::all_of(
