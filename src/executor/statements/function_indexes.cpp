@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "executor/statements/authorize.h"
 #include "executor/statements/index_build.h"
 
 namespace aerolith {
@@ -13,10 +14,21 @@ bool uses_any(const StoredTree& tree, const std::set<Oid>& objects) {
            });
 }
 
-/// A body that is a string has no dependencies, so any occurrence of the name counts as a call.
+/// A body that is a string has no dependencies, so any occurrence of the name as a word counts.
 bool may_call(const FunctionDescriptor& caller, const FunctionDescriptor& callee) {
     const auto lower = [](unsigned char c) { return std::tolower(c); };
-    return !std::ranges::search(caller.body, callee.name, {}, lower, lower).empty();
+    const auto is_letter = [](unsigned char c) { return std::isalnum(c) || c == '_'; };
+    const std::string& body = caller.body;
+    for (auto from = body.begin(); from != body.end(); ++from) {
+        const auto found = std::ranges::search(std::ranges::subrange(from, body.end()), callee.name,
+                                               {}, lower, lower);
+        if (found.empty()) break;
+        from = found.begin();
+        if ((from == body.begin() || !is_letter(from[-1])) &&
+            (found.end() == body.end() || !is_letter(*found.end())))
+            return true;
+    }
+    return false;
 }
 
 /// Returns the function, and all functions and operators that may call it.
@@ -68,7 +80,13 @@ Status rebuild_indexes_that_call(Oid function, StatementContext& context) {
                            std::ranges::any_of(index->columns, [&](const IndexColumn& key) {
                                return uses_any(key.expression, callers);
                            });
-        if (calls) TRY(rebuild_index(table->oid, index->oid, context));
+        if (!calls) continue;
+        // The build runs the new code as the table's owner.
+        if (!authority_of(context).owns(context.current_role(), table->owner))
+            return error(SqlState::kInsufficientPrivilege,
+                         "must be owner of index {} to change a function that it uses", index->name)
+                .hint("Ask the owner of the table to drop the index or to change the function.");
+        TRY(rebuild_index(table->oid, index->oid, context));
     }
     return {};
 }

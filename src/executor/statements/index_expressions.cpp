@@ -100,7 +100,7 @@ Status TableBuilder::set_generation(ColumnDescriptor& column, const ast::Constra
             .hint("You will need to rewrite or cast the expression.");
     }
     column.default_value = TRY(define_expression(*syntax.expr, BoundTree::Kind::kGenerated, &table_,
-                                                 environment, column.type.oid));
+                                                 environment, column.type));
     column.default_oid = TRY(context_.new_oid());
     return {};
 }

@@ -29,7 +29,11 @@ RoutinePtr same_signature(const FunctionDescriptor& function, StatementContext& 
 
 /// Returns true only if the definitions are certain to give the same results.
 bool computes_the_same(const FunctionDescriptor& before, const FunctionDescriptor& after) {
-    return !before.standard_body && !after.standard_body && before.body == after.body &&
+    const auto has_trees = [](const FunctionDescriptor& function) {
+        return std::ranges::any_of(function.trees(),
+                                   [](const StoredTree& tree) { return tree != nullptr; });
+    };
+    return !has_trees(before) && !has_trees(after) && before.body == after.body &&
            before.language == after.language && before.strict == after.strict &&
            before.settings == after.settings;
 }
@@ -147,7 +151,7 @@ class RoutineMaker {
             const bool is_fixed = type.kind != 'p';
             made.default_value =
                 TRY(define_expression(*parameter.default_value, BoundTree::Kind::kDefault, nullptr,
-                                      environment_, is_fixed ? made.type : kInvalidOid));
+                                      environment_, Type{is_fixed ? made.type : kInvalidOid}));
         } else if (made.is_input()) {
             for (const FunctionParameter& before : function_.parameters)
                 if (before.is_input() && before.default_value)

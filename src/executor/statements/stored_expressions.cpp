@@ -3,6 +3,7 @@
 #include "catalog/tree_owners.h"
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/objects.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -16,7 +17,7 @@ Result<StoredTree> defined_again(const BoundTree& tree, const RelationDescriptor
     BindEnvironment environment = session.bind_environment();
     environment.search_path = {kPgCatalogSchema};
     Result<StoredTree> again =
-        define_expression(*syntax, tree.kind, has_row ? &table : nullptr, environment, target);
+        define_expression(*syntax, tree.kind, has_row ? &table : nullptr, environment, {target});
     // The position would refer to the printed text.
     if (!again.ok()) again.error().diagnostic().position = -1;
     return again;
@@ -25,6 +26,19 @@ Result<StoredTree> defined_again(const BoundTree& tree, const RelationDescriptor
 Error type_is_fixed(std::string_view reason, std::string_view user, std::string_view column) {
     return error(SqlState::kFeatureNotSupported, "cannot alter type of a column used {}", reason)
         .detail(fmt::format("{} depends on column \"{}\"", user, column));
+}
+
+/// Returns whether the tree has a constant or cast of the row type of `owner`, or of an array of it.
+bool builds_rows_of(const StoredTree& tree, Oid owner, const Catalog& catalog) {
+    if (!tree || !tree->rows.contains(owner)) return false;
+    return std::ranges::any_of(tree->uses, [&](const ObjectUse& use) {
+        const TypeInfo* info = use.column == 0 ? find_type(use.object) : nullptr;
+        if (!info) return false;
+        const Oid type = info->is_array() ? info->element : info->oid;
+        const TypePtr composite = catalog.types().find(type);
+        const RelationPtr table = catalog.relation_of_type(type);
+        return (composite && composite->relation == owner) || (table && table->oid == owner);
+    });
 }
 
 /// Returns the error for a tree of `relation` that uses the column, if it cannot be bound again.
@@ -102,8 +116,12 @@ Status rebind_for_new_type(const RelationDescriptor& before, RelationDescriptor&
 Status check_type_may_change(ObjectUse column, std::string_view name, StatementContext& context) {
     const Catalog& catalog = context.catalog();
     for (const auto& [oid, relation] : catalog.relations())
-        for (const OwnedTree& owned : trees_of(*relation))
+        for (const OwnedTree& owned : trees_of(*relation)) {
             TRY(check_tree_allows_new_type(owned, *relation, column, name, context));
+            if (builds_rows_of(owned.tree, column.object, catalog))
+                return type_is_fixed("in a stored expression",
+                                     DropPlan(context).describe(*relation), name);
+        }
     if (const RelationPtr table = catalog.relation(column.object)) {
         for (const TriggerDescriptor& trigger : table->triggers)
             if (std::ranges::count(trigger.columns, column.column) > 0)
@@ -113,8 +131,9 @@ Status check_type_may_change(ObjectUse column, std::string_view name, StatementC
                                      name);
     }
     const auto any_depends = [&](const std::vector<StoredTree>& trees) {
-        return std::ranges::any_of(
-            trees, [&](const StoredTree& tree) { return depends_on(tree, column); });
+        return std::ranges::any_of(trees, [&](const StoredTree& tree) {
+            return depends_on(tree, column) || builds_rows_of(tree, column.object, catalog);
+        });
     };
     for (const auto& [oid, routine] : catalog.routines())
         if (any_depends(routine->descriptor.trees()))

@@ -239,8 +239,8 @@ Status TableBuilder::set_default(ColumnDescriptor& column, const ast::Expr& expr
         column.default_oid = kInvalidOid;
         return {};
     }
-    column.default_value = TRY(
-        define_expression(expr, BoundTree::Kind::kDefault, nullptr, environment, column.type.oid));
+    column.default_value =
+        TRY(define_expression(expr, BoundTree::Kind::kDefault, nullptr, environment, column.type));
     column.default_oid = TRY(context_.new_oid());
     return {};
 }

@@ -101,7 +101,7 @@ class DomainChange {
             constant && constant->type == ast::Constant::Type::kNull
                 ? StoredTree()
                 : TRY(define_expression(value, BoundTree::Kind::kDefault, nullptr,
-                                        context_.bind_environment(), domain_.base.oid));
+                                        context_.bind_environment(), domain_.base));
         return {};
     }
 

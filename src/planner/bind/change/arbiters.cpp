@@ -100,7 +100,8 @@ Status bind_arbiters(BindContext& context, const ast::OnConflict& syntax, Logica
         insert.conflict.arbiters.push_back(constraint->index);
     } else if (!syntax.arbiter.empty()) {
         TRY(infer_arbiters(context, syntax, insert));
-        if (insert.conflict.arbiters.empty()) {
+        // A dump creates functions before the indexes that their bodies need.
+        if (insert.conflict.arbiters.empty() && !context.symbols.is_recording()) {
             return error(SqlState::kInvalidColumnReference,
                          "there is no unique or exclusion constraint matching the ON CONFLICT "
                          "specification");

@@ -224,8 +224,7 @@ Result<SelectOutput> SearchCycle::bind_next(const ast::SelectStatement& term, co
         return Error(SqlState::kSyntaxError,
                      "each UNION query must have the same number of columns");
     for (std::size_t i = 0; i < next.columns.size(); ++i)
-        TRY(convert_unknown_column(context_, *next.plan, next.columns[i],
-                                   binding_.columns[i].type.oid, "UNION"));
+        TRY(convert_unknown_column(context_, next, i, binding_.columns[i].type.oid, "UNION"));
     TRY(extend(next, before));
     return next;
 }

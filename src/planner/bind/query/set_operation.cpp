@@ -57,10 +57,11 @@ Result<SelectOutput> bind_set_operation(BindContext& context, const ast::SelectS
     return output;
 }
 
-Status convert_unknown_column(BindContext& context, LogicalOp& plan, OutputColumn& column, Oid type,
-                              std::string_view construct) {
+Status convert_unknown_column(BindContext& context, SelectOutput& side, std::size_t position,
+                              Oid type, std::string_view construct) {
+    OutputColumn& column = side.columns[position];
     if (column.type.oid != type_oid::kUnknown) return {};
-    LogicalOp* top = &plan;
+    LogicalOp* top = side.plan.get();
     while (top->kind != LogicalKind::kProject && !top->children.empty())
         top = top->children.back().get();
     if (top->kind != LogicalKind::kProject)
@@ -69,6 +70,9 @@ Status convert_unknown_column(BindContext& context, LogicalOp& plan, OutputColum
         if (item.column.id != column.id) continue;
         item.expr = TRY(context.coercer.coerce_to_common(std::move(item.expr), type, construct));
         item.column.type = column.type = item.expr->type;
+        // The definition must show the typed value, not the literal's text.
+        if (side.record && position < side.record->targets.size())
+            const_cast<QueryRecord&>(*side.record).targets[position].expr = item.expr->clone();
     }
     return {};
 }
@@ -94,8 +98,8 @@ Result<SelectOutput> combine_set_operation(BindContext& context, const ast::Sele
         if (i < select.right->targets.size()) b->location = select.right->targets[i].location;
         const Expr* both[] = {a.get(), b.get()};
         Oid type = TRY(context.coercer.common_type(both, name));
-        TRY(convert_unknown_column(context, *left.plan, left.columns[i], type, name));
-        TRY(convert_unknown_column(context, *right.plan, right.columns[i], type, name));
+        TRY(convert_unknown_column(context, left, i, type, name));
+        TRY(convert_unknown_column(context, right, i, type, name));
         if (!select.all || select.set_operation != ast::SetOperation::kUnion)
             TRY(check_comparable_type(type, b->location));
         types.push_back({type, left.columns[i].type == right.columns[i].type

@@ -4,6 +4,7 @@
 #include "catalog/tree_codec.h"
 #include "planner/bind/argument_names.h"
 #include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
 #include "planner/bind/rule_binder.h"
 #include "planner/bind/statement.h"
 #include "planner/bind/stored/display_form.h"
@@ -64,6 +65,23 @@ Result<StoredTree> define_statement_tree(BoundTree tree, const ast::Statement& s
                        });
 }
 
+/// The fields of an interval type decide how a literal is read: '2' is two days for INTERVAL DAY.
+Status note_interval_literal(BoundTree& tree, const ast::Expr& syntax, Type target,
+                             BindEnvironment& environment) {
+    const auto* literal = syntax.try_as<ast::Constant>();
+    if (target.oid != type_oid::kInterval || !literal ||
+        literal->type != ast::Constant::Type::kString)
+        return {};
+    ParameterTypes parameters({}, false);
+    BindContext context(environment, parameters);
+    const ExprPtr value = TRY(context.coercer.coerce(
+        TRY(bind_expr(context, syntax, context.new_scope(), ExprPlace::kDefault)), target,
+        CastContext::kAssignment));
+    const auto recording = context.symbols.record(tree);
+    context.symbols.note_constant(literal->text, {target.oid}, value->value());
+    return {};
+}
+
 BoundTree tree_of_rule(BoundTree::Kind kind, const RuleDescriptor& rule) {
     BoundTree tree{.kind = kind};
     if (rule.event != TriggerDescriptor::kInsert) tree.parameters.push_back({"old"});
@@ -75,8 +93,9 @@ BoundTree tree_of_rule(BoundTree::Kind kind, const RuleDescriptor& rule) {
 
 Result<StoredTree> define_expression(const ast::Expr& syntax, BoundTree::Kind kind,
                                      const RelationDescriptor* table, BindEnvironment environment,
-                                     Oid target) {
-    BoundTree tree{.kind = kind, .label = table ? table->name : "", .target = target};
+                                     Type target) {
+    BoundTree tree{.kind = kind, .label = table ? table->name : "", .target = target.oid};
+    TRY(note_interval_literal(tree, syntax, target, environment));
     if (kind == BoundTree::Kind::kTriggerCondition) tree.parameters = {{"old"}, {"new"}};
     return define_expression_tree(std::move(tree), syntax, table, environment);
 }

@@ -13,7 +13,7 @@ namespace aerolith {
 /// the value is assigned to, if any. Not for the conditions of rules.
 Result<StoredTree> define_expression(const ast::Expr& syntax, BoundTree::Kind kind,
                                      const RelationDescriptor* table, BindEnvironment environment,
-                                     Oid target = kInvalidOid);
+                                     Type target = {});
 
 /// For a view or materialized view.
 Result<StoredTree> define_query(const ast::SelectStatement& syntax, BindEnvironment environment);
