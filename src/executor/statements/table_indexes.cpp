@@ -7,6 +7,7 @@
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/table_builder.h"
 #include "planner/bind/binder.h"
+#include "planner/bind/expr/column_names.h"
 #include "planner/bind/resolve.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
@@ -17,13 +18,8 @@ namespace {
 /// What the part contributes to a generated name: its column, its function, or "expr".
 std::string index_part_name(const ast::IndexElement& element) {
     if (!element.expr) return std::string(element.column);
-    const ast::Expr* expr = element.expr;
-    while (const auto* cast = expr->try_as<ast::TypeCast>()) expr = cast->operand;
-    if (const auto* call = expr->try_as<ast::FunctionCall>()) return std::string(call->name.base());
-    if (const auto* column = expr->try_as<ast::ColumnRef>())
-        return std::string(column->parts.back());
-    if (expr->is<ast::CoalesceExpr>()) return "coalesce";
-    return "expr";
+    const std::string name = column_name_of(*element.expr);
+    return name == "?column?" ? "expr" : name;
 }
 
 /// The size of GiST's signatures, of which an ordered index has none, is all that there is.

@@ -335,7 +335,7 @@ Status check_stored_values(const TypeDescriptor& domain, StatementContext& conte
                 quoted_name(context.catalog().schema(relation->schema)->name) + "." +
                 quoted_name(relation->name);
             const std::string name = quoted_name(column.name);
-            std::string broken = domain.not_null ? name + " IS NULL" : "false";
+            std::string broken = domain.not_null ? name + " IS NOT DISTINCT FROM NULL" : "false";
             for (const DomainCheck& check : domain.checks)
                 broken +=
                     fmt::format(" OR (SELECT NOT ({}) FROM (SELECT x.{}::{} AS value) v)",

@@ -15,6 +15,7 @@
 #include "planner/bind/query/current_of.h"
 #include "planner/bind/resolve.h"
 #include "runtime/stack_depth.h"
+#include "types/own/own_types.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -84,8 +85,20 @@ Result<ExprPtr> bind_null_test(BindContext& context, const ast::NullTest& test, 
         TRY(bind_expr(context, *test.operand, scope, place)))));
     if (child.front()->kind == ExprKind::kRow && !context.recorder.is_on())
         return bind_row_null_test(std::move(child.front()), test.negated, test.location);
-    return make_expr(test.negated ? ExprKind::kIsNotNull : ExprKind::kIsNull, {type_oid::kBool},
-                     std::move(child), test.location);
+    const ExprKind kind = test.negated ? ExprKind::kIsNotNull : ExprKind::kIsNull;
+    const std::vector<RowField> fields =
+        context.row_types.fields_of_type(base_type(child.front()->type).oid);
+    if (fields.empty() || context.recorder.is_on())
+        return make_expr(kind, {type_oid::kBool}, std::move(child), test.location);
+    // The test of a composite value applies to each field.
+    Let let;
+    const ExprPtr row = let.share(std::move(child.front()));
+    std::vector<ExprPtr> tests;
+    for (std::size_t i = 0; i < fields.size(); ++i) {
+        tests.push_back(make_expr(kind, {type_oid::kBool}, {}, test.location));
+        tests.back()->children.push_back(field_of(row->clone(), i, fields[i], test.location));
+    }
+    return std::move(let).around(conjunction(std::move(tests)));
 }
 
 Result<ExprPtr> bind_boolean_test(BindContext& context, const ast::BooleanTest& test,
