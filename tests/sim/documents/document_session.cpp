@@ -64,7 +64,7 @@ RelationPtr document_table(Oid key_type) {
     index.oid = index.storage = 20002;
     index.method = "gin";
     index.options = {"gin_pending_list_limit=4"};
-    index.columns = {{2, "", {type_oid::kJsonb}}};
+    index.columns = {{2, nullptr, {type_oid::kJsonb}}};
     return table;
 }
 
