@@ -318,7 +318,14 @@ void ApplyBatch::drop_span(const KeySpan& span) {
 }
 
 void ApplyBatch::erase_span(const KeySpan& span) {
-    put_gathered();
+    if (several_) {
+        // The other versions stay pending: a later transaction of the batch may supersede them.
+        const auto is_erased = [&](const auto& entry) { return span.contains(entry.first); };
+        boost::unordered::erase_if(pending_, is_erased);
+        std::erase_if(superseded_, is_erased);
+    } else {
+        put_gathered();
+    }
     batch_->erase_range(Family::kRows, span.start, span.end);
     batch_->erase_range(Family::kHistory, span.start, span.end);
     dropped_.push_back(span);

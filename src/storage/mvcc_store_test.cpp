@@ -262,6 +262,22 @@ TEST_CASE("rows that are loaded are durable behind the log and all that came bef
     std::filesystem::remove_all(path);
 }
 
+TEST_CASE("a drop between two transactions of a batch loses no version of another index") {
+    MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
+    ApplyBatch batch(store, true);
+    batch.write(WriteEffect::kInsertNew, "aaaa1", "first", {1}).value();
+    batch.write(WriteEffect::kInsertNew, "bbbb1", "dropped", {1}).value();
+    batch.drop_prefix("bbbb");
+    batch.write(WriteEffect::kReplaceKeepingKeys, "aaaa1", "second", {2}).value();
+    REQUIRE(batch.commit().ok());
+    RowBuffer row;
+    REQUIRE(store.get("aaaa1", {1}, row).value());
+    CHECK(row.view() == "first");
+    REQUIRE(store.get("aaaa1", {2}, row).value());
+    CHECK(row.view() == "second");
+    CHECK_FALSE(store.get("bbbb1", {2}, row).value());
+}
+
 TEST_CASE("MVCC over a map agrees with a naive model") {
     for (std::uint64_t seed = 1; seed <= 3; ++seed) {
         run_model(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()), seed);
