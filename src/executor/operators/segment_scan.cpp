@@ -195,10 +195,14 @@ bool SegmentScan::reads_batch() {
 Result<BatchSource::Batch> SegmentScan::decode_batch(Chunk& chunk) {
     chunk = {undecoded_, batch_.size()};
     has_roots_ = false;
-    TRY(narrow(chunk));
+    Status narrowed = narrow(chunk);
+    // Predicate::push() raises a data exception only if the consumer reaches its row.
+    if (!narrowed.ok() && !RowPace::is_data_exception(narrowed.error()))
+        return narrowed.take_error();
     for (std::uint32_t slot = 0; slot < undecoded_.size() && chunk.size > 0; ++slot)
         decode(slot, chunk);
-    return filter_.is_volatile() || has_roots_ ? Batch::kUnchecked : Batch::kMatching;
+    return filter_.is_volatile() || has_roots_ || !narrowed.ok() ? Batch::kUnchecked
+                                                                 : Batch::kMatching;
 }
 
 Result<BatchSource::Batch> SegmentScan::next(Chunk& chunk) {

@@ -37,13 +37,16 @@ std::set<Oid> callers_of(Oid function, const Catalog& catalog) {
     for (std::vector<Oid> pending{function}; !pending.empty();) {
         const std::set<Oid> callee{pending.back()};
         const RoutinePtr routine = catalog.routines().find(pending.back());
+        const auto called_operator = catalog.operators().find(pending.back());
         pending.pop_back();
         for (const auto& [oid, other] : catalog.routines()) {
             const FunctionDescriptor& caller = other->descriptor;
-            const bool calls = (routine && may_call(caller, routine->descriptor)) ||
-                               std::ranges::any_of(caller.trees(), [&](const StoredTree& tree) {
-                                   return uses_any(tree, callee);
-                               });
+            const bool calls =
+                (routine && may_call(caller, routine->descriptor)) ||
+                (called_operator &&
+                 caller.body.find(called_operator->descriptor.name) != std::string::npos) ||
+                std::ranges::any_of(caller.trees(),
+                                    [&](const StoredTree& tree) { return uses_any(tree, callee); });
             if (calls && found.insert(oid).second) pending.push_back(oid);
         }
         for (const auto& [oid, op] : catalog.operators())
