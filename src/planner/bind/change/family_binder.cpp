@@ -4,6 +4,7 @@
 #include "catalog/partitions.h"
 #include "catalog/system_columns.h"
 #include "planner/bind/change/row_checks.h"
+#include "planner/bind/change/shared_subqueries.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/change/update_delete.h"
 #include "planner/bind/context/bind_context.h"
@@ -240,6 +241,8 @@ Result<BoundStatement> FamilyBinder::bind_change(const ast::Statement& statement
                                                   ? std::vector<RelationPtr>()
                                                   : descendants(*parent);
     if (children.empty()) return bound;
+    SharedSubqueries subqueries(context_);
+    subqueries.share(first);
     TRY(check_supported(statement, first));
     context_.rules->keep_actions();
     const RelationPtr root = root_of(first);
@@ -249,6 +252,7 @@ Result<BoundStatement> FamilyBinder::bind_change(const ast::Statement& statement
     auto all = std::make_unique<LogicalSetOperation>();
     all->all = true;
     const auto add = [&](BoundStatement& part) -> LogicalModify& {
+        subqueries.share(*part.plan);
         static_cast<LogicalModify&>(*part.plan).root = root;
         std::vector<ColumnId>& columns = all->inputs.emplace_back();
         for (const ResultField& field : part.fields) columns.push_back(field.id);
@@ -274,7 +278,7 @@ Result<BoundStatement> FamilyBinder::bind_change(const ast::Statement& statement
     }
     for (ResultField& field : bound.fields)
         field.id = all->columns.emplace_back(context_.new_output(field.name, field.type)).id;
-    bound.plan = std::move(all);
+    bound.plan = std::move(subqueries).around(std::move(all));
     return bound;
 }
 

@@ -1,0 +1,31 @@
+#pragma once
+
+#include <map>
+#include <vector>
+
+#include "planner/logical/operators.h"
+
+namespace aerolith {
+
+class BindContext;
+
+/// A change of a table with children is bound once for each table. This class turns its volatile or
+/// locking subqueries into WITH queries, so that all tables see the result of one evaluation.
+class SharedSubqueries {
+  public:
+    explicit SharedSubqueries(BindContext& context) : context_(context) {}
+
+    /// Replaces such subqueries in the change of one table. Leaves alone those that have no position
+    /// in the statement's text, because they cannot be matched between the tables.
+    void share(LogicalOp& change);
+    /// Returns `plan` below the definitions of the WITH queries.
+    LogicalPtr around(LogicalPtr plan) &&;
+
+  private:
+    void share(Expr& subquery);
+
+    BindContext& context_;
+    std::map<int, std::unique_ptr<LogicalCte>> by_location_;
+};
+
+}  // namespace aerolith
