@@ -1,7 +1,7 @@
 #!/bin/bash
-# A rule or a SQL-standard function body stores an enum literal as the label's OID, so its printed definition follows
+# A SQL-standard function body stores an enum literal as the label's OID, so its printed definition follows
 # ALTER TYPE ... RENAME VALUE. The literal in the select list of INSERT ... SELECT is the exception: the statement runs
-# with the renamed label, but its definition still shows the old one, so a dump of the database does not restore.
+# with the renamed label, but its definition still shows the old one.
 # Seen with conda-forge's postgresql 18.6 (needs micromamba), and with Debian's 15.20:
 #   by_values = "VALUES ('new'::mood)"
 #   by_select = "SELECT 'old'"

@@ -9,7 +9,7 @@ Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
     for (auto& known : indexes_) {
         if (known->oid == index.oid) return known.get();
     }
-    // All names are qualified in them.
+    // Stored trees resolve no names, so the search path is empty.
     static const Catalog nothing;
     Parser parser;
     BindEnvironment environment{
