@@ -44,10 +44,18 @@ Status add_using_alias(const ast::JoinRef& ref, const std::vector<Scope::Visible
 /// What a column of USING is above the join.
 Result<ExprPtr> merged_value(BindContext& context, JoinKind kind, ExprPtr left, ExprPtr right,
                              std::string_view name) {
-    if (kind != JoinKind::kFull)
-        return kind == JoinKind::kRight ? std::move(right) : std::move(left);
     const Expr* both[] = {left.get(), right.get()};
     Oid type = TRY(context.coercer.common_type(both, "JOIN/USING"));
+    if (kind != JoinKind::kFull) {
+        // An inner join takes the side that needs no cast.
+        const bool takes_right =
+            kind == JoinKind::kRight ||
+            (kind == JoinKind::kInner && left->type.oid != type && right->type.oid == type);
+        ExprPtr side = std::move(takes_right ? right : left);
+        if (side->type.oid == type) return side;
+        return context.recorder.verbatim(
+            TRY(context.coercer.coerce_to_common(std::move(side), type, "JOIN/USING")), name);
+    }
     std::vector<ExprPtr> pair;
     pair.push_back(TRY(context.coercer.coerce_to_common(std::move(left), type, "JOIN/USING")));
     pair.push_back(TRY(context.coercer.coerce_to_common(std::move(right), type, "JOIN/USING")));
