@@ -1,7 +1,7 @@
 #include "session/cursor_run.h"
 
-#include "common/scoped_value.h"
 #include "common/metered.h"
+#include "common/scoped_value.h"
 #include "runtime/fiber.h"
 
 namespace aerolith {
@@ -56,6 +56,7 @@ Status CursorRun::resume() {
         Shared& shared;
     };
     const ScopedValue<std::optional<Snapshot>> innermost(frame_.snapshot, snapshot_);
+    const ScopedValue running(is_running_, true);
     if (!shared_->started) {
         shared_->started = true;
         Fiber::start(*shared_->executor, [shared = shared_] {
@@ -75,7 +76,7 @@ Status CursorRun::resume() {
 }
 
 Result<Chunk> CursorRun::fetch(std::uint64_t max_rows) {
-    if (failed_)
+    if (failed_ || is_running_)
         return error(SqlState::kObjectNotInPrerequisiteState, "portal \"{}\" cannot be run", name_);
     if (rest_at_ >= rest_.size) {
         if (shared_->finished) return Chunk{};

@@ -25,8 +25,11 @@ class CursorRun {
     CursorRun(const CursorRun&) = delete;
     CursorRun& operator=(const CursorRun&) = delete;
 
-    /// Up to max_rows rows; an empty chunk is the end. 55000 once the plan has failed.
+    /// Up to max_rows rows; an empty chunk is the end. Fails with 55000 once the plan has
+    /// failed, and if the plan itself calls it.
     Result<Chunk> fetch(std::uint64_t max_rows);
+    /// Returns whether a fetch() is under way, in which case the caller is a part of the plan.
+    bool is_running() const { return is_running_; }
 
   private:
     struct Shared;
@@ -35,7 +38,7 @@ class CursorRun {
     std::string name_;  // of the portal, for messages
     StatementFrame& frame_;
     const Snapshot snapshot_;
-    bool failed_ = false;
+    bool failed_ = false, is_running_ = false;
     Chunk rest_;
     std::size_t rest_at_ = 0;
 };

@@ -53,7 +53,9 @@ class CteOperator final : public Operator {
             return rows.get();
         }
 
-        Status stream(PushTarget& target, EvalContext&) override { return op.definition_->run(target); }
+        Status stream(PushTarget& target, EvalContext&) override {
+            return op.definition_->run(target);
+        }
 
         CteOperator& op;
         std::unique_ptr<RowSpool> rows;
@@ -83,8 +85,11 @@ class CteScanOperator final : public Operator {
             const std::vector<std::uint32_t>& slots;
             PushTarget& target;
         } output(node_.output, target);
-        if (node_.is_only_reader) return context_.ctes.at(node_.cte)->stream(output, context_.eval);
-        const RowSpool* rows = TRY(context_.ctes.at(node_.cte)->all());
+        const auto source = context_.ctes.find(node_.cte);
+        // A cursor can outlive its trigger, so it does not get the trigger's rows.
+        if (source == context_.ctes.end()) return not_supported("a cursor over a transition table");
+        if (node_.is_only_reader) return source->second->stream(output, context_.eval);
+        const RowSpool* rows = TRY(source->second->all());
         TRY(rows->read(output, context_.eval));
         return {};
     }

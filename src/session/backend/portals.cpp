@@ -1,6 +1,13 @@
 #include "session/backend/portals.h"
 
 namespace aerolith {
+namespace {
+
+bool is_running(const Portal& portal) {
+    return portal.run && portal.run->is_running();
+}
+
+}  // namespace
 
 Result<PreparedPtr> PreparedStatements::find(std::string_view name) const {
     if (const auto found = statements_.find(name); found != statements_.end()) return found->second;
@@ -31,8 +38,17 @@ void Portals::close(std::string_view name) {
     if (const auto found = portals_.find(name); found != portals_.end()) portals_.erase(found);
 }
 
+Status Portals::close_cursor(std::string_view name) {
+    if (is_running(*TRY(find(name))))
+        return error(SqlState::kInvalidCursorState, "cannot drop active portal \"{}\"", name);
+    close(name);
+    return {};
+}
+
 void Portals::close_cursors() {
-    std::erase_if(portals_, [](const auto& entry) { return entry.second->is_cursor; });
+    std::erase_if(portals_, [](const auto& entry) {
+        return entry.second->is_cursor && !is_running(*entry.second);
+    });
 }
 
 void Portals::close_after(std::uint64_t number) {

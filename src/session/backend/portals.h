@@ -39,7 +39,9 @@ class Portals {
     std::string new_name() { return fmt::format("<unnamed portal {}>", ++unnamed_); }
 
     void close(std::string_view name);
-    /// CLOSE ALL
+    /// CLOSE. Fails with 34000 if there is no such cursor, and with 24000 if its own query is the caller.
+    Status close_cursor(std::string_view name);
+    /// CLOSE ALL, which leaves a cursor whose query is the caller.
     void close_cursors();
     /// Of the last one that was added.
     std::uint64_t last_number() const { return last_number_; }

@@ -268,9 +268,7 @@ Result<Chunk> FunctionSql::fetch(const std::string& cursor, std::uint64_t rows) 
 
 Status FunctionSql::close(const std::string& cursor) {
     TRY(may_act());
-    TRY(session_.portals().find(cursor));
-    session_.portals().close(cursor);
-    return {};
+    return session_.portals().close_cursor(cursor);
 }
 
 Result<FunctionSql::Fetched> FunctionSql::move(const std::string& cursor, std::string_view verb,

@@ -119,14 +119,19 @@ Result<bool> run_portal(Portal& portal, std::uint64_t max_rows, Client& client, 
 }
 
 Status hold_cursors(Backend& backend) {
-    for (auto& [name, portal] : backend.portals().all()) {
-        if (!portal->holdable || portal->held) continue;
+    // The query of a cursor can declare and close others.
+    const auto is_waiting = [](const auto& entry) {
+        return entry.second->holdable && !entry.second->held;
+    };
+    for (;;) {
+        const auto next = std::ranges::find_if(backend.portals().all(), is_waiting);
+        if (next == backend.portals().all().end()) return {};
+        const PortalPtr portal = next->second;
         if (!portal->rows) portal->rows = backend.new_cursor_rows();
         if (portal->run) TRY(portal->rows->read_all(*portal->run));
         portal->run.reset();
         portal->held = true;
     }
-    return {};
 }
 
 }  // namespace aerolith

@@ -298,8 +298,7 @@ Result<std::string> execute_close(const ast::Statement& syntax, std::string_view
         session.portals().close_cursors();
         return std::string("CLOSE CURSOR ALL");
     }
-    TRY(session.portals().find(statement.name));
-    session.portals().close(statement.name);
+    TRY(session.portals().close_cursor(statement.name));
     return std::string("CLOSE CURSOR");
 }
 
