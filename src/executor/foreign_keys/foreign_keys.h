@@ -68,6 +68,9 @@ class InternalQueries {
     /// `outer`: of the statement that it stands in. It sees none of the transaction's writes.
     virtual Status run_past(const PastQuery& query, const ExecContext& outer,
                             PushTarget& target) = 0;
+    /// Calls `work`. Inside the action of a foreign key whose owner the caller cannot become, only
+    /// pg_catalog is searched meanwhile, so that the caller's functions cannot run as the owner.
+    virtual Status with_safe_search_path(const std::function<Status()>& work) = 0;
     /// Waits for who has claimed the key, until the end of the transaction.
     virtual Status claim(std::string_view key) = 0;
     /// What the statements run so far mean for foreign keys: settled behind what is settled now.

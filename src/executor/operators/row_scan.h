@@ -175,7 +175,8 @@ class RowScan final : public BatchSource {
     Error missing_row() const {
         return error(SqlState::kIndexCorrupted,
                      "index \"{}\" of table \"{}\" points to a missing row", scan_.index->name,
-                     scan_.table->name);
+                     scan_.table->name)
+            .hint("Rebuild the index with REINDEX.");
     }
 
     const PhysicalScan& scan_;

@@ -4,6 +4,15 @@
 #include "planner/physical/mobility.h"
 
 namespace aerolith {
+namespace {
+
+/// Returns whether the error is caused by a value, a name or a RAISE, and not by the transaction.
+bool is_error_of_expression(const Error& failure) {
+    constexpr std::string_view kClasses[] = {"22", "3F", "42", "P0"};
+    return std::ranges::count(kClasses, sqlstate_code(failure.state()).substr(0, 2)) > 0;
+}
+
+}  // namespace
 
 Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
     for (auto& known : indexes_) {
@@ -36,7 +45,10 @@ Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
     IndexExpressions bound = TRY(made->denial ? bind() : std::move(as_role));
     made->oid = index.oid;
     auto evaluator = [&](ExprPtr expr) {
-        rewrite(expr, [](ExprPtr& node) {
+        rewrite(expr, [&](ExprPtr& node) {
+            made->calls_routines |=
+                (node->kind == ExprKind::kFunction && node->call().function->routine) ||
+                (node->kind == ExprKind::kAnyAll && node->get<AnyAllCall>().comparison->routine);
             if (node->kind != ExprKind::kColumn) return;
             node->kind = ExprKind::kSlot;
             node->payload.emplace<ColumnId>(node->column() - 1);
@@ -67,16 +79,26 @@ Result<IndexKeys::Values> IndexKeys::compute(const IndexDescriptor& index, const
     if (prepared->denial && !is_deleted_) return prepared->denial->clone();
     Chunk one = rows;
     one.select(std::make_shared<Selection>(Selection{static_cast<std::uint32_t>(row)}));
-    for (const EvaluatorPtr& condition : prepared->predicate) {
-        Vector truth = TRY(condition->evaluate(one));
-        if (truth.is_null(0) || !truth.at(0).as<bool>()) {
-            out.included = false;
-            return out;
-        }
+    // The functions of a deleted row's key run only because this store has to find the entry.
+    Status evaluated = is_deleted_ && prepared->calls_routines && context_.internal
+                           ? context_.internal->with_safe_search_path(
+                                 [&] { return evaluate(*prepared, one, out); })
+                           : evaluate(*prepared, one, out);
+    if (evaluated.ok()) return out;
+    if (!(is_deleted_ || ignores_predicate_) || !is_error_of_expression(evaluated.error()))
+        return evaluated.take_error();
+    return Values{.included = false, .is_unknown = true};
+}
+
+Status IndexKeys::evaluate(const Index& index, const Chunk& row, Values& out) const {
+    for (std::size_t i = 0; out.included && !ignores_predicate_ && i < index.predicate.size();
+         ++i) {
+        const Vector truth = TRY(index.predicate[i]->evaluate(row));
+        out.included = !truth.is_null(0) && truth.at(0).as<bool>();
     }
-    for (const EvaluatorPtr& column : prepared->columns)
-        out.values.push_back(TRY(column->evaluate(one)).value(0));
-    return out;
+    for (std::size_t i = 0; out.included && i < index.columns.size(); ++i)
+        out.values.push_back(TRY(index.columns[i]->evaluate(row)).value(0));
+    return {};
 }
 
 }  // namespace aerolith

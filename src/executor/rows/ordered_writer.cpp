@@ -5,6 +5,18 @@
 
 namespace aerolith {
 
+OrderedWriter::OrderedWriter(const IndexedTable& table, const IndexDescriptor& index)
+    : table_(table),
+      index_(index),
+      claims_(table.format, table.context.transaction),
+      stale_(table, index) {
+    if (!table.context.catalog || !index.valid) return;
+    const Catalog& catalog = *table.context.catalog;
+    predicate_may_change_ = may_change_result(index.predicate, catalog);
+    for (const IndexColumn& column : index.columns)
+        key_may_change_ |= may_change_result(column.expression, catalog);
+}
+
 Error OrderedWriter::duplicate(const IndexedRow& row, const std::vector<Value>& computed) const {
     std::string names, values;
     std::size_t next = 0;
@@ -60,7 +72,7 @@ Error OrderedWriter::duplicate(const IndexedRow& row, const std::vector<Value>& 
 Result<OrderedWriter::Entry> OrderedWriter::entry_of(const IndexedRow* row) {
     if (!row) return Entry();
     IndexKeys::Values computed = TRY(table_.computed.compute(index_, row->rows, row->row));
-    if (!computed.included) return Entry();
+    if (!computed.included) return Entry{{}, {}, computed.is_unknown};
     return Entry{table_.format.index_entry(index_, row->rows, row->row, row->key, computed.values),
                  std::move(computed.values)};
 }
@@ -68,9 +80,22 @@ Result<OrderedWriter::Entry> OrderedWriter::entry_of(const IndexedRow* row) {
 /// Until an index is valid a row may have no entry in it yet, and its key may be another row's.
 /// REQUIRES: the row is locked.
 Result<bool> OrderedWriter::is_stored(const Entry& entry, std::string_view row_key) {
-    if (index_.valid) return true;
+    if (index_.valid && !key_may_change_ && !predicate_may_change_) return true;
     if (!TRY(table_.context.transaction.latest(entry.key, buffer_)).exists()) return false;
     return !entry.unique || TRY(table_.format.row_key_of(entry.key, buffer_.view())) == row_key;
+}
+
+/// Returns the entry that the row has in the index, which need not be the one computed for it now.
+Result<OrderedWriter::Entry> OrderedWriter::stored_entry(Entry computed, const IndexedRow& row) {
+    if (computed.key.empty() && !computed.is_unknown) {
+        if (!predicate_may_change_) return computed;
+        const auto unconditional = table_.computed.without_predicate();
+        computed = TRY(entry_of(&row));
+        return !computed.key.empty() && TRY(is_stored(computed, row.key)) ? computed : Entry();
+    }
+    if (!computed.is_unknown && TRY(is_stored(computed, row.key))) return computed;
+    if (!computed.is_unknown && !key_may_change_) return Entry();
+    return Entry{{TRY(stale_.find(row.key))}};
 }
 
 Status OrderedWriter::add(const Entry& entry, const IndexedRow& row) {
@@ -84,7 +109,9 @@ Status OrderedWriter::change(const IndexedRow* before, const IndexedRow* after) 
     Transaction& transaction = table_.context.transaction;
     Entry old = TRY(entry_of(before));
     const Entry fresh = TRY(entry_of(after));
-    if (!old.key.empty() && !TRY(is_stored(old, before->key))) old = {};
+    const bool stays = before && after && before->key == after->key && old.key == fresh.key &&
+                       old.value == fresh.value;
+    if (before && !(stays && index_.valid)) old = TRY(stored_entry(std::move(old), *before));
     if (old.key == fresh.key) {
         if (old.value == fresh.value) return {};
         return transaction.put(fresh.key, fresh.value, PutKind::kReplace);

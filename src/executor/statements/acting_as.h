@@ -33,6 +33,12 @@ class ActingAs {
     }
     ActingAs(const ActingAs&) = delete;
 
+    /// Replaces the caller's search path for the lifetime of this object.
+    Status use_safe_search_path() const {
+        TRY(context_.eval().set_setting("search_path", "pg_catalog, pg_temp", true));
+        return {};
+    }
+
   private:
     StatementContext& context_;
     const Oid before_;

@@ -3,6 +3,7 @@
 #include "catalog/inheritance.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "executor/statements/acting_as.h"
+#include "executor/statements/authorize.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/extension.h"
 #include "executor/statements/names.h"
@@ -374,7 +375,10 @@ Status DropPlan::execute_parts() {
         const std::vector<RawStatement> parsed = TRY(Parser().parse(item.removal));
         const ast::Statement& statement = *parsed[0].statement;
         // CASCADE needs no right to what it takes along.
-        const ActingAs owner(item.relation ? item.relation->owner : item.owner, context_);
+        const Oid role = item.relation ? item.relation->owner : item.owner;
+        const bool is_trusted = authority_of(context_).owns(context_.current_role(), role);
+        const ActingAs owner(role, context_);
+        if (!is_trusted) TRY(owner.use_safe_search_path());
         TRY(find_utility(statement.kind)(statement, context_));
     }
     for (const Item& item : items_)

@@ -1,6 +1,7 @@
 #include "session/backend/constraint_queries.h"
 
 #include "executor/statements/acting_as.h"
+#include "executor/statements/authorize.h"
 #include "executor/statements/referencing.h"
 #include "executor/statements/stored_expressions.h"
 #include "executor/triggers/row_triggers.h"
@@ -212,6 +213,14 @@ Status ConstraintQueries::settle_deferred(bool all) {
     }));
     if (backend_.transaction_state().savepoint_depth() == 0) deferred_.forget_settled();
     return {};
+}
+
+Status ConstraintQueries::with_safe_search_path(const std::function<Status()>& work) {
+    const Oid caller = backend_.roles().viewer(), owner = backend_.current_role();
+    if (caller == kInvalidOid || authority_of(backend_).owns(caller, owner)) return work();
+    const ActingAs restricted(owner, backend_);
+    TRY(restricted.use_safe_search_path());
+    return work();
 }
 
 Status ConstraintQueries::claim(std::string_view key) {

@@ -31,6 +31,7 @@ class ConstraintQueries final : public InternalQueries {
     Status run_past(const PastQuery& query, const ExecContext& outer, PushTarget& target) override;
     bool is_deferred(const ConstraintDescriptor& constraint) override;
     Result<bool> hold(ForeignKeyUse& use) override;
+    Status with_safe_search_path(const std::function<Status()>& work) override;
     Status claim(std::string_view key) override;
     bool may_show(Oid relation, std::span<const std::int16_t> columns) override;
     std::vector<ForeignKeyEvent> take_events() override;

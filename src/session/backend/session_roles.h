@@ -36,6 +36,8 @@ class SessionRoles {
     [[nodiscard]] ScopedValue<Oid> keep_as_viewer() {
         return {viewer_, viewer_ != kInvalidOid ? viewer_ : process_.role};
     }
+    /// Returns the role that keep_as_viewer() has kept, or kInvalidOid.
+    Oid viewer() const { return viewer_; }
 
   private:
     Result<Oid> role_named(const std::string& name);
