@@ -4,6 +4,7 @@
 #include "catalog/value_bytes.h"
 #include "executor/expression/evaluator.h"
 #include "executor/statements/acting_as.h"
+#include "executor/statements/key_value.h"
 #include "executor/statements/parents.h"
 #include "executor/statements/stored_expressions.h"
 #include "planner/bind/binder.h"
@@ -77,8 +78,8 @@ class BoundReader {
                          column.number ? parent_.column(column.number).name
                                        : TRY(print_key(column, parent_, portable_sql(context_))))
                 .at(syntax.location);
-        expr = TRY(binder.coercer().coerce(std::move(expr), column.type, CastContext::kAssignment));
-        const Value value = TRY(evaluate_scalar(*expr, *context_.make_exec_context()));
+        const Value value = TRY(
+            evaluate_key_value(std::move(expr), column.type, parent_, binder.coercer(), context_));
         if (value.is_null()) return BoundValue{Kind::kNull};
         return BoundValue{Kind::kValue, value_bytes(value)};
     }

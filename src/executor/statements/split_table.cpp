@@ -1,4 +1,5 @@
 #include "executor/rows/table_format.h"
+#include "executor/statements/key_value.h"
 #include "executor/statements/sharding.h"
 #include "executor/statements/slot_ranges.h"
 #include "executor/statements/table_alteration.h"
@@ -73,7 +74,6 @@ Result<std::string> TableAlteration::boundary(const ast::ExprList& values) {
         return Error(SqlState::kSyntaxError, "there are more values than key columns")
             .at(values[table_->key_columns.size()]->location);
     BindEnvironment environment = context_.bind_environment();
-    std::unique_ptr<ExecContext> exec = context_.make_exec_context();
     std::string key = index_prefix(table_->storage);
     for (std::size_t i = 0; i < values.size(); ++i) {
         const auto number = static_cast<std::size_t>(table_->key_columns[i]);
@@ -88,9 +88,8 @@ Result<std::string> TableAlteration::boundary(const ast::ExprList& values) {
                          "column \"{}\" is of type {} but expression is of type {}", column.name,
                          format_type({column.type.oid}), format_type({value->type.oid}))
                 .at(values[i]->location);
-        value =
-            TRY(binder.coercer().coerce(std::move(value), column.type, CastContext::kAssignment));
-        const Value result = TRY(evaluate_scalar(*value, *exec));
+        const Value result = TRY(
+            evaluate_key_value(std::move(value), column.type, *table_, binder.coercer(), context_));
         if (result.is_null())
             return error(SqlState::kNullValueNotAllowed, "column \"{}\" is never null", column.name)
                 .at(values[i]->location);

@@ -1,5 +1,6 @@
 #include "catalog/partitions.h"
 #include "executor/rows/table_writer.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/names.h"
 #include "session/backend/backend.h"
 #include "session/revival/table_script.h"
@@ -49,6 +50,9 @@ class Revival {
         script_ = TRY(write_table_script(past_, session_));
         // No ALTER TABLE commits on its way.
         const ScopedValue frame(session_.frame(), StatementFrame{.is_in_string = true});
+        // The script has no schema for built-in objects, so no other schema may be searched.
+        const ActingAs caller(session_.current_role(), session_);
+        TRY(caller.use_safe_search_path());
         for (const TableScript::Step& step : script_.before_rows) TRY(take(step));
         // Before anything of theirs is evaluated.
         for (const RelationPtr& sequence : sequences_) TRY(give_back(*sequence));

@@ -11,6 +11,7 @@
 #include "session/catalog_functions/definitions.h"
 #include "session/catalog_functions/programs.h"
 #include "session/catalog_functions/stored_text.h"
+#include "session/revival/namesakes.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -91,14 +92,36 @@ class ScriptWriter {
         else
             script_.after_rows.push_back({{}, std::move(part), sql.error().message()});
     }
+    /// Returns `sql`, or an error if it would now refer to objects of another role.
+    Result<std::string> checked(Result<std::string> sql, const std::vector<StoredTree>& trees,
+                                Oid object = kInvalidOid) const {
+        for (const StoredTree& tree : trees) TRY(check_namesakes(tree, past_, now_));
+        TRY(check_namesakes(object, past_, now_));
+        return sql;
+    }
+    Result<std::string> expression_sql(const StoredTree& tree,
+                                       const RelationDescriptor& table) const {
+        return checked(shown_expression(session_, tree, &table), {tree});
+    }
+    static std::vector<StoredTree> trees_in(std::span<const IndexColumn> key,
+                                            StoredTree predicate = {}) {
+        std::vector<StoredTree> trees{std::move(predicate)};
+        for (const IndexColumn& column : key) trees.push_back(column.expression);
+        return trees;
+    }
     static std::string part_of(const RelationDescriptor& table, std::string_view kind,
                                std::string_view name) {
         return fmt::format("{} \"{}\" of table \"{}\"", kind, name, table.name);
     }
     Result<std::string> constraint_sql(const RelationDescriptor& table,
                                        const ConstraintDescriptor& constraint) const {
+        const IndexDescriptor* index =
+            constraint.kind == 'x' ? table.find_index(constraint.index) : nullptr;
         return fmt::format("CONSTRAINT {} {}", quoted_name(constraint.name),
-                           TRY(constraint_definition(session_, table, constraint, false)));
+                           TRY(checked(constraint_definition(session_, table, constraint, false),
+                                       index ? trees_in(index->columns, index->predicate)
+                                             : std::vector{constraint.check},
+                                       constraint.referenced_table)));
     }
     /// A copy beside the table does not become a part of the table's parent.
     bool returns_to(Oid parent, const RelationDescriptor& table) const {
@@ -113,8 +136,8 @@ class ScriptWriter {
                                                  : CatalogNames{now_, {}}.type(column.type));
         if (!column.collation.empty()) sql += " COLLATE " + quoted_name(column.collation);
         if (column.generated)
-            sql += " GENERATED ALWAYS AS (" +
-                   TRY(shown_expression(session_, column.default_value, &table)) + ") STORED";
+            sql += " GENERATED ALWAYS AS (" + TRY(expression_sql(column.default_value, table)) +
+                   ") STORED";
         return column.not_null ? sql + " NOT NULL" : sql;
     }
 
@@ -127,7 +150,8 @@ class ScriptWriter {
         std::string sql =
             fmt::format("CREATE TABLE {} ({})", name_of(table.oid), fmt::join(elements, ", "));
         if (table.partition_key)
-            sql += " PARTITION BY " + TRY(partition_key_definition(session_, table));
+            sql += " PARTITION BY " + TRY(checked(partition_key_definition(session_, table),
+                                                  trees_in(table.partition_key->columns)));
         const Oid other = table.sharding.colocated_with;
         if (!past_.is_of_this_cluster || !now_.relation(other))
             table.sharding.colocated_with = kInvalidOid;
@@ -159,7 +183,7 @@ class ScriptWriter {
     Result<std::string> default_sql(const RelationDescriptor& table,
                                     const ColumnDescriptor& column) const {
         return fmt::format("{} ALTER {} SET DEFAULT {}", alter(table), quoted_name(column.name),
-                           TRY(shown_expression(session_, column.default_value, &table)));
+                           TRY(expression_sql(column.default_value, table)));
     }
 
     void add_own_parts(const RelationDescriptor& table) {
@@ -171,7 +195,8 @@ class ScriptWriter {
             if (constraint.kind != 'p' && constraint.kind != 'f') add_constraint(table, constraint);
         for (const IndexDescriptor& index : table.indexes)
             if (index.constraint == kInvalidOid && index.valid)
-                add(index_definition(session_, table, index, false),
+                add(checked(index_definition(session_, table, index, false),
+                            trees_in(index.columns, index.predicate)),
                     part_of(table, "index", index.name));
     }
 
@@ -184,10 +209,11 @@ class ScriptWriter {
     void join_parents(const RelationDescriptor& table) {
         for (const Oid parent : table.parents) {
             if (!returns_to(parent, table)) continue;
-            add(table.partition_bound
-                    ? fmt::format("ALTER TABLE {} ATTACH PARTITION {} {}", name_of(parent),
-                                  name_of(table.oid), bound_text(table, named_))
-                    : fmt::format("{} INHERIT {}", alter(table), name_of(parent)),
+            add(checked(table.partition_bound
+                            ? fmt::format("ALTER TABLE {} ATTACH PARTITION {} {}", name_of(parent),
+                                          name_of(table.oid), bound_text(table, named_))
+                            : fmt::format("{} INHERIT {}", alter(table), name_of(parent)),
+                        {}, parent),
                 past_.has(parent) ? "" : part_of(table, "parent", named_.relation(parent)->name));
         }
     }
@@ -200,10 +226,13 @@ class ScriptWriter {
                 add_constraint(table, constraint);
         for (const TriggerDescriptor& trigger : table.triggers)
             if (!(trigger.parent && is_attached))
-                add(trigger_definition(session_, table, trigger, false),
+                add(checked(trigger_definition(session_, table, trigger, false), {trigger.when},
+                            trigger.function),
                     part_of(table, "trigger", trigger.name));
         for (const RuleDescriptor& rule : table.rules)
-            add(rule_definition(session_, table, rule, false), part_of(table, "rule", rule.name));
+            add(checked(checked(rule_definition(session_, table, rule, false), rule.actions),
+                        {rule.condition}),
+                part_of(table, "rule", rule.name));
         if (Result<std::string> policies = policies_sql(table);
             !policies.ok() || !policies->empty())
             add(std::move(policies), fmt::format("every policy of table \"{}\"", table.name));
@@ -231,10 +260,9 @@ class ScriptWriter {
             fmt::format("CREATE POLICY {} ON {} AS {} FOR {} TO {}", quoted_name(policy.name),
                         name_of(table.oid), policy.permissive ? "PERMISSIVE" : "RESTRICTIVE",
                         kCommands[kLetters.find(policy.command)], fmt::join(roles, ", "));
-        if (policy.visible)
-            sql += " USING (" + TRY(shown_expression(session_, policy.visible, &table)) + ")";
+        if (policy.visible) sql += " USING (" + TRY(expression_sql(policy.visible, table)) + ")";
         if (policy.writable)
-            sql += " WITH CHECK (" + TRY(shown_expression(session_, policy.writable, &table)) + ")";
+            sql += " WITH CHECK (" + TRY(expression_sql(policy.writable, table)) + ")";
         return sql + ";";
     }
 
