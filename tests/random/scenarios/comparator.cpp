@@ -123,6 +123,10 @@ ScenarioOutcome ScenarioComparator::compare(const ScenarioStatement& statement,
         outcome.diverged = had_effect;
     } else if (ours.sqlstate == "42501" && theirs.ok() && is_planned_away(statement)) {
         outcome.verdict = Verdict::kSkipped;
+    } else if (theirs.sqlstate == "42P17" && ours.ok() && has_rules_and_policies()) {
+        // PostgreSQL also expands the policies of a rule's OLD and NEW, which it never applies.
+        outcome.verdict = Verdict::kSkipped;
+        outcome.diverged = had_effect;
     } else if (ours.ok() != theirs.ok() || is_internal_error ||
                (compares_sqlstates_ && ours.sqlstate != theirs.sqlstate)) {
         outcome = difference(fmt::format("{}: ours: {}; PostgreSQL: {}", command,
@@ -158,6 +162,13 @@ bool ScenarioComparator::is_planned_away(const ScenarioStatement& statement) {
     const std::string explain = statement.sql.starts_with("EXPLAIN") ? "" : "EXPLAIN ";
     const Answer plan = theirs_.try_out(statement.role, explain + statement.sql);
     return printed_rows(plan).find("One-Time Filter: false") != std::string::npos;
+}
+
+bool ScenarioComparator::has_rules_and_policies() {
+    const Answer tables = theirs_.inspect(
+        "SELECT FROM pg_rewrite JOIN pg_policy ON polrelid = ev_class WHERE polqual::text ~ "
+        "'SUBLINK'");
+    return !tables.rows.empty();
 }
 
 std::optional<std::string> ScenarioComparator::find_leak(const ScenarioStatement& statement,
