@@ -221,7 +221,7 @@ class DescriptorMapper {
         VALUE(oid), VALUE(storage), VALUE(name), VALUE(unique), VALUE(primary);
         VALUE(nulls_not_distinct), VALUE(constraint), LIST(columns), LIST(included);
         VALUE(stores_included), TREE(predicate), LIST(options), VALUE(comment), VALUE(method);
-        VALUE(valid), VALUE(parent), VALUE(clustered);
+        VALUE(valid), VALUE(parent), VALUE(clustered), LIST(attribute_names);
     }
 
     void map(ConstraintDescriptor& d, catalog_proto::ConstraintDescriptor& m) {

@@ -52,8 +52,8 @@ MEMBERS(ColumnDescriptor, d.number, d.name, d.type, d.not_null, d.dropped, d.ide
 MEMBERS(IndexColumn, d.number, d.expression, d.type, d.descending, d.nulls_first, d.operator_class,
         d.collation)
 MEMBERS(IndexDescriptor, d.oid, d.storage, d.name, d.unique, d.primary, d.nulls_not_distinct,
-        d.constraint, d.columns, d.included, d.stores_included, d.predicate, d.options, d.comment,
-        d.method, d.valid, d.parent, d.clustered, not_stored)
+        d.constraint, d.columns, d.included, d.attribute_names, d.stores_included, d.predicate,
+        d.options, d.comment, d.method, d.valid, d.parent, d.clustered, not_stored)
 MEMBERS(ConstraintDescriptor, d.oid, d.name, d.kind, d.columns, d.check, d.index, d.no_inherit,
         d.validated, d.referenced_table, d.referenced_columns, d.match_type, d.on_update,
         d.on_delete, d.set_columns, d.deferrable, d.deferred, d.comment, d.is_local, d.parent,

@@ -137,6 +137,9 @@ struct IndexDescriptor {
     Oid constraint = kInvalidOid;  // of the constraint it enforces
     std::vector<IndexColumn> columns;
     std::vector<std::int16_t> included;
+    /// The names in pg_attribute of `columns` and `included`, which renaming a table's column does
+    /// not change. If empty, they are the present names; see index_attribute_names().
+    std::vector<std::string> attribute_names;
     /// Whether entries hold the values of `included`. False for a primary key, also during REINDEX.
     bool stores_included = false;
     StoredTree predicate;

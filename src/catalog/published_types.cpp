@@ -7,6 +7,7 @@
 #include "catalog/citext/citext.h"
 #include "catalog/hstore/hstore.h"
 #include "types/own/own_types.h"
+#include "types/text/collation.h"
 
 namespace aerolith {
 namespace {
@@ -31,7 +32,8 @@ bool same(const Known& left, const Known& right) {
 std::vector<RowTypeField> fields_of(const std::vector<ColumnDescriptor>& columns) {
     std::vector<RowTypeField> fields;
     for (const ColumnDescriptor& column : columns)
-        if (!column.dropped) fields.push_back({column.name, column.type});
+        if (!column.dropped)
+            fields.push_back({column.name, column.type, find_collation(column.collation)});
     return fields;
 }
 

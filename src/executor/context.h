@@ -109,6 +109,7 @@ struct ExecContext {
     /// In their place: the variables of the function that runs the statement.
     const std::vector<Value>* variables = nullptr;
     std::vector<Value> correlations;  // by index - kFirstCorrelation
+    Vector assigned_row;              // see FieldRef::sharing
     /// WITH queries that what runs may read.
     std::map<std::uint32_t, WithRows*> ctes;
     std::vector<PublishedFilter> filters;

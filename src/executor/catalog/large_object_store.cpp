@@ -77,6 +77,11 @@ Result<LargeObjectDescriptor> LargeObjectStore::lock(Oid object) {
 
 Result<Oid> LargeObjectStore::create(Oid object, StatementContext& statement) {
     TRY(require_existing_role(statement));
+    // CREATE DATABASE cannot copy it, so it would keep every role from using the template.
+    if (statement.database() == kTemplate1Database &&
+        !authority_of(statement).is_superuser(statement.current_role()))
+        return Error(SqlState::kInsufficientPrivilege,
+                     "permission denied to create a large object in database \"template1\"");
     const bool is_given = object != kInvalidOid;
     for (;;) {
         if (!is_given) object = TRY(statement.new_oid());

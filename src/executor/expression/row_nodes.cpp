@@ -40,11 +40,15 @@ class FieldNode final : public Evaluator {
   public:
     FieldNode(const Expr& expr, ExecContext& context)
         : position_(expr.get<FieldRef>().position),
+          sharing_(expr.get<FieldRef>().sharing),
           type_(expr.type),
-          row_(make_evaluator(*expr.children.front(), context)) {}
+          row_(make_evaluator(*expr.children.front(), context)),
+          context_(context) {}
 
     Result<Vector> evaluate(const Chunk& chunk) override {
-        Vector rows = TRY(row_->evaluate(chunk));
+        const Vector rows = sharing_ == FieldRef::Sharing::kReuses ? context_.assigned_row
+                                                                   : TRY(row_->evaluate(chunk));
+        if (sharing_ == FieldRef::Sharing::kKeeps) context_.assigned_row = rows;
         Vector out(type_, std::max<std::size_t>(1, chunk.size));
         for (std::size_t row = 0; row < chunk.size; ++row) {
             if (rows.is_null(row)) {
@@ -52,18 +56,22 @@ class FieldNode final : public Evaluator {
                 continue;
             }
             std::vector<RecordField> fields = read_record(rows.at(row).as<std::string_view>());
-            if (position_ >= fields.size() || fields[position_].is_null)
+            if (position_ >= fields.size() || fields[position_].is_null) {
                 out.set_null(row);
-            else
-                out.set(row, fields[position_].value);
+                continue;
+            }
+            TRY(check_field_type(fields[position_], type_.oid, position_));
+            out.set(row, fields[position_].value);
         }
         return out;
     }
 
   private:
     std::size_t position_;
+    FieldRef::Sharing sharing_;
     Type type_;
     EvaluatorPtr row_;
+    ExecContext& context_;
 };
 
 }  // namespace

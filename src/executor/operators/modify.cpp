@@ -69,13 +69,19 @@ Result<bool> ModifyBase::admit_update(std::string_view key, const Chunk& before,
     if (!router_) return admit_change(Change::kUpdate, key, command_, before, &after);
     TRY(check_untouched(key, command_, "updated"));
     TRY(checks_.check(RowCheck::Kind::kPolicyOfOldRow, Change::kUpdate, before));
-    if (triggers_.fires_before(Change::kUpdate) &&
-        !TRY(triggers_.before_row(Change::kUpdate, &before, &after)))
-        return false;
+    if (triggers_.fires_before(Change::kUpdate)) {
+        clear_generated(after);
+        if (!TRY(triggers_.before_row(Change::kUpdate, &before, &after))) return false;
+    }
     TRY(check_untouched(key, command_, "updated"));
     const bool stays = TRY(checks_.belong(after));
     TRY(stays ? check_rows(Change::kUpdate, after) : move_row(key, before, after, extra, target));
     return stays;
+}
+
+void ModifyBase::clear_generated(Chunk& rows) const {
+    for (const auto& [position, value] : modify_.generated)
+        rows.columns[position] = Vector::constant(Value::null(rows.columns[position].type()));
 }
 
 Status ModifyBase::move_row(std::string_view key, const Chunk& before, const Chunk& after,
@@ -94,8 +100,10 @@ Status ModifyBase::move_row(std::string_view key, const Chunk& before, const Chu
 
 Result<bool> ModifyBase::admit(Triggers::Operation operation, const Chunk* before, Chunk* after) {
     if (before) TRY(check_as_named(RowCheck::Kind::kPolicyOfOldRow, operation, *before));
-    if (triggers_.fires_before(operation) && !TRY(triggers_.before_row(operation, before, after)))
-        return false;
+    if (triggers_.fires_before(operation)) {
+        if (before && after) clear_generated(*after);
+        if (!TRY(triggers_.before_row(operation, before, after))) return false;
+    }
     if (after) TRY(check_rows(operation, *after));
     return true;
 }

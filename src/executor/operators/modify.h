@@ -49,6 +49,8 @@ class ModifyBase {
     /// inserted there, with RETURNING, and the answer is false.
     Result<bool> admit_update(std::string_view key, const Chunk& before, Chunk& after,
                               const Chunk* extra, PushTarget& target);
+    /// Sets the generated columns of proposed rows to NULL, which is what BEFORE triggers see.
+    void clear_generated(Chunk& rows) const;
     /// 27000 likewise. `change`: "updated", "deleted"
     Status check_untouched(std::string_view key, CommandId seen_at, std::string_view change);
     /// Behind it: notes what foreign keys and AFTER triggers are to be told at the statement's end.

@@ -103,6 +103,7 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
         const Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
         Result<Chunk> proposed = assigned(chunk, old_rows);
         if (!proposed.ok()) return std::size_t{0};  // it fails again in its turn
+        clear_generated(*proposed);
         const Chunk rows = triggers_.before_quietly(Change::kUpdate, &old_rows, *proposed);
         if (rows.size > 0)
             TRY(check_and_write(rows_between(chunk, 0, rows.size),

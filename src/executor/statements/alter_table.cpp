@@ -127,7 +127,9 @@ Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
                             is_partitioned ? concerns_partitions : concerns_children)) {
         for (RelationPtr& table :
              TRY(lock_descendants(table_->oid, lock_of(statement), context_))) {
-            TRY(require_owner(*table, context_));
+            // The triggers that a partition has from its parent are the parent's to switch.
+            if (!std::ranges::all_of(statement.commands, switches_triggers))
+                TRY(require_owner(*table, context_));
             TRY(require_unused(*table, "ALTER TABLE", context_));
             descendants.emplace_back(std::move(table), context_);
         }

@@ -91,10 +91,9 @@ Status copy_template(Oid source, DatabaseDescriptor database, StatementContext& 
         return error(SqlState::kInsufficientPrivilege, "permission denied to copy database \"{}\"",
                      model.name);
     if (TRY(has_objects(*contents, source, context)))
-        return not_supported(
-                   fmt::format(
-                       "copying the tables, functions and types of template database \"{}\"",
-                       model.name))
+        return not_supported(fmt::format("copying the tables, functions, types and large objects "
+                                         "of template database \"{}\"",
+                                         model.name))
             .hint("Use TEMPLATE template0, and create the objects in the new database.");
     database.default_acls = model.default_acls;
     database.plpgsql = model.plpgsql;

@@ -334,10 +334,15 @@ class Grant {
                 by_column[column->number] |= one;
             }
         }
-        // Revoked from the table is revoked from its columns.
+        // Revoking from the table also revokes from its columns, which takes a privilege on them.
+        const Privileges for_columns = all_privileges(AclKind::kColumn);
+        const bool holds_none =
+            kind == AclKind::kTable &&
+            !authority_of(context_).owns(context_.current_role(), relation.owner) &&
+            !(authority_of(context_).on(context_.current_role(), relation) & for_columns);
         for (const ColumnDescriptor& column : changed.columns) {
-            if (!statement_.is_grant && column.acl && !column.dropped)
-                by_column[column.number] |= wanted & all_privileges(AclKind::kColumn);
+            if (!statement_.is_grant && (column.acl || holds_none) && !column.dropped)
+                by_column[column.number] |= wanted & for_columns;
         }
         for (const auto& [number, privileges] : by_column) {
             ColumnDescriptor& column = changed.columns[static_cast<std::size_t>(number) - 1];
@@ -372,6 +377,12 @@ Result<std::string> execute_grant(const ast::Statement& syntax, StatementContext
 
 Result<std::string> execute_grant_role(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::GrantRoleStatement>();
+    const Oid grantor = statement.granted_by && statement.is_grant
+                            ? TRY(role_of(*statement.granted_by, context))->oid
+                            : context.current_role();
+    if (grantor != context.current_role() &&
+        !authority_of(context).is_superuser(context.current_role()))
+        return Error(SqlState::kInsufficientPrivilege, "must be superuser to set grantor");
     for (const ast::Privilege& granted : statement.granted_roles) {
         const RoleDescriptor* group = context.catalog().find_role(granted.name);
         if (!group)
@@ -393,8 +404,7 @@ Result<std::string> execute_grant_role(const ast::Statement& syntax, StatementCo
                 if (found != member.member_of.end())
                     found->admin = true;
                 else
-                    member.member_of.push_back(
-                        {group_oid, context.current_role(), statement.admin_option});
+                    member.member_of.push_back({group_oid, grantor, statement.admin_option});
             } else {
                 if (found == member.member_of.end()) {
                     context.notice(Severity::kWarning,

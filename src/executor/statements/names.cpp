@@ -1,4 +1,5 @@
 #include "executor/statements/names.h"
+#include "common/clip_text.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/built_in_objects.h"
 #include "planner/bind/binder.h"
@@ -67,7 +68,8 @@ Result<Catalog::IndexPlace> find_index(const ast::RelationName& name, StatementC
     Catalog::IndexPlace place;
     if (!name.schema.empty()) {
         TRY(require_schema_usage(name.schema, context));
-        const SchemaDescriptor* schema = catalog.find_schema(name.schema);
+        const SchemaDescriptor* schema = catalog.find_schema(
+            name.schema == "pg_temp" ? context.temporary_schema_name() : name.schema);
         if (schema) place = catalog.find_index(schema->oid, name.name);
     } else {
         for (Oid schema : context.search_path()) {
@@ -180,8 +182,8 @@ std::string make_object_name(std::string_view first, std::string_view second,
         else
             --second_size;
     }
-    std::string name(first.substr(0, first_size));
-    if (!second.empty()) name.append("_").append(second.substr(0, second_size));
+    std::string name(clip_text(first, first_size));
+    if (!second.empty()) name.append("_").append(clip_text(second, second_size));
     if (!label.empty()) name.append("_").append(label);
     return name;
 }

@@ -246,6 +246,13 @@ Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
     }
     const RelationPtr relation = TRY(lock_owned(statement.relation, statement.if_exists, context));
     if (!relation) return alter_tag(statement.object_type);
+    if (const RelationPtr owner = relation->sequence
+                                      ? context.catalog().relation(relation->sequence->owner_table)
+                                      : nullptr)
+        return Error(SqlState::kFeatureNotSupported,
+                     "cannot move an owned sequence into another schema")
+            .detail(fmt::format("Sequence \"{}\" is linked to table \"{}\".", relation->name,
+                                owner->name));
     std::vector<Oid> moved{relation->oid};
     for (const auto& [oid, other] : context.catalog().relations())
         if (other->sequence && other->sequence->owner_table == relation->oid) moved.push_back(oid);

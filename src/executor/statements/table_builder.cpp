@@ -221,9 +221,15 @@ Status TableBuilder::finish_references() {
     return {};
 }
 
-Status TableBuilder::set_default(ColumnDescriptor& column, const ast::Expr& expr) {
+BindEnvironment TableBuilder::expression_environment() const {
     BindEnvironment environment = context_.bind_environment();
     environment.purpose = BindPurpose::kDescribe;
+    if (is_new()) environment.new_table = &table_;
+    return environment;
+}
+
+Status TableBuilder::set_default(ColumnDescriptor& column, const ast::Expr& expr) {
+    BindEnvironment environment = expression_environment();
     ParameterTypes parameters({}, false);
     Binder binder(environment, parameters);
     ExprPtr bound = TRY(binder.bind_table_expression(expr, nullptr, {}, ExprPlace::kDefault));
@@ -233,7 +239,10 @@ Status TableBuilder::set_default(ColumnDescriptor& column, const ast::Expr& expr
                      column.name, format_type({column.type.oid}), format_type({bound->type.oid}))
             .hint("You will need to rewrite or cast the expression.");
     }
-    bound = TRY(binder.coercer().coerce(std::move(bound), column.type, CastContext::kAssignment));
+    // A default that is too long for the column fails only when it is used.
+    const Type type{column.type.oid,
+                    column.type.oid == type_oid::kInterval ? column.type.typmod : -1};
+    bound = TRY(binder.coercer().coerce(std::move(bound), type, CastContext::kAssignment));
     if (bound->is_null_constant()) {
         column.default_value.reset();
         column.default_oid = kInvalidOid;
@@ -330,8 +339,7 @@ Status TableBuilder::add_constraint(const ast::Constraint& syntax, std::string_v
 }
 
 Status TableBuilder::add_check(const ast::Constraint& syntax) {
-    BindEnvironment environment = context_.bind_environment();
-    environment.purpose = BindPurpose::kDescribe;
+    BindEnvironment environment = expression_environment();
     ParameterTypes parameters({}, false);
     Binder binder(environment, parameters);
     const ExprPtr bound = TRY(binder.bind_table_expression(

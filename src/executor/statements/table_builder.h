@@ -61,6 +61,9 @@ class TableBuilder {
     Result<ColumnDescriptor*> column_named(std::string_view name, int location);
     Result<IndexColumn> index_column(const ast::IndexElement& element,
                                      const IndexDescriptor& index);
+    const IndexDescriptor* find_same_key(const IndexDescriptor& index,
+                                         const ast::Constraint& syntax) const;
+    Status remove_same_key(const IndexDescriptor& index, const ast::Constraint& syntax);
     Status add_predicate(IndexDescriptor& index, const ast::Expr& where);
     Result<std::vector<std::int16_t>> key_columns(const RelationDescriptor& table,
                                                   ast::List<ast::Identifier> names);
@@ -74,6 +77,8 @@ class TableBuilder {
     Result<std::string> constraint_name(std::string_view given, std::string_view columns,
                                         std::string_view kind) const;
     bool is_new() const { return !context_.catalog().relation(table_.oid); }
+    /// Returns the environment for the table's own expressions, which are only described.
+    BindEnvironment expression_environment() const;
     /// DEBUG messages, as clients ask for them to see what a statement makes beside the table.
     void tell_of_index(std::string_view constraint, std::string_view index);
     void tell_of_sequence(std::string_view sequence, std::string_view column);
@@ -86,7 +91,8 @@ class TableBuilder {
     };
     std::vector<PendingConstraint> pending_;
     std::vector<RelationDescriptor> sequences_;
-    int own_columns_ = 0;  // placed so far
+    std::vector<Oid> unnamed_keys_;  // indexes of keys that got a generated name
+    int own_columns_ = 0;            // placed so far
 };
 
 /// Row `row` columns as expressions over a table see them, without a plan: ids 1, 2, ...

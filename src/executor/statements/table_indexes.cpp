@@ -1,5 +1,8 @@
 // Keys and other indexes of a table.
+#include <fmt/ranges.h>
+
 #include "catalog/index_methods.h"
+#include "catalog/index_names.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/definitions.h"
@@ -20,6 +23,10 @@ std::string index_part_name(const ast::IndexElement& element) {
     if (!element.expr) return std::string(element.column);
     const std::string name = column_name_of(*element.expr);
     return name == "?column?" ? "expr" : name;
+}
+
+std::string joined_names(const IndexDescriptor& index) {
+    return fmt::to_string(fmt::join(index.attribute_names, "_"));
 }
 
 /// The size of GiST's signatures, of which an ordered index has none, is all that there is.
@@ -140,13 +147,15 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     for (const ast::Identifier& name : syntax.including)
         index.included.push_back(TRY(column_named(name.name, name.location))->number);
     index.stores_included = can_store_included(index);
-    std::string joined;
-    for (const std::string& name : names) joined += (joined.empty() ? "" : "_") + name;
-    for (const ast::Identifier& name : syntax.including) joined.append("_").append(name.name);
-    index.name =
-        !syntax.name.empty() ? std::string(syntax.name)
-        : primary ? choose_name(table_.name, "", "pkey", table_.schema, context_, own_names())
-                  : choose_name(table_.name, joined, "key", table_.schema, context_, own_names());
+    if (is_new() && syntax.name.empty() && !primary && find_same_key(index, syntax)) return {};
+    if (is_new() && primary) TRY(remove_same_key(index, syntax));
+    if (syntax.name.empty()) unnamed_keys_.push_back(index.oid);
+    index.attribute_names = index_attribute_names(index, table_);
+    index.name = !syntax.name.empty() ? std::string(syntax.name)
+                 : primary
+                     ? choose_name(table_.name, "", "pkey", table_.schema, context_, own_names())
+                     : choose_name(table_.name, joined_names(index), "key", table_.schema, context_,
+                                   own_names());
     constraint.oid = TRY(context_.new_oid());
     constraint.name = index.name;
     constraint.kind = primary ? 'p' : 'u';
@@ -160,6 +169,31 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     table_.indexes.insert(primary ? table_.indexes.begin() : table_.indexes.end(),
                           std::move(index));
     table_.constraints.push_back(std::move(constraint));
+    return {};
+}
+
+/// CREATE TABLE makes one index for constraints that require the same, as in PRIMARY KEY UNIQUE.
+const IndexDescriptor* TableBuilder::find_same_key(const IndexDescriptor& index,
+                                                   const ast::Constraint& syntax) const {
+    for (const ConstraintDescriptor& key : table_.constraints) {
+        if (key.kind != 'p' && key.kind != 'u') continue;
+        const IndexDescriptor* other = table_.find_index(key.index);
+        if (std::ranges::equal(key.columns, index.columns, {}, {}, &IndexColumn::number) &&
+            other->included == index.included &&
+            other->nulls_not_distinct == index.nulls_not_distinct &&
+            key.deferrable == syntax.deferrable && key.deferred == syntax.initially_deferred)
+            return other;
+    }
+    return nullptr;
+}
+
+Status TableBuilder::remove_same_key(const IndexDescriptor& index, const ast::Constraint& syntax) {
+    const IndexDescriptor* same = find_same_key(index, syntax);
+    if (!same || std::ranges::count(unnamed_keys_, same->oid) == 0) return {};
+    const Oid oid = same->oid;
+    TRY(context_.store().release_name(ObjectClass::kRelation, table_.schema, same->name));
+    std::erase_if(table_.constraints, [&](const auto& key) { return key.index == oid; });
+    std::erase_if(table_.indexes, [&](const auto& each) { return each.oid == oid; });
     return {};
 }
 
@@ -185,14 +219,13 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     ConstraintDescriptor constraint;
     constraint.deferrable = syntax.deferrable || syntax.initially_deferred;
     constraint.deferred = syntax.initially_deferred;
-    std::string joined;
     for (const ast::ExclusionElement& exclusion : syntax.exclusions) {
         index.columns.push_back(TRY(index_column(exclusion.element, index)));
         constraint.operators.emplace_back(exclusion.operator_name.base());
         TRY(check_excluding(constraint.operators.back(), index.columns.back().type, context_));
         if (index.columns.back().number != 0)
             constraint.columns.push_back(index.columns.back().number);
-        joined += (joined.empty() ? "" : "_") + index_part_name(exclusion.element);
+        add_attribute_name(index, index_part_name(exclusion.element));
     }
     TRY(check_method(index));
     if (syntax.where) TRY(add_predicate(index, *syntax.where));
@@ -203,8 +236,8 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     } else {
         constraint.columns = TRY(columns_read_by(index));
     }
-    index.name = syntax.name.empty() ? choose_name(table_.name, joined, "excl", table_.schema,
-                                                   context_, own_names())
+    index.name = syntax.name.empty() ? choose_name(table_.name, joined_names(index), "excl",
+                                                   table_.schema, context_, own_names())
                                      : std::string(syntax.name);
     constraint.oid = TRY(context_.new_oid());
     constraint.name = index.name;
@@ -285,10 +318,9 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
     if (!syntax.access_method.empty()) index.method = syntax.access_method;
     index.unique = syntax.unique;
     index.nulls_not_distinct = syntax.nulls_not_distinct;
-    std::string joined;
     for (const ast::IndexElement& element : syntax.elements) {
         index.columns.push_back(TRY(index_column(element, index)));
-        joined += (joined.empty() ? "" : "_") + index_part_name(element);
+        add_attribute_name(index, index_part_name(element));
     }
     if (syntax.where) TRY(add_predicate(index, *syntax.where));
     for (const ast::IndexElement& element : syntax.including) {
@@ -297,7 +329,7 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
             return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", element.column)
                 .at(element.location);
         index.included.push_back(column->number);
-        joined += "_" + std::string(element.column);
+        add_attribute_name(index, element.column);
     }
     TRY(check_method(index, index.unique));
     index.stores_included = can_store_included(index);
@@ -307,9 +339,9 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
             return error(SqlState::kTooManyColumns, "cannot use more than {} columns in an index",
                          kMostColumns);
     }
-    index.name = syntax.name.empty()
-                     ? choose_name(table_.name, joined, "idx", table_.schema, context_, own_names())
-                     : std::string(syntax.name);
+    index.name = syntax.name.empty() ? choose_name(table_.name, joined_names(index), "idx",
+                                                   table_.schema, context_, own_names())
+                                     : std::string(syntax.name);
     return index;
 }
 

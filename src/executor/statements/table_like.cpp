@@ -1,24 +1,12 @@
 #include "executor/statements/table_like.h"
 
+#include "catalog/index_names.h"
 #include "executor/statements/alter_identity.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/stored_expressions.h"
 #include "planner/bind/binder.h"
 
 namespace aerolith {
-namespace {
-
-/// Returns the column's name, or the function that its expression begins with.
-Result<std::string> name_part(const IndexColumn& column, const RelationDescriptor& table,
-                              CatalogView& session) {
-    if (column.number != 0) return table.column(column.number).name;
-    const std::string sql =
-        TRY(print_key(column, table, {{session.catalog(), session.search_path()}, session.eval()}));
-    const std::size_t end = sql.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_");
-    return end > 0 && end < sql.size() && sql[end] == '(' ? sql.substr(0, end) : "expr";
-}
-
-}  // namespace
 
 Result<TableLike> TableLike::find(const ast::TableElement& element, RelationDescriptor& table,
                                   StatementContext& context) {
@@ -119,17 +107,13 @@ Status TableLike::add_index(IndexDescriptor index, TableBuilder& builder) {
     index.clustered = false;
     index.parent = kInvalidOid;
     if (!includes(ast::kLikeComments)) index.comment.clear();
-    std::vector<std::string> parts;
+    const std::vector<std::string> parts = index_attribute_names(index, *model_);
     for (IndexColumn& column : index.columns) {
         column.number = numbers_.at(column.number);
         column.expression = renumbered(column.expression, *model_, table_);
-        parts.push_back(TRY(name_part(column, table_, context_)));
     }
     index.predicate = renumbered(index.predicate, *model_, table_);
-    for (std::int16_t& number : index.included) {
-        number = numbers_.at(number);
-        parts.push_back(table_.column(number).name);
-    }
+    for (std::int16_t& number : index.included) number = numbers_.at(number);
     const auto key =
         std::ranges::find(model_->constraints, index.constraint, &ConstraintDescriptor::oid);
     const bool is_key = key != model_->constraints.end();

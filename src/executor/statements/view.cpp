@@ -32,6 +32,13 @@ Status check_replaceable(const RelationDescriptor& old, const RelationDescriptor
                          old.columns[i].name, format_type(old.columns[i].type),
                          format_type(view.columns[i].type));
         }
+        const auto collation = [&](const RelationDescriptor& of) {
+            return of.columns[i].collation.empty() ? "default" : of.columns[i].collation;
+        };
+        if (collation(old) != collation(view))
+            return error(SqlState::kInvalidTableDefinition,
+                         "cannot change collation of view column \"{}\" from \"{}\" to \"{}\"",
+                         old.columns[i].name, collation(old), collation(view));
     }
     return {};
 }
@@ -107,6 +114,7 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
         column.name = i < statement.columns.size() ? std::string(statement.columns[i].name)
                                                    : bound.fields[i].name;
         column.type = bound.fields[i].type;
+        column.collation = bound.fields[i].collation;
         if (view.find_column(column.name))
             return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
                          column.name);

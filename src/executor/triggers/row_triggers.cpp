@@ -2,6 +2,7 @@
 
 #include "executor/rows/column_order.h"
 #include "executor/spill/row_spool.h"
+#include "types/text/collation.h"
 
 namespace aerolith {
 
@@ -50,7 +51,8 @@ std::vector<RowTypeField> trigger_fields(const RelationDescriptor& table,
     std::vector<RowTypeField> fields;
     fields.reserve(row.size());
     for (std::int16_t number : row)
-        fields.push_back({table.column(number).name, table.column(number).type});
+        fields.push_back({table.column(number).name, table.column(number).type,
+                          find_collation(table.column(number).collation)});
     return fields;
 }
 

@@ -158,6 +158,7 @@ Result<std::vector<Value>> populate_fields(AnyJson object, std::span<const RowTy
     std::vector<Value> values;
     for (std::size_t i = 0; i < fields.size(); ++i) {
         const Type type = fields[i].type;
+        TRY(check_field_type(before[i], type.oid, i));
         Value value = before[i].is_null
                           ? Value::null(type)
                           : Value::from(type, physical_of_type(type.oid), before[i].value);

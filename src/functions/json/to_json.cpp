@@ -125,7 +125,7 @@ Result<JsonTree> tree_of_datum(const FormatSettings& settings, Oid type, Datum v
     const TypeInfo& info = type_info(type);
     if (type == type_oid::kRecord || info.kind == 'c') {
         JsonTree tree = JsonTree::object();
-        for (const RecordField& field : read_record(value.as<std::string_view>())) {
+        for (const RecordField& field : read_record(value.as<std::string_view>(), type)) {
             tree.members.emplace_back(std::string(field.name),
                                       field.is_null
                                           ? JsonTree::null()
@@ -187,7 +187,7 @@ Status append_json(const FormatSettings& settings, Oid type, Datum value, std::s
     } else if (type == type_oid::kJsonb) {
         print_jsonb(JsonbView(value.as<std::string_view>()), out);
     } else if (type == type_oid::kRecord || type_info(type).kind == 'c') {
-        return append_record_json(settings, value.as<std::string_view>(), false, out);
+        return append_record_json(settings, type, value.as<std::string_view>(), false, out);
     } else if (type == type_oid::kFloat4 || type == type_oid::kFloat8) {
         std::string text;
         type_info(type).print(value, settings, text);
@@ -209,11 +209,11 @@ Status append_array_json(const FormatSettings& settings, std::string_view bytes,
     return append_level(settings, array, cursor, 0, out, pretty);
 }
 
-Status append_record_json(const FormatSettings& settings, std::string_view record, bool pretty,
-                          std::string& out) {
+Status append_record_json(const FormatSettings& settings, Oid type, std::string_view record,
+                          bool pretty, std::string& out) {
     out += '{';
     bool first = true;
-    for (const RecordField& field : read_record(record)) {
+    for (const RecordField& field : read_record(record, type)) {
         if (!first) out += pretty ? ",\n " : ",";
         first = false;
         append_json_string(field.name, out);

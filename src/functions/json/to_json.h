@@ -25,7 +25,7 @@ bool has_parts(Oid type);
 Status append_array_json(const FormatSettings& settings, std::string_view array, bool pretty,
                          std::string& out);
 /// A record's bytes as a JSON object in the order of its fields.
-Status append_record_json(const FormatSettings& settings, std::string_view record, bool pretty,
-                          std::string& out);
+Status append_record_json(const FormatSettings& settings, Oid type, std::string_view record,
+                          bool pretty, std::string& out);
 
 }  // namespace aerolith

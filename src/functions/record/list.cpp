@@ -52,8 +52,8 @@ Status row_to_json(EvalContext& context, std::span<const Vector> arguments, std:
             continue;
         }
         text.clear();
-        TRY(append_record_json(context.format(), arguments[0].at(row).as<std::string_view>(),
-                               pretty, text));
+        TRY(append_record_json(context.format(), arguments[0].type().oid,
+                               arguments[0].at(row).as<std::string_view>(), pretty, text));
         out.set(row, Datum::of<std::string_view>(text));
     }
     return {};

@@ -97,16 +97,18 @@ ast::IndexElement TreeBuilder::index_element(Cursor c) {
     element.location = place(c.token());
     std::uint32_t first = c.token();
     bool enclosed = c.peek().is_rule(sql::RuleParenthesis);
+    const bool has_own_syntax = c.peek().is_rule(sql::RuleSqlFunction);
     std::uint32_t behind = nodes_[c.next_node()].token;
     const ast::Expr* value = primary(c.enter());
     const auto* column = value->try_as<ast::ColumnRef>();
     if (!enclosed && column != nullptr && column->parts.size() == 1 && !column->star) {
         element.column = column->parts[0];
     } else {
-        bool call_like = value->is<ast::FunctionCall>() || value->is<ast::CoalesceExpr>() ||
-                         value->is<ast::MinMaxExpr>() || value->is<ast::SqlValueFunction>() ||
-                         value->is<ast::JsonQuery>() ||
-                         (value->is<ast::TypeCast>() && type(first) == sql::K_CAST);
+        const bool call_like = value->is<ast::TypeCast>()
+                                   ? type(first) == sql::K_CAST
+                                   : has_own_syntax || value->is<ast::FunctionCall>() ||
+                                         value->is<ast::SqlValueFunction>() ||
+                                         value->is<ast::JsonQuery>();
         if (!enclosed && !call_like) syntax_error(column != nullptr ? first + 1 : first);
         element.expr = value;
         element.expr_text = text_between(first, behind);

@@ -40,6 +40,7 @@ struct Declaration {
     int line = 0;
     int position = -1;
     Sql type;  // x integer, x t.a%TYPE, x t%ROWTYPE
+    std::string collation;
     bool is_constant = false;
     bool not_null = false;
     Sql value;

@@ -58,6 +58,9 @@ struct BindEnvironment {
     Detaching detaching = Detaching::kBySnapshot;
     /// Unless it is kNone, the syntax tree has to outlive the plan's runs.
     PastReads past_reads = PastReads::kNone;
+    /// The table that CREATE TABLE is defining. It is not in the catalog yet, but a regclass
+    /// constant can name it.
+    const RelationDescriptor* new_table = nullptr;
 };
 
 }  // namespace aerolith

@@ -1,5 +1,6 @@
 #include "planner/bind/coerce.h"
 
+#include "common/qualified_name.h"
 #include "functions/misc/domain_value.h"
 #include "functions/registry.h"
 #include "planner/bind/context/symbols.h"
@@ -134,6 +135,21 @@ void fit_present_fields(Expr& row, const std::vector<std::ptrdiff_t>& positions)
     call.names.resize(positions.size());
 }
 
+/// Returns whether the text of a regclass constant names the table that is being created.
+bool names_new_table(std::string_view text, const CatalogScope& scope) {
+    if (!scope.new_table) return false;
+    const RelationDescriptor& table = *scope.new_table;
+    const Result<std::vector<std::string>> parts = split_name(text, Named::kRelation, {});
+    if (!parts.ok() || parts->back() != table.name) return false;
+    if (parts->size() > 1)
+        return parts->front() == scope.catalog.schema(table.schema)->name ||
+               (table.temporary && parts->front() == "pg_temp");
+    const auto first = std::ranges::find_if(scope.search_path, [&](Oid schema) {
+        return schema == table.schema || scope.catalog.find_relation(schema, table.name);
+    });
+    return first != scope.search_path.end() && *first == table.schema;
+}
+
 bool is_any_array(Oid oid) {
     return oid == type_oid::kAnyArray || oid == type_oid::kAnyCompatibleArray;
 }
@@ -261,7 +277,9 @@ Result<std::optional<Value>> Coercer::read_relation_literal(std::string_view tex
     if (!symbols) return std::optional<Value>();
     std::optional<Value> known = TRY(symbols->find_constant(text, regclass));
     if (known || !(keep_form_ || symbols->is_recording())) return known;
-    known = Value::of(regclass, static_cast<std::int32_t>(TRY(eval_.relation_oid(text))));
+    const Oid relation =
+        names_new_table(text, scope_) ? scope_.new_table->oid : TRY(eval_.relation_oid(text));
+    known = Value::of(regclass, static_cast<std::int32_t>(relation));
     symbols->note_constant(text, regclass, *known);
     return known;
 }
@@ -424,6 +442,8 @@ Result<ExprPtr> Coercer::apply_typmod(ExprPtr expr, Type to, bool is_explicit) c
 }
 
 Result<ExprPtr> Coercer::coerce_argument(ExprPtr expr, Oid to) const {
+    // A function of any record finds the present names of the fields in the argument's type.
+    if (to == type_oid::kRecord && type_info(base_type(expr->type).oid).kind == 'c') return expr;
     return coerce(std::move(expr), {to}, CastContext::kImplicit);
 }
 

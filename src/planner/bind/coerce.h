@@ -43,7 +43,8 @@ struct CatalogScope {
     /// Of a function that an expression is to call: it has to be kept as long as that, and may be
     /// refused.
     std::function<Status(const ScalarFunction&)> use;
-    Symbols* symbols = nullptr;  ///< null outside the binder
+    Symbols* symbols = nullptr;                     ///< null outside the binder
+    const RelationDescriptor* new_table = nullptr;  ///< see BindEnvironment
 };
 
 /// Returns a CatalogScope::use for conversions outside of a statement's binding.

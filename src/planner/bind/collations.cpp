@@ -126,6 +126,7 @@ Result<Collations::Derived> Collations::derive_let(Expr& let) {
 Result<Collations::Derived> Collations::derive(ExprPtr& expr) {
     if (expr->kind == ExprKind::kLet) return derive_let(*expr);
     if (expr->kind == ExprKind::kLetValue) return let_values_[expr->get<FieldRef>().position];
+    if (expr->kind == ExprKind::kParameter) return Derived{expr->get<ParameterRef>().collation};
     if (expr->kind == ExprKind::kField && expr->get<FieldRef>().collation) {
         TRY(derive(expr->children[0]));
         return Derived{expr->get<FieldRef>().collation};
@@ -195,12 +196,33 @@ void Collations::unite(const std::vector<OutputColumn>& columns,
         (void)combine(columns_[columns[i].id], columns_[inputs[i]], -1);
 }
 
+Status Collations::apply_to_change(LogicalModify& change) {
+    learn(*change.table, change.row);
+    if (change.kind == LogicalKind::kInsert)
+        learn(*change.table, as<LogicalInsert>(change).conflict.excluded);
+    // A WITH query passes the returned columns on.
+    std::vector<ProjectItem> returned = std::exchange(change.returning.items, {});
+    Status status = apply_to_expressions(change);
+    for (ProjectItem& item : returned)
+        if (status.ok()) status = name_column(item.column.id, item.expr);
+    change.returning.items = std::move(returned);
+    return status;
+}
+
+Status Collations::apply_to_expressions(LogicalOp& op) {
+    Status status;
+    for_each_expr(op, [&](ExprPtr& expr) {
+        if (status.ok()) status = apply(expr);
+    });
+    return status;
+}
+
 Status Collations::apply(LogicalOp& op) {
     if (op.kind == LogicalKind::kCte) ctes_[as<LogicalCte>(op).cte] = as<LogicalCte>(op).columns;
     if (op.kind == LogicalKind::kRecursive)
         ctes_[as<LogicalRecursive>(op).cte] = as<LogicalRecursive>(op).inputs[0];
     for (LogicalPtr& child : op.children) TRY(apply(*child));
-    if (is_modify(op.kind)) learn(*as<LogicalModify>(op).table, as<LogicalModify>(op).row);
+    if (is_modify(op.kind)) return apply_to_change(as<LogicalModify>(op));
     switch (op.kind) {
         case LogicalKind::kScan:
             learn(*as<LogicalScan>(op).table, as<LogicalScan>(op).columns);
@@ -249,11 +271,7 @@ Status Collations::apply(LogicalOp& op) {
             unite(as<LogicalRecursive>(op).columns, as<LogicalRecursive>(op).inputs[0]);
             return {};
         default:
-            Status status;
-            for_each_expr(op, [&](ExprPtr& expr) {
-                if (status.ok()) status = apply(expr);
-            });
-            return status;
+            return apply_to_expressions(op);
     }
 }
 

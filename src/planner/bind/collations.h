@@ -41,6 +41,8 @@ class Collations {
     Status name_column(ColumnId column, ExprPtr& value);
     Result<Derived> derive_let(Expr& let);
     Status apply(SetFunctionItem& item);
+    Status apply_to_change(LogicalModify& change);
+    Status apply_to_expressions(LogicalOp& op);
     void unite(const std::vector<OutputColumn>& columns, const std::vector<ColumnId>& inputs);
 
     std::map<ColumnId, Derived> columns_;

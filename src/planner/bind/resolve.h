@@ -53,8 +53,8 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
 std::string operator_text(const ast::ObjectName& name);
 
 /// Whether the query has the operator in it, or a construct that compares by it: CASE, NULLIF,
-/// BETWEEN and so on. These have no place to say a schema, so they also look in that of their
-/// operands' type.
+/// BETWEEN and so on. These have no place to say a schema, so for the type of an extension they
+/// also search the schema of that type. A dump, which has an empty search path, then keeps its meaning.
 enum class OperatorUse : std::uint8_t { kWritten, kImplied };
 
 /// left may be null for a prefix operator. In a tree that is run an operator of the catalog is but a

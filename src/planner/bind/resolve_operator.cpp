@@ -39,7 +39,8 @@ std::vector<const OperatorSpec*> operators_named(std::string_view name, Oid left
     if (!scope.catalog.operators().empty()) path = scope.search_path;
     if (use == OperatorUse::kImplied && !path.empty())
         for (Oid operand : {left, right})
-            if (const TypePtr type = scope.catalog.types().find(base_type({operand}).oid))
+            if (const TypePtr type = scope.catalog.types().find(base_type({operand}).oid);
+                type && type->kind == 'b')
                 path.push_back(type->schema);
     std::vector<const OperatorSpec*> specs =
         scope.symbols && scope.symbols->is_replaying()

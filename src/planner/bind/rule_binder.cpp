@@ -47,6 +47,22 @@ LogicalPtr& first_scan(LogicalPtr& plan) {
     return plan->kind == LogicalKind::kScan ? plan : first_scan(plan->children.front());
 }
 
+/// Returns a copy of an assigned value that can be evaluated without the other assignments.
+ExprPtr unshared(const Expr& value) {
+    ExprPtr copy = value.clone();
+    rewrite(copy, [](ExprPtr& node) {
+        if (node->kind == ExprKind::kField)
+            node->get<FieldRef>().sharing = FieldRef::Sharing::kNone;
+    });
+    return copy;
+}
+
+/// REQUIRES: row-level security has put a barrier there.
+LogicalFilter& barrier_above_first_scan(LogicalOp& plan) {
+    return plan.child().kind == LogicalKind::kScan ? static_cast<LogicalFilter&>(plan)
+                                                   : barrier_above_first_scan(plan.child());
+}
+
 /// `values` without the table's rows, if neither the action nor the statement looks at them: then
 /// the action is not repeated for each. Null: one of them does.
 LogicalPtr without_target(const LogicalProject& values, const LogicalModify& change,
@@ -137,8 +153,15 @@ Result<LogicalPtr> RuleBinder::read_whole(const LogicalScan& scan) {
 }
 
 Result<LogicalPtr> RuleBinder::source_of(const LogicalModify& change, const ScopeTable* target) {
-    if (target) TRY(context_.policies.hide_rows(*target, 'r'));
     LogicalPtr source = change.child().clone();
+    if (target && target->barrier) {
+        // An action reads these rows as SELECT does, or for an UPDATE as SELECT FOR UPDATE does.
+        // The statement itself need not read them, so its own barrier stays as it is.
+        ScopeTable read = *target;
+        read.barrier = &barrier_above_first_scan(*source);
+        if (change.kind == LogicalKind::kUpdate) TRY(context_.policies.hide_rows(read, 'w'));
+        TRY(context_.policies.hide_rows(read, 'r'));
+    }
     const bool has_children =
         !change.only && !context_.environment.catalog.children(change.table->oid).empty();
     if (!target || (change.table->has_rows() && !has_children)) return source;
@@ -159,7 +182,7 @@ Scope& RuleBinder::describe_rows(const LogicalModify& change, std::uint8_t event
                 std::ranges::find(given, column.number, &AssignmentTarget::number);
             values.push_back(
                 {context_.new_output(column.name, column.type),
-                 assigned != given.end() ? assigned->expr->clone()
+                 assigned != given.end() ? unshared(*assigned->expr)
                  : target ? make_column(std::ranges::find(target->scan->columns, column.number,
                                                           &ScanColumn::number)
                                             ->id,
@@ -296,10 +319,13 @@ Status RuleBinder::fire(LogicalModify& change, std::uint8_t event, const ScopeTa
         TRY(context_.environment.eval.setting("session_replication_role", true)) == "replica";
     const bool resolves = !target && static_cast<const LogicalInsert&>(change).conflict.action !=
                                          ConflictClause::Action::kNone;
+    // The relation below an automatically updatable view resolves the conflict.
+    const bool is_passed_on = table->kind == RelationKind::kView &&
+                              !((table->instead_of() | table->replaced_by_rules()) & event);
     for (const RuleDescriptor& rule : table->rules) {
         if (table->has_rows() && rule.enabled != 'A' && rule.enabled != (is_replica ? 'R' : 'O'))
             continue;
-        if (resolves && rule.event != Event::kDelete)
+        if (resolves && !is_passed_on && rule.event != Event::kDelete)
             return Error(SqlState::kFeatureNotSupported,
                          "INSERT with ON CONFLICT clause cannot be used with table that has INSERT "
                          "or UPDATE rules");

@@ -68,7 +68,7 @@ Result<Scope::FoundTable> Scope::find_system_columns(std::string_view name, int 
     for (const Scope* scope = this; scope; scope = scope->parent, ++levels_up) {
         const ScopeTable* match = nullptr;
         for (const ScopeTable& table : scope->tables) {
-            if (!table.visible || table.source == kInvalidOid) continue;
+            if (!table.visible || !table.has_system_columns()) continue;
             if (match)
                 return error(SqlState::kAmbiguousColumn, "column reference \"{}\" is ambiguous",
                              name)

@@ -49,6 +49,7 @@ struct ScopeTable {
     std::set<std::size_t> dropped;
     bool visible = true;               // false below an aliased join
     bool of_function = false;          // of functions only: a lone column is the row
+    bool of_view = false;              // a view has no system columns
     bool of_join = false;              // a join's alias, for messages
     bool unreachable = false;          // the target of UPDATE or DELETE while FROM is bound
     bool recursive_reference = false;  // the rows of the round before, in WITH RECURSIVE
@@ -57,6 +58,7 @@ struct ScopeTable {
     const LogicalOp* plan = nullptr;   // that gives its rows
     LogicalPtr* place = nullptr;       // of the plan in the join above it; null: no join yet
 
+    bool has_system_columns() const { return source != kInvalidOid && !of_view; }
     /// REQUIRES: it is a stored table.
     const std::vector<ScanColumn>& stored_columns() const {
         return scan ? scan->columns : family->columns;

@@ -12,6 +12,8 @@
 
 namespace aerolith {
 
+struct Collation;
+
 /// What names stand for in SQL inside a function: its variables and parameters. Their values are
 /// parameters of the statement. Implemented by who runs the function.
 class Variables {
@@ -20,6 +22,7 @@ class Variables {
         std::string name;  // of a record's field
         std::uint32_t parameter = 0;
         Type type;
+        const Collation* collation = nullptr;  // null is the default
     };
     struct Variable {
         std::string name;

@@ -111,6 +111,7 @@ class Deparser {
     void put_operand(const QueryRecord& query, Names columns, bool visible_names);
     void put_select(const QueryRecord& query, Names columns, bool visible_names);
     void put_grouping_sets(const QueryRecord& query);
+    void put_named_values(const QueryRecord& query, Names columns);
     void put_values(const QueryRecord& query);
     void put_targets(const QueryRecord& query, Names columns, bool visible_names);
     void put_order_by(const QueryRecord& query, const std::vector<SortKey>& keys, bool ordinals);
@@ -133,6 +134,7 @@ class Deparser {
     void put_join(const QueryRecord& query, const ast::JoinRef& ref);
     void put_table_function(const QueryRecord& query, const ast::FunctionRef& ref);
     static bool reads_beside(const QueryRecord& query, const TableRecord& table);
+    void put_as_call(const Expr& expr);
     void put_definitions(const SetFunctionItem& function);
     void put_alias(const QueryRecord& query, const ast::TableRef& ref);
 

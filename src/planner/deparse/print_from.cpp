@@ -86,8 +86,12 @@ void Deparser::put_table_function(const QueryRecord& query, const ast::FunctionR
     for (std::size_t i = 0; i < table.functions.size(); ++i) {
         const SetFunctionItem& item = table.functions[i];
         if (i > 0) out_ += ", ";
-        if (only_unnests || !item.function) {
-            put(only_unnests ? *item.arguments[0] : *item.scalar, true);
+        if (only_unnests) {
+            put(*item.arguments[0], true);
+            continue;
+        }
+        if (!item.function) {
+            put_as_call(*item.scalar);
             continue;
         }
         if (item.function->spec->takes_definitions)
@@ -104,6 +108,19 @@ void Deparser::put_table_function(const QueryRecord& query, const ast::FunctionR
     }
     if (is_list) out_ += ')';
     if (ref.with_ordinality) out_ += " WITH ORDINALITY";
+}
+
+/// FROM takes only what has the syntax of a call. A cast is printed otherwise, or not at all.
+void Deparser::put_as_call(const Expr& expr) {
+    using enum ExprKind;
+    const bool is_call =
+        expr.kind == kFunction
+            ? !expr.call().is_cast && !expr.call().op
+            : std::ranges::count(std::array{kCoalesce, kMinMax, kNullIf, kVerbatim}, expr.kind) > 0;
+    if (is_call) return put(expr, true);
+    out_ += "CAST(";
+    put(expr, false);
+    out_ += " AS " + shown_type(expr.type) + ")";
 }
 
 void Deparser::put_definitions(const SetFunctionItem& function) {

@@ -1,4 +1,5 @@
 #include "common/scoped_value.h"
+#include "functions/text/text_functions.h"
 #include "planner/deparse/deparser.h"
 
 namespace aerolith {
@@ -178,7 +179,7 @@ void Deparser::put_set_operations(const QueryRecord& query, std::size_t count, N
 void Deparser::put_select(const QueryRecord& query, Names columns, bool visible_names) {
     indent_ += kStep;
     space();
-    if (!query.values.empty()) return put_values(query);
+    if (!query.values.empty()) return put_named_values(query, columns);
     out_ += "SELECT";
     if (query.syntax->distinct || !query.distinct_on.empty()) out_ += " DISTINCT";
     for (std::size_t i = 0; i < query.distinct_on.size(); ++i) {
@@ -223,6 +224,24 @@ void Deparser::put_grouping_sets(const QueryRecord& query) {
     out_ += ')';
 }
 
+/// VALUES cannot name its columns, so a view with other names than column1 and so on selects from it.
+void Deparser::put_named_values(const QueryRecord& query, Names columns) {
+    const auto own_name = [](std::size_t i) { return fmt::format("column{}", i + 1); };
+    std::size_t same = 0;
+    while (columns && same < columns->size() && (*columns)[same] == own_name(same)) ++same;
+    if (!columns || same == columns->size()) return put_values(query);
+    out_ += "SELECT";
+    for (std::size_t i = 0; i < columns->size(); ++i) {
+        out_ += i ? ", " : " ";
+        if (i > 0) keyword("", -kStep, kStep, 4);
+        out_ += "\"*VALUES*\"." + own_name(i);
+        if ((*columns)[i] != own_name(i)) out_ += " AS " + names_.quoted((*columns)[i]);
+    }
+    keyword(" FROM (", -kStep, kStep, 2);
+    put_values(query);
+    out_ += ") \"*VALUES*\"";
+}
+
 void Deparser::put_values(const QueryRecord& query) {
     out_ += "VALUES ";
     for (std::size_t row = 0; row < query.values.size(); ++row) {
@@ -249,13 +268,12 @@ void Deparser::put_targets(const QueryRecord& query, Names columns, bool visible
             if (auto label = labels_.find(item.expr->column()); label != labels_.end())
                 shown = label->second.column;
         }
-        // A merged column of a full join goes by its name.
-        if (item.expr->kind == ExprKind::kVerbatim &&
-            item.expr->children.front()->kind == ExprKind::kCoalesce)
-            shown = item.expr->value().as<std::string_view>();
         const std::string& wanted =
             columns && i < columns->size() ? (*columns)[i] : item.column.name;
-        if (shown != wanted) text += " AS " + names_.quoted(wanted);
+        // A computed column of USING is printed as its name.
+        const bool is_named =
+            item.expr->kind == ExprKind::kVerbatim ? text == quoted_name(wanted) : shown == wanted;
+        if (!is_named) text += " AS " + names_.quoted(wanted);
         out_ += i ? ", " : " ";
         if (text.starts_with('\n'))
             trim_spaces(out_);

@@ -26,6 +26,7 @@ struct TableRecord {
     struct Merged {
         std::string name;
         std::set<ColumnId> columns;
+        bool is_computed = false;  // it may be a COALESCE or a cast instead of one side's column
     };
     std::string alias;           // the name by which the query refers to it
     Oid relation = kInvalidOid;  // stored or system relation; invalid with a WITH query

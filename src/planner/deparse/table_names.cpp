@@ -1,5 +1,6 @@
 // Chooses the printed names of tables and columns. After a rename or a new column, the names in a
 // tree can be ambiguous or no longer match across USING; aliases then restore the meaning.
+#include "common/clip_text.h"
 #include "planner/deparse/deparser.h"
 
 namespace aerolith {
@@ -11,9 +12,7 @@ std::string take_unique(const std::string& name, std::set<std::string>& taken) {
     std::string unique = name;
     for (int i = 1; !taken.insert(unique).second; ++i) {
         const std::string suffix = fmt::format("_{}", i);
-        std::size_t length = std::min(name.size(), kMaxNameBytes - suffix.size());
-        while (length < name.size() && (name[length] & 0xC0) == 0x80) --length;
-        unique = name.substr(0, length) + suffix;
+        unique = std::string(clip_text(name, kMaxNameBytes - suffix.size())) + suffix;
     }
     return unique;
 }
@@ -23,12 +22,10 @@ std::string take_unique(const std::string& name, std::set<std::string>& taken) {
 /// Aliases are made unlike those of this query and of the queries around it.
 void Deparser::name_tables(const QueryRecord& query) {
     UsingNames used;
-    // The merged column of a full join is printed without a table, so it must be unique in FROM.
-    for (const auto& [ref, table] : query.tables) {
-        const auto* join = ref->try_as<ast::JoinRef>();
-        if (!join || join->join != ast::JoinKind::kFull) continue;
-        for (const TableRecord::Merged& merged : table.merged) used.reserved.insert(merged.name);
-    }
+    // A computed column of USING is printed without a table, so it must be unique in FROM.
+    for (const auto& [ref, table] : query.tables)
+        for (const TableRecord::Merged& merged : table.merged)
+            if (merged.is_computed) used.reserved.insert(merged.name);
     if (query.change) name_table(query, query.change->target, used);
     if (query.change && query.tables.contains(&query.change->excluded))
         name_table(query, query.change->excluded, used);

@@ -243,6 +243,10 @@ Volatility volatility_of(const Expr& expr) {
             case ExprKind::kInOut:
                 raise(text_conversion_volatility(node.children.front()->type.oid, node.type.oid));
                 break;
+            case ExprKind::kField:
+                if (node.get<FieldRef>().sharing != FieldRef::Sharing::kNone)
+                    raise(Volatility::kVolatile);
+                break;
             case ExprKind::kLetValue:
                 raise(Volatility::kVolatile);
                 break;

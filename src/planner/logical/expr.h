@@ -87,6 +87,7 @@ struct ParameterRef {
     /// Statement parameters are 0, 1, ...; correlation parameters of subqueries start at
     /// kFirstCorrelation.
     std::uint32_t index = 0;
+    const Collation* collation = nullptr;  // only for the binder; null is the default
 };
 inline constexpr std::uint32_t kFirstCorrelation = 1u << 20;
 
@@ -180,6 +181,9 @@ struct FieldRef {
     std::size_t position = 0;
     std::string name = {};                 // only for printing
     const Collation* collation = nullptr;  // only for the binder; null is the default
+    /// For SET (a, b) = (SELECT ...) with a query that must not run twice: the first assignment keeps
+    /// the row in ExecContext::assigned_row, and the others read it instead of their child.
+    enum class Sharing : std::uint8_t { kNone, kKeeps, kReuses } sharing = Sharing::kNone;
 };
 
 struct AnyAllCall {

@@ -1,4 +1,5 @@
 #include "catalog/built_in_access.h"
+#include "catalog/index_names.h"
 #include "catalog/inheritance.h"
 #include "catalog/system_columns.h"
 #include "catalog/tree_owners.h"
@@ -70,13 +71,12 @@ Status emit_system_columns(RowBuilder& row, Oid relation) {
 Status emit_index_columns(RowBuilder& row, const RelationDescriptor& table,
                           const IndexDescriptor& index) {
     std::int64_t number = 0;
-    for (const IndexColumn& column : index.columns) {
-        std::string name = column.number ? table.column(column.number).name : "expr";
-        TRY(attribute_part(row, index.oid, ++number, name, column.type).emit());
-    }
-    for (std::int16_t included : index.included) {
-        const ColumnDescriptor& column = table.column(included);
-        TRY(attribute_part(row, index.oid, ++number, column.name, column.type).emit());
+    for (const std::string& name : index_attribute_names(index, table)) {
+        const auto at = static_cast<std::size_t>(number++);
+        const Type type = at < index.columns.size()
+                              ? index.columns[at].type
+                              : table.column(index.included[at - index.columns.size()]).type;
+        TRY(attribute_part(row, index.oid, number, name, type).emit());
     }
     return {};
 }

@@ -119,9 +119,9 @@ std::unique_ptr<TypeInfo> make_row_type(Oid oid, std::string name, Oid array,
     return type;
 }
 
-std::vector<RowTypeField> row_type_fields(const TypeInfo& type) {
-    return type.kind == 'c' ? static_cast<const RowType&>(type).fields
-                            : std::vector<RowTypeField>();
+const std::vector<RowTypeField>& row_type_fields(const TypeInfo& type) {
+    static const std::vector<RowTypeField> kNoFields;
+    return type.kind == 'c' ? static_cast<const RowType&>(type).fields : kNoFields;
 }
 
 std::unique_ptr<TypeInfo> make_domain_type(Oid oid, std::string name, Oid array, Type base) {

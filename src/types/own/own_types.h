@@ -8,6 +8,8 @@
 
 namespace aerolith {
 
+struct Collation;
+
 /// Types that somebody has made, in the form of the built-in ones: to be given to publish_type().
 struct OwnType : TypeInfo {
     /// `type_name`: as pg_type has it.
@@ -32,12 +34,14 @@ std::vector<EnumLabelPlace> enum_labels(const TypeInfo& type);
 struct RowTypeField {
     std::string name;
     Type type;
+    const Collation* collation = nullptr;  ///< null is the default
     bool operator==(const RowTypeField&) const = default;
 };
 /// Values are records (types/record), whose fields have these names and types.
 std::unique_ptr<TypeInfo> make_row_type(Oid oid, std::string name, Oid array,
                                         std::vector<RowTypeField> fields);
-std::vector<RowTypeField> row_type_fields(const TypeInfo& type);
+/// Returns no fields for another type. The result lives as long as `type`.
+const std::vector<RowTypeField>& row_type_fields(const TypeInfo& type);
 
 /// Values are those of `base`; who converts to it checks them.
 std::unique_ptr<TypeInfo> make_domain_type(Oid oid, std::string name, Oid array, Type base);

@@ -251,6 +251,30 @@ std::vector<RecordField> read_record(std::string_view bytes) {
     return fields;
 }
 
+std::vector<RecordField> read_record(std::string_view bytes, Oid type) {
+    std::vector<RecordField> fields = read_record(bytes);
+    const std::vector<RowTypeField>& declared = row_type_fields(type_info(base_type({type}).oid));
+    for (std::size_t i = 0; i < fields.size() && declared.size() == fields.size(); ++i)
+        fields[i].name = declared[i].name;
+    return fields;
+}
+
+Status check_field_type(const RecordField& field, Oid expected, std::size_t position) {
+    if (field.is_null || field.type == expected) return {};
+    // Types whose values have the same form are interchangeable.
+    const auto form = [](Oid type) {
+        const TypeInfo& info = type_info(base_type({type}).oid);
+        if (info.kind == 'c') return type_oid::kRecord;
+        const bool is_string = info.oid == type_oid::kUnknown || info.oid == type_oid::kVarchar ||
+                               info.oid == type_oid::kBpchar || info.oid == type_oid::kName;
+        return is_string ? type_oid::kText : info.oid;
+    };
+    if (form(field.type) == form(expected)) return {};
+    return error(SqlState::kDatatypeMismatch, "attribute {} has wrong type", position + 1)
+        .detail(fmt::format("Table has type {}, but query expects {}.", format_type({field.type}),
+                            format_type({expected})));
+}
+
 RecordBuilder::RecordBuilder(std::size_t fields) {
     put(static_cast<std::uint32_t>(fields), bytes_);
 }

@@ -19,7 +19,15 @@ struct RecordField {
     Datum value;
 };
 
+/// The names are those that the fields had when the value was made.
 std::vector<RecordField> read_record(std::string_view bytes);
+/// If `type` is a composite type or a domain over one, the fields have the type's present names.
+std::vector<RecordField> read_record(std::string_view bytes, Oid type);
+
+/// Fails with 42804 unless the field is NULL or has the type `expected`. A value can outlive a change of
+/// its row type, so a reader that takes the field's type from the catalog must call this. `position`
+/// counts from 0.
+Status check_field_type(const RecordField& field, Oid expected, std::size_t position);
 
 class RecordBuilder {
   public:

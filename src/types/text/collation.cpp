@@ -50,6 +50,7 @@ std::span<const Collation> all_collations() {
 }
 
 const Collation* find_collation(std::string_view name) {
+    if (name.empty()) return nullptr;
     const auto found = std::ranges::find(all_collations(), name, &Collation::name);
     return found == all_collations().end() ? nullptr : &*found;
 }

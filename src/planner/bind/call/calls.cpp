@@ -8,6 +8,7 @@
 #include "planner/bind/call/windows.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/let.h"
 #include "planner/bind/expr/parts.h"
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/resolve.h"
@@ -178,10 +179,13 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
         return error(SqlState::kWrongObjectType,
                      "{0}(*) specified, but {0} is not an aggregate function", name)
             .at(call.location);
+    Let let;
     if (name == "overlaps" && arguments.size() == 4) {
         // A length instead of an end.
         for (std::size_t i : {std::size_t{1}, std::size_t{3}}) {
             if (arguments[i]->type.oid != type_oid::kInterval) continue;
+            if (!context.recorder.is_on())
+                arguments[i - 1] = let.share(std::move(arguments[i - 1]));
             arguments[i] =
                 TRY(make_operator("+", arguments[i - 1]->clone(), std::move(arguments[i]),
                                   context.coercer, call.location));
@@ -203,7 +207,8 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
         return bind_aggregate(context, call, resolved, std::move(arguments), scope, place);
     TRY(refuse_aggregate_clauses(call));
     if (resolved.kind == CallKind::kSet) TRY(check_set_place(call, place));
-    return make_call(context, call, resolved, std::move(arguments), known_routines);
+    return std::move(let).around(
+        TRY(make_call(context, call, resolved, std::move(arguments), known_routines)));
 }
 
 Result<BoundCall> bind_call(BindContext& context, const ast::FunctionCall& call) {

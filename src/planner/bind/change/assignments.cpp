@@ -33,12 +33,24 @@ Result<ExprPtr> bind_query_field(BindContext& context, const ast::MultiAssign& m
     auto position = static_cast<std::size_t>(multi.column) - 1;
     std::vector<ExprPtr> child;
     child.push_back(TRY(std::move(row)));
+    FieldRef reference{position};
+    if (multi.count > 1 && !is_repeatable(*child[0]->get<SubqueryCall>().plan))
+        reference.sharing = position == 0 ? FieldRef::Sharing::kKeeps : FieldRef::Sharing::kReuses;
     ExprPtr field = make_expr(ExprKind::kField, types[position], std::move(child), link.location);
-    field->payload = FieldRef{position};
+    field->payload = std::move(reference);
     return assign_to_column(context, std::move(field), column);
 }
 
 }  // namespace
+
+Status check_assignable(const ColumnDescriptor& column) {
+    if (!column.generated && column.identity != 'a') return {};
+    return error(SqlState::kGeneratedAlways, "column \"{}\" can only be updated to DEFAULT",
+                 column.name)
+        .detail(fmt::format("Column \"{}\" is {}.", column.name,
+                            column.generated ? "a generated column"
+                                             : "an identity column defined as GENERATED ALWAYS"));
+}
 
 Result<std::vector<AssignmentTarget>> bind_assignments(BindContext& context,
                                                        ast::List<ast::Assignment> assignments,
@@ -103,18 +115,7 @@ Result<std::vector<AssignmentTarget>> bind_assignments(BindContext& context,
             bound.push_back({column->number, TRY(bind_default(context, *column))});
             continue;
         }
-        if (column->generated) {
-            return error(SqlState::kGeneratedAlways, "column \"{}\" can only be updated to DEFAULT",
-                         column->name)
-                .detail(fmt::format("Column \"{}\" is a generated column.", column->name));
-        }
-        if (column->identity == 'a') {
-            return error(SqlState::kGeneratedAlways, "column \"{}\" can only be updated to DEFAULT",
-                         column->name)
-                .detail(
-                    fmt::format("Column \"{}\" is an identity column defined as GENERATED ALWAYS.",
-                                column->name));
-        }
+        TRY(check_assignable(*column));
         ExprPtr value = TRY(bind_expr(context, *source, scope, ExprPlace::kUpdateSource));
         if (!steps.empty()) {
             partly.insert(column->number);

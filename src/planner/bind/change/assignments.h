@@ -14,4 +14,7 @@ Result<std::vector<AssignmentTarget>> bind_assignments(BindContext& context,
                                                        const RelationDescriptor& table,
                                                        const Scope& scope);
 
+/// Fails with 428C9 if UPDATE can set the column only to DEFAULT.
+Status check_assignable(const ColumnDescriptor& column);
+
 }  // namespace aerolith

@@ -120,6 +120,18 @@ Result<LogicalPtr> insert_source(BindContext& context, const ast::InsertStatemen
     return rows;
 }
 
+/// Returns the columns for which a single row of VALUES has DEFAULT.
+std::set<std::int16_t> defaulted_columns(const ast::InsertStatement& statement,
+                                         const std::vector<std::int16_t>& columns) {
+    std::set<std::int16_t> defaulted;
+    if (!statement.source || statement.source->values.size() != 1) return defaulted;
+    const ast::ExprList row = statement.source->values[0];
+    // With row.* among the values, the positions differ from those of the columns.
+    for (std::size_t i = 0; i < row.size() && row.size() == columns.size(); ++i)
+        if (is_default(*row[i])) defaulted.insert(columns[i]);
+    return defaulted;
+}
+
 Status bind_on_conflict(BindContext& context, const ast::OnConflict& syntax,
                         const std::string& schema, LogicalInsert& insert) {
     const RelationDescriptor& table = *insert.table;
@@ -273,6 +285,7 @@ Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatem
     Scope scope;
     add_row_to_scope(context, insert->row, table.oid, insert->alias, true, scope);
     scope.tables.back().source = table.oid;
+    scope.tables.back().of_view = table.kind == RelationKind::kView;
     if (table.kind == RelationKind::kTable) scope.tables.back().system = &insert->system;
     if (statement.alias.empty()) scope.tables.back().schema = context.symbols.schema_name(table);
     for (const ScanColumn& column : insert->row)
@@ -280,7 +293,10 @@ Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatem
     if (statement.on_conflict)
         TRY(bind_on_conflict(context, *statement.on_conflict, scope.tables.back().schema, *insert));
     TRY(bind_returning(context, statement.returning, *insert, scope, bound));
-    TRY(ViewChange(context, *insert, nullptr, statement.on_conflict).rewrite());
+    ViewChange views(context, *insert, nullptr, statement.on_conflict);
+    if (table.kind == RelationKind::kView)
+        views.set_defaulted(defaulted_columns(statement, columns));
+    TRY(views.rewrite());
     if (!context.rules->is_replaced()) TRY(FamilyBinder(context).route_rows(*insert));
     bound.plan = std::move(insert);
     return bound;

@@ -13,7 +13,7 @@ BindContext::BindContext(BindEnvironment& environment, ParameterTypes& parameter
                    return function.routine ? uses.use_routine(*function.routine)
                                            : uses.use_function(function.spec->oid);
                },
-               &symbols}),
+               &symbols, environment.new_table}),
       names(environment, uses, symbols),
       row_types(environment.catalog, uses),
       ctes(*this),

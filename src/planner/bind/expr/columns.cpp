@@ -102,7 +102,7 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
         match = &candidate;
     }
     const SystemColumn* system = match ? nullptr : find_system_column(column);
-    if (system && found.table->source != kInvalidOid)
+    if (system && found.table->has_system_columns())
         return bind_system_column(context, *found.table, *system, ref.location);
     if (!match) {
         Result<ExprPtr> computed = bind_computed_column(context, ref, scope);
@@ -142,6 +142,8 @@ Result<ExprPtr> bind_column_ref(BindContext& context, const ast::ColumnRef& ref,
     if (!variables || ref.star) return bind_query_column(context, ref, scope);
     const std::optional<Variables::Variable> variable = TRY(variables->find(ref.parts));
     if (!variable) return bind_column_or_field(context, ref, scope);
+    if (std::ranges::any_of(variable->places, &Variables::Place::collation))
+        context.uses.note_collation();
     if (variables->conflict() == Variables::Conflict::kVariable)
         return variable_value(*variable, ref.location, !ref.star);
     Result<ExprPtr> column = bind_query_column(context, ref, scope);
@@ -255,7 +257,7 @@ ExprPtr variable_value(const Variables::Variable& variable, int location, bool i
     RowCall row;
     auto add = [&](const Variables::Place& place) {
         auto field = std::make_unique<Expr>(ExprKind::kParameter, place.type, location);
-        field->payload = ParameterRef{place.parameter};
+        field->payload = ParameterRef{place.parameter, place.collation};
         fields.push_back(std::move(field));
     };
     for (const Variables::Place& place : variable.places) {

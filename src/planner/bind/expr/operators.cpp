@@ -7,6 +7,7 @@
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/expr/sub_links.h"
 #include "planner/bind/resolve.h"
+#include "types/own/own_types.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -50,6 +51,9 @@ Result<ExprPtr> bind_row_comparison(BindContext& context, std::string_view name,
 Result<ExprPtr> bind_between(BindContext& context, const ast::Operator& op, const Scope& scope,
                              ExprPlace place) {
     auto bound = [&](std::string_view name, const ast::Expr& limit) -> Result<ExprPtr> {
+        if (op.left->is<ast::RowExpr>() && limit.is<ast::RowExpr>())
+            return bind_row_comparison(context, name, op.left->as<ast::RowExpr>(),
+                                       limit.as<ast::RowExpr>(), scope, place, op.location);
         ExprPtr operand = TRY(bind_expr(context, *op.left, scope, place));
         return make_operator(name, std::move(operand), TRY(bind_expr(context, limit, scope, place)),
                              context.coercer, op.location);
@@ -128,6 +132,8 @@ Result<ExprPtr> bind_any_all(BindContext& context, ExprPtr scalar, ExprPtr array
             array =
                 TRY(context.coercer.coerce(std::move(array), {array_type}, CastContext::kImplicit));
     }
+    if (const Type base = base_type(array->type); base.oid != array->type.oid)
+        array = TRY(context.coercer.coerce(std::move(array), base, CastContext::kImplicit));
     Oid element = find_type(array->type.oid) ? type_info(array->type.oid).element : kInvalidOid;
     if (element == kInvalidOid || type_info(array->type.oid).category != 'A') {
         return error(SqlState::kWrongObjectType, "op ANY/ALL (array) requires array on right side")

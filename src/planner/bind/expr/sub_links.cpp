@@ -3,6 +3,7 @@
 #include "common/scoped_value.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/let.h"
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/query/query.h"
 #include "planner/bind/resolve.h"
@@ -200,13 +201,17 @@ Result<ExprPtr> bind_row_sub_link_comparison(BindContext& context, std::string_v
         TRY(bind_row_of_query(context, *right.query, first.size(), scope, place, location, types));
     if (context.recorder.is_on())
         return record_comparison(context, name, std::move(first), std::move(row), types);
+    // An ordering comparison shares its fields in Lets of its own, which cannot be nested in this one.
+    Let let;
+    if (name == "=" || name == "<>") row = let.share(std::move(row));
     for (std::size_t i = 0; i < types.size(); ++i) {
         std::vector<ExprPtr> child;
         child.push_back(row->clone());
         second.push_back(make_expr(ExprKind::kField, types[i], std::move(child), right.location));
         second.back()->payload = FieldRef{i};
     }
-    return compare_rows(context, name, std::move(first), std::move(second), location);
+    return std::move(let).around(
+        TRY(compare_rows(context, name, std::move(first), std::move(second), location)));
 }
 
 }  // namespace aerolith

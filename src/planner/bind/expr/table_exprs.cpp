@@ -18,6 +18,7 @@ ScopeTable& add_row_to_scope(BindContext& context, const std::vector<ScanColumn>
     std::vector<BoundColumn> present;
     for (const ScanColumn& column : row) {
         context.reserve_columns(column.id + 1);  // a subquery's are others
+        if (column.number <= 0) continue;        // the row key and system columns of a scan
         entry.columns.push_back({column.name, column.id, column.type, scope.tables.size() - 1});
         if (context.symbols.is_active()) present.push_back({column.number, column.name});
     }
@@ -35,8 +36,17 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
     Scope& scope = context.new_scope();
     Collations collations;
     if (table) {
-        add_row_to_scope(context, row, kOwnRow, context.symbols.own_table_name(*table), true,
-                         scope);
+        ScopeTable& entry = add_row_to_scope(context, row, kOwnRow,
+                                             context.symbols.own_table_name(*table), true, scope);
+        if (place == ExprPlace::kPolicy) entry.schema = context.symbols.schema_name(*table);
+        // Such an expression is bound again for each partition and child.
+        if (table->oid != kInvalidOid &&
+            (place == ExprPlace::kCheck || place == ExprPlace::kGenerated)) {
+            ExprPtr oid =
+                make_constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(table->oid)));
+            scope.visible.push_back(
+                {"tableoid", context.recorder.verbatim(std::move(oid), "tableoid"), false});
+        }
         collations.learn(*table, row);
         context.uses.note_collations_of(*table);
     }

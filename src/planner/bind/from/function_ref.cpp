@@ -87,6 +87,20 @@ Status define_columns(BindContext& context, SetFunctionItem& item, Oid result,
     return {};
 }
 
+/// Returns the columns of a definition list with their collations.
+Result<std::vector<RowField>> defined_fields(BindContext& context, const SetFunctionItem& item,
+                                             ast::List<ast::ColumnDefinitionItem> definitions) {
+    std::vector<RowField> fields;
+    for (std::size_t i = 0; i < definitions.size(); ++i) {
+        RowField& field = fields.emplace_back(RowField{item.columns[i].name, item.columns[i].type});
+        if (definitions[i].collation.empty()) continue;
+        field.collation =
+            TRY(collation_named(definitions[i].collation, field.type, definitions[i].location));
+        context.uses.note_collation();
+    }
+    return fields;
+}
+
 /// Sets `row_type` if the columns are the fields of that type.
 Result<SetFunctionItem> bind_from_function(BindContext& context, const ast::Expr& call,
                                            ast::List<ast::ColumnDefinitionItem> definitions,
@@ -169,6 +183,7 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
     ScopeTable entry;
     entry.of_function = true;
     std::vector<Oid> row_types;  // of each item; see bind_from_function()
+    std::vector<ast::List<ast::ColumnDefinitionItem>> definition_lists;
     for (const ast::TableFunction& function : ref.functions) {
         // Functions in FROM see the items to their left without LATERAL being written.
         const auto* call = function.call->try_as<ast::FunctionCall>();
@@ -178,9 +193,10 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
             row_types.resize(op->items.size());
             continue;
         }
-        op->items.push_back(TRY(bind_from_function(
-            context, *function.call, ref.columns.empty() ? function.columns : ref.columns, scope,
-            row_types.emplace_back())));
+        const auto columns = ref.columns.empty() ? function.columns : ref.columns;
+        op->items.push_back(TRY(
+            bind_from_function(context, *function.call, columns, scope, row_types.emplace_back())));
+        if (op->items.back().is_defined) definition_lists.push_back(columns);
     }
     bool one = op->items.size() == 1;
     entry.alias = !ref.alias.name.empty() ? std::string(ref.alias.name)
@@ -195,9 +211,12 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
     std::vector<ProjectItem> columns;
     bool has_rows = false;  // of one value each, whose fields are the columns
     auto row_type = row_types.begin();
+    auto definitions = definition_lists.begin();
     for (SetFunctionItem& item : op->items) {
         const std::size_t first_of_item = entry.columns.size();
-        const std::vector<RowField> declared = context.row_types.fields_of_type(*row_type);
+        const std::vector<RowField> declared =
+            item.is_defined ? TRY(defined_fields(context, item, *definitions++))
+                            : context.row_types.fields_of_type(*row_type);
         for (OutputColumn& column : item.columns) {
             const bool is_whole = !item.is_defined && !(item.function && item.function->routine);
             const std::vector<RowField> fields = context.row_types.fields_of_type(

@@ -1,5 +1,6 @@
 #include "planner/bind/from/joins.h"
 
+#include "functions/text/text_functions.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/from/from.h"
@@ -54,12 +55,14 @@ Result<ExprPtr> merged_value(BindContext& context, JoinKind kind, ExprPtr left, 
         ExprPtr side = std::move(takes_right ? right : left);
         if (side->type.oid == type) return side;
         return context.recorder.verbatim(
-            TRY(context.coercer.coerce_to_common(std::move(side), type, "JOIN/USING")), name);
+            TRY(context.coercer.coerce_to_common(std::move(side), type, "JOIN/USING")),
+            quoted_name(name));
     }
     std::vector<ExprPtr> pair;
     pair.push_back(TRY(context.coercer.coerce_to_common(std::move(left), type, "JOIN/USING")));
     pair.push_back(TRY(context.coercer.coerce_to_common(std::move(right), type, "JOIN/USING")));
-    return context.recorder.verbatim(make_expr(ExprKind::kCoalesce, {type}, std::move(pair)), name);
+    return context.recorder.verbatim(make_expr(ExprKind::kCoalesce, {type}, std::move(pair)),
+                                     quoted_name(name));
 }
 
 /// USING and NATURAL: each pair of columns is compared, and then visible as one, before the others.
@@ -105,6 +108,7 @@ Status merge_columns(BindContext& context, const ast::JoinRef& ref, JoinSides si
         if (QueryRecord* record = context.recorder.current()) {
             TableRecord::Merged& pair = record->tables[&ref].merged.emplace_back();
             pair.name = name.name;
+            pair.is_computed = join.join == JoinKind::kFull || a->type.oid != b->type.oid;
             collect_columns(*a, pair.columns);
             collect_columns(*b, pair.columns);
         }

@@ -4,6 +4,7 @@
 #include "catalog/tree_codec.h"
 #include "common/scoped_value.h"
 #include "planner/bind/change/family_binder.h"
+#include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/from/from.h"
@@ -117,6 +118,34 @@ Result<LogicalPtr> scan_system_table(BindContext& context, const VirtualTable& t
     return scan_built_in_query(context, view, table.view_sql, alias, scope);
 }
 
+Result<LogicalPtr> scan_transition_table(BindContext& context, const Variables::Rows& rows,
+                                         const ast::RelationRef& ref, std::string_view alias,
+                                         Scope& scope) {
+    auto scan = std::make_unique<LogicalCteScan>();
+    scan->cte = rows.number;
+    scan->alias = alias;
+    auto collated = std::make_unique<LogicalProject>();
+    ScopeTable entry;
+    entry.alias = alias;
+    const bool has_collations = std::ranges::any_of(rows.columns, &Variables::Place::collation);
+    for (const Variables::Place& column : rows.columns) {
+        ColumnId id = scan->columns.emplace_back(context.new_output(column.name, column.type)).id;
+        if (has_collations) {
+            ExprPtr value = make_column(id, column.type);
+            if (column.collation) value = with_collation(std::move(value), *column.collation);
+            collated->items.push_back(
+                {context.new_output(column.name, column.type), std::move(value)});
+            id = collated->items.back().column.id;
+        }
+        entry.columns.push_back({column.name, id, column.type, 0});
+    }
+    TRY(add_table(std::move(entry), ref.alias, scope));
+    if (!has_collations) return LogicalPtr(std::move(scan));
+    context.uses.note_collation();
+    collated->children.push_back(std::move(scan));
+    return LogicalPtr(std::move(collated));
+}
+
 /// Appends the relation to the scope. `is_target`: the statement changes it.
 Result<LogicalPtr> scan_relation(BindContext& context, const RelationPtr& relation,
                                  const ast::RelationRef& ref, std::string_view alias,
@@ -189,23 +218,14 @@ Result<LogicalPtr> bind_relation_ref(BindContext& context, const ast::RelationRe
     }
     if (context.environment.variables && ref.name.schema.empty()) {
         if (const auto rows = context.environment.variables->find_rows(ref.name.name)) {
-            auto scan = std::make_unique<LogicalCteScan>();
-            scan->cte = rows->number;
-            scan->alias = alias;
-            ScopeTable entry;
-            entry.alias = alias;
-            for (const Variables::Place& column : rows->columns) {
-                scan->columns.push_back(context.new_output(column.name, column.type));
-                entry.columns.push_back({column.name, scan->columns.back().id, column.type, 0});
-            }
-            TRY(add_table(std::move(entry), ref.alias, scope));
-            return scan;
+            return scan_transition_table(context, *rows, ref, alias, scope);
         }
     }
     const auto [relation, system] = TRY(context.names.find_source(ref.name));
     LogicalPtr plan =
         TRY(system ? scan_system_table(context, *system, alias, scope)
                    : scan_relation(context, relation, ref, alias, relation->oid == target, scope));
+    if (system) scope.tables.back().of_view = !system->view_sql.empty();
     if (system && ref.alias.name.empty()) scope.tables.back().schema = system->schema;
     TRY(name_last_table(context, relation.get(), ref, scope));
     return plan;
@@ -215,6 +235,7 @@ Status name_last_table(BindContext& context, const RelationDescriptor* relation,
                        const ast::RelationRef& ref, Scope& scope) {
     ScopeTable entry = std::move(scope.tables.back());
     scope.tables.pop_back();
+    entry.of_view |= relation && relation->kind == RelationKind::kView;
     if (relation && ref.alias.name.empty()) entry.schema = context.symbols.schema_name(*relation);
     if (relation && !relation->sequence && context.symbols.is_active())
         context.symbols.name_columns(entry, relation->oid, live_columns(relation->columns));

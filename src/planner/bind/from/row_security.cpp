@@ -44,16 +44,22 @@ Result<bool> RowSecurity::is_secured(const RelationDescriptor& table) const {
 /// columns that it reads there.
 Result<ExprPtr> RowSecurity::bind_policy(const BoundTree& tree, const RelationDescriptor& table,
                                          const std::vector<ScanColumn>& row) {
-    if (std::ranges::find(secured_, table.oid) != secured_.end())
+    const auto recursion = [&] {
         return error(SqlState::kInvalidObjectDefinition,
                      "infinite recursion detected in policy for relation \"{}\"", table.name);
-    std::vector<Oid> within = secured_;
-    within.push_back(table.oid);
-    const ScopedValue secured(secured_, std::move(within));
+    };
+    const std::pair entry(table.oid, &tree);
+    if (std::ranges::count(active_, entry) > 0) return recursion();
+    const bool is_nested =
+        std::ranges::count(active_, table.oid, &decltype(active_)::value_type::first) > 0;
+    const ScopedValue restored(active_);
+    active_.push_back(entry);
     const std::set<std::int16_t> selected = context_.uses.access(table.oid).selected;
     const InsideDefinition inside(context_);
     ExprPtr condition = TRY(bind_stored(context_, tree, &table, row));
     context_.uses.access(table.oid).selected = selected;
+    // A policy may read its own table if the policies for that read have no subquery.
+    if (is_nested && contains_kind(*condition, ExprKind::kSubquery)) return recursion();
     return condition;
 }
 

@@ -31,7 +31,8 @@ class RowSecurity {
                                                 const std::vector<ScanColumn>& row, bool is_write);
 
     BindContext& context_;
-    std::vector<Oid> secured_;  // tables whose policies are being bound, the innermost last
+    /// The policy expressions that are being bound, with their tables; the innermost is last.
+    std::vector<std::pair<Oid, const BoundTree*>> active_;
 };
 
 }  // namespace aerolith

@@ -21,6 +21,7 @@ void add_row_places(BindContext& context, const ast::SelectStatement& select, Se
                                 ? level.scope.tables.size() == 1
                                 : !locks_on(table.alias, level.scope).empty();
         if (!counts || !table.scan || !table.system) continue;
+        const auto unnoted = context.uses.pause_notes();
         Result<ExprPtr> place = bind_system_column(context, table, system_column(kPlaceColumn), -1);
         if (!place.ok()) continue;
         level.targets.insert(
@@ -51,6 +52,7 @@ Result<ExprPtr> bind_current_of(BindContext& context, const ast::CurrentOf& curr
         TRY(resolve_function("aerolith", "current_of", arguments, false, context.coercer, -1));
     ExprPtr place = make_expr(ExprKind::kFunction, {call.result}, std::move(arguments));
     place->payload = FunctionCall{call.scalar};
+    const auto unnoted = context.uses.pause_notes();
     return make_operator(
         "pg_catalog.=", TRY(bind_system_column(context, target, system_column(kPlaceColumn), -1)),
         std::move(place), context.coercer, current.location);

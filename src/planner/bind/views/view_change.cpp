@@ -2,6 +2,7 @@
 
 #include "catalog/system_columns.h"
 #include "common/scoped_value.h"
+#include "planner/bind/change/assignments.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
@@ -153,11 +154,29 @@ Status ViewChange::move_assignments(std::vector<AssignmentTarget>& assignments) 
     std::set<std::int16_t> written;
     for (AssignmentTarget& assignment : assignments) {
         assignment.number = TRY(written_column(assignment.number));
+        // DEFAULT has become the default of the view, which is not that of such a column.
+        if (event_ == TriggerDescriptor::kUpdate && simple_.base->has_rows())
+            TRY(check_assignable(simple_.base->column(assignment.number)));
         if (!written.insert(assignment.number).second)
             return error(SqlState::kSyntaxError, "multiple assignments to same column \"{}\"",
                          simple_.base->column(assignment.number).name);
     }
     return {};
+}
+
+/// A view can show one column twice. DEFAULT for one of the two is then no assignment of its own.
+void ViewChange::drop_repeated_defaults(std::vector<AssignmentTarget>& values) {
+    for (const std::int16_t number : std::exchange(defaulted_, {})) {
+        const std::int16_t source = simple_.source_of(number);
+        if (source == 0 || view_->column(number).default_value) continue;
+        const auto assignments = std::ranges::count_if(values, [&](const AssignmentTarget& value) {
+            return simple_.source_of(value.number) == source;
+        });
+        if (assignments == 1)
+            defaulted_.insert(source);
+        else
+            std::erase_if(values, [&](const auto& value) { return value.number == number; });
+    }
 }
 
 Status ViewChange::move_values(LogicalInsert& insert) {
@@ -168,6 +187,7 @@ Status ViewChange::move_values(LogicalInsert& insert) {
     });
     insert.given.clear();
     for (const AssignmentTarget& value : values) insert.given.push_back(value.number);
+    drop_repeated_defaults(values);
     TRY(move_assignments(values));
     for (const ScanColumn& column : insert.row) {
         const auto given = std::ranges::find(values, column.number, &AssignmentTarget::number);

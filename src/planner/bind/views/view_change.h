@@ -17,12 +17,15 @@ class ViewChange {
     /// `target`: the scan of the rows to change; null: INSERT. `conflict`: its ON CONFLICT, or null.
     ViewChange(BindContext& context, LogicalModify& change, const ScopeTable* target,
                const ast::OnConflict* conflict);
+    /// Notes the columns of an INSERT whose value is DEFAULT.
+    void set_defaulted(std::set<std::int16_t> columns) { defaulted_ = std::move(columns); }
     Status rewrite();
 
   private:
     Status descend();
     Result<std::int16_t> written_column(std::int16_t number) const;
     Status move_assignments(std::vector<AssignmentTarget>& assignments);
+    void drop_repeated_defaults(std::vector<AssignmentTarget>& values);
     Status move_values(LogicalInsert& insert);
     Status move_arbiters();
     Status move_scan();
@@ -39,6 +42,7 @@ class ViewChange {
     std::vector<ast::IndexElement> arbiters_;  // of conflict_
     RelationPtr view_;                         // that is being passed
     SimpleView simple_;
+    std::set<std::int16_t> defaulted_;
     bool checks_all_ = false;  // a view above has a CASCADED CHECK OPTION
 };
 

@@ -3,6 +3,7 @@
 #include "session/routines/plpgsql/program.h"
 #include "types/array/array.h"
 #include "types/record/record.h"
+#include "types/text/collation.h"
 #include "types/type_info.h"
 
 namespace aerolith::plpgsql {
@@ -28,7 +29,7 @@ Error not_null_violated(const Variable& variable) {
 
 Row row_of_record(const Value& record) {
     Row row;
-    for (const RecordField& field : read_record(record.as<std::string_view>())) {
+    for (const RecordField& field : read_record(record.as<std::string_view>(), record.type().oid)) {
         row.fields.push_back({std::string(field.name), {field.type}});
         row.values.push_back(
             field.is_null ? Value::null({field.type})
@@ -219,7 +220,8 @@ Result<bool> FirstRows::push(Chunk& chunk) {
 std::vector<RowTypeField> fields_of(const Prepared& prepared) {
     std::vector<RowTypeField> fields;
     fields.reserve(prepared.fields.size());
-    for (const ResultField& field : prepared.fields) fields.push_back({field.name, field.type});
+    for (const ResultField& field : prepared.fields)
+        fields.push_back({field.name, field.type, find_collation(field.collation)});
     return fields;
 }
 

@@ -1,4 +1,5 @@
 #include "session/routines/plpgsql/compiler.h"
+#include "types/text/collation.h"
 #include "types/type_info.h"
 
 /// BEGIN ... EXCEPTION ... END, IF and CASE.
@@ -183,6 +184,12 @@ StepPtr make_block(const Statement& statement, const Block& block, Compiler& com
             Variable& variable = compiler.program().variables[initial.variable];
             variable.is_constant = declared.is_constant;
             variable.not_null = declared.not_null;
+            variable.collation = find_collation(declared.collation);
+            if (!variable.collation && !declared.collation.empty())
+                compiler.fail(error(SqlState::kUndefinedObject,
+                                    "collation \"{}\" for encoding \"UTF8\" does not exist",
+                                    declared.collation),
+                              declared.position);
             if (declared.not_null && declared.value.empty())
                 compiler.fail(error(SqlState::kNullValueNotAllowed,
                                     "variable \"{}\" must have a default value, since it's "

@@ -8,7 +8,8 @@ namespace {
 /// Returns the whole text if it has one statement or a syntax error, which prepare() then reports.
 std::vector<std::string_view> split_statements(std::string_view text) {
     const bool is_blank = text.find_first_not_of(" \t\r\n") == text.npos;
-    if (!is_blank && text.find(';') == text.npos) return {text};
+    const bool has_comment = text.find("--") != text.npos || text.find("/*") != text.npos;
+    if (!is_blank && !has_comment && text.find(';') == text.npos) return {text};
     const Result<std::vector<RawStatement>> parsed = Parser().parse(text);
     if (!parsed.ok() || parsed->size() == 1) return {text};
     std::vector<std::string_view> statements;
@@ -47,7 +48,7 @@ class EmbeddedSql::Names final : public Variables {
             rows.number =
                 std::next(function_.tables.begin(), static_cast<std::ptrdiff_t>(i))->first;
             for (const RowTypeField& field : function_.table_names[i].second)
-                rows.columns.push_back({field.name, 0, field.type});
+                rows.columns.push_back({field.name, 0, field.type, field.collation});
             return rows;
         }
         return {};
@@ -61,7 +62,8 @@ class EmbeddedSql::Names final : public Variables {
         found.name = variable.name;
         if (!variable.is_record) {
             if (!rest.empty()) return std::optional<Variable>();
-            found.places.push_back({variable.name, variable.slot, variable.type});
+            found.places.push_back(
+                {variable.name, variable.slot, variable.type, variable.collation});
             return std::optional(std::move(found));
         }
         const Shape* shape = function_.shapes[number];
@@ -77,8 +79,8 @@ class EmbeddedSql::Names final : public Variables {
         for (std::size_t i = 0; i < shape->fields.size(); ++i) {
             const RowTypeField& field = shape->fields[i];
             if (rest.empty() || field.name == rest[0])
-                found.places.push_back(
-                    {field.name, shape->first + static_cast<std::uint32_t>(i), field.type});
+                found.places.push_back({field.name, shape->first + static_cast<std::uint32_t>(i),
+                                        field.type, field.collation});
         }
         found.is_record = rest.empty();
         found.row_type = base_type(function_.type_of(number)).oid;

@@ -33,7 +33,8 @@ struct Shape {
 
 struct Variable {
     std::string name;
-    Type type;  // record, or that of a table's rows: a record
+    Type type;                             // record, or that of a table's rows: a record
+    const Collation* collation = nullptr;  // of a scalar; null is the default
     bool is_record = false;
     bool is_constant = false;
     bool not_null = false;
