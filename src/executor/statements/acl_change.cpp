@@ -14,9 +14,18 @@ Privileges options_of(const Acl& acl, Oid role, Oid owner) {
     return options;
 }
 
+Privileges inherited_options(const Acl& acl, Oid role, Oid owner, const Authority& authority) {
+    if (authority.owns(role, owner)) return static_cast<Privileges>(~0);
+    Privileges options = 0;
+    for (const AclItem& item : acl)
+        if (item.grantable && authority.acts_as(role, item.grantee)) options |= item.grantable;
+    return options;
+}
+
 /// Who lost grant options loses what they granted by them.
-Status revoke_abandoned(Oid grantor, Privileges lost, Oid owner, bool cascade, Acl& acl) {
-    lost &= static_cast<Privileges>(~options_of(acl, grantor, owner));
+Status revoke_abandoned(Oid grantor, Privileges lost, Oid owner, const Authority& authority,
+                        bool cascade, Acl& acl) {
+    lost &= static_cast<Privileges>(~inherited_options(acl, grantor, owner, authority));
     if (!lost) return {};
     for (std::size_t i = 0; i < acl.size();) {
         AclItem& item = acl[i];
@@ -37,7 +46,7 @@ Status revoke_abandoned(Oid grantor, Privileges lost, Oid owner, bool cascade, A
         else
             ++i;
         if (further && grantee != kInvalidOid) {
-            TRY(revoke_abandoned(grantee, further, owner, cascade, acl));
+            TRY(revoke_abandoned(grantee, further, owner, authority, cascade, acl));
             i = 0;
         }
     }
@@ -45,20 +54,21 @@ Status revoke_abandoned(Oid grantor, Privileges lost, Oid owner, bool cascade, A
 }
 
 /// The grantor's options must not depend on the grantee's, or neither could be revoked.
-Status check_not_circular(const AclChange& change, Oid grantee, Oid owner, Acl acl) {
+Status check_not_circular(const AclChange& change, Oid grantee, Oid owner,
+                          const Authority& authority, Acl acl) {
     if (change.grantor == owner) return {};
     Privileges lost = 0;
     for (AclItem& item : acl)
         if (item.grantee == grantee) lost |= std::exchange(item.grantable, Privileges{0});
-    TRY(revoke_abandoned(grantee, lost, owner, true, acl));
-    if (!(change.privileges & ~options_of(acl, change.grantor, owner))) return {};
+    TRY(revoke_abandoned(grantee, lost, owner, authority, true, acl));
+    if (!(change.privileges & ~inherited_options(acl, change.grantor, owner, authority))) return {};
     return Error(SqlState::kInvalidGrantOperation,
                  "grant options cannot be granted back to your own grantor");
 }
 
 }  // namespace
 
-Status apply_change(const AclChange& change, Oid owner, Acl& acl) {
+Status apply_change(const AclChange& change, Oid owner, const Authority& authority, Acl& acl) {
     for (Oid grantee : change.grantees) {
         auto find = [&] {
             return std::ranges::find_if(acl, [&](const AclItem& item) {
@@ -68,7 +78,8 @@ Status apply_change(const AclChange& change, Oid owner, Acl& acl) {
         auto item = find();
         if (change.is_grant) {
             if (!change.privileges) continue;
-            if (change.grant_option) TRY(check_not_circular(change, grantee, owner, acl));
+            if (change.grant_option)
+                TRY(check_not_circular(change, grantee, owner, authority, acl));
             if (item == acl.end()) item = acl.insert(acl.end(), {grantee, change.grantor, 0, 0});
             item->granted |= change.privileges;
             if (change.grant_option) item->grantable |= change.privileges;
@@ -80,7 +91,7 @@ Status apply_change(const AclChange& change, Oid owner, Acl& acl) {
         if (!change.grant_option) item->granted &= static_cast<Privileges>(~change.privileges);
         if (!item->granted && !item->grantable) acl.erase(item);
         if (lost && grantee != kInvalidOid)
-            TRY(revoke_abandoned(grantee, lost, owner, change.cascade, acl));
+            TRY(revoke_abandoned(grantee, lost, owner, authority, change.cascade, acl));
     }
     return {};
 }

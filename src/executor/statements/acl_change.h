@@ -15,8 +15,9 @@ struct AclChange {
     Privileges privileges = 0;
 };
 
-/// Revoking what others have granted on takes CASCADE (2BP01).
-Status apply_change(const AclChange& change, Oid owner, Acl& acl);
+/// Revoking what others have granted on takes CASCADE (2BP01). Grant options that a role inherits
+/// from another count as its own.
+Status apply_change(const AclChange& change, Oid owner, const Authority& authority, Acl& acl);
 /// In whose name: the owner when the role may act as them, else a role of its own that holds grant
 /// options.
 Oid best_grantor(const Authority& authority, const Catalog& catalog, Oid role, const Acl& acl,

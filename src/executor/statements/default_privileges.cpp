@@ -1,5 +1,7 @@
 #include "executor/statements/default_privileges.h"
 
+#include "executor/statements/authorize.h"
+
 namespace aerolith {
 namespace {
 
@@ -83,7 +85,7 @@ Status change_default_acl(const AclChange& change, AclKind kind, Oid schema,
             entry = entries.insert(entry, {oid, change.grantor, schema, letter, {}});
             entry->acl = implied_acl(*entry);
         }
-        return apply_change(change, change.grantor, entry->acl);
+        return apply_change(change, change.grantor, authority_of(context), entry->acl);
     };
     return change_default_acls(apply, context);
 }

@@ -228,7 +228,7 @@ class Grant {
                  object);
         }
         Acl changed = effective_acl(acl, kind, owner);
-        TRY(apply_change(change, owner, changed));
+        TRY(apply_change(change, owner, authority, changed));
         if (kind == AclKind::kColumn && changed.empty())
             acl.reset();
         else
@@ -336,12 +336,15 @@ class Grant {
         }
         // Revoking from the table also revokes from its columns, which takes a privilege on them.
         const Privileges for_columns = all_privileges(AclKind::kColumn);
-        const bool holds_none =
-            kind == AclKind::kTable &&
-            !authority_of(context_).owns(context_.current_role(), relation.owner) &&
-            !(authority_of(context_).on(context_.current_role(), relation) & for_columns);
+        const Authority authority = authority_of(context_);
+        if (!statement_.is_grant && (wanted & for_columns) &&
+            !authority.owns(context_.current_role(), relation.owner) &&
+            !(authority.on(context_.current_role(), relation) & for_columns))
+            return error(SqlState::kInsufficientPrivilege,
+                         "permission denied for column \"tableoid\" of relation \"{}\"",
+                         relation.name);
         for (const ColumnDescriptor& column : changed.columns) {
-            if (!statement_.is_grant && (column.acl || holds_none) && !column.dropped)
+            if (!statement_.is_grant && column.acl && !column.dropped)
                 by_column[column.number] |= wanted & for_columns;
         }
         for (const auto& [number, privileges] : by_column) {

@@ -1,5 +1,6 @@
 #include "executor/statements/materialized_view.h"
 
+#include "catalog/descriptor_codec.h"
 #include "executor/statements/acting_as.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/filled_table.h"
@@ -65,12 +66,10 @@ Result<std::string> execute_refresh(const ast::Statement& syntax, StatementConte
     if (statement.concurrently) return not_supported("REFRESH MATERIALIZED VIEW CONCURRENTLY");
     const RelationPtr view = TRY(lock_view(statement.relation, context));
     TRY(require_unused(*view, "REFRESH MATERIALIZED VIEW", context));
-    drop_storage(*view, context);
     RelationDescriptor changed = *view;
     changed.populated = statement.with_data;
     TRY(renew_storage(changed, context));
-    TRY(context.store().put(changed));
-    TRY(context.catalog_changed());
+    // Until the catalog changes, a policy or function that reads the view sees the old rows.
     if (statement.with_data) {
         const ActingAs owner(view->owner, context);
         BoundStatement bound = TRY(prepare_query(
@@ -79,8 +78,17 @@ Result<std::string> execute_refresh(const ast::Statement& syntax, StatementConte
                 return bind_stored_statement(*view->query, environment);
             },
             context));
-        TRY(fill_table(context.catalog().relation(view->oid), std::move(bound), context));
+        TRY(fill_table(std::make_shared<const RelationDescriptor>(changed), std::move(bound),
+                       context));
     }
+    // That code can also have changed the view, for example by a GRANT.
+    const RelationPtr present = context.catalog().relation(view->oid);
+    if (!present || encode_descriptor(*present) != encode_descriptor(*view))
+        return error(SqlState::kObjectInUse,
+                     "materialized view \"{}\" was changed by its own query", view->name);
+    drop_storage(*view, context);
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
     return std::string("REFRESH MATERIALIZED VIEW");
 }
 

@@ -136,7 +136,7 @@ class Owned {
                                    .grantor = item.grantor,
                                    .grantees = {item.grantee},
                                    .privileges = item.granted};
-            TRY(apply_change(change, owner, acl));
+            TRY(apply_change(change, owner, authority_of(context_), acl));
         }
         return {};
     }

@@ -121,7 +121,7 @@ ScenarioOutcome ScenarioComparator::compare(const ScenarioStatement& statement,
         // An internal error of PostgreSQL is no reference result.
         outcome.verdict = Verdict::kSkipped;
         outcome.diverged = had_effect;
-    } else if (ours.sqlstate == "42501" && theirs.ok() && is_planned_away(statement)) {
+    } else if (ours.sqlstate == "42501" && theirs.ok() && is_planned_away(statement, ours)) {
         outcome.verdict = Verdict::kSkipped;
     } else if (theirs.sqlstate == "42P17" && ours.ok() && has_rules_and_policies()) {
         // PostgreSQL also expands the policies of a rule's OLD and NEW, which it never applies.
@@ -158,10 +158,18 @@ ScenarioOutcome ScenarioComparator::compare_restore() {
     return {.verdict = Verdict::kSameResult, .had_effect = true};
 }
 
-bool ScenarioComparator::is_planned_away(const ScenarioStatement& statement) {
-    const std::string explain = statement.sql.starts_with("EXPLAIN") ? "" : "EXPLAIN ";
-    const Answer plan = theirs_.try_out(statement.role, explain + statement.sql);
-    return printed_rows(plan).find("One-Time Filter: false") != std::string::npos;
+bool ScenarioComparator::is_planned_away(const ScenarioStatement& statement, const Answer& denial) {
+    const std::string explain = statement.sql.starts_with("EXPLAIN") ? "" : "EXPLAIN (VERBOSE) ";
+    // SET LOCAL can precede the statement.
+    std::string sql = statement.sql;
+    const Answer plan = theirs_.try_out(
+        statement.role, sql.insert(sql.starts_with("SET LOCAL") ? sql.find(';') + 1 : 0, explain));
+    const std::string text = printed_rows(plan);
+    constexpr std::string_view kFunction = "permission denied for function ";
+    return text.find("One-Time Filter: false") != std::string::npos ||
+           (plan.ok() && denial.message.starts_with(kFunction) &&
+            sql.find(denial.message.substr(kFunction.size())) == std::string::npos &&
+            text.find(denial.message.substr(kFunction.size())) == std::string::npos);
 }
 
 bool ScenarioComparator::has_rules_and_policies() {

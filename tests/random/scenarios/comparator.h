@@ -45,7 +45,7 @@ class ScenarioComparator {
     ScenarioOutcome compare_restore();
     /// Returns true if PostgreSQL's planner finds a part of the statement empty. PostgreSQL then
     /// omits privilege checks for that part, and our server may be stricter.
-    bool is_planned_away(const ScenarioStatement& statement);
+    bool is_planned_away(const ScenarioStatement& statement, const Answer& denial);
     /// Returns whether some table has both a rule and a policy with a subquery.
     bool has_rules_and_policies();
     /// Returns a secret in `ours` that PostgreSQL shows the role neither for the statement nor for

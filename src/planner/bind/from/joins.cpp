@@ -47,13 +47,17 @@ Result<ExprPtr> merged_value(BindContext& context, JoinKind kind, ExprPtr left, 
                              std::string_view name) {
     const Expr* both[] = {left.get(), right.get()};
     Oid type = TRY(context.coercer.common_type(both, "JOIN/USING"));
+    const std::int32_t typmod = left->type == right->type ? left->type.typmod : -1;
     if (kind != JoinKind::kFull) {
         // An inner join takes the side that needs no cast.
         const bool takes_right =
             kind == JoinKind::kRight ||
             (kind == JoinKind::kInner && left->type.oid != type && right->type.oid == type);
         ExprPtr side = std::move(takes_right ? right : left);
-        if (side->type.oid == type) return side;
+        if (side->type.oid == type) {
+            side->type.typmod = typmod;
+            return side;
+        }
         return context.recorder.verbatim(
             TRY(context.coercer.coerce_to_common(std::move(side), type, "JOIN/USING")),
             quoted_name(name));
@@ -61,8 +65,8 @@ Result<ExprPtr> merged_value(BindContext& context, JoinKind kind, ExprPtr left, 
     std::vector<ExprPtr> pair;
     pair.push_back(TRY(context.coercer.coerce_to_common(std::move(left), type, "JOIN/USING")));
     pair.push_back(TRY(context.coercer.coerce_to_common(std::move(right), type, "JOIN/USING")));
-    return context.recorder.verbatim(make_expr(ExprKind::kCoalesce, {type}, std::move(pair)),
-                                     quoted_name(name));
+    return context.recorder.verbatim(
+        make_expr(ExprKind::kCoalesce, {type, typmod}, std::move(pair)), quoted_name(name));
 }
 
 /// USING and NATURAL: each pair of columns is compared, and then visible as one, before the others.

@@ -103,6 +103,10 @@ Status ViewChange::descend() {
     TRY(check_views_allowed(context_, *view_));
     simple_ = TRY(SimpleView::of(*view_, context_.environment));
     note_written(context_, change_);
+    // Whether there is a conflict reveals the values of these columns.
+    for (const ast::IndexElement& arbiter : arbiters_)
+        if (const ColumnDescriptor* column = view_->find_column(arbiter.column))
+            context_.uses.access(view_->oid).selected.insert(column->number);
     const bool reads = !context_.uses.access(view_->oid).selected.empty();
     context_.uses.pass_to(reader_of(*view_));
     context_.uses.use_table(simple_.base, TableAccess::kWrite);
