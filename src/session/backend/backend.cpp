@@ -5,6 +5,7 @@
 #include "executor/catalog/system_sequences.h"
 #include "jobs/job_table.h"
 #include "runtime/fiber.h"
+#include "session/backend/dependency_guard.h"
 #include "session/backend/temporary_tables.h"
 #include "session/cancel_timer.h"
 #include "session/catalog_functions/signals.h"
@@ -77,6 +78,11 @@ void Backend::undo_settings(std::size_t kept) {
     if (setting_changes() <= kept) return;
     eval_.return_home();  // the client may be told
     settings_.rollback_to(kept);
+}
+
+Status Backend::next_transaction() {
+    TRY(hold_all_references(*this));
+    return transaction_.next();
 }
 
 Status Backend::catalog_changed() {

@@ -95,7 +95,7 @@ class Backend final : public StatementContext {
         return transaction_.try_out(work);
     }
     Status commit_beside(const CatalogChange& change, CancelToken* cancel) override;
-    Status next_transaction() override { return transaction_.next(); }
+    Status next_transaction() override;
     Status restart_transaction() override { return transaction_.restart(); }
     Result<std::uint64_t> run_plan(const PhysicalPlanPtr& plan, PushTarget& target) override;
     std::unique_ptr<ExecContext> make_exec_context() override;

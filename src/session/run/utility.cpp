@@ -6,6 +6,7 @@
 #include "parser/ast/unsupported.h"
 #include "planner/bind/variables.h"
 #include "runtime/fiber.h"
+#include "session/backend/dependency_guard.h"
 #include "session/event_triggers/event_triggers.h"
 #include "session/run/local_reads.h"
 #include "session/statements/session_statements.h"
@@ -67,9 +68,20 @@ Result<std::string> define(const ast::Statement& statement, UtilityHandler handl
             backend.frame().snapshot, TRY(backend.transaction().begin_statement()));
         const bool had_changes = backend.catalog_state().has_own_changes();
         const SavepointId before = backend.transaction().mark_statement();
+        DependencyGuard guard(backend, backend.catalog_state().current(),
+                              backend.store().changes().size());
         Result<std::string> tag = handler(statement, backend);
-        if (!transactions.is_open() || transactions.count() != first) return tag;
-        const std::optional<Timestamp> conflict = backend.store().take_conflict();
+        if (!transactions.is_open()) return tag;
+        if (transactions.count() != first) {
+            if (tag.ok()) TRY(hold_all_references(backend));
+            return tag;
+        }
+        std::optional<Timestamp> conflict = backend.store().take_conflict();
+        if (tag.ok()) TRY(guard.hold_references());
+        if (tag.ok() && !TRY(guard.hold_dropped())) {
+            tag = Error(SqlState::kSerializationFailure, "a dropped object has a new dependent");
+            conflict = backend.storage().transactions().visible();
+        }
         if (tag.ok()) backend.transaction().keep_statement(before);
         if (tag.ok() || !conflict) return tag;
         backend.transaction().undo_statement(before);

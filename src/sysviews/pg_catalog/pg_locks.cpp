@@ -24,7 +24,10 @@ class LockRows {
         if (lock.lock_class == LockClass::kRelation) {
             row_.set("locktype", "relation").set("database", database).set("relation", lock.low);
         } else if (lock.lock_class == LockClass::kObject) {
-            row_.set("locktype", "object").set("classid", lock.high).set("objid", lock.low);
+            row_.set("locktype", "object")
+                .set("database", lock.low >> 32)
+                .set("classid", lock.high)
+                .set("objid", lock.low & 0xFFFFFFFF);
         } else {
             row_.set("locktype", "advisory")
                 .set("database", advisory_database(lock.high))

@@ -1,0 +1,66 @@
+#include "catalog/references.h"
+
+#include "catalog/tree_owners.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+void add_referenced_type(Oid type, References& to) {
+    if (type >= kFirstUserOid) to.required.insert(type);
+}
+
+void add_referenced_columns(const std::vector<ColumnDescriptor>& columns, References& to) {
+    for (const ColumnDescriptor& column : columns)
+        if (!column.dropped) add_referenced_type(column.type.oid, to);
+}
+
+void add_tree_uses(const StoredTree& tree, References& to) {
+    if (!tree) return;
+    for (const ObjectUse& use : tree->uses) to.others.insert(use.object);
+}
+
+}  // namespace
+
+References references_of(Oid object, const Catalog& catalog) {
+    References found;
+    if (const RelationPtr relation = catalog.relation(object)) {
+        found.required.insert(relation->schema);
+        add_referenced_columns(relation->columns, found);
+        found.others.insert(relation->parents.begin(), relation->parents.end());
+        for (const OwnedTree& owned : trees_of(*relation)) add_tree_uses(owned.tree, found);
+        for (const TriggerDescriptor& trigger : relation->triggers)
+            found.others.insert(trigger.function);
+        for (const ConstraintDescriptor& constraint : relation->constraints)
+            found.others.insert(constraint.referenced_table);
+    }
+    catalog.with_object(object, [&]<class Descriptor>(const Descriptor& descriptor) {
+        found.required.insert(descriptor.schema);
+        for (Oid needed : descriptor.needs()) found.others.insert(needed);
+        if constexpr (std::is_same_v<Descriptor, TypeDescriptor>) {
+            add_referenced_type(descriptor.base.oid, found);
+            add_referenced_columns(descriptor.attributes, found);
+        }
+        if constexpr (std::is_same_v<Descriptor, FunctionDescriptor>) {
+            add_referenced_type(descriptor.result, found);
+            for (const FunctionParameter& parameter : descriptor.parameters)
+                add_referenced_type(parameter.type, found);
+        }
+        if constexpr (requires { descriptor.trees(); })
+            for (const StoredTree& tree : descriptor.trees()) add_tree_uses(tree, found);
+    });
+    found.required.erase(kInvalidOid);
+    found.others.erase(kInvalidOid);
+    return found;
+}
+
+Oid descriptor_for(Oid object, const Catalog& catalog) {
+    if (catalog.schema(object)) return object;
+    if (object < kFirstUserOid) return kInvalidOid;
+    if (catalog.relation(object) || catalog.catalog_of(object) != kInvalidOid) return object;
+    if (const RelationPtr relation = catalog.relation_of_type(object)) return relation->oid;
+    const TypeInfo* type = find_type(object);
+    return type && type->is_array() ? descriptor_for(type->element, catalog) : kInvalidOid;
+}
+
+}  // namespace aerolith
