@@ -1,10 +1,19 @@
 #include "session/cursor_run.h"
 
+#include <atomic>
 #include "common/metered.h"
+
 #include "common/scoped_value.h"
 #include "runtime/fiber.h"
 
 namespace aerolith {
+namespace {
+
+/// A fiber's stack takes two memory mappings, of which Linux allows a process 65,530 by default.
+constexpr int kMaxStartedCursors = 16000;
+std::atomic<int> started_cursors;
+
+}  // namespace
 
 /// One producer (the plan's fiber) and one consumer hand control to each other through two events.
 struct CursorRun::Shared {
@@ -50,7 +59,9 @@ Status CursorRun::resume() {
             shared.produced.set();
             wait_uninterrupted(shared.wanted);
             shared.wanted.reset();
-            return !shared.stop;
+            // An error ends the plan at once, so that none of its code runs for whoever closes it.
+            if (shared.stop) return Error(SqlState::kQueryCanceled, "the cursor was closed");
+            return true;
         }
         std::uint64_t wanted() const override { return shared.rows_wanted; }
         Shared& shared;
@@ -58,10 +69,16 @@ Status CursorRun::resume() {
     const ScopedValue<std::optional<Snapshot>> innermost(frame_.snapshot, snapshot_);
     const ScopedValue running(is_running_, true);
     if (!shared_->started) {
+        if (started_cursors.fetch_add(1) >= kMaxStartedCursors) {
+            --started_cursors;
+            return error(SqlState::kInsufficientResources,
+                         "this node cannot run more than {} cursors at a time", kMaxStartedCursors);
+        }
         shared_->started = true;
         Fiber::start(*shared_->executor, [shared = shared_] {
             Target target(*shared);
             shared->status = metered(shared->meter, [&] { return shared->body(target); });
+            --started_cursors;
             shared->finished = true;
             shared->produced.set();
         });

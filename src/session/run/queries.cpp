@@ -48,7 +48,43 @@ Status run_explained(StatementRun& run, ExecContext& context, const Prepared& pr
     return {};
 }
 
+/// Runs a statement that changes rows to its end, with its foreign keys and AFTER triggers, before the
+/// first row is sent. The reader of a portal may stop at any row.
+Status run_before_sending(StatementRun& run, PushTarget& target, Backend& backend) {
+    struct Spool final : RowSink {
+        Result<bool> push(Chunk& chunk) override {
+            TRY(rows->add(chunk));
+            return true;
+        }
+        std::unique_ptr<CursorRows> rows;
+    } spool;
+    spool.rows = backend.new_cursor_rows();
+    TRY(run.run(spool));
+    TRY(spool.rows->finish());
+    return spool.rows->send(1, 1, spool.rows->size(), [&](Chunk& rows) -> Status {
+        TRY(target.push(rows));
+        return {};
+    });
+}
+
+/// Each running cursor has a stack of its own, so the depth of a stack does not bound recursion here.
+Status check_cursor_count(Backend& backend) {
+    constexpr std::ptrdiff_t kMaxRunningCursors = 2000;
+    const Portals::Map& portals = backend.portals().all();
+    const auto is_running = [](const auto& entry) { return entry.second->run != nullptr; };
+    if (std::ssize(portals) < kMaxRunningCursors ||
+        std::ranges::count_if(portals, is_running) < kMaxRunningCursors)
+        return {};
+    return error(SqlState::kStatementTooComplex, "a session cannot have more than {} open cursors",
+                 kMaxRunningCursors)
+        .hint("Close the cursors that are no longer needed.");
+}
+
 }  // namespace
+
+bool changes_rows(const Prepared& prepared) {
+    return std::ranges::count(prepared.tables, TableAccess::kWrite, &TableUse::access) > 0;
+}
 
 Status run_query(Portal& portal, bool describes, Client& client, Backend& backend) {
     Prepared& prepared = *portal.statement;
@@ -81,6 +117,7 @@ Status run_query(Portal& portal, bool describes, Client& client, Backend& backen
 }
 
 Status open_cursor(Portal& portal, Backend& backend) {
+    TRY(check_cursor_count(backend));
     Prepared& prepared = *portal.statement;
     if (portal.is_positioned && !std::exchange(prepared.is_for_cursor, true))
         prepared.catalog_number = prepared.catalog_version = 0;  // to be planned anew
@@ -89,7 +126,9 @@ Status open_cursor(Portal& portal, Backend& backend) {
     backend.transaction().pin(snapshot);
     portal.run = std::make_unique<CursorRun>(
         backend.process().executor, backend.process().use, portal.name, backend.frame(), snapshot,
-        [run](PushTarget& target) { return run->run(target); });
+        [run, &backend, writes = changes_rows(prepared)](PushTarget& target) {
+            return writes ? run_before_sending(*run, target, backend) : run->run(target);
+        });
     return {};
 }
 

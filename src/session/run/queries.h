@@ -17,4 +17,7 @@ Result<Chunk> fetch_rows(CursorRun& run, std::uint64_t max_rows, Backend& backen
 /// Cursors WITH HOLD read the rest of their rows before the transaction goes.
 Status hold_cursors(Backend& backend);
 
+/// Returns whether the planned statement, or one of its WITH queries, is INSERT, UPDATE, DELETE or MERGE.
+bool changes_rows(const Prepared& prepared);
+
 }  // namespace aerolith

@@ -138,6 +138,9 @@ Result<std::string> execute_declare_cursor(const ast::Statement& syntax, std::st
     auto portal = std::make_shared<Portal>();
     portal->parameters.assign(session.frame().parameters.begin(), session.frame().parameters.end());
     portal->statement = TRY(make_prepared(raw, "", types_of(portal->parameters), false, session));
+    if (changes_rows(*portal->statement))
+        return Error(SqlState::kFeatureNotSupported,
+                     "DECLARE CURSOR must not contain data-modifying statements in WITH");
     portal->name = statement.name;
     portal->declaration = session.frame().utility->statement;
     portal->statement->declaration = text;
