@@ -300,7 +300,13 @@ Coercer FunctionSql::coercer(ParameterTypes& parameters) {
 Result<Value> FunctionSql::convert(Value value, Type to) {
     const Type from = value.type();
     const bool same = from.oid == to.oid && (to.typmod < 0 || from.typmod == to.typmod);
-    if (same || to.oid == kInvalidOid || to.oid == type_oid::kRecord) return value;
+    if (same || to.oid == kInvalidOid) return value;
+    if (to.oid == type_oid::kRecord) {
+        if (value.is_null()) return Value::null(to);
+        if (type_info(base_type(from).oid).kind == 'c') return value;
+        return Error(SqlState::kDatatypeMismatch,
+                     "cannot return non-composite value from function returning composite type");
+    }
     const TypeInfo& info = type_info(to.oid);
     if (value.is_null() && info.kind != 'd') return Value::null(to);
     const TypeInfo& base = type_info(base_type(to).oid);

@@ -167,7 +167,9 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
         function.result_row.emplace(first, first + std::ssize(shape->fields));
     }
     if (function.result && !function.result->is_null())
-        function.result_row = plpgsql::row_of_record(*function.result).values;
+        function.result_row = plpgsql::row_of_record(TRY(sql_.convert(std::move(*function.result),
+                                                                      {type_oid::kRecord})))
+                                  .values;
     if (!function.result_row) return outcome;
     std::vector<Value>& row = *function.result_row;
     for (std::size_t at = 0; at < std::min(row.size(), call.fields.size()); ++at) {

@@ -2,6 +2,7 @@
 
 #include "functions/registry.h"
 #include "planner/bind/context/bind_context.h"
+#include "planner/bind/polymorphic.h"
 #include "planner/bind/resolve.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "types/own/own_types.h"
@@ -38,26 +39,43 @@ std::vector<RoutinePtr> routines_for_names(BindContext& context, const ast::Func
     return known ? std::vector{std::move(known)} : std::vector<RoutinePtr>();
 }
 
+/// The default of a polymorphic parameter takes part in deciding the types of the call.
+Status add_stored_defaults(BindContext& context, const Routine& routine, const Signature& signature,
+                           ResolvedCall& resolved, std::vector<ExprPtr>& arguments) {
+    const std::size_t given = arguments.size();
+    const bool decides =
+        std::ranges::any_of(std::span(signature.arguments).subspan(given), is_polymorphic);
+    if (context.recorder.is_on() && !decides) return {};
+    std::size_t position = 0;
+    for (const FunctionParameter& parameter : routine.descriptor.parameters)
+        if ((parameter.is_input() || routine.is_procedure()) && position++ >= given)
+            arguments.push_back(TRY(bind_stored_default(context, parameter)));
+    if (!decides) return {};
+    std::vector<Oid> declared = signature.arguments, actual;
+    actual.reserve(arguments.size());
+    for (const ExprPtr& argument : arguments) actual.push_back(argument->type.oid);
+    resolved.result = signature.result;
+    if (!resolve_polymorphic(declared, resolved.result, actual))
+        return error(
+            SqlState::kDatatypeMismatch,
+            "the arguments and defaults of function {} do not determine one polymorphic type",
+            routine.descriptor.name);
+    for (std::size_t i = 0; i < arguments.size(); ++i)
+        arguments[i] = TRY(context.coercer.coerce_argument(std::move(arguments[i]), declared[i]));
+    if (context.recorder.is_on()) arguments.resize(given);
+    return {};
+}
+
 /// Arguments left out take the defaults of the signature.
-Status add_default_arguments(BindContext& context, const ResolvedCall& resolved,
+Status add_default_arguments(BindContext& context, ResolvedCall& resolved,
                              std::vector<ExprPtr>& arguments) {
     const Signature* signature = resolved.scalar ? &resolved.scalar->signature
                                  : resolved.set  ? &resolved.set->signature
                                                  : nullptr;
-    if (!signature || signature->defaults == 0 || resolved.variadic_from >= 0 ||
-        context.recorder.is_on())
-        return {};
-    if (const Routine* routine =
-            resolved.scalar ? resolved.scalar->routine : resolved.set->routine) {
-        std::size_t position = 0;
-        for (const FunctionParameter& parameter : routine->descriptor.parameters) {
-            if ((!parameter.is_input() && !routine->is_procedure()) ||
-                position++ < arguments.size())
-                continue;
-            arguments.push_back(TRY(bind_stored_default(context, parameter)));
-        }
-        return {};
-    }
+    if (!signature || signature->defaults == 0 || resolved.variadic_from >= 0) return {};
+    if (const Routine* routine = resolved.scalar ? resolved.scalar->routine : resolved.set->routine)
+        return add_stored_defaults(context, *routine, *signature, resolved, arguments);
+    if (context.recorder.is_on()) return {};
     std::string_view text =
         resolved.scalar ? resolved.scalar->spec->signature : resolved.set->spec->signature;
     while (arguments.size() < signature->arguments.size()) {

@@ -9,8 +9,20 @@ Result<std::string> cursor_name(const Activation& function, const Place& place) 
     const Variable& variable = function.program.variables[place.variable];
     const Value& value = function.values[variable.slot];
     if (value.is_null())
-        return error(SqlState::kNullValueNotAllowed, "cursor variable \"{}\" is null", variable.name);
+        return error(SqlState::kNullValueNotAllowed, "cursor variable \"{}\" is null",
+                     variable.name);
     return std::string(value.as<std::string_view>());
+}
+
+Place cursor_place(const Target& cursor, Compiler& compiler) {
+    constexpr Oid kRefCursor = 1790;
+    Place place = compiler.place(cursor);
+    const Variable& variable = compiler.program().variables[place.variable];
+    if (variable.type.oid != kRefCursor)
+        compiler.fail(error(SqlState::kDatatypeMismatch,
+                            "variable \"{}\" must be of type cursor or refcursor", variable.name),
+                      cursor.position);
+    return place;
 }
 
 class OpenStep final : public Step {
@@ -78,16 +90,14 @@ CursorOpener make_bound_opener(const std::string& name, const Declaration& curso
                                const std::vector<Sql>& arguments, int position,
                                Compiler& compiler) {
     if (arguments.size() != cursor.arguments.size())
-        compiler.fail(arguments.empty()
-                          ? error(SqlState::kSyntaxError, "cursor \"{}\" has arguments", name)
-                      : cursor.arguments.empty()
-                          ? error(SqlState::kSyntaxError, "cursor \"{}\" has no arguments", name)
-                      : arguments.size() < cursor.arguments.size()
-                          ? error(SqlState::kSyntaxError,
-                                  "not enough arguments for cursor \"{}\"", name)
-                          : error(SqlState::kSyntaxError, "too many arguments for cursor \"{}\"",
-                                  name),
-                      position);
+        compiler.fail(
+            arguments.empty() ? error(SqlState::kSyntaxError, "cursor \"{}\" has arguments", name)
+            : cursor.arguments.empty()
+                ? error(SqlState::kSyntaxError, "cursor \"{}\" has no arguments", name)
+            : arguments.size() < cursor.arguments.size()
+                ? error(SqlState::kSyntaxError, "not enough arguments for cursor \"{}\"", name)
+                : error(SqlState::kSyntaxError, "too many arguments for cursor \"{}\"", name),
+            position);
     struct Bound {
         std::vector<SqlPtr> arguments;
         std::vector<std::uint32_t> variables;
@@ -109,6 +119,12 @@ CursorOpener make_bound_opener(const std::string& name, const Declaration& curso
             break;
         }
         bound->arguments.resize(cursor.arguments.size());
+        if (bound->arguments[at])
+            compiler.fail(
+                error(SqlState::kSyntaxError,
+                      "value for parameter \"{}\" of cursor \"{}\" specified more than once",
+                      cursor.arguments[at].name, name),
+                position);
         bound->arguments[at] = compiler.expression(value);
     }
     compiler.open_scope("");
@@ -123,8 +139,7 @@ CursorOpener make_bound_opener(const std::string& name, const Declaration& curso
     return [bound, name, scroll = cursor.scroll](
                Activation& function, std::vector<RowTypeField>& fields) -> Result<std::string> {
         for (std::size_t i = 0; i < bound->arguments.size(); ++i)
-            TRY(function.assign(bound->variables[i],
-                                TRY(bound->arguments[i]->evaluate(function))));
+            TRY(function.assign(bound->variables[i], TRY(bound->arguments[i]->evaluate(function))));
         fields = fields_of(*TRY(bound->query->prepare(function)));
         return bound->query->open(function, name, scroll);
     };
@@ -132,12 +147,11 @@ CursorOpener make_bound_opener(const std::string& name, const Declaration& curso
 
 StepPtr make_open(const Statement& statement, const Open& open, Compiler& compiler) {
     auto step = std::make_unique<OpenStep>(statement.line);
-    step->place = compiler.place(open.cursor);
+    step->place = cursor_place(open.cursor, compiler);
     const Variable& variable = compiler.program().variables[step->place.variable];
     if (open.query) {
         if (variable.cursor)
-            compiler.fail(error(SqlState::kSyntaxError,
-                                "syntax error at \"FOR\", expected \"(\""),
+            compiler.fail(error(SqlState::kSyntaxError, "syntax error at \"FOR\", expected \"(\""),
                           open.cursor.position);
         step->query = compiler.query_text(*open.query);
         step->scroll = open.scroll;
@@ -155,14 +169,14 @@ StepPtr make_fetch(const Statement& statement, const Fetch& fetch, Compiler& com
     auto step = std::make_unique<FetchStep>(statement.line);
     step->moves = fetch.moves;
     step->direction = fetch.direction;
-    step->place = compiler.place(fetch.cursor);
+    step->place = cursor_place(fetch.cursor, compiler);
     step->into = compiler.places(fetch.into);
     return step;
 }
 
 StepPtr make_close(const Statement& statement, const Close& close, Compiler& compiler) {
     auto step = std::make_unique<CloseStep>(statement.line);
-    step->place = compiler.place(close.cursor);
+    step->place = cursor_place(close.cursor, compiler);
     return step;
 }
 

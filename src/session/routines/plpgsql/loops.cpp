@@ -149,9 +149,10 @@ class ArrayLoop final : public LoopStep {
     std::string_view name() const override { return "FOREACH over array"; }
     Result<Flow> run(Activation& function) override {
         const Value array = TRY(expression->evaluate(function));
+        const TypeInfo& type_of_array = type_info(base_type(array.type()).oid);
         if (array.is_null())
             return Error(SqlState::kNullValueNotAllowed, "FOREACH expression must not be null");
-        if (type_info(array.type().oid).element == kInvalidOid)
+        if (!type_of_array.is_array())
             return error(SqlState::kDatatypeMismatch,
                          "FOREACH expression must yield an array, not type {}",
                          format_type(array.type()));

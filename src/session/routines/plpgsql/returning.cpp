@@ -44,6 +44,9 @@ class ReturnNextStep final : public Step {
                 TRY(rows.check(row.size()));
             } else {
                 row.push_back(std::move(given));
+                // NULL stands for a row of NULLs.
+                if (row[0].is_null()) row.resize(function.result_columns.size(), row[0]);
+                TRY(rows.check(row.size()));
             }
         } else {
             for (std::uint32_t output : function.program.outputs)
