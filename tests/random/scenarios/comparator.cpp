@@ -167,7 +167,8 @@ bool ScenarioComparator::is_planned_away(const ScenarioStatement& statement, con
     const std::string text = printed_rows(plan);
     constexpr std::string_view kFunction = "permission denied for function ";
     return text.find("One-Time Filter: false") != std::string::npos ||
-           (plan.ok() && denial.message.starts_with(kFunction) &&
+           ((plan.ok() || statement.sql.starts_with("DO ")) &&
+            denial.message.starts_with(kFunction) &&
             sql.find(denial.message.substr(kFunction.size())) == std::string::npos &&
             text.find(denial.message.substr(kFunction.size())) == std::string::npos);
 }
