@@ -21,6 +21,12 @@ Status DeferredChecks::settle_due(const std::function<bool(const ForeignKeyEvent
     return {};
 }
 
+bool DeferredChecks::has_unsettled(
+    const std::function<bool(const ForeignKeyEvent&)>& matches) const {
+    return std::ranges::any_of(
+        events_, [&](const Entry& entry) { return !entry.is_settled && matches(entry.event); });
+}
+
 void DeferredChecks::forget_settled() {
     if (settled_.empty() || settling_ > 0) return;
     std::erase_if(events_, [](const Entry& entry) { return entry.is_settled; });

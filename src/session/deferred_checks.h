@@ -30,6 +30,7 @@ class DeferredChecks {
     /// Calls `settle` for those that are due, in their order; also for those that it adds itself.
     Status settle_due(const std::function<bool(const ForeignKeyEvent&)>& is_due,
                       const std::function<Status(const ForeignKeyEvent&)>& settle);
+    bool has_unsettled(const std::function<bool(const ForeignKeyEvent&)>& matches) const;
     /// REQUIRES: no mark will be gone back to.
     void forget_settled();
 

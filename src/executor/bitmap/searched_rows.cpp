@@ -6,6 +6,7 @@
 #include "executor/inverted/term_rows.h"
 #include "executor/operators/key_range.h"
 #include "executor/rows/entry_rows.h"
+#include "executor/rows/stale_entries.h"
 #include "executor/rows/table_format.h"
 #include "types/array/array.h"
 
@@ -72,7 +73,9 @@ Result<std::unique_ptr<SearchedRows>> SearchedRows::open(const PhysicalScan& sca
     const auto& [query, index] = rows->terms_.front();
     const Timestamp without_runs =
         may_have_reused_keys(*scan.table, context) ? context.snapshot.timestamp : kAlways;
-    if (query.is_exact) rows->exact_through_ = index.exact_through.value_or(without_runs);
+    // If the terms of a row can change, the index can still have those of a deleted row with its key.
+    if (query.is_exact && !keys_may_change(*scan.search->rows.index))
+        rows->exact_through_ = index.exact_through.value_or(without_runs);
     rows->is_costly_ = scan.search->is_costly || query.parts.size() > kManyTerms;
     return rows;
 }

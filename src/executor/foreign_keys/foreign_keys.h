@@ -77,6 +77,8 @@ class InternalQueries {
     virtual std::vector<ForeignKeyEvent> take_events() = 0;
     /// Whether checks of this constraint wait for the end of the transaction.
     virtual bool is_deferred(const ConstraintDescriptor& constraint) = 0;
+    /// Returns whether a change of the table's rows has left a deferred check or trigger.
+    virtual bool has_deferred_events(Oid table) = 0;
     /// Fails with 42501 in a security-restricted operation: the caller's role would run the event.
     virtual Status defer(ForeignKeyEvent event) = 0;
     /// Whether an error may tell the user what is in these columns of a table.

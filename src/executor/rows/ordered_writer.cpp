@@ -10,11 +10,8 @@ OrderedWriter::OrderedWriter(const IndexedTable& table, const IndexDescriptor& i
       index_(index),
       claims_(table.format, table.context.transaction),
       stale_(table, index) {
-    if (!table.context.catalog || !index.valid) return;
-    const Catalog& catalog = *table.context.catalog;
-    predicate_may_change_ = may_change_result(index.predicate, catalog);
-    for (const IndexColumn& column : index.columns)
-        key_may_change_ |= may_change_result(column.expression, catalog);
+    predicate_may_change_ = index.valid && may_change_result(index.predicate);
+    key_may_change_ = index.valid && keys_may_change(index);
 }
 
 Error OrderedWriter::duplicate(const IndexedRow& row, const std::vector<Value>& computed) const {
@@ -110,7 +107,7 @@ Status OrderedWriter::change(const IndexedRow* before, const IndexedRow* after) 
     Entry old = TRY(entry_of(before));
     const Entry fresh = TRY(entry_of(after));
     const bool stays = before && after && before->key == after->key && old.key == fresh.key &&
-                       old.value == fresh.value;
+                       old.value == fresh.value && !(old.key.empty() && predicate_may_change_);
     if (before && !(stays && index_.valid)) old = TRY(stored_entry(std::move(old), *before));
     if (old.key == fresh.key) {
         if (old.value == fresh.value) return {};

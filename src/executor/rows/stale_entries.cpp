@@ -1,13 +1,19 @@
 #include "executor/rows/stale_entries.h"
 
+#include "types/type_info.h"
+
 namespace aerolith {
 
-bool may_change_result(const StoredTree& tree, const Catalog& catalog) {
+bool may_change_result(const StoredTree& tree) {
     if (!tree) return false;
     // A whole-row reference depends on no single column.
     return own_columns(tree).empty() || std::ranges::any_of(tree->uses, [&](const ObjectUse& use) {
-               return use.column == 0 && !catalog.types().find(use.object);
+               return use.column == 0 && !find_type(use.object);
            });
+}
+
+bool keys_may_change(const IndexDescriptor& index) {
+    return std::ranges::any_of(index.columns, may_change_result, &IndexColumn::expression);
 }
 
 Status StaleEntries::load() {

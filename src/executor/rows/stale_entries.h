@@ -11,7 +11,9 @@ namespace aerolith {
 /// Returns whether the tree, which may be null, can give another result for an unchanged row. A
 /// user-defined function can be declared IMMUTABLE and still depend on a setting, a table, an enum
 /// label or another function; a whole-row value changes with the table's columns.
-bool may_change_result(const StoredTree& tree, const Catalog& catalog);
+bool may_change_result(const StoredTree& tree);
+/// The same for any key expression of the index.
+bool keys_may_change(const IndexDescriptor& index);
 
 /// Finds the entry of a row in an ordered index when the index expressions no longer compute the
 /// key under which it was stored. The first call reads the whole index and keeps its keys in memory,

@@ -32,6 +32,27 @@ Status check_attachable(const RelationDescriptor& table, const RelationDescripto
     return check_fits(table, parent, context);
 }
 
+/// With ONLY, a column can become NOT NULL only if it is so in all partitions already.
+Status check_partitions_not_null(const ast::AlterTableCommand& command,
+                                 const RelationDescriptor& table, const Catalog& catalog) {
+    std::vector<std::string_view> names;
+    if (command.kind == ast::AlterTableKind::kSetNotNull) names.push_back(command.name);
+    if (command.kind == ast::AlterTableKind::kAddConstraint &&
+        command.constraint->kind == ast::ConstraintKind::kPrimaryKey)
+        for (const ast::Identifier& column : command.constraint->columns)
+            names.push_back(column.name);
+    for (const std::string_view name : names)
+        for (const RelationPtr& partition : descendants_of(table.oid, catalog))
+            if (const ColumnDescriptor* column = partition->find_column(name);
+                column && !column->not_null)
+                return Error(SqlState::kInvalidTableDefinition,
+                             "constraint must be added to child tables too")
+                    .detail(fmt::format("Column \"{}\" of relation \"{}\" is not already NOT NULL.",
+                                        name, partition->name))
+                    .hint("Do not specify the ONLY keyword.");
+    return {};
+}
+
 /// An index that was made for ONLY the table is valid once all partitions have a valid one.
 Status validate_upwards(Oid index, StatementContext& context) {
     while (index != kInvalidOid) {
@@ -86,6 +107,7 @@ Status TableAlteration::check_partitioning(const ast::AlterTableCommand& command
                      table_->name)
             .hint("Split or merge its partitions.");
     if (!leaves_partitions) return {};
+    TRY(check_partitions_not_null(command, *table_, context_.catalog()));
     if (command.kind == kDropColumn || command.kind == kDropConstraint ||
         command.kind == kDropNotNull)
         return error(SqlState::kInvalidTableDefinition,

@@ -134,7 +134,13 @@ Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
             descendants.emplace_back(std::move(table), context_);
         }
     }
+    const auto finish_all_types = [&]() -> Status {
+        TRY(finish_types());
+        for (TableAlteration& descendant : descendants) TRY(descendant.finish_types());
+        return {};
+    };
     for (const ast::AlterTableCommand* command : in_order(statement)) {
+        if (pass_of(*command) > Pass::kAlterType) TRY(finish_all_types());
         if (places_rows(*command)) TRY(settle_rows());
         TRY(check_inherited(*command, statement.only));
         TRY(check_partitioning(*command, statement.only));
@@ -151,6 +157,7 @@ Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
         if (descendants.empty()) continue;
         table_ = context_.catalog().relation(table_->oid);
     }
+    TRY(finish_all_types());
     TRY(settle_rows());
     for (TableAlteration& descendant : descendants) {
         descendant.table_ = context_.catalog().relation(descendant.table_->oid);
@@ -164,8 +171,11 @@ Status TableAlteration::define(const ast::AlterTableStatement& statement) {
         return error(SqlState::kSerializationFailure,
                      "table \"{}\" has got a parent or a child while its rows were copied",
                      table_->name);
-    for (const ast::AlterTableCommand* command : in_order(statement)) TRY(apply(*command));
-    return {};
+    for (const ast::AlterTableCommand* command : in_order(statement)) {
+        if (pass_of(*command) > Pass::kAlterType) TRY(finish_types());
+        TRY(apply(*command));
+    }
+    return finish_types();
 }
 
 /// Rows of the table that others store as values have the columns that they were written with.
@@ -334,6 +344,12 @@ bool changes_options(const ast::AlterTableCommand& command) {
            command.kind == ast::AlterTableKind::kResetOptions;
 }
 
+bool suits_materialized_views(const ast::AlterTableCommand& command) {
+    using enum ast::AlterTableKind;
+    return std::ranges::count(
+        std::array{kClusterOn, kSetWithoutCluster, kSetStatistics, kChangeOwner}, command.kind);
+}
+
 bool suits_views(const ast::AlterTableCommand& command) {
     using enum ast::AlterTableKind;
     return std::ranges::count(
@@ -364,8 +380,11 @@ Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementC
                       statement.commands[0].kind == ast::AlterTableKind::kChangeOwner;
     const bool for_views = std::ranges::all_of(statement.commands, suits_views),
                says_view = statement.object_type == ast::ObjectType::kView;
+    const bool for_materialized_views =
+        std::ranges::all_of(statement.commands, suits_materialized_views);
     if (statement.object_type != ast::ObjectType::kTable && !only_owner &&
-        !(says_view && for_views))
+        !(says_view && for_views) &&
+        !(statement.object_type == ast::ObjectType::kMaterializedView && for_materialized_views))
         return not_supported("this form of ALTER");
     RelationPtr relation = TRY(find_relation(statement.relation, context, statement.if_exists));
     if (!relation) {
@@ -385,6 +404,10 @@ Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementC
         TRY(require_owner(*relation, context));
         relation = TRY(
             lock_table_or_view(statement.relation, RelationLockMode::kAccessExclusive, context));
+    } else if (relation->kind == RelationKind::kMaterializedView && for_materialized_views) {
+        TRY(context.transaction().lock_relation(relation->oid, lock_of(statement)));
+        TRY(context.refresh_catalog());
+        relation = TRY(find_relation(statement.relation, context));
     } else if (relation->kind == RelationKind::kForeignTable && !only_owner) {
         return not_supported("this change of a foreign table");
     } else if (statement.object_type == ast::ObjectType::kTable && !only_owner) {

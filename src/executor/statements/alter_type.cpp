@@ -10,6 +10,7 @@
 #include "executor/statements/table_alteration.h"
 #include "executor/statements/table_builder.h"
 #include "parser/ast/alter_table.h"
+#include "planner/bind/binder.h"
 #include "types/type_info.h"
 #include "types/widening.h"
 
@@ -58,13 +59,24 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
     if (!keeps_rows) column->missing_value.reset();
     if (column->identity)
         TRY(retype_identity(*command.definition->type, changed, *column, context_));
-    TRY(rebind_for_new_type(*table_, changed, number, context_));
-    TRY(TableBuilder(changed, context_).retype_indexes());
+    if (retyped_.empty()) before_retyping_ = table_;
+    retyped_.push_back(number);
     TRY(forget_statistics(number));
     TRY(save(changed));
     values_[number] = {std::move(value), keeps_rows};
     writes_rows_ |= !keeps_rows;
-    return check_references(number);
+    return {};
+}
+
+Status TableAlteration::finish_types() {
+    if (retyped_.empty()) return {};
+    const std::vector<std::int16_t> columns = std::exchange(retyped_, {});
+    RelationDescriptor changed = *context_.catalog().relation(table_->oid);
+    TRY(rebind_for_new_types(*before_retyping_, changed, columns, context_));
+    TRY(TableBuilder(changed, context_).retype_indexes(columns));
+    TRY(save(changed));
+    for (const std::int16_t column : columns) TRY(check_references(column));
+    return {};
 }
 
 Status TableAlteration::forget_statistics(std::int16_t column) {

@@ -99,7 +99,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
         models.push_back(TRY(TableLike::find(element, table, context)));
         TRY(models.back().add_columns(builder));
     }
-    TRY(child.complete_columns());
+    TRY(child.complete_columns(builder.null_defaults()));
     TRY(builder.finish_columns());
     const auto add_constraints = [&](bool foreign_keys) -> Status {
         for (const ast::TableElement& element : statement.elements) {

@@ -172,8 +172,7 @@ Status move_extension(std::string_view name, Oid schema, StatementContext& conte
     if (found->schema == schema) return {};
     if (context.catalog().schema(schema)->name.starts_with("pg_"))
         return not_supported("an extension in a schema of the system");
-    for (const AvailableExtension& source : available_extensions())
-        if (source.name == name) TRY(move_members(source, *found, schema, context));
+    TRY(move_members(*found, schema, context));
     found->schema = schema;
     return put_extensions(std::move(all), context);
 }

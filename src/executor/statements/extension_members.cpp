@@ -8,6 +8,7 @@
 #include "executor/statements/objects.h"
 #include "functions/text/text_functions.h"
 #include "functions/type_functions.h"
+#include "planner/bind/stored/define.h"
 
 namespace aerolith {
 namespace {
@@ -58,6 +59,7 @@ class MemberMaker {
             TRY(add(dictionary));
         }
         for (const auto& view : source.views) TRY(add_view(view));
+        for (const auto& function : source.functions) TRY(bind_body(function));
         return std::move(members_);
     }
 
@@ -119,6 +121,25 @@ class MemberMaker {
         TRY(add(function));
         functions_[{source.name, source.arguments}] = function.oid;
         return {};
+    }
+
+    /// A body that names the extension's type must keep it when the schema is renamed. It can use the
+    /// extension's casts, so it is bound last.
+    Status bind_body(const AvailableExtension::Function& source) {
+        if (source.expression.find("@extschema@") == std::string_view::npos) return {};
+        FunctionDescriptor function = context_.catalog()
+                                          .routines()
+                                          .find(functions_.at({source.name, source.arguments}))
+                                          ->descriptor;
+        BindEnvironment environment = context_.bind_environment();
+        environment.search_path = {kPgCatalogSchema};
+        environment.role = kBootstrapRole;
+        const RawStatement body = TRY(Parser().parse(std::exchange(function.body, {}))).front();
+        function.standard_body = 'r';
+        function.statements = {
+            TRY(define_routine_statement(*body.statement, function, environment))};
+        TRY(context_.store().put(function));
+        return context_.catalog_changed();
     }
 
     Status add_operator(const AvailableExtension::Operator& source) {
@@ -188,8 +209,7 @@ Result<std::vector<Oid>> put_members(const AvailableExtension& source, Oid schem
     return MemberMaker(schema, context).make(source);
 }
 
-Status move_members(const AvailableExtension& source, const ExtensionDescriptor& extension,
-                    Oid schema, StatementContext& context) {
+Status move_members(const ExtensionDescriptor& extension, Oid schema, StatementContext& context) {
     const Catalog& catalog = context.catalog();
     const SchemaDescriptor &from = *catalog.schema(extension.schema), &to = *catalog.schema(schema);
     auto move = [&]<class Member>(Member member) -> Status {
@@ -199,10 +219,6 @@ Status move_members(const AvailableExtension& source, const ExtensionDescriptor&
         if constexpr (std::is_same_v<Member, OperatorDescriptor>)
             for (OperatorName* partner : {&member.commutator, &member.negator})
                 if (partner->schema == from.oid) partner->schema = schema;
-        if constexpr (std::is_same_v<Member, FunctionDescriptor>)
-            for (const AvailableExtension::Function& function : source.functions)
-                if (member.body == member_body(function, from.name))
-                    member.body = member_body(function, to.name);
         return context.store().put(member);
     };
     for (Oid oid : extension.members) {

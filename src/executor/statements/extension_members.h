@@ -10,7 +10,6 @@ Result<std::vector<Oid>> put_members(const AvailableExtension& source, Oid schem
                                      StatementContext& context);
 
 /// All at once: stored SQL over a type means something else without its operators.
-Status move_members(const AvailableExtension& source, const ExtensionDescriptor& extension,
-                    Oid schema, StatementContext& context);
+Status move_members(const ExtensionDescriptor& extension, Oid schema, StatementContext& context);
 
 }  // namespace aerolith

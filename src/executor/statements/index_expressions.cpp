@@ -1,21 +1,26 @@
-#include "catalog/index_methods.h"
-#include "catalog/operator_classes/operator_class.h"
 #include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_builder.h"
 #include "types/type_info.h"
 
 /// Expressions of indexes and generated columns.
 namespace aerolith {
+namespace {
+
+Status check_immutable(const Expr& expr, std::string_view part) {
+    if (volatility_of(expr) == Volatility::kImmutable) return {};
+    return error(SqlState::kInvalidObjectDefinition,
+                 "functions in index {} must be marked IMMUTABLE", part);
+}
+
+}  // namespace
+
 Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& element) {
     BindEnvironment environment = context_.bind_environment();
     ParameterTypes parameters({}, false);
     Binder binder(environment, parameters);
     ExprPtr bound = TRY(binder.bind_table_expression(*element.expr, &table_, table_columns(table_),
                                                      ExprPlace::kIndex));
-    if (volatility_of(*bound) != Volatility::kImmutable) {
-        return Error(SqlState::kInvalidObjectDefinition,
-                     "functions in index expression must be marked IMMUTABLE");
-    }
+    TRY(check_immutable(*bound, "expression"));
     if (element.expr->is<ast::ColumnRef>() && bound->kind == ExprKind::kColumn)
         return IndexColumn{static_cast<std::int16_t>(bound->column()), nullptr, bound->type};
     return IndexColumn{
@@ -42,18 +47,26 @@ Result<std::vector<std::int16_t>> TableBuilder::columns_read_by(const IndexDescr
     return std::vector<std::int16_t>(read.begin(), read.end());
 }
 
-Status TableBuilder::retype_indexes() {
-    BindEnvironment environment = context_.bind_environment();
+Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns) {
+    BindEnvironment environment = expression_environment();
     ParameterTypes parameters({}, false);
-    const DatabaseDescriptor& database = *context_.catalog().databases().at(context_.database());
     for (IndexDescriptor& index : table_.indexes) {
+        const std::vector<std::int16_t> read = TRY(columns_read_by(index));
+        if (std::ranges::find_first_of(read, columns) == read.end()) continue;
         const IndexExpressions bound =
             TRY(Binder(environment, parameters).bind_index(table_, index, table_columns(table_)));
         for (std::size_t i = 0; i < index.columns.size(); ++i) {
             IndexColumn& part = index.columns[i];
+            if (!part.number) TRY(check_immutable(*bound.columns[i], "expression"));
             part.type = part.number ? table_.column(part.number).type : bound.columns[i]->type;
-            if (kind_of(index) == IndexKind::kInverted) TRY(operator_class_in(database, part));
+            if (!part.collation.empty() && type_info(part.type.oid).collation == kInvalidOid)
+                return error(SqlState::kDatatypeMismatch, "collations are not supported by type {}",
+                             format_type({part.type.oid}));
+            TRY(accept_column(part, index, std::string(part.operator_class)));
         }
+        for (const ExprPtr& condition : bound.predicate)
+            TRY(check_immutable(*condition, "predicate"));
+        TRY(check_exclusion_operators(index));
     }
     return {};
 }
@@ -64,10 +77,7 @@ Status TableBuilder::add_predicate(IndexDescriptor& index, const ast::Expr& wher
     Binder binder(environment, parameters);
     ExprPtr bound = TRY(binder.bind_table_expression(where, &table_, table_columns(table_),
                                                      ExprPlace::kIndexPredicate));
-    if (volatility_of(*bound) != Volatility::kImmutable) {
-        return Error(SqlState::kInvalidObjectDefinition,
-                     "functions in index predicate must be marked IMMUTABLE");
-    }
+    TRY(check_immutable(*bound, "predicate"));
     index.predicate =
         TRY(define_expression(where, BoundTree::Kind::kIndexPredicate, &table_, environment));
     return {};

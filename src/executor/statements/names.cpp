@@ -1,5 +1,7 @@
 #include "executor/statements/names.h"
 #include "common/clip_text.h"
+#include "executor/foreign_keys/foreign_keys.h"
+#include "executor/statements/acting_as.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/built_in_objects.h"
 #include "planner/bind/binder.h"
@@ -130,6 +132,11 @@ Result<RelationPtr> lock_table(const ast::RelationName& name, RelationLockMode m
 
 Status require_unused(const RelationDescriptor& table, std::string_view command,
                       StatementContext& context) {
+    // What DROP ... CASCADE removes from another table does not wait for its events.
+    if (context.role_pinned_by() != kRestrictedOperation &&
+        context.internal_queries().has_deferred_events(table.oid))
+        return error(SqlState::kObjectInUse,
+                     "cannot {} \"{}\" because it has pending trigger events", command, table.name);
     if (context.take_table(table.oid)) return {};
     return error(SqlState::kObjectInUse,
                  "cannot {} \"{}\" because it is being used by active queries in this session",

@@ -206,12 +206,13 @@ Status NewChild::add_columns(const RelationDescriptor& parent) {
     return {};
 }
 
-Status NewChild::complete_columns() {
-    for (ColumnDescriptor& column : table_.columns) TRY(complete(column));
+Status NewChild::complete_columns(std::span<const std::int16_t> null_defaults) {
+    for (ColumnDescriptor& column : table_.columns)
+        TRY(complete(column, std::ranges::count(null_defaults, column.number) > 0));
     return {};
 }
 
-Status NewChild::complete(ColumnDescriptor& column) {
+Status NewChild::complete(ColumnDescriptor& column, bool has_null_default) {
     const bool has_own = column.default_value || column.generated;
     std::optional<char> generated;  // of the parents so far
     for (Oid parent : table_.parents) {
@@ -237,7 +238,7 @@ Status NewChild::complete(ColumnDescriptor& column) {
             return error(SqlState::kInvalidColumnDefinition,
                          "column \"{}\" inherits from generated column but specifies {}",
                          column.name, column.identity ? "identity" : "default");
-        if (has_own || !given.default_value) continue;
+        if (has_own || !given.default_value || (has_null_default && !given.generated)) continue;
         if (column.default_value && (!TRY(same_expression(column.default_value, table_,
                                                           given.default_value, table_, context_)) ||
                                      column.generated != given.generated))

@@ -42,12 +42,12 @@ class NewChild {
     /// Names and types, which columns of its own may take the places of.
     Status add_parent(const ast::RelationName& name);
     Status become_partition(const ast::RelationName& parent, const ast::PartitionBound& bound);
-    /// NOT NULL, defaults, generation and storage.
-    Status complete_columns();
+    /// NOT NULL, defaults, generation and storage. The columns `null_defaults` inherit no default.
+    Status complete_columns(std::span<const std::int16_t> null_defaults);
 
   private:
     Status add_columns(const RelationDescriptor& parent);
-    Status complete(ColumnDescriptor& column);
+    Status complete(ColumnDescriptor& column, bool has_null_default);
 
     RelationDescriptor& table_;
     StatementContext& context_;

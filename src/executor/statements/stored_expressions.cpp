@@ -87,15 +87,18 @@ Result<bool> same_expression(const StoredTree& one, const RelationDescriptor& ta
     return sql == TRY(print_tree(*other, &table_of_other, options));
 }
 
-Status rebind_for_new_type(const RelationDescriptor& before, RelationDescriptor& table,
-                           std::int16_t column, CatalogView& session) {
+Status rebind_for_new_types(const RelationDescriptor& before, RelationDescriptor& table,
+                            std::span<const std::int16_t> columns, CatalogView& session) {
     const auto rebind = [&](StoredTree& tree) -> Status {
-        if (depends_on(tree, {table.oid, column}, table.oid))
+        if (std::ranges::any_of(columns, [&](std::int16_t column) {
+                return depends_on(tree, {table.oid, column}, table.oid);
+            }))
             tree = TRY(defined_again(*tree, before, table, kInvalidOid, session));
         return {};
     };
-    ColumnDescriptor& changed = table.columns[static_cast<std::size_t>(column) - 1];
-    if (changed.default_value && !changed.identity) {
+    for (const std::int16_t column : columns) {
+        ColumnDescriptor& changed = table.columns[static_cast<std::size_t>(column) - 1];
+        if (!changed.default_value || changed.identity) continue;
         Result<StoredTree> value =
             defined_again(*changed.default_value, before, table, changed.type.oid, session);
         if (!value.ok() && value.error().state() == SqlState::kCannotCoerce)

@@ -17,13 +17,13 @@ Result<bool> same_expression(const StoredTree& one, const RelationDescriptor& ta
                              const StoredTree& other, const RelationDescriptor& table_of_other,
                              CatalogView& session);
 
-/// Binds the column's default, and the checks and indexes that read it, for its new type.
-/// `before` has the old type and `table` the new one. Fails if one of them is no longer valid.
-Status rebind_for_new_type(const RelationDescriptor& before, RelationDescriptor& table,
-                           std::int16_t column, CatalogView& session);
+/// Binds the columns' defaults, and the checks and indexes that read them, for their new types.
+/// `before` has the old types and `table` the new ones. Fails if one of them is no longer valid.
+Status rebind_for_new_types(const RelationDescriptor& before, RelationDescriptor& table,
+                            std::span<const std::int16_t> columns, CatalogView& session);
 
 /// Fails with 0A000 if a view, rule, policy, trigger, routine or other stored expression that
-/// rebind_for_new_type() does not cover uses this column of a table or composite type.
+/// rebind_for_new_types() does not cover uses this column of a table or composite type.
 Status check_type_may_change(ObjectUse column, std::string_view name, StatementContext& context);
 
 /// Returns the indexes whose expressions or predicate read the column.

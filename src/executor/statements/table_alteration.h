@@ -65,6 +65,8 @@ class TableAlteration {
     static void mark_dropped(RelationDescriptor& table, std::int16_t number);
     Status remove_index(RelationDescriptor& table, Oid oid);
     Status alter_type(const ast::AlterTableCommand& command);
+    /// Adapts checks, indexes and foreign keys to the new types, once all columns have theirs.
+    Status finish_types();
     Status forget_statistics(std::int16_t column);
     /// Foreign keys from a column and to it.
     std::vector<ForeignKeyUse> foreign_keys_with(std::int16_t column);
@@ -143,6 +145,8 @@ class TableAlteration {
     RelationPtr table_;
     StatementContext& context_;
     NewValues values_;
+    std::vector<std::int16_t> retyped_;  // columns that finish_types() has not seen yet
+    RelationPtr before_retyping_;
     /// Otherwise they can be read as they are.
     bool writes_rows_ = false;
 };

@@ -243,7 +243,9 @@ Status TableBuilder::set_default(ColumnDescriptor& column, const ast::Expr& expr
     const Type type{column.type.oid,
                     column.type.oid == type_oid::kInterval ? column.type.typmod : -1};
     bound = TRY(binder.coercer().coerce(std::move(bound), type, CastContext::kAssignment));
-    if (bound->is_null_constant()) {
+    // PostgreSQL keeps a NULL that it has to convert to a length.
+    if (bound->is_null_constant() && type.typmod == column.type.typmod) {
+        null_defaults_.push_back(column.number);
         column.default_value.reset();
         column.default_oid = kInvalidOid;
         return {};

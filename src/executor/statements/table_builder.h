@@ -44,14 +44,16 @@ class TableBuilder {
     Result<IndexColumn> index_expression(const ast::IndexElement& element);
     /// By its columns, its expressions and its predicate; in ascending order.
     Result<std::vector<std::int16_t>> columns_read_by(const IndexDescriptor& index);
-    /// After a column has got another type; fails when an index cannot do with it.
-    Status retype_indexes();
+    /// Validates the indexes that read the columns, which have new types, as CREATE INDEX would.
+    Status retype_indexes(std::span<const std::int16_t> columns);
     /// OID of a sequence made for serial or identity, owned by the column.
     Result<RelationPtr> add_owned_sequence(ColumnDescriptor& column,
                                            const SequenceDescriptor& options,
                                            std::string_view given_name = {});
     /// Decides where rows lie: under the primary key when there is one and the table is new.
     void place_rows();
+    /// Returns the numbers of the columns that were written with DEFAULT NULL.
+    const std::vector<std::int16_t>& null_defaults() const { return null_defaults_; }
     const std::vector<RelationDescriptor>& sequences() const { return sequences_; }
     /// Those that the table, its indexes, constraints and sequences have taken so far.
     std::vector<std::string> own_names() const;
@@ -64,6 +66,10 @@ class TableBuilder {
     const IndexDescriptor* find_same_key(const IndexDescriptor& index,
                                          const ast::Constraint& syntax) const;
     Status remove_same_key(const IndexDescriptor& index, const ast::Constraint& syntax);
+    /// Checks that the index can have the column, and stores the operator class if it is not the default.
+    Status accept_column(IndexColumn& part, const IndexDescriptor& index,
+                         std::string_view operator_class);
+    Status check_exclusion_operators(const IndexDescriptor& index);
     Status add_predicate(IndexDescriptor& index, const ast::Expr& where);
     Result<std::vector<std::int16_t>> key_columns(const RelationDescriptor& table,
                                                   ast::List<ast::Identifier> names);
@@ -92,7 +98,8 @@ class TableBuilder {
     std::vector<PendingConstraint> pending_;
     std::vector<RelationDescriptor> sequences_;
     std::vector<Oid> unnamed_keys_;  // indexes of keys that got a generated name
-    int own_columns_ = 0;            // placed so far
+    std::vector<std::int16_t> null_defaults_;
+    int own_columns_ = 0;  // placed so far
 };
 
 /// Row `row` columns as expressions over a table see them, without a plan: ids 1, 2, ...

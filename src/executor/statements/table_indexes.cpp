@@ -280,13 +280,27 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
     const std::string_view name =
         element.operator_class.empty() ? std::string_view() : element.operator_class.base();
     TRY(check_class_options(element.class_options, index, name));
+    TRY(accept_column(part, index, name));
+    return part;
+}
+
+Status TableBuilder::check_exclusion_operators(const IndexDescriptor& index) {
+    for (const ConstraintDescriptor& constraint : table_.constraints)
+        for (std::size_t i = 0; constraint.index == index.oid && i < constraint.operators.size();
+             ++i)
+            TRY(check_excluding(constraint.operators[i], index.columns[i].type, context_));
+    return {};
+}
+
+Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& index,
+                                   std::string_view name) {
     if (kind_of(index) == IndexKind::kInverted) {
         part.operator_class = name;
         const DatabaseDescriptor& database =
             *context_.catalog().databases().at(context_.database());
         const OperatorClass* found = TRY(operator_class_in(database, part));
         if (found->is_default) part.operator_class.clear();
-        return part;
+        return {};
     }
     if (!name.empty() && !name.ends_with("_ops")) {
         return error(SqlState::kUndefinedObject,
@@ -306,7 +320,7 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
     // Without its class, the printed definition of such an index would be rejected.
     if (index.method == "gist" && type_info(base_type(part.type).oid).category != 'R')
         part.operator_class = name;
-    return part;
+    return {};
 }
 
 Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement& syntax) {

@@ -392,6 +392,8 @@ Result<std::string> execute_create_domain(const ast::Statement& syntax, Statemen
     if (base.kind == 'p')
         return error(SqlState::kDatatypeMismatch, "\"{}\" is not a valid base type for a domain",
                      base.name);
+    if (const TypePtr inner = context.catalog().types().find(domain.base.oid))
+        domain.default_value = inner->default_value;
     DomainChange change(domain, context);
     for (const ast::Constraint& constraint : statement.definition.constraints)
         TRY(change.add(constraint));

@@ -33,7 +33,8 @@ Status check_replaceable(const RelationDescriptor& old, const RelationDescriptor
                          format_type(view.columns[i].type));
         }
         const auto collation = [&](const RelationDescriptor& of) {
-            return of.columns[i].collation.empty() ? "default" : of.columns[i].collation;
+            const char* of_type = of.columns[i].type.oid == type_oid::kName ? "C" : "default";
+            return of.columns[i].collation.empty() ? of_type : of.columns[i].collation;
         };
         if (collation(old) != collation(view))
             return error(SqlState::kInvalidTableDefinition,

@@ -66,6 +66,16 @@ Triggers::Triggers(const RelationPtr& table, std::vector<std::int16_t> row, Exec
     }
 }
 
+void Triggers::set_updated(std::vector<std::int16_t> columns) {
+    updated_ = std::move(columns);
+    for (const ColumnDescriptor& column : table_->columns) {
+        if (triggers_.empty() || !column.generated || column.dropped) continue;
+        const std::vector<std::int16_t> read = own_columns(column.default_value);
+        if (std::ranges::find_first_of(read, updated_) != read.end())
+            updated_.push_back(column.number);
+    }
+}
+
 bool Triggers::fires(const TriggerDescriptor& trigger, char timing, bool each_row,
                      Operation operation) const {
     if (trigger.timing != timing || trigger.each_row != each_row || !(trigger.events & operation))

@@ -46,7 +46,8 @@ class Triggers {
              RelationPtr root = nullptr);
 
     bool empty() const { return triggers_.empty(); }
-    void set_updated(std::vector<std::int16_t> columns) { updated_ = std::move(columns); }
+    /// Sets the assigned columns. Generated columns that read them count as updated too.
+    void set_updated(std::vector<std::int16_t> columns);
     /// Whether rows have to be written one by one, each behind what triggers say of it.
     bool fires_before(Operation operation) const;
     /// BEFORE EACH ROW of the only row of the chunks; may change `after`. False: it is left out.

@@ -67,6 +67,35 @@ class AsTableOwner {
     const ScopedValue<std::string_view> pinned_;
 };
 
+Oid changed_table(const ForeignKeyEvent& event) {
+    using enum ForeignKeyEvent::Kind;
+    if (event.kind == kTrigger) return event.trigger->table->oid;
+    if (event.kind == kReferencing || event.kind == kUnique) return event.use.table->oid;
+    return (event.partition ? event.partition : event.use.referenced)->oid;
+}
+
+/// The transaction can have renamed or dropped something since the event was queued, and the SQL of
+/// a check names tables and columns. Returns nullopt if the constraint or trigger is gone.
+std::optional<ForeignKeyEvent> with_present_definitions(ForeignKeyEvent event,
+                                                        const Catalog& catalog) {
+    const bool is_trigger = event.kind == ForeignKeyEvent::Kind::kTrigger;
+    const RelationPtr table =
+        catalog.relation((is_trigger ? event.trigger->table : event.use.table)->oid);
+    if (!table) return std::nullopt;
+    if (is_trigger) {
+        if (std::ranges::count(table->triggers, event.trigger->trigger, &TriggerDescriptor::oid) ==
+            0)
+            return std::nullopt;
+        return event;
+    }
+    const auto found = std::ranges::find(table->constraints, event.use.constraint().oid,
+                                         &ConstraintDescriptor::oid);
+    if (found == table->constraints.end()) return std::nullopt;
+    event.use = foreign_key_use(table, static_cast<std::size_t>(found - table->constraints.begin()),
+                                catalog);
+    return event;
+}
+
 }  // namespace
 
 Result<PreparedPtr> ConstraintQueries::cached_statement(std::string_view sql,
@@ -194,6 +223,11 @@ Chunk ConstraintQueries::fire_quietly(const TriggerCall& call, const Chunk* befo
     return backend_.routines().fire_quietly(call, before, after);
 }
 
+bool ConstraintQueries::has_deferred_events(Oid table) {
+    return deferred_.has_unsettled(
+        [&](const ForeignKeyEvent& event) { return changed_table(event) == table; });
+}
+
 Status ConstraintQueries::defer(ForeignKeyEvent event) {
     TRY(check_unrestricted("fire deferred trigger", backend_));
     deferred_.add(std::move(event));
@@ -206,8 +240,11 @@ Status ConstraintQueries::settle_deferred(bool all) {
         return all || !(is_trigger ? is_deferred(trigger_of(*event.trigger))
                                    : is_deferred(event.use.constraint()));
     };
-    TRY(deferred_.settle_due(is_due, [&](const ForeignKeyEvent& event) -> Status {
-        TRY(settle_foreign_key(event, *this, backend_.format(), true));
+    TRY(deferred_.settle_due(is_due, [&](const ForeignKeyEvent& queued) -> Status {
+        const std::optional<ForeignKeyEvent> event =
+            with_present_definitions(queued, backend_.catalog());
+        if (!event) return {};
+        TRY(settle_foreign_key(*event, *this, backend_.format(), true));
         for (ForeignKeyEvent& more : take_events()) deferred_.add(std::move(more));
         return {};
     }));

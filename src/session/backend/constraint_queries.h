@@ -35,6 +35,7 @@ class ConstraintQueries final : public InternalQueries {
     Status claim(std::string_view key) override;
     bool may_show(Oid relation, std::span<const std::int16_t> columns) override;
     std::vector<ForeignKeyEvent> take_events() override;
+    bool has_deferred_events(Oid table) override;
     Status defer(ForeignKeyEvent event) override;
     Result<TriggerOutcome> fire(const TriggerCall& call) override;
     Chunk fire_quietly(const TriggerCall& call, const Chunk* before, const Chunk& after) override;

@@ -1,29 +1,27 @@
 #include "session/revival/namesakes.h"
 
-#include "catalog/authority.h"
-
 namespace aerolith {
 namespace {
 
 /// What identifies an object of any kind here. `kind` is the OID of its system table, or 0 for a
 /// relation or type, because a relation's name is also that of a type.
 struct NamedObject {
-    Oid oid, schema, owner, kind;
+    Oid oid, descriptor, schema, owner, kind;
     std::string_view name;
 };
 
 void for_each_named(const Catalog& catalog, const auto& visit) {
     for (const auto& [oid, relation] : catalog.relations()) {
         for (Oid each : {oid, relation->row_type, relation->row_array})
-            visit(NamedObject{each, relation->schema, relation->owner, 0, relation->name});
+            visit(NamedObject{each, oid, relation->schema, relation->owner, 0, relation->name});
     }
     catalog.for_each_object([&]<class Descriptor>(const Descriptor& object) {
         if constexpr (std::is_same_v<Descriptor, TypeDescriptor>) {
             for (Oid each : {object.oid, object.array, object.relation})
-                visit(NamedObject{each, object.schema, object.owner, 0, object.name});
+                visit(NamedObject{each, object.oid, object.schema, object.owner, 0, object.name});
         } else {
-            visit(NamedObject{object.oid, object.schema, object.owner, Descriptor::kCatalog,
-                              object.name});
+            visit(NamedObject{object.oid, object.oid, object.schema, object.owner,
+                              Descriptor::kCatalog, object.name});
         }
     });
 }
@@ -43,14 +41,17 @@ Status check_namesakes(Oid object, const PastTables& past, const Catalog& now) {
     const SchemaDescriptor* schema = old_schema ? now.find_schema(old_schema->name) : nullptr;
     if (!schema) return {};
     const RoleDescriptor* owner = past.role_now(old->owner, now);
-    bool is_itself = false, is_foreign = false;
+    bool is_foreign = false;
     for_each_named(now, [&](const NamedObject& each) {
-        if (each.schema != schema->oid || each.kind != old->kind || each.name != old->name) return;
+        if (each.oid == kInvalidOid || each.schema != schema->oid || each.kind != old->kind ||
+            each.name != old->name)
+            return;
         const RoleDescriptor* holder = now.role(each.owner);
-        is_itself |= past.is_of_this_cluster && each.oid == object;
-        is_foreign |= !holder || (holder != owner && !holder->superuser);
+        // Beside the function itself, an overload can fit the call better.
+        const bool is_itself = past.is_of_this_cluster && each.descriptor == old->descriptor;
+        is_foreign |= !is_itself && (!holder || (holder != owner && !holder->superuser));
     });
-    if (is_itself || !is_foreign) return {};
+    if (!is_foreign) return {};
     return error(SqlState::kInsufficientPrivilege,
                  "the name \"{}.{}\" now belongs to an object of another role", schema->name,
                  old->name);

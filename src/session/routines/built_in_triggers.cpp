@@ -31,9 +31,11 @@ Result<TriggeredRow> suppress_redundant_update(const TriggerCall& call, EvalCont
     if (fault)
         return error(SqlState::kTriggerProtocolViolated,
                      "suppress_redundant_updates_trigger: must be called {}", fault);
-    return std::ranges::equal(*call.old_row, *call.new_row, is_stored_alike)
-               ? TriggeredRow()
-               : TriggeredRow(*call.new_row);
+    for (std::size_t i = 0; i < call.fields.size(); ++i)
+        if (!is_stored_alike((*call.old_row)[i], (*call.new_row)[i]) &&
+            !call.table->find_column(call.fields[i].name)->generated)
+            return TriggeredRow(*call.new_row);
+    return TriggeredRow();
 }
 
 /// `role`: what a message says before "column", with a space.

@@ -232,7 +232,7 @@ Result<ExprPtr> bind_collate(BindContext& context, const ast::CollateExpr& colla
         *TRY(collation_named(collate.collation, operand->type, collate.location));
     context.symbols.note_collation(collation.name);
     if (context.recorder.is_on()) return record_collation(std::move(operand), collation.name);
-    if (!collation.locale.empty()) context.uses.note_collation();
+    if (collation.provider != 'd') context.uses.note_collation();
     return context.uses.has_collations() ? with_collation(std::move(operand), collation)
                                          : std::move(operand);
 }

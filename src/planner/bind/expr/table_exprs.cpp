@@ -90,10 +90,9 @@ Result<ExprPtr> bind_default(BindContext& context, const ColumnDescriptor& colum
     if (column.generated) return make_constant(Value::null(column.type));
     StoredTree stored = column.default_value;
     // A domain may have a default, and may refuse NULL.
-    for (TypePtr at = context.environment.catalog.types().find(column.type.oid);
-         at && at->kind == 'd' && !stored;
-         at = context.environment.catalog.types().find(at->base.oid))
-        stored = at->default_value;
+    if (const TypePtr domain =
+            stored ? nullptr : context.environment.catalog.types().find(column.type.oid))
+        stored = domain->default_value;
     if (!stored) return with_domain_checks(make_constant(Value::null(column.type)));
     return assign_to_column(context, TRY(bind_stored(context, *stored, nullptr, {})), column);
 }
