@@ -8,11 +8,14 @@ namespace aerolith {
 /// Values of StatementContext::role_pinned_by().
 inline constexpr std::string_view kRestrictedOperation = "security-restricted operation",
                                   kDefinerFunction = "security-definer function";
+/// A restricted operation in which the server itself names what DROP ... CASCADE removes.
+inline constexpr std::string_view kCascadedDrop = "cascaded drop";
 
 /// Fails with 42501 inside ActingAs, where no object may be left behind in the caller's session.
 /// `action` completes "cannot ...".
 inline Status check_unrestricted(std::string_view action, StatementContext& context) {
-    if (context.role_pinned_by() != kRestrictedOperation) return {};
+    const std::string_view reason = context.role_pinned_by();
+    if (reason != kRestrictedOperation && reason != kCascadedDrop) return {};
     return error(SqlState::kInsufficientPrivilege, "cannot {} within {}", action,
                  kRestrictedOperation);
 }
@@ -21,10 +24,10 @@ inline Status check_unrestricted(std::string_view action, StatementContext& cont
 /// written is evaluated as the owner: else it would have the rights of whoever maintains the table.
 class ActingAs {
   public:
-    ActingAs(Oid role, StatementContext& context)
+    ActingAs(Oid role, StatementContext& context, std::string_view reason = kRestrictedOperation)
         : context_(context),
           before_(context.current_role()),
-          pinned_(context.role_pinned_by(), kRestrictedOperation) {
+          pinned_(context.role_pinned_by(), reason) {
         if (role != before_) context_.become(role);
     }
     ~ActingAs() {

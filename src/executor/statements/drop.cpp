@@ -1,5 +1,6 @@
 #include "parser/ast/drop.h"
 #include "executor/statements/authorize.h"
+#include "executor/statements/dependency_lock.h"
 #include "executor/statements/drop_absent.h"
 #include "executor/statements/drop_index.h"
 #include "executor/statements/drop_plan.h"
@@ -123,6 +124,7 @@ Status drop_schema_named(const ast::ObjectReference& object, const ast::DropStat
     plan.add_schema(*schema);
     TRY(plan.settle(statement.behavior == ast::DropBehavior::kCascade,
                     "schema " + quoted_name(name)));
+    TRY(lock_for_dependency(dropped.oid, true, context));
     TRY(plan.execute());
     return erase_schema(dropped, context);
 }

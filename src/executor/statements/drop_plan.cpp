@@ -5,6 +5,7 @@
 #include "executor/statements/acting_as.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/default_privileges.h"
+#include "executor/statements/dependency_lock.h"
 #include "executor/statements/extension.h"
 #include "executor/statements/names.h"
 #include "executor/statements/referencing.h"
@@ -377,7 +378,7 @@ Status DropPlan::execute_parts() {
         // CASCADE needs no right to what it takes along.
         const Oid role = item.relation ? item.relation->owner : item.owner;
         const bool is_trusted = authority_of(context_).owns(context_.current_role(), role);
-        const ActingAs owner(role, context_);
+        const ActingAs owner(role, context_, kCascadedDrop);
         if (!is_trusted) TRY(owner.use_safe_search_path());
         TRY(find_utility(statement.kind)(statement, context_));
     }
@@ -406,6 +407,9 @@ Status DropPlan::execute() {
     auto is_whole = [](const Item& item) {
         return !item.object && item.removal.empty() && item.column == 0;
     };
+    // Before any table: a transaction that refers to the object may still need that table.
+    for (const Item& item : items_)
+        if (item.object && item.named) TRY(lock_for_dependency(item.oid, true, context_));
     for (const Item& item : items_) {
         if (!is_whole(item)) continue;
         TRY(require_unused(*item.relation, "DROP TABLE", context_));

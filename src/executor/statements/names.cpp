@@ -41,6 +41,12 @@ Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& con
 
 Result<RelationPtr> find_relation(const ast::RelationName& name, StatementContext& context,
                                   bool missing_ok) {
+    // The owner of a dependent may have no USAGE on its schema, such as a temporary one.
+    if (const SchemaDescriptor* schema = context.role_pinned_by() == kCascadedDrop
+                                             ? context.catalog().find_schema(name.schema)
+                                             : nullptr)
+        if (RelationPtr relation = context.catalog().find_relation(schema->oid, name.name))
+            return relation;
     BindEnvironment environment = context.bind_environment();
     ParameterTypes parameters;
     ast::RelationName unplaced = name;  // utility statements do not say where
@@ -69,7 +75,8 @@ Result<Catalog::IndexPlace> find_index(const ast::RelationName& name, StatementC
     const Catalog& catalog = context.catalog();
     Catalog::IndexPlace place;
     if (!name.schema.empty()) {
-        TRY(require_schema_usage(name.schema, context));
+        if (context.role_pinned_by() != kCascadedDrop)
+            TRY(require_schema_usage(name.schema, context));
         const SchemaDescriptor* schema = catalog.find_schema(
             name.schema == "pg_temp" ? context.temporary_schema_name() : name.schema);
         if (schema) place = catalog.find_index(schema->oid, name.name);
@@ -133,7 +140,7 @@ Result<RelationPtr> lock_table(const ast::RelationName& name, RelationLockMode m
 Status require_unused(const RelationDescriptor& table, std::string_view command,
                       StatementContext& context) {
     // What DROP ... CASCADE removes from another table does not wait for its events.
-    if (context.role_pinned_by() != kRestrictedOperation &&
+    if (context.role_pinned_by() != kCascadedDrop &&
         context.internal_queries().has_deferred_events(table.oid))
         return error(SqlState::kObjectInUse,
                      "cannot {} \"{}\" because it has pending trigger events", command, table.name);

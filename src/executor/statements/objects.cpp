@@ -1,5 +1,6 @@
 #include "executor/statements/objects.h"
 
+#include "executor/statements/acting_as.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/command_tag.h"
 #include "executor/statements/definitions.h"
@@ -158,7 +159,7 @@ std::string alter_tag(ObjectType type) {
 Result<std::optional<SchemaObject>> find_object(ObjectType type,
                                                 const ast::ObjectReference& reference,
                                                 StatementContext& context) {
-    if (reference.name.qualified())
+    if (reference.name.qualified() && context.role_pinned_by() != kCascadedDrop)
         TRY(require_schema_usage(QualifiedName(reference.name).schema, context));
     if (type == ObjectType::kOperator) return find_operator_object(reference, context);
     if (is_text_search_type(type)) return find_own_text_search(type, reference.name, context);

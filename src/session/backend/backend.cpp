@@ -81,7 +81,7 @@ void Backend::undo_settings(std::size_t kept) {
 }
 
 Status Backend::next_transaction() {
-    TRY(hold_all_references(*this));
+    TRY(hold_all_dependencies(*this));
     return transaction_.next();
 }
 

@@ -1,17 +1,12 @@
 #include "session/backend/dependency_guard.h"
 
 #include "catalog/references.h"
+#include "executor/statements/dependency_lock.h"
 #include "session/backend/backend.h"
-#include "types/own/type_nesting.h"
 #include "types/type_info.h"
 
 namespace aerolith {
 namespace {
-
-/// The class of these object locks: the OID of pg_depend.
-constexpr std::uint32_t kDependencyLocks = 2608;
-/// Not an object. Its lock orders the changes that could together form a cycle.
-constexpr Oid kNestingLock = kInvalidOid;
 
 const std::vector<ColumnDescriptor>* fields_of_object(Oid object, const Catalog& catalog) {
     if (const RelationPtr relation = catalog.relation(object)) return &relation->columns;
@@ -19,33 +14,28 @@ const std::vector<ColumnDescriptor>* fields_of_object(Oid object, const Catalog&
     return type ? &type->attributes : nullptr;
 }
 
-/// Returns whether the new reference puts a row type, or an inheritance parent, into `object`.
-bool is_nesting(Oid object, Oid referenced, const Catalog& catalog) {
-    const RelationPtr table = catalog.relation(object);
-    if (table && std::ranges::count(table->parents, referenced) > 0) return !table->partition_bound;
-    const std::vector<ColumnDescriptor>* fields = fields_of_object(object, catalog);
-    const TypePtr type = catalog.types().find(descriptor_for(referenced, catalog));
-    return fields && (!type || type->kind == 'c' || type->kind == 'd') &&
-           std::ranges::any_of(*fields,
-                               [&](const auto& field) { return field.type.oid == referenced; });
+/// Returns the types of the fields, with kInvalidOid for a dropped one, followed by the parents.
+/// Stored values, stored trees and the checks for cycles depend on these.
+std::vector<Oid> structure_of(Oid object, const Catalog& catalog) {
+    std::vector<Oid> structure;
+    if (const std::vector<ColumnDescriptor>* fields = fields_of_object(object, catalog))
+        for (const ColumnDescriptor& field : *fields)
+            structure.push_back(field.dropped ? kInvalidOid : field.type.oid);
+    if (const RelationPtr table = catalog.relation(object))
+        structure.insert(structure.end(), table->parents.begin(), table->parents.end());
+    if (const TypePtr type = catalog.types().find(object)) structure.push_back(type->base.oid);
+    return structure;
 }
 
-Status check_no_cycle(Oid object, const Catalog& catalog) {
-    const RelationPtr table = catalog.relation(object);
-    for (const ColumnDescriptor& field : *fields_of_object(object, catalog))
-        if (!field.dropped && is_made_of(field.type.oid, table ? table->row_type : object))
-            return error(SqlState::kInvalidTableDefinition,
-                         "composite type {} cannot be made a member of itself",
-                         table ? table->name : catalog.types().find(object)->name);
-    std::set<Oid> ancestors;
-    for (std::vector<Oid> pending{object}; table && !pending.empty();) {
-        const RelationPtr child = catalog.relation(pending.back());
+/// Adds the object, and the types and parents that it consists of at any depth.
+void add_with_structure(Oid object, const Catalog& catalog, std::set<Oid>& objects) {
+    for (std::vector<Oid> pending{object}; !pending.empty();) {
+        const Oid next = pending.back();
         pending.pop_back();
-        for (Oid parent : child ? child->parents : std::vector<Oid>())
-            if (ancestors.insert(parent).second) pending.push_back(parent);
+        if (next == kInvalidOid || !objects.insert(next).second) continue;
+        for (const Oid part : structure_of(next, catalog))
+            if (part >= kFirstUserOid) pending.push_back(descriptor_for(part, catalog));
     }
-    if (!ancestors.contains(object)) return {};
-    return Error(SqlState::kDuplicateTable, "circular inheritance not allowed");
 }
 
 /// `known`: a catalog that may still have the object.
@@ -64,68 +54,64 @@ std::vector<Oid> DependencyGuard::changed_objects() const {
     return backend_.store().objects_at(backend_.store().changes().subspan(first_change_));
 }
 
-Status DependencyGuard::lock(Oid object, bool is_exclusive) {
-    TRY(backend_.transaction().lock_object(
-        LockClass::kObject, kDependencyLocks, std::uint64_t{backend_.database()} << 32 | object,
-        is_exclusive ? RelationLockMode::kAccessExclusive : RelationLockMode::kAccessShare));
-    return {};
-}
-
 Status DependencyGuard::read_newest_catalog() {
     TRY(backend_.storage().transactions().catch_up(backend_.cancel_token()));
     return backend_.catalog_state().load();
 }
 
-Status DependencyGuard::hold_references() {
-    const Catalog& catalog = backend_.catalog();
-    std::set<Oid> held, nesting;
+Result<bool> DependencyGuard::hold_references() {
+    const CatalogPtr catalog = backend_.catalog_state().current();
+    std::set<Oid> held;
     for (const Oid object : changed_objects()) {
         const References had = references_of(object, *before_),
-                         has = references_of(object, catalog);
+                         has = references_of(object, *catalog);
         for (const std::set<Oid>* group : {&has.required, &has.others}) {
             for (const Oid referenced : *group) {
                 if (had.contains(referenced)) continue;
-                const Oid descriptor = descriptor_for(referenced, catalog);
+                const Oid descriptor = descriptor_for(referenced, *catalog);
                 if (descriptor == kInvalidOid &&
                     (group == &has.required || descriptor_for(referenced, *before_) != kInvalidOid))
                     return reference_dropped(referenced, *before_);
-                if (descriptor == kInvalidOid || descriptor == object) continue;
-                held.insert(descriptor);
-                // No other transaction can refer to a new object yet.
-                if (!had.required.empty() && is_nesting(object, referenced, catalog))
-                    nesting.insert(object);
+                if (descriptor != object) add_with_structure(descriptor, *catalog, held);
             }
         }
     }
-    if (held.empty()) return {};
-    for (const Oid object : held) TRY(lock(object, false));
-    if (!nesting.empty()) TRY(lock(kNestingLock, true));
+    if (held.empty()) return true;
+    for (const Oid object : held) TRY(lock_for_dependency(object, false, backend_));
     TRY(read_newest_catalog());
+    const Catalog& newest = backend_.catalog();
     for (const Oid object : held)
-        if (descriptor_for(object, backend_.catalog()) == kInvalidOid)
+        if (descriptor_for(object, newest) == kInvalidOid)
             return reference_dropped(object, *before_);
-    for (const Oid object : nesting) TRY(check_no_cycle(object, backend_.catalog()));
-    return {};
+    return std::ranges::all_of(held, [&](Oid object) {
+        return structure_of(object, *catalog) == structure_of(object, newest);
+    });
 }
 
-Result<bool> DependencyGuard::hold_dropped() {
-    std::set<Oid> dropped;
+Result<bool> DependencyGuard::hold_changed() {
+    std::set<Oid> changed;
     for (const Oid object : changed_objects())
         if (descriptor_for(object, *before_) == object &&
-            descriptor_for(object, backend_.catalog()) == kInvalidOid)
-            dropped.insert(object);
-    if (dropped.empty()) return true;
-    for (const Oid object : dropped) TRY(lock(object, true));
+            (descriptor_for(object, backend_.catalog()) == kInvalidOid ||
+             structure_of(object, *before_) != structure_of(object, backend_.catalog())))
+            changed.insert(object);
+    if (changed.empty()) return true;
+    for (const Oid object : changed) TRY(lock_for_dependency(object, true, backend_));
     TRY(read_newest_catalog());
     const Catalog& catalog = backend_.catalog();
+    const std::vector<Oid> own = changed_objects();
     const auto has_new_reference = [&](Oid object) {
-        const References has = references_of(object, catalog);
-        for (const std::set<Oid>* group : {&has.required, &has.others})
-            for (const Oid referenced : *group)
-                if (dropped.contains(descriptor_for(referenced, *before_)) &&
-                    !references_of(object, *before_).contains(referenced))
-                    return true;
-        return false;
+        if (std::ranges::binary_search(own, object)) return false;
+        const References has = references_of(object, catalog),
+                         had = references_of(object, *before_);
+        std::set<Oid> reached;
+        for (const std::set<Oid>* group : {&has.required, &has.others}) {
+            for (const Oid referenced : *group) {
+                if (had.contains(referenced)) continue;
+                add_with_structure(descriptor_for(referenced, *before_), *before_, reached);
+            }
+        }
+        return std::ranges::any_of(changed, [&](Oid oid) { return reached.contains(oid); });
     };
     // Without a commit of another transaction, the statement has seen all dependents.
     if (catalog.read_at() == before_->read_at()) return true;
@@ -137,11 +123,22 @@ Result<bool> DependencyGuard::hold_dropped() {
     return !is_referenced;
 }
 
-Status hold_all_references(Backend& backend) {
+Result<bool> DependencyGuard::hold() {
+    return TRY(hold_references()) && TRY(hold_changed());
+}
+
+Error dependency_conflict() {
+    return Error(SqlState::kSerializationFailure,
+                 "could not serialize access due to concurrent update")
+        .detail("Another transaction has changed a definition that this statement depends on.");
+}
+
+Status hold_all_dependencies(Backend& backend) {
     if (!backend.catalog_state().has_own_changes()) return {};
     std::uint64_t generation = 0;
-    return DependencyGuard(backend, TRY(backend.catalog_state().committed(generation)), 0)
-        .hold_references();
+    DependencyGuard guard(backend, TRY(backend.catalog_state().committed(generation)), 0);
+    if (!TRY(guard.hold())) return dependency_conflict();
+    return {};
 }
 
 }  // namespace aerolith

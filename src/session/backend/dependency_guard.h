@@ -6,10 +6,11 @@ namespace aerolith {
 
 class Backend;
 
-/// Keeps concurrent DDL from leaving a definition that refers to a dropped object. A statement takes a
-/// shared lock on each object that its definitions have begun to refer to, and an exclusive lock on
-/// each object that it has dropped, both until the end of the transaction. With the locks held, the
-/// guard reads the newest catalog and checks that nothing dangles.
+/// Keeps concurrent DDL from leaving a definition that refers to a dropped object or to an old form
+/// of a row type, and from forming a cycle of row types or of inheritance. A statement takes a shared
+/// lock on each object that its definitions have begun to refer to, and an exclusive lock on each
+/// object that it has dropped or given other fields or parents, both until the end of the
+/// transaction. With the locks held, the guard compares with the newest catalog.
 class DependencyGuard {
   public:
     /// `before`: the catalog that the statement began with. `first_change`: the size that
@@ -17,16 +18,15 @@ class DependencyGuard {
     DependencyGuard(Backend& backend, CatalogPtr before, std::size_t first_change)
         : backend_(backend), before_(std::move(before)), first_change_(first_change) {}
 
-    /// Fails with 42704 if a new reference is to an object that no longer exists, and with 42P16 or 42P07 if
-    /// another transaction has completed a cycle of row types or of inheritance.
-    Status hold_references();
-    /// Returns false if another transaction has given a dropped object a new dependent. The caller
-    /// must then undo the statement.
-    Result<bool> hold_dropped();
+    /// Takes the locks. Returns false if another transaction has changed a referenced object, or has
+    /// given a changed object a new dependent; the caller must then undo the statement. Fails with
+    /// 42704 if a new reference is to an object that no longer exists.
+    Result<bool> hold();
 
   private:
+    Result<bool> hold_references();
+    Result<bool> hold_changed();
     std::vector<Oid> changed_objects() const;
-    Status lock(Oid object, bool is_exclusive);
     Status read_newest_catalog();
 
     Backend& backend_;
@@ -34,7 +34,11 @@ class DependencyGuard {
     const std::size_t first_change_;
 };
 
-/// Does hold_references() for all changes of the transaction, for a statement that commits on its way.
-Status hold_all_references(Backend& backend);
+/// The error 40001, for a statement whose hold() has returned false.
+Error dependency_conflict();
+
+/// Does hold() for all changes of the transaction, for a statement that commits on its way and so
+/// cannot start again. Fails with dependency_conflict() where hold() returns false.
+Status hold_all_dependencies(Backend& backend);
 
 }  // namespace aerolith

@@ -73,13 +73,12 @@ Result<std::string> define(const ast::Statement& statement, UtilityHandler handl
         Result<std::string> tag = handler(statement, backend);
         if (!transactions.is_open()) return tag;
         if (transactions.count() != first) {
-            if (tag.ok()) TRY(hold_all_references(backend));
+            if (tag.ok()) TRY(hold_all_dependencies(backend));
             return tag;
         }
         std::optional<Timestamp> conflict = backend.store().take_conflict();
-        if (tag.ok()) TRY(guard.hold_references());
-        if (tag.ok() && !TRY(guard.hold_dropped())) {
-            tag = Error(SqlState::kSerializationFailure, "a dropped object has a new dependent");
+        if (tag.ok() && !TRY(guard.hold())) {
+            tag = dependency_conflict();
             conflict = backend.storage().transactions().visible();
         }
         if (tag.ok()) backend.transaction().keep_statement(before);
