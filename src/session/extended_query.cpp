@@ -150,7 +150,13 @@ Result<PreparedPtr> SessionImpl::prepare_text(std::string_view sql,
     if (parsed.size() > 1)
         return Error(SqlState::kSyntaxError,
                      "cannot insert multiple commands into a prepared statement");
-    if (parsed.empty()) return std::make_shared<Prepared>();
+    if (parsed.empty()) {
+        TRY(check_types_exist(parameter_types));
+        auto empty = std::make_shared<Prepared>();
+        for (Oid type : parameter_types)
+            empty->parameters.push_back(type == kInvalidOid ? type_oid::kText : type);
+        return empty;
+    }
     TRY(check_failed_block(*parsed.front().statement));
     if (transaction_.state() != TransactionState::kFailed) {
         TRY(transaction_.ensure());
@@ -230,7 +236,7 @@ Status SessionImpl::bind(std::string_view portal_name, std::string_view statemen
     auto add = [&]() -> Status {
         const PreparedPtr prepared = TRY(backend_.prepared_statements().find(statement_name));
         at_hand_ = prepared;
-        if (parameters.size() != prepared->parameters.size() && prepared->raw) {
+        if (parameters.size() != prepared->parameters.size()) {
             return error(
                 SqlState::kProtocolViolation,
                 "bind message supplies {} parameters, but prepared statement \"{}\" requires {}",

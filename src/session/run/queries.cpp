@@ -1,6 +1,7 @@
 #include "session/run/queries.h"
 
 #include "common/scoped_value.h"
+#include "executor/statements/check_access.h"
 #include "planner/physical/explain_format.h"
 #include "session/backend/backend.h"
 #include "session/run/measured_plan.h"
@@ -126,8 +127,11 @@ Status open_cursor(Portal& portal, Backend& backend) {
     backend.transaction().pin(snapshot);
     portal.run = std::make_unique<CursorRun>(
         backend.process().executor, backend.process().use, portal.name, backend.frame(), snapshot,
-        [run, &backend, writes = changes_rows(prepared)](PushTarget& target) {
-            return writes ? run_before_sending(*run, target, backend) : run->run(target);
+        [run, &backend, statement = portal.statement](PushTarget& target) -> Status {
+            if (!changes_rows(*statement)) return run->run(target);
+            // The changes are made as the role that fetches, which may not be the one that opened.
+            TRY(check_privileges(statement->accesses, statement->objects, backend));
+            return run_before_sending(*run, target, backend);
         });
     return {};
 }

@@ -3,6 +3,7 @@
 #include "executor/statements/authorize.h"
 #include "executor/statements/inner_query.h"
 #include "executor/statements/names.h"
+#include "parser/ast/copy.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/maintenance.h"
 #include "parser/ast/prepare.h"
@@ -99,6 +100,11 @@ Result<std::string> execute_execute(const ast::Statement& syntax, std::string_vi
         TRY(client.empty_query());
         return std::string();
     }
+    // The protocol can prepare any statement, but these cannot run as a part of another one.
+    const auto* copy = prepared->raw->statement->try_as<ast::CopyStatement>();
+    if (prepared->kind == ast::StatementKind::kTransaction || (copy && copy->is_stdio))
+        return not_supported("EXECUTE of a transaction command, or of COPY to or from the client");
+    TRY(check_stack_depth());
     Portal portal;
     portal.parameters = TRY(arguments_of(statement, *prepared, session));
     if (!prepared->is_query) return run_utility(*prepared->raw, text, client, session);
