@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "catalog/column_type.h"
 #include "catalog/published_types.h"
 #include "catalog/system_domains.h"
 #include "catalog/trigger_types.h"
@@ -107,12 +108,14 @@ Status add_rows(const CatalogRows& rows, Catalog& catalog) {
     return {};
 }
 
-Status check_nesting(Oid type, std::string_view name,
+Status check_columns(Oid type, std::string_view name,
                      const std::vector<ColumnDescriptor>& columns) {
     for (const ColumnDescriptor& column : columns) {
-        if (column.dropped || !is_made_of(column.type.oid, type)) continue;
-        return error(SqlState::kInvalidTableDefinition,
-                     "composite type {} cannot be made a member of itself", quoted_name(name));
+        if (column.dropped) continue;
+        TRY(check_column_type(column.name, column.type));
+        if (is_made_of(column.type.oid, type))
+            return error(SqlState::kInvalidTableDefinition,
+                         "composite type {} cannot be made a member of itself", quoted_name(name));
     }
     return {};
 }
@@ -323,7 +326,7 @@ Status CatalogStore::put(const RoleDescriptor& role) {
     return write(ObjectClass::kRole, role.oid, encode_descriptor(role));
 }
 Status CatalogStore::put(const RelationDescriptor& relation) {
-    TRY(check_nesting(relation.row_type, relation.name, relation.columns));
+    TRY(check_columns(relation.row_type, relation.name, relation.columns));
     TRY(write(ObjectClass::kRelation, relation.oid, encode_descriptor(relation)));
     return relation.has_rows() ? retain_rows(relation) : Status();
 }
@@ -337,7 +340,7 @@ Status CatalogStore::retain_rows(const RelationDescriptor& table) {
     return {};
 }
 Status CatalogStore::put(const TypeDescriptor& type) {
-    TRY(check_nesting(type.oid, type.name, type.attributes));
+    TRY(check_columns(type.oid, type.name, type.attributes));
     return write(ObjectClass::kType, type.oid, encode_descriptor(type));
 }
 Status CatalogStore::put(Oid table, const TableStatistics& statistics) {

@@ -2,6 +2,7 @@
 // anew; all that is said of the column has to hold for its new type and values.
 #include <algorithm>
 
+#include "catalog/column_type.h"
 #include "executor/statements/alter_identity.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/drop_plan.h"
@@ -27,6 +28,7 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
     Binder binder(environment, parameters);
     Type type = TRY(binder.bind_type_name(*command.definition->type));
     TRY(require_usage(type.oid, context_));
+    TRY(check_column_type(column->name, type));
     ExprPtr value;
     if (command.expr && column->generated)
         return error(SqlState::kInvalidColumnDefinition,
@@ -34,7 +36,7 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
             .detail(fmt::format("Column \"{}\" is a generated column.", column->name));
     if (command.expr) {
         value = TRY(binder.bind_table_expression(*command.expr, before_.get(),
-                                                 table_columns(*before_), ExprPlace::kOther));
+                                                 table_columns(*before_), ExprPlace::kTransform));
         if (value->is_constant() && value->value().is_null())
             value = make_constant(Value::null(type));
     } else {

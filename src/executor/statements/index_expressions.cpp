@@ -1,5 +1,7 @@
+#include "catalog/column_type.h"
 #include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_builder.h"
+#include "planner/bind/expr/column_names.h"
 #include "types/type_info.h"
 
 /// Expressions of indexes and generated columns.
@@ -21,6 +23,9 @@ Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& elem
     ExprPtr bound = TRY(binder.bind_table_expression(*element.expr, &table_, table_columns(table_),
                                                      ExprPlace::kIndex));
     TRY(check_immutable(*bound, "expression"));
+    // A whole-row reference is bound as a record here, although it has the type of the table.
+    if (!element.expr->is<ast::ColumnRef>())
+        TRY(check_column_type(column_name_of(*element.expr), bound->type));
     if (element.expr->is<ast::ColumnRef>() && bound->kind == ExprKind::kColumn)
         return IndexColumn{static_cast<std::int16_t>(bound->column()), nullptr, bound->type};
     return IndexColumn{

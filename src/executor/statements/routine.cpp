@@ -1,5 +1,6 @@
 #include "parser/ast/routine.h"
 
+#include "catalog/trigger_types.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/default_privileges.h"
 #include "executor/statements/definitions.h"
@@ -42,6 +43,34 @@ Status invalid(std::string message) {
     return Error(SqlState::kInvalidFunctionDefinition, std::move(message));
 }
 
+/// Rejects the pseudo-types that the routine's language cannot represent.
+Status check_pseudo_types(const FunctionDescriptor& function) {
+    const bool is_sql = function.language == "sql";
+    const auto is_unusable = [](Oid type) {
+        return type_info(type).kind == 'p' && !is_polymorphic(type) && type != type_oid::kRecord;
+    };
+    const auto refuse = [&](std::string_view verb, Oid type) {
+        return error(is_sql ? SqlState::kInvalidFunctionDefinition : SqlState::kFeatureNotSupported,
+                     "{} functions cannot {} type {}", is_sql ? "SQL" : "PL/pgSQL", verb,
+                     format_type({type}));
+    };
+    const Oid result = function.result;
+    const bool is_trigger = result == kTriggerType || result == kEventTriggerType;
+    if (is_unusable(result) && result != type_oid::kVoid && (is_sql || !is_trigger))
+        return refuse("return", result);
+    for (const FunctionParameter& parameter : function.parameters) {
+        const Oid type = parameter.type;
+        if (is_sql && !parameter.is_input()) {
+            if (is_unusable(type) && type != type_oid::kVoid &&
+                type_info(type).element != type_oid::kRecord)
+                return refuse("return", type);
+        } else if (is_unusable(type) || (is_sql && type == type_oid::kRecord)) {
+            return refuse(is_sql ? "have arguments of" : "accept", type);
+        }
+    }
+    return {};
+}
+
 class RoutineMaker {
   public:
     RoutineMaker(const ast::CreateRoutineStatement& statement, StatementContext& context)
@@ -81,6 +110,7 @@ class RoutineMaker {
                          function_.language)
                 .hint("Use CREATE EXTENSION to load the language into the database.");
         }
+        TRY(check_pseudo_types(function_));
         const bool has_body = std::ranges::any_of(
             statement_.options, [](const auto& option) { return option.kind == OptionKind::kAs; });
         if (!has_body && !statement_.has_standard_body)

@@ -1,5 +1,6 @@
 #include "executor/statements/table_builder.h"
 
+#include "catalog/column_type.h"
 #include "catalog/system_columns.h"
 #include "executor/statements/alter_identity.h"
 #include "executor/statements/authorize.h"
@@ -120,10 +121,7 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
     column.type = serial != kInvalidOid
                       ? Type{serial}
                       : TRY(Binder(environment, parameters).bind_type_name(*syntax.type));
-    if (type_info(column.type.oid).kind == 'p') {
-        return error(SqlState::kInvalidTableDefinition, "column \"{}\" has pseudo-type {}",
-                     column.name, format_type(column.type));
-    }
+    TRY(check_column_type(column.name, column.type));
     column.collation = TRY(stored_collation(syntax.collation, column.type));
     ColumnDescriptor& current = *TRY(place_column(std::move(column)));
     if (serial != kInvalidOid) {

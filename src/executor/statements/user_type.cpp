@@ -58,9 +58,6 @@ Result<ColumnDescriptor> attribute_of(const ast::ColumnDefinition& definition, s
     attribute.number = static_cast<std::int16_t>(position);
     attribute.name = definition.name;
     attribute.type = TRY(type_named(*definition.type, context));
-    if (find_type(attribute.type.oid)->kind == 'p')
-        return error(SqlState::kInvalidTableDefinition, "column \"{}\" has pseudo-type {}",
-                     attribute.name, format_type(attribute.type));
     return attribute;
 }
 

@@ -14,6 +14,7 @@ enum class StatementKind : std::uint8_t {
 constexpr std::string_view statement_kind_name(StatementKind kind) {
     constexpr std::string_view kNames[] = {
 #define STATEMENT(name, header) #name,
+#include "common/assert.h"
 #include "parser/ast/statements.def"
 #undef STATEMENT
     };
@@ -31,6 +32,7 @@ struct Statement {
     }
     template <class T>
     const T& as() const {
+        ASSERT(kind == T::kKind);
         return static_cast<const T&>(*this);
     }
     template <class T>

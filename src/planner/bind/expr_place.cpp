@@ -47,6 +47,12 @@ std::string_view place_name(ExprPlace place) {
             return "policy expressions";
         case ExprPlace::kParameterValue:
             return "EXECUTE parameters";
+        case ExprPlace::kCallArgument:
+            return "CALL arguments";
+        case ExprPlace::kTransform:
+            return "transform expressions";
+        case ExprPlace::kSystemTime:
+            return "AS OF SYSTEM TIME";
         case ExprPlace::kHaving:
             return "HAVING";
         case ExprPlace::kWindowDefinition:

@@ -35,6 +35,9 @@ enum class ExprPlace : std::uint8_t {
     kCopyWhere,
     kAggregateArgument,
     kParameterValue,
+    kCallArgument,
+    kTransform,  ///< USING of ALTER COLUMN TYPE
+    kSystemTime,
     kOther,
 };
 

@@ -157,6 +157,8 @@ void declare_parameters(const FunctionDescriptor& function, const std::vector<Oi
                                        : parameter.name,
                                    type});
     }
+    if (!counts_inputs && program.outputs.empty() && is_polymorphic(function.result))
+        compiler.declare("$0", {settled_type(function.result, function.input_types(), types)});
     if (program.columns.size() == 1 && function.result != type_oid::kRecord)
         program.columns.clear();
 }
@@ -222,14 +224,14 @@ bool is_row(Oid type) {
 
 Result<std::shared_ptr<Program>> compile(const FunctionDescriptor& function, std::vector<Oid> types,
                                          FunctionSql& sql, bool checks) {
-    if (function.result == kTriggerType || function.result == kEventTriggerType) {
-        if (function.language == "sql")
-            return error(SqlState::kInvalidFunctionDefinition,
-                         "SQL functions cannot return type {}", format_type({function.result}));
-        if (function.result == kEventTriggerType && !function.parameters.empty())
-            return Error(SqlState::kInvalidFunctionDefinition,
-                         "event trigger functions cannot have declared arguments");
-    }
+    if (function.result == kEventTriggerType && !function.parameters.empty())
+        return Error(SqlState::kInvalidFunctionDefinition,
+                     "event trigger functions cannot have declared arguments");
+    // A column of pg_stats has the type anyarray, which no call can resolve further.
+    if (const auto open = std::ranges::find_if(types, is_polymorphic);
+        !checks && open != types.end())
+        return error(SqlState::kFeatureNotSupported, "function {} cannot accept type {}",
+                     function.name, format_type({*open}));
     auto program = std::make_shared<Program>();
     program->name = function.name + "(";
     for (Oid type : function.input_types())

@@ -254,7 +254,7 @@ Result<Chunk> FunctionSql::fetch(const std::string& cursor, std::uint64_t rows) 
     // Its transaction has ended, and it was read to the end for that.
     CursorRows& kept = *portal->rows;
     const std::uint64_t first = kept.position() + 1;
-    rows = std::min(rows, kept.size() - kept.position());
+    rows = std::min(rows, kept.size() - std::min(kept.position(), kept.size()));
     Chunk all;
     TRY(kept.send(first, 1, std::min<std::uint64_t>(rows, kVectorSize), [&](Chunk& chunk) {
         if (all.size > 0) return Status();  // of the next page: another time

@@ -52,6 +52,9 @@ Result<std::uint64_t> run_embedded(Prepared& prepared, const std::vector<Value>&
                                    bool reads_as_caller, PushTarget& target,
                                    const std::map<std::uint32_t, WithRows*>* rows,
                                    Backend& backend) {
+    if (prepared.kind == ast::StatementKind::kCreateTableAs)
+        return Error(SqlState::kSyntaxError, "SELECT ... INTO is not allowed here");
+    ASSERT(prepared.is_query);
     // What a utility statement may name is not seen by what it calls.
     const ScopedValue names(backend.frame().embedding, Embedding{});
     StatementRun run = TRY(StatementRun::begin(prepared, backend));

@@ -15,13 +15,22 @@ bool allows_aggregates(ExprPlace place) {
            place == ExprPlace::kOrderBy || place == ExprPlace::kWindowDefinition;
 }
 
-/// Where a window function is called in an expression; -2: nowhere.
-int window_location(const Expr& expr) {
-    int location = -2;
-    walk(expr, [&](const Expr& node) {
-        if (node.kind == ExprKind::kWindow && location == -2) location = node.location;
-    });
-    return location;
+/// The arguments of an aggregate cannot call another aggregate or a window function.
+Status check_no_inner_aggregates(const std::vector<ExprPtr>& arguments) {
+    const Expr* inner = nullptr;
+    for (const ExprPtr& argument : arguments) {
+        walk(*argument, [&](const Expr& node) {
+            if (!inner && (node.kind == ExprKind::kAggregate || node.kind == ExprKind::kGrouping ||
+                           node.kind == ExprKind::kWindow))
+                inner = &node;
+        });
+    }
+    if (!inner) return {};
+    return Error(SqlState::kGroupingError,
+                 inner->kind != ExprKind::kWindow
+                     ? "aggregate function calls cannot be nested"
+                     : "aggregate function calls cannot contain window function calls")
+        .at(inner->location);
 }
 
 /// The innermost query, from `scope` outwards, that one of the columns is of; null: none.
@@ -102,21 +111,7 @@ Result<ExprPtr> bind_aggregate(BindContext& context, const ast::FunctionCall& ca
     aggregate.distinct = call.distinct;
     aggregate.star = call.star;
     arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
-    for (const ExprPtr& argument : arguments) {
-        int inner = -2;
-        walk(*argument, [&](const Expr& node) {
-            if (node.kind == ExprKind::kAggregate && inner == -2) inner = node.location;
-        });
-        if (inner != -2) {
-            return error(SqlState::kGroupingError, "aggregate function calls cannot be nested")
-                .at(inner);
-        }
-        int window = window_location(*argument);
-        if (window != -2)
-            return error(SqlState::kGroupingError,
-                         "aggregate function calls cannot contain window function calls")
-                .at(window);
-    }
+    TRY(check_no_inner_aggregates(arguments));
     TRY(refuse_set_calls_in(arguments, "aggregate"));
     for (const ast::SortItem& item : call.order_by) {
         ExprPtr expr = TRY(context.coercer.resolve_unknown(
@@ -169,12 +164,7 @@ Result<ExprPtr> bind_ordered_set(BindContext& context, const ast::FunctionCall& 
     AggregateCall aggregate;
     aggregate.function = resolved.aggregate;
     arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
-    for (const ExprPtr& argument : arguments) {
-        if (contains_kind(*argument, ExprKind::kAggregate)) {
-            return error(SqlState::kGroupingError, "aggregate function calls cannot be nested")
-                .at(call.location);
-        }
-    }
+    TRY(check_no_inner_aggregates(arguments));
     for (std::size_t i = 0; i < call.order_by.size(); ++i) {
         TRY(check_ordered_type(*arguments[direct + i], call.order_by[i].expr->location));
         aggregate.order.push_back(make_sort_key(call.order_by[i], arguments[direct + i]->clone()));

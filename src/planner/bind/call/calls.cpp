@@ -216,7 +216,7 @@ Result<BoundCall> bind_call(BindContext& context, const ast::FunctionCall& call)
     std::vector<ExprPtr> arguments;
     for (const ast::FunctionArgument& argument : call.arguments)
         arguments.push_back(
-            TRY(bind_expr(context, *argument.value, scope, ExprPlace::kParameterValue)));
+            TRY(bind_expr(context, *argument.value, scope, ExprPlace::kCallArgument)));
     TRY(order_named_arguments(context, call, arguments));
     Result<ResolvedCall> found =
         resolve_call(context, call.name, arguments, call.variadic, call.location);

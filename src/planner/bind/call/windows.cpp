@@ -31,6 +31,13 @@ Status check_window_place(const ast::FunctionCall& call, ExprPlace place) {
         .at(call.location);
 }
 
+/// Returns whether the expression, or a subquery in it, reads a column of a query around it.
+bool reads_columns(const Expr& expr) {
+    std::set<ColumnId> columns;
+    collect_columns(expr, columns);
+    return !columns.empty();
+}
+
 /// RANGE offset PRECEDING / FOLLOWING as a comparison: the row's key moved by the offset against
 /// the others' keys.
 Status bind_range_bound(BindContext& context, WindowFrameBound& bound,
@@ -39,7 +46,7 @@ Status bind_range_bound(BindContext& context, WindowFrameBound& bound,
     const SortKey& order = window.order.front();
     Oid key_type = order.expr->type.oid;
     ExprPtr offset = TRY(bind_expr(context, syntax, scope, ExprPlace::kWindowFrame));
-    if (contains_kind(*offset, ExprKind::kColumn)) {
+    if (reads_columns(*offset)) {
         return error(SqlState::kInvalidColumnReference,
                      "argument of RANGE must not contain variables")
             .at(syntax.location);
@@ -125,7 +132,7 @@ Status bind_frame(BindContext& context, const ast::WindowDefinition& syntax,
         std::string_view clause = syntax.mode == ast::FrameMode::kRows ? "ROWS" : "GROUPS";
         bound.offset = TRY(context.coercer.coerce_to_bigint(
             TRY(bind_expr(context, *from.offset, scope, ExprPlace::kWindowFrame)), clause));
-        if (contains_kind(*bound.offset, ExprKind::kColumn)) {
+        if (reads_columns(*bound.offset)) {
             return error(SqlState::kInvalidColumnReference,
                          "argument of {} must not contain variables", clause)
                 .at(from.offset->location);

@@ -22,6 +22,8 @@ Result<BoundStatement> bind_unruled_change(BindContext& context, const ast::Stat
 }  // namespace
 
 Result<BoundStatement> bind_change(BindContext& context, const ast::Statement& statement) {
+    if (statement.kind == ast::StatementKind::kCreateTableAs)
+        return Error(SqlState::kSyntaxError, "SELECT ... INTO is not allowed here");
     if (context.recorder.is_on()) return record_change(context, statement, nullptr);
     const ast::WithClause* with = nullptr;
     switch (statement.kind) {

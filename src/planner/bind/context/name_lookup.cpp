@@ -111,7 +111,8 @@ Result<RelationPtr> NameLookup::look_up_relation(const ast::RelationName& name,
                      name.name)
             .at(name.location);
     }
-    for (Oid schema : search_path())
+    // A system table hides the relations of its name that come later in the search path.
+    for (Oid schema : look_up_system_table(name) ? std::span<const Oid>() : search_path())
         if (RelationPtr found = catalog.find_relation(schema, name.name)) return found;
     if (missing_ok) return RelationPtr{};
     return error(SqlState::kUndefinedTable, "relation \"{}\" does not exist", name.name)

@@ -5,6 +5,7 @@
 #include "parser/ast/expressions.h"
 #include "parser/ast/json.h"
 #include "parser/ast/select.h"
+#include "planner/logical/operators.h"
 
 namespace aerolith {
 namespace {
@@ -22,20 +23,36 @@ struct Name {
     }
 };
 
-Name name_of(const ast::Expr& expr);
+Name name_of(const ast::Expr& expr, const Expr* bound);
 
-Name name_of_indirection(const ast::Indirection& node) {
+Name name_of_indirection(const ast::Indirection& node, const Expr* bound) {
     for (std::size_t i = node.steps.size(); i-- > 0;) {
         if (node.steps[i].kind == ast::IndirectionStep::Kind::kField)
             return Name::strong(node.steps[i].field);
     }
-    return name_of(*node.operand);
+    return name_of(*node.operand, bound);
 }
 
-Name name_of_sublink(const ast::SubLink& link) {
+/// Returns the name of the column of the subquery in `bound` that was written at `location`.
+std::optional<std::string> subquery_column_name(const Expr& bound, int location) {
+    std::optional<std::string> name;
+    walk(bound, [&](const Expr& node) {
+        if (node.kind != ExprKind::kSubquery || node.location != location) return;
+        const auto& call = node.get<SubqueryCall>();
+        for (const OutputColumn& column : typed_output_columns(*call.plan))
+            if (call.columns.size() == 1 && column.id == call.columns[0]) name = column.name;
+    });
+    return name;
+}
+
+Name name_of_sublink(const ast::SubLink& link, const Expr* bound) {
     if (link.sub_kind == ast::SubLinkKind::kExists) return Name::strong("exists");
     if (link.sub_kind == ast::SubLinkKind::kArray) return Name::strong("array");
-    if (link.sub_kind != ast::SubLinkKind::kScalar || link.query->targets.empty()) return {};
+    if (link.sub_kind != ast::SubLinkKind::kScalar) return {};
+    if (const auto name = bound ? subquery_column_name(*bound, link.location) : std::nullopt;
+        name && !name->empty())
+        return Name::strong(*name);
+    if (link.query->targets.empty()) return {};
     const ast::Target& target = link.query->targets.front();
     return Name::strong(target.alias.empty() ? column_name_of(*target.expr)
                                              : std::string(target.alias));
@@ -49,20 +66,21 @@ std::string_view name_of_value_function(const ast::SqlValueFunction& function) {
     return kNames[static_cast<int>(function.value)];
 }
 
-Name name_of(const ast::Expr& expr) {
+Name name_of(const ast::Expr& expr, const Expr* bound) {
     switch (expr.kind) {
-        case ast::ExprKind::kColumnRef:
-            return Name::strong(expr.as<ast::ColumnRef>().parts.back());
+        case ast::ExprKind::kColumnRef: {
+            const auto& parts = expr.as<ast::ColumnRef>().parts;
+            return parts.empty() ? Name() : Name::strong(parts.back());
+        }
         case ast::ExprKind::kFunctionCall:
-
             return Name::strong(expr.as<ast::FunctionCall>().name.base());
         case ast::ExprKind::kTypeCast: {
             const auto& cast = expr.as<ast::TypeCast>();
-            return name_of(*cast.operand).or_weak(cast.type->name.base());
+            return name_of(*cast.operand, bound).or_weak(cast.type->name.base());
         }
         case ast::ExprKind::kCase: {
             const auto& node = expr.as<ast::CaseExpr>();
-            return (node.otherwise ? name_of(*node.otherwise) : Name()).or_weak("case");
+            return (node.otherwise ? name_of(*node.otherwise, bound) : Name()).or_weak("case");
         }
         case ast::ExprKind::kCoalesce:
             return Name::strong("coalesce");
@@ -75,17 +93,17 @@ Name name_of(const ast::Expr& expr) {
         case ast::ExprKind::kGrouping:
             return Name::strong("grouping");
         case ast::ExprKind::kCollate:
-            return name_of(*expr.as<ast::CollateExpr>().operand);
+            return name_of(*expr.as<ast::CollateExpr>().operand, bound);
         case ast::ExprKind::kOperator:
             return expr.as<ast::Operator>().op_kind == ast::OperatorKind::kNullIf
                        ? Name::strong("nullif")
                        : Name();
         case ast::ExprKind::kIndirection:
-            return name_of_indirection(expr.as<ast::Indirection>());
+            return name_of_indirection(expr.as<ast::Indirection>(), bound);
         case ast::ExprKind::kJsonCall: {
             const auto& json = expr.as<ast::JsonCall>();
             if (json.form == ast::JsonCall::Form::kArrayOfQuery) return Name::strong("json_array");
-            return json.form == ast::JsonCall::Form::kTest ? Name() : name_of(*json.call);
+            return json.form == ast::JsonCall::Form::kTest ? Name() : name_of(*json.call, bound);
         }
         case ast::ExprKind::kJsonQuery: {
             static constexpr std::string_view kNames[] = {"json_exists", "json_value",
@@ -93,7 +111,7 @@ Name name_of(const ast::Expr& expr) {
             return Name::strong(kNames[static_cast<int>(expr.as<ast::JsonQuery>().function)]);
         }
         case ast::ExprKind::kSubLink:
-            return name_of_sublink(expr.as<ast::SubLink>());
+            return name_of_sublink(expr.as<ast::SubLink>(), bound);
         case ast::ExprKind::kSqlValueFunction:
             return Name::strong(name_of_value_function(expr.as<ast::SqlValueFunction>()));
         default:
@@ -103,8 +121,8 @@ Name name_of(const ast::Expr& expr) {
 
 }  // namespace
 
-std::string column_name_of(const ast::Expr& expr) {
-    return name_of(expr).text;
+std::string column_name_of(const ast::Expr& expr, const Expr* bound) {
+    return name_of(expr, bound).text;
 }
 
 }  // namespace aerolith

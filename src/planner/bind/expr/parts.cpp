@@ -10,6 +10,7 @@
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/json/json_binder.h"
+#include "types/array/stacked_arrays.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
 
@@ -86,6 +87,7 @@ Result<Type> subscripted_type(Type type, ast::List<ast::IndirectionStep> subscri
     }
     const TypeInfo& info = type_info(type.oid);
     if (info.category != 'A') return no_subscripts({type.oid}, location);
+    if (subscripts.size() > kMaxArrayDimensions) return too_many_dimensions(subscripts.size());
     return has_slice(subscripts) ? type : Type{info.element, type.typmod};
 }
 

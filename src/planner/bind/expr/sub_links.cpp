@@ -50,9 +50,23 @@ std::string_view place_without_subqueries(ExprPlace place) {
             return "COPY FROM WHERE condition";
         case ExprPlace::kGenerated:
             return "column generation expression";
+        case ExprPlace::kParameterValue:
+            return "EXECUTE parameter";
+        case ExprPlace::kCallArgument:
+            return "CALL argument";
+        case ExprPlace::kTransform:
+            return "transform expression";
+        case ExprPlace::kSystemTime:
+            return "AS OF SYSTEM TIME";
         default:
             return {};
     }
+}
+
+Status check_subquery_place(ExprPlace place, int location) {
+    const std::string_view where = place_without_subqueries(place);
+    if (where.empty()) return {};
+    return error(SqlState::kFeatureNotSupported, "cannot use subquery in {}", where).at(location);
 }
 
 /// What IN, ANY and ALL ask of each row of their query.
@@ -119,9 +133,7 @@ Result<ExprPtr> record_comparison(BindContext& context, std::string_view name,
 
 Result<ExprPtr> bind_sub_link(BindContext& context, const ast::SubLink& link, const Scope& scope,
                               ExprPlace place) {
-    if (const std::string_view where = place_without_subqueries(place); !where.empty())
-        return error(SqlState::kFeatureNotSupported, "cannot use subquery in {}", where)
-            .at(link.location);
+    TRY(check_subquery_place(place, link.location));
     SelectOutput output = TRY(bind_inner_select(context, *link.query, scope, place));
     SubqueryCall call;
     call.kind = static_cast<SubqueryKind>(link.sub_kind == ast::SubLinkKind::kExists   ? 1
@@ -163,6 +175,7 @@ Result<ExprPtr> bind_sub_link(BindContext& context, const ast::SubLink& link, co
 Result<ExprPtr> bind_row_of_query(BindContext& context, const ast::SelectStatement& query,
                                   std::size_t columns, const Scope& scope, ExprPlace place,
                                   int location, std::vector<Type>& types) {
+    TRY(check_subquery_place(place, location));
     SelectOutput output = TRY(bind_inner_select(context, query, scope, place));
     if (output.columns.size() > columns)
         return error(SqlState::kSyntaxError, "subquery has too many columns").at(location);

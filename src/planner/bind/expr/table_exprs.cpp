@@ -56,7 +56,8 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
 Result<ExprPtr> bind_in_row_scope(BindContext& context, const ast::Expr& syntax, const Scope& scope,
                                   Collations& collations, ExprPlace place) {
     // What the catalog stores knows nothing of the function that runs the statement.
-    const bool sees_variables = place == ExprPlace::kParameterValue || place == ExprPlace::kOther;
+    const bool sees_variables =
+        place == ExprPlace::kParameterValue || place == ExprPlace::kTransform;
     const ScopedValue variables(context.environment.variables,
                                 sees_variables ? context.environment.variables : nullptr);
     ExprPtr bound = TRY(bind_expr(context, syntax, scope, place));

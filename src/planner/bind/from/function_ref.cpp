@@ -1,5 +1,6 @@
 #include "planner/bind/from/function_ref.h"
 
+#include "catalog/column_type.h"
 #include "functions/registry.h"
 #include "planner/bind/call/arguments.h"
 #include "planner/bind/call/calls.h"
@@ -80,8 +81,10 @@ Status define_columns(BindContext& context, SetFunctionItem& item, Oid result,
         if (std::ranges::count(definitions, definition.name, &ast::ColumnDefinitionItem::name) > 1)
             return error(SqlState::kDuplicateColumn, "column name \"{}\" specified more than once",
                          definition.name);
-        item.columns.push_back(context.new_output(
-            definition.name, TRY(context.names.bind_type_name(*definition.type))));
+        const Type type = TRY(context.names.bind_type_name(*definition.type));
+        if (type.oid != type_oid::kRecord && type_info(type.oid).element != type_oid::kRecord)
+            TRY(check_column_type(definition.name, type));
+        item.columns.push_back(context.new_output(definition.name, type));
     }
     item.is_defined = true;
     return {};

@@ -1,5 +1,6 @@
 #include "planner/bind/query/groups.h"
 
+#include "functions/registry.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/query/grouping_sets.h"
@@ -89,6 +90,29 @@ bool is_fixed(const Expr& expr) {
     return fixed;
 }
 
+Status replace_grouped(BindContext& context, ExprPtr& expr, SelectLevel& level);
+
+/// The direct arguments of an ordered-set aggregate have one value per group.
+Status check_direct_arguments(BindContext& context, const Expr& aggregate, SelectLevel& level) {
+    const auto& call = aggregate.get<AggregateCall>();
+    if (!call.function->spec->ordered_set) return {};
+    for (std::size_t i = 0; i + call.order.size() < aggregate.children.size(); ++i) {
+        ExprPtr argument = aggregate.children[i]->clone();
+        std::set<ColumnId> columns;
+        collect_columns(*argument, columns);
+        if (Status grouped = replace_grouped(context, argument, level); !grouped.ok())
+            return grouped.take_error().detail(
+                "Direct arguments of an ordered-set aggregate must use only grouped columns.");
+        // The aggregate reads its arguments from the input rows, where no key is set to NULL.
+        if (level.has_grouping_sets &&
+            std::ranges::any_of(columns, [&](ColumnId id) { return table_of(level.scope, id); }))
+            return not_supported(
+                "a grouping set column as a direct argument of an ordered-set aggregate",
+                aggregate.location);
+    }
+    return {};
+}
+
 Status replace_grouped(BindContext& context, ExprPtr& expr, SelectLevel& level) {
     // A constant is itself where a set leaves out the key that it equals.
     const bool stays = level.has_grouping_sets && is_fixed(*expr);
@@ -132,6 +156,7 @@ Status replace_grouped(BindContext& context, ExprPtr& expr, SelectLevel& level) 
     if (expr->kind == ExprKind::kColumn) return check_column(expr->column(), expr->location, false);
     if (expr->kind == ExprKind::kGrouping) return replace_grouping(context, expr, level);
     if (expr->kind == ExprKind::kAggregate) {
+        TRY(check_direct_arguments(context, *expr, level));
         for (const AggregateItem& item : level.aggregates) {
             if (!same_expr(*item.call, *expr)) continue;
             expr = make_column(item.column.id, item.column.type, expr->location);
@@ -220,7 +245,13 @@ Result<std::size_t> bind_group_expr(BindContext& context, const ast::Expr& synta
     if (!expr)
         expr = TRY(context.coercer.resolve_unknown(
             TRY(bind_expr(context, syntax, level.scope, ExprPlace::kGroupBy))));
-    if (contains_kind(*expr, ExprKind::kAggregate)) {
+    std::set<ColumnId> columns;
+    collect_columns(*expr, columns);
+    const bool has_inner_aggregate = std::ranges::any_of(
+        level.scope.inner_aggregates,
+        [&](const AggregateItem& item) { return columns.contains(item.column.id); });
+    if (has_inner_aggregate || contains_kind(*expr, ExprKind::kAggregate) ||
+        contains_kind(*expr, ExprKind::kGrouping)) {
         return error(SqlState::kGroupingError, "aggregate functions are not allowed in GROUP BY")
             .at(syntax.location);
     }

@@ -66,9 +66,7 @@ Result<SelectOutput> bind_past_query(BindContext& context, const ast::SelectStat
 Status bind_as_of(BindContext& context, const ast::SelectStatement& select) {
     if (context.top.in_past != &select) return past_is_out_of_place(select);
     ExprPtr moment = TRY(context.coercer.resolve_unknown(
-        TRY(bind_expr(context, *select.as_of, Scope(), ExprPlace::kOther))));
-    if (contains_kind(*moment, ExprKind::kSubquery))
-        return not_supported("a subquery in AS OF SYSTEM TIME", select.as_of->location);
+        TRY(bind_expr(context, *select.as_of, Scope(), ExprPlace::kSystemTime))));
     context.top.as_of = std::move(moment);
     return {};
 }

@@ -191,8 +191,8 @@ Result<std::vector<ProjectItem>> bind_target_list(BindContext& context,
         }
         ExprPtr expr = TRY(bind_expr(context, *target.expr, scope, place));
         if (resolve_unknown) expr = TRY(context.coercer.resolve_unknown(std::move(expr)));
-        std::string name =
-            target.alias.empty() ? column_name_of(*target.expr) : std::string(target.alias);
+        std::string name = target.alias.empty() ? column_name_of(*target.expr, expr.get())
+                                                : std::string(target.alias);
         items.push_back({context.new_output(name, expr->type), std::move(expr)});
         context.row_types.remember_fields(items.back());
     }

@@ -51,7 +51,7 @@ class ChangeRecorder {
         change_.select.from = {&merge.source, 1};
         TRY(add_table_ref(change_.target));
         Scope& source = context_.new_scope();
-        TRY(bind_table_ref(context_, *merge.source, source));
+        plans_.push_back(TRY(bind_table_ref(context_, *merge.source, source)));
         scope_.tables.insert(scope_.tables.end(), source.tables.begin(), source.tables.end());
         for (const Scope::Visible& column : source.visible)
             scope_.visible.push_back(column.clone());
@@ -72,7 +72,7 @@ class ChangeRecorder {
 
     Status add_table_ref(const ast::RelationRef& ref) {
         table_ = TRY(context_.names.find_relation(ref.name));
-        TRY(bind_relation_ref(context_, ref, scope_, table_->oid));
+        plans_.push_back(TRY(bind_relation_ref(context_, ref, scope_, table_->oid)));
         context_.recorder.record_table(ref, scope_);
         return {};
     }
@@ -91,7 +91,7 @@ class ChangeRecorder {
         change_.target = target;
         change_.select.from = from;
         TRY(add_table_ref(change_.target));
-        TRY(bind_from(context_, from, scope_));
+        plans_.push_back(TRY(bind_from(context_, from, scope_)));
         query().where = TRY(condition(where, scope_));
         return {};
     }
@@ -227,6 +227,8 @@ class ChangeRecorder {
     const Scope* outer_;
     Scope& scope_;
     RelationPtr table_;
+    /// Never run, but the tables of the scopes point into them.
+    std::vector<LogicalPtr> plans_;
 };
 
 template <class Statement>

@@ -2,6 +2,7 @@
 #include "executor/spill/row_spool.h"
 #include "session/routines/plpgsql/program.h"
 #include "types/array/array.h"
+#include "types/array/stacked_arrays.h"
 #include "types/record/record.h"
 #include "types/text/collation.h"
 #include "types/type_info.h"
@@ -154,6 +155,7 @@ Status Place::assign(Activation& function, Value value) const {
         return function.check_row(variable);
     }
     const Oid element = whole.element;
+    if (subscripts.size() > kMaxArrayDimensions) return too_many_dimensions(subscripts.size());
     std::vector<std::int32_t> places;
     for (const SqlPtr& subscript : subscripts) {
         Value at = TRY(function.sql.convert(TRY(subscript->evaluate(function)), {type_oid::kInt4}));

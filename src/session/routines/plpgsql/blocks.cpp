@@ -1,3 +1,4 @@
+#include "planner/bind/polymorphic.h"
 #include "session/routines/plpgsql/compiler.h"
 #include "types/text/collation.h"
 #include "types/type_info.h"
@@ -143,24 +144,13 @@ StepPtr make_block(const Statement& statement, const Block& block, Compiler& com
                                 declared.name),
                           declared.position);
         if (!declared.alias_of.empty()) {
-            std::uint32_t number = 0;
-            const std::string& first = declared.alias_of[0];
-            if (first.starts_with('$')) {
-                const std::size_t argument = std::stoul(first.substr(1));
-                const auto& arguments = compiler.program().parameters;
-                if (argument == 0 || argument > arguments.size())
-                    compiler.fail(
-                        error(SqlState::kSyntaxError, "variable \"{}\" does not exist", first),
-                        declared.position);
-                number = arguments[argument - 1];
-            } else if (const std::uint32_t* found = compiler.find(declared.alias_of)) {
-                number = *found;
-            } else {
-                compiler.fail(
-                    error(SqlState::kSyntaxError, "variable \"{}\" does not exist", first),
-                    declared.position);
-            }
-            const_cast<Scope&>(scope).variables[declared.name] = number;
+            const std::uint32_t* found = compiler.find_parameter(declared.alias_of[0]);
+            if (!found) found = compiler.find(declared.alias_of);
+            if (!found)
+                compiler.fail(error(SqlState::kUndefinedObject, "variable \"{}\" does not exist",
+                                    declared.alias_of[0]),
+                              declared.position);
+            const_cast<Scope&>(scope).variables[declared.name] = *found;
             continue;
         }
         Initial initial;
@@ -176,6 +166,15 @@ StepPtr make_block(const Statement& statement, const Block& block, Compiler& com
                 failure.diagnostic().position = -1;
                 compiler.fail(std::move(failure), declared.type.position);
             }
+            // `$1%TYPE` is polymorphic while CREATE FUNCTION checks the body.
+            const bool is_open =
+                declared.type.text.find('%') != std::string::npos &&
+                std::ranges::any_of(compiler.program().argument_types, is_polymorphic);
+            if (type_info(type->oid).kind == 'p' && type->oid != type_oid::kRecord && !is_open)
+                compiler.fail(
+                    error(SqlState::kFeatureNotSupported, "variable \"{}\" has pseudo-type {}",
+                          declared.name, format_type(*type)),
+                    -1);
             // The value may name what was declared before, not the variable itself.
             const bool is_record =
                 find_type(base_type(*type).oid)->kind == 'c' || type->oid == type_oid::kRecord;

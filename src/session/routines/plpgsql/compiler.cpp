@@ -55,6 +55,12 @@ const std::uint32_t* Compiler::find(const std::vector<std::string>& name) const 
     return nullptr;
 }
 
+const std::uint32_t* Compiler::find_parameter(std::string_view name) const {
+    for (std::size_t i = 0; name.starts_with('$') && i < program_.parameters.size(); ++i)
+        if (name.substr(1) == std::to_string(i + 1)) return &program_.parameters[i];
+    return nullptr;
+}
+
 Steps Compiler::steps(const Body& body) {
     Steps made;
     for (const Statement& statement : body)
@@ -167,12 +173,8 @@ Place Compiler::place(const Target& target) {
     for (const std::string& part : target.name) full += (full.empty() ? "" : ".") + part;
     Place place;
     std::size_t used = 0;
-    if (target.name[0].starts_with('$')) {
-        const std::size_t number = std::stoul(target.name[0].substr(1));
-        if (number == 0 || number > program_.parameters.size())
-            fail(error(SqlState::kSyntaxError, "\"{}\" is not a known variable", full),
-                 target.position);
-        place.variable = program_.parameters[number - 1];
+    if (const std::uint32_t* parameter = find_parameter(target.name[0])) {
+        place.variable = *parameter;
         used = 1;
     }
     for (const Scope* scope = scope_; scope && used == 0; scope = scope->outer) {
@@ -202,7 +204,8 @@ Place Compiler::place(const Target& target) {
     for (std::size_t i = 0; i < target.name.size(); ++i) {
         if (i > 0 && i != used) text += '.';
         if (i == used) text += ").";
-        text += target.name[i].starts_with('$') ? target.name[i] : quoted_name(target.name[i]);
+        text +=
+            i == 0 && find_parameter(target.name[0]) ? target.name[i] : quoted_name(target.name[i]);
     }
     text = "(" + text + (is_deeper ? "" : ")") + target.part.text;
     check("SELECT " + text, target.position, 8);
@@ -248,6 +251,11 @@ Result<Type> Compiler::type(const Sql& text) {
     suffix = suffix.substr(0, suffix.find_first_of(" \t\n["));
     std::string_view before = std::string_view(text.text).substr(0, percent);
     while (before.ends_with(' ')) before.remove_suffix(1);
+    if (before.starts_with('$') && suffix == "type" && !is_array) {
+        const std::uint32_t* parameter = find_parameter(before);
+        if (!parameter) parameter = find({std::string(before)});
+        if (parameter) return program_.variables[*parameter].type;
+    }
     const auto name = TRY(parse(before));
     if (suffix == "rowtype") return binder.bind_type_name(*name);
     std::vector<std::string> parts(name->name.parts.begin(), name->name.parts.end());

@@ -17,6 +17,8 @@ class Compiler {
     std::uint32_t declare_argument(const std::string& name, Type type, std::uint32_t slot);
     /// Null: there is none.
     const std::uint32_t* find(const std::vector<std::string>& name) const;
+    /// Returns the variable of the parameter that `name` numbers, as in `$2`, or null.
+    const std::uint32_t* find_parameter(std::string_view name) const;
 
     Steps steps(const Body& body);
     StepPtr step(const Statement& statement);

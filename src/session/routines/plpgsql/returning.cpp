@@ -23,6 +23,14 @@ class ReturnStep final : public Step {
     std::optional<std::uint32_t> record;  // all of a variable
 };
 
+/// Returns whether the only OUT parameter is a row whose fields the caller reads as columns.
+bool returns_fields_of_output(const Activation& function) {
+    if (function.program.outputs.size() != 1) return false;
+    const Variable& output = function.program.variables[function.program.outputs[0]];
+    return output.is_record && (function.result_columns.size() != 1 ||
+                                function.result_columns[0].type.oid != output.type.oid);
+}
+
 class ReturnNextStep final : public Step {
   public:
     using Step::Step;
@@ -48,6 +56,9 @@ class ReturnNextStep final : public Step {
                 if (row[0].is_null()) row.resize(function.result_columns.size(), row[0]);
                 TRY(rows.check(row.size()));
             }
+        } else if (returns_fields_of_output(function)) {
+            row = function.row_of(function.program.outputs[0]);
+            TRY(rows.check(row.size()));
         } else {
             for (std::uint32_t output : function.program.outputs)
                 row.push_back(function.value_of(output));
