@@ -1,5 +1,6 @@
 # sql_runner runs .slt files; every folder of them is one test, and the PostgreSQL ones also run there.
-aerolith_test_target(sql_runner runner/*.cpp DEPENDS test_harness OpenSSL::Crypto)
+aerolith_test_target(sql_scripts runner/*.cpp EXCLUDE "main[.]cpp" LIBRARY DEPENDS test_harness OpenSSL::Crypto)
+aerolith_test_target(sql_runner runner/main.cpp DEPENDS sql_scripts)
 
 file(GLOB_RECURSE scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.slt)
 set(folders "")

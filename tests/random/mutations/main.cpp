@@ -1,0 +1,127 @@
+// random_mutations <binary> [seed] [mutants per statement] [file.slt ...]: see README.md.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <regex>
+#include <set>
+
+#include "harness/cluster_queries.h"
+#include "harness/seed.h"
+#include "mutator.h"
+#include "sql/runner/script.h"
+#include "sql/runner/test_database.h"
+
+using namespace aerolith::testing;
+
+namespace {
+
+/// If fewer mutants are valid, the run has tested little more than the parser.
+constexpr int kMinValidPercent = 10;
+constexpr std::size_t kMaxStatementsPerFile = 60, kMaxStatementBytes = 2000;
+
+/// Returns whether the statement has effects that ROLLBACK does not undo, or takes long.
+bool is_excluded(const std::string& sql) {
+    static const std::regex kExcluded(
+        R"(\b(backup|restore|database|alter\s+system|pg_\w+_backend|pg_sleep\w*|lo_export|)"
+        R"(prepare\s+transaction|statement_timeout|discard|reset\s+all)\b|\bcopy\b[^;]*\bto\s*')"
+        R"(|generate_series\s*\([^)]*\d{4})",
+        std::regex::icase);
+    return sql.size() > kMaxStatementBytes || std::regex_search(sql, kExcluded);
+}
+
+bool is_transaction_command(const std::string& sql) {
+    static const std::regex kCommand(
+        R"((^|;)\s*(begin|start|commit|rollback|abort|savepoint|release)\b|^\s*end\b)",
+        std::regex::icase);
+    return sql.find('$') == std::string::npos && std::regex_search(sql, kCommand);
+}
+
+bool is_internal_error(const Answer& answer) {
+    // PostgreSQL gives these errors of the user the code XX000 too.
+    static const std::regex kAsPostgres(
+        "^(unrecognized (interval typmod|object type abbreviation)|invalid memory alloc request)");
+    return answer.sqlstate.starts_with("XX") && !std::regex_search(answer.message, kAsPostgres);
+}
+
+std::vector<std::string> statements_of(const std::string& path) {
+    std::vector<std::string> statements;
+    for (const Record& record : read_script(path).records)
+        if (!record.sql.empty() && !is_excluded(record.sql) && !is_transaction_command(record.sql))
+            statements.push_back(record.sql);
+    return statements;
+}
+
+Tables tables_of(Connection& connection) {
+    Tables tables;
+    const Answer columns = connection.execute(
+        "SELECT relname, attname FROM pg_class c JOIN pg_attribute ON attrelid = c.oid "
+        "WHERE c.oid > 16383 AND relkind IN ('r', 'p', 'v', 'm') AND attnum > 0 AND NOT "
+        "attisdropped ORDER BY relname, attnum");
+    for (const Answer::Row& row : columns.rows) tables[*row[0]].push_back(*row[1]);
+    return tables;
+}
+
+struct Counts {
+    long mutants = 0, valid = 0, faults = 0;
+};
+
+/// Runs statements of the file in order, each after its mutants, which are rolled back.
+void mutate_file(const std::string& path, unsigned seed, int mutants, const Shapes& shapes,
+                 Server& server, Counts& counts) {
+    const std::vector<std::string> statements = statements_of(path);
+    TestDatabase database(server, "test");
+    std::unique_ptr<Connection> connection = database.connect();
+    // Each file has its own sequence, so that a new file does not change the mutants of the others.
+    const std::string name = std::filesystem::path(path).filename();
+    Choices choices(seed + static_cast<unsigned>(std::hash<std::string>()(name)));
+    Tables tables;
+    Mutator mutator(choices, shapes, tables, statements);
+    const std::size_t count = std::min(statements.size(), kMaxStatementsPerFile * mutants);
+    for (std::size_t i = 0; i < count; ++i) {
+        for (int round = 0; round < mutants; ++round) {
+            const std::string mutant = mutator.mutate(statements[i]);
+            if (is_excluded(mutant) || is_transaction_command(mutant)) continue;
+            (void)connection->execute("BEGIN; SET LOCAL statement_timeout = 250");
+            const Answer answer = connection->execute(mutant);
+            const bool is_alive = connection->execute("ROLLBACK").ok();
+            ++counts.mutants;
+            counts.valid += answer.ok();
+            if (is_alive && !is_internal_error(answer)) continue;
+            ++counts.faults;
+            fmt::print("{}, before statement {}:\n    {}\n    {}\n", path, i + 1, mutant,
+                       answer.summary());
+            expect(is_alive, "the server is gone or does not answer\n" + server.log_tail());
+        }
+        const Answer answer = connection->execute(statements[i]);
+        if (answer.tag.starts_with("CREATE") && answer.tag.find_first_of("TV", 7) == 7)
+            tables = tables_of(*connection);
+    }
+    connection.reset();
+    database.drop();
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+    return run_test([&] {
+        expect(argc > 1, "usage: random_mutations <binary> [seed] [mutants] [file.slt ...]");
+        const unsigned seed = choose_seed(argc > 2 ? argv[2] : nullptr);
+        const int mutants = argc > 3 ? std::atoi(argv[3]) : 1;
+        std::set<std::string> files(argv + std::min(argc, 4), argv + argc);
+        if (files.empty())
+            for (const auto& entry : std::filesystem::recursive_directory_iterator(CORPUS_FOLDER))
+                if (entry.path().extension() == ".slt") files.insert(entry.path());
+        fmt::print("seed {}\n", seed);
+        const Shapes shapes = read_shapes(SHAPES_FILE);
+        const auto server = start_server({.binary = argv[1]});
+        Counts counts;
+        for (const std::string& path : files)
+            mutate_file(path, seed, mutants, shapes, *server, counts);
+        fmt::print("{} mutants, {} valid, {} faults\n", counts.mutants, counts.valid,
+                   counts.faults);
+        expect(counts.faults == 0, "a mutant raised an internal error");
+        expect(100 * counts.valid >= kMinValidPercent * counts.mutants && counts.valid > 0,
+               fmt::format("fewer than {} % of the mutants were valid", kMinValidPercent));
+    });
+}
