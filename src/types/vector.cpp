@@ -252,8 +252,10 @@ void copy_rows(const Vector& source, std::size_t from, std::size_t count, Vector
     VectorView rows = source.view();
     dispatch_physical(source.physical(), [&]<class T>() {
         T* to = target.data<T>() + at;
+        // As bytes: the value under a NULL need not be a valid T.
         if (rows.selection)
-            for (std::size_t row = 0; row < count; ++row) to[row] = rows.get<T>(from + row);
+            for (std::size_t row = 0; row < count; ++row)
+                std::memcpy(to + row, &rows.get<T>(from + row), sizeof(T));
         else if (count > 0)
             std::memmove(to, &rows.get_at<T>(from), count * sizeof(T));
         for (std::size_t row = 0; rows.nulls && row < count; ++row)

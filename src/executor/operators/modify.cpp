@@ -148,8 +148,11 @@ Status ModifyBase::run_between(Triggers::Operation operation, Operator& child, P
 }
 
 Status ModifyBase::check_rows(Triggers::Operation operation, Chunk& rows) {
-    for (std::size_t i = 0; i < generated_.size(); ++i)
-        rows.columns[modify_.generated[i].first] = TRY(generated_[i]->evaluate(rows));
+    for (std::size_t i = 0; i < generated_.size(); ++i) {
+        const std::size_t position = modify_.generated[i].first;
+        if (operation != Change::kUpdate || triggers_.may_change(modify_.row[position]))
+            rows.columns[position] = TRY(generated_[i]->evaluate(rows));
+    }
     TRY(check_as_named(RowCheck::Kind::kPolicy, operation, rows));
     TRY(checks_.check_nulls(rows));
     TRY(checks_.check(RowCheck::Kind::kConstraint, operation, rows));

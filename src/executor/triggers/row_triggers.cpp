@@ -69,11 +69,15 @@ Triggers::Triggers(const RelationPtr& table, std::vector<std::int16_t> row, Exec
 void Triggers::set_updated(std::vector<std::int16_t> columns) {
     updated_ = std::move(columns);
     for (const ColumnDescriptor& column : table_->columns) {
-        if (triggers_.empty() || !column.generated || column.dropped) continue;
+        if (!column.generated || column.dropped) continue;
         const std::vector<std::int16_t> read = own_columns(column.default_value);
         if (std::ranges::find_first_of(read, updated_) != read.end())
             updated_.push_back(column.number);
     }
+}
+
+bool Triggers::may_change(std::int16_t column) const {
+    return std::ranges::count(updated_, column) > 0 || fires_before(TriggerDescriptor::kUpdate);
 }
 
 bool Triggers::fires(const TriggerDescriptor& trigger, char timing, bool each_row,

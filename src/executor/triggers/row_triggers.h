@@ -48,6 +48,8 @@ class Triggers {
     bool empty() const { return triggers_.empty(); }
     /// Sets the assigned columns. Generated columns that read them count as updated too.
     void set_updated(std::vector<std::int16_t> columns);
+    /// Returns whether an UPDATE can change the column: it counts as updated, or a BEFORE trigger runs.
+    bool may_change(std::int16_t column) const;
     /// Whether rows have to be written one by one, each behind what triggers say of it.
     bool fires_before(Operation operation) const;
     /// BEFORE EACH ROW of the only row of the chunks; may change `after`. False: it is left out.

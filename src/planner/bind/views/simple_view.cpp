@@ -64,6 +64,8 @@ class BaseRow {
         return bind_in_row_scope(context_, *view_.query().where, scope_, collations_,
                                  ExprPlace::kWhere);
     }
+    /// Returns whether a subquery has called an aggregate of the view's own query.
+    bool has_inner_aggregates() const { return !scope_.inner_aggregates.empty(); }
     bool reads_system_column(const Expr& expr) const {
         std::set<ColumnId> read;
         collect_columns(expr, read);
@@ -81,13 +83,14 @@ class BaseRow {
     Collations collations_;
 };
 
-std::string_view obstacle_in_values(const std::vector<ProjectItem>& values) {
+std::string_view obstacle_in_values(const std::vector<ProjectItem>& values,
+                                    bool has_inner_aggregates) {
     const auto any_has = [&](ExprKind kind) {
         return std::ranges::any_of(
             values, [&](const ProjectItem& item) { return contains_kind(*item.expr, kind); });
     };
-    return any_has(ExprKind::kAggregate)     ? "that return aggregate functions"
-           : any_has(ExprKind::kWindow)      ? "that return window functions"
+    return has_inner_aggregates || any_has(ExprKind::kAggregate) ? "that return aggregate functions"
+           : any_has(ExprKind::kWindow)                          ? "that return window functions"
            : any_has(ExprKind::kSetFunction) ? "that return set-returning functions"
                                              : "";
 }
@@ -110,7 +113,7 @@ Status examine_columns(SimpleView& view, BindContext& context) {
         const ast::Target key{item.expr};
         std::ranges::move(TRY(row.targets({&key, 1})), std::back_inserter(values));
     }
-    view.obstacle = obstacle_in_values(values);
+    view.obstacle = obstacle_in_values(values, row.has_inner_aggregates());
     return {};
 }
 
