@@ -97,8 +97,7 @@ Status TableAlteration::enable_triggers(const ast::AlterTableCommand& command) {
                      command.name, table_->name);
     if (!renewed.triggers.empty()) TRY(save(renewed));
     if (command.name != "all") return {};
-    const std::vector<ForeignKeyUse> references =
-        referencing_constraints(*table_, context_.catalog(), true);
+    const std::vector<ForeignKeyUse> references = references_to_rows(*table_, context_.catalog());
     const auto own = std::ranges::find(table_->constraints, 'f', &ConstraintDescriptor::kind);
     if (references.empty() && own == table_->constraints.end()) return {};
     if (!authority_of(context_).is_superuser(context_.current_role())) {

@@ -157,6 +157,14 @@ void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& objec
 
 DropPlan::Item DropPlan::column_item(const RelationPtr& relation, const ColumnDescriptor& column,
                                      std::string on) const {
+    const auto reads_column = [&](const IndexColumn& key) {
+        return key.number == column.number ||
+               std::ranges::count(own_columns(key.expression), column.number) > 0;
+    };
+    // A table cannot lose its partition key, so the whole table goes.
+    if (relation->partition_key &&
+        std::ranges::any_of(relation->partition_key->columns, reads_column))
+        return {relation, 0, relation->oid, false, describe(*relation), std::move(on)};
     const std::string name = quoted_name(column.name);
     return {relation,
             column.number,
