@@ -68,7 +68,7 @@ std::optional<DropPlan::Item> DropPlan::reader_item(const RelationPtr& relation,
             if (relation->partition_bound && !relation->find_constraint(owned.name)->is_local)
                 return std::nullopt;
             return part_item("constraint",
-                             fmt::format("ALTER TABLE {}{} DROP CONSTRAINT {} CASCADE",
+                             fmt::format("ALTER TABLE {}{} DROP CONSTRAINT IF EXISTS {} CASCADE",
                                          relation->partition_key ? "" : "ONLY ", table, name));
         case kKey:
         case kIndexPredicate:
@@ -104,9 +104,9 @@ DropPlan::Item DropPlan::index_item(const RelationPtr& relation, const IndexDesc
             "index " + quoted_name(index.name),
             std::move(on),
             std::nullopt,
-            constraint ? fmt::format("ALTER TABLE {} DROP CONSTRAINT {} CASCADE",
+            constraint ? fmt::format("ALTER TABLE {} DROP CONSTRAINT IF EXISTS {} CASCADE",
                                      names.relation(relation->oid), quoted_name(constraint->name))
-                       : "DROP INDEX " + names.relation(index.oid)};
+                       : "DROP INDEX IF EXISTS " + names.relation(index.oid)};
 }
 
 void DropPlan::add_readers(ObjectUse used, const std::string& on) {
