@@ -1,5 +1,5 @@
 #!/bin/bash
-# A comparison of two text constants is valid in a query, a default and a CHECK constraint, where it gets the default
+# A comparison of two text constants is valid in a default and in a CHECK constraint, where it gets the default
 # collation. As the expression of a generated column it fails with 42P22, "could not determine which collation to use".
 # Seen with conda-forge's postgresql 18.6 (needs micromamba):
 #   default: 00000
