@@ -17,7 +17,7 @@ Status check_immutable(const Expr& expr, std::string_view part) {
 }  // namespace
 
 Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& element) {
-    BindEnvironment environment = context_.bind_environment();
+    BindEnvironment environment = expression_environment();
     ParameterTypes parameters({}, false);
     Binder binder(environment, parameters);
     ExprPtr bound = TRY(binder.bind_table_expression(*element.expr, &table_, table_columns(table_),
@@ -33,8 +33,18 @@ Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& elem
         bound->type};
 }
 
+Result<bool> TableBuilder::is_constant(const ast::Expr& syntax) {
+    BindEnvironment environment = expression_environment();
+    ParameterTypes parameters({}, false);
+    const ExprPtr bound =
+        TRY(Binder(environment, parameters)
+                .bind_table_expression(syntax, &table_, table_columns(table_), ExprPlace::kIndex));
+    return !contains_kind(*bound, ExprKind::kColumn) &&
+           volatility_of(*bound) == Volatility::kImmutable;
+}
+
 Result<std::vector<std::int16_t>> TableBuilder::columns_read_by(const IndexDescriptor& index) {
-    BindEnvironment environment = context_.bind_environment();
+    BindEnvironment environment = expression_environment();
     ParameterTypes parameters({}, false);
     const IndexExpressions bound =
         TRY(Binder(environment, parameters).bind_index(table_, index, table_columns(table_)));
@@ -77,7 +87,7 @@ Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns) {
 }
 
 Status TableBuilder::add_predicate(IndexDescriptor& index, const ast::Expr& where) {
-    BindEnvironment environment = context_.bind_environment();
+    BindEnvironment environment = expression_environment();
     ParameterTypes parameters({}, false);
     Binder binder(environment, parameters);
     ExprPtr bound = TRY(binder.bind_table_expression(where, &table_, table_columns(table_),
@@ -89,7 +99,7 @@ Status TableBuilder::add_predicate(IndexDescriptor& index, const ast::Expr& wher
 }
 
 Status TableBuilder::set_generation(ColumnDescriptor& column, const ast::Constraint& syntax) {
-    BindEnvironment environment = context_.bind_environment();
+    BindEnvironment environment = expression_environment();
     ParameterTypes parameters({}, false);
     Binder binder(environment, parameters);
     ExprPtr bound = TRY(binder.bind_table_expression(*syntax.expr, &table_, table_columns(table_),

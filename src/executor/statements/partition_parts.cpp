@@ -24,7 +24,13 @@ Result<IndexColumn> key_column(const ast::PartitionElement& element, RelationDes
                                StatementContext& context) {
     if (!element.collation.empty() || !element.operator_class.empty())
         return not_supported("a collation or operator class in a partition key", element.location);
-    if (element.expr) return TableBuilder(table, context).index_expression({.expr = element.expr});
+    if (element.expr) {
+        TableBuilder builder(table, context);
+        if (TRY(builder.is_constant(*element.expr)))
+            return Error(SqlState::kInvalidObjectDefinition,
+                         "cannot use constant expression as partition key");
+        return builder.index_expression({.expr = element.expr});
+    }
     if (const ColumnDescriptor* column = table.find_column(element.column))
         return IndexColumn{column->number, nullptr, column->type};
     if (find_system_column(element.column))

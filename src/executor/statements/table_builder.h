@@ -42,6 +42,8 @@ class TableBuilder {
     Status set_generation(ColumnDescriptor& column, const ast::Constraint& syntax);
     Result<IndexDescriptor> make_index(const ast::CreateIndexStatement& syntax);
     Result<IndexColumn> index_expression(const ast::IndexElement& element);
+    /// Returns whether a key expression has the same value for every row, after functions are inlined.
+    Result<bool> is_constant(const ast::Expr& syntax);
     /// By its columns, its expressions and its predicate; in ascending order.
     Result<std::vector<std::int16_t>> columns_read_by(const IndexDescriptor& index);
     /// Validates the indexes that read the columns, which have new types, as CREATE INDEX would.

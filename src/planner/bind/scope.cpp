@@ -21,6 +21,13 @@ bool holds(const ScopeTable& table, const Expr& column) {
 
 }  // namespace
 
+ExprPtr ScopeColumn::reference(int location) const {
+    if (!value) return make_column(id, type, location);
+    ExprPtr copy = value->clone();
+    copy->location = location;
+    return copy;
+}
+
 ColumnId ScopeTable::existence_mark() const {
     const bool has_mark = place && place->get() != plan;
     return has_mark ? static_cast<const LogicalProject&>(**place).items.back().column.id : 0;

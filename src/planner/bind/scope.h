@@ -21,7 +21,12 @@ struct ScopeColumn {
     /// The name without a column alias, as the catalog has it now. May be empty if that is `name`.
     std::string catalog_name = {};
     bool is_aliased = false;
+    /// For a column of a join's alias that USING computes: its value. `id` then names no column of
+    /// the plan.
+    std::shared_ptr<const Expr> value = nullptr;
 
+    /// Returns the expression that a reference to the column at `location` stands for.
+    ExprPtr reference(int location = -1) const;
     /// Returns whether the column was added after the stored tree that is being bound.
     bool is_added() const { return name.empty(); }
     const std::string& unaliased_name() const { return catalog_name.empty() ? name : catalog_name; }

@@ -71,7 +71,8 @@ std::string Deparser::choose_alias(const TableRecord& table, const ast::TableRef
 void Deparser::name_columns(const TableRecord& table, bool is_join, const UsingNames& used) {
     std::set<std::string> taken = used.reserved;
     for (const TableRecord::Column& column : table.columns) {
-        const std::string own = is_join ? labels_[column.id].column : column.name;
+        const auto inner = is_join ? labels_.find(column.id) : labels_.end();
+        const std::string own = inner != labels_.end() ? inner->second.column : column.name;
         const auto merged = used.of_columns.find(column.id);
         std::string name = merged != used.of_columns.end()
                                ? merged->second

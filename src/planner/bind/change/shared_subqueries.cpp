@@ -23,40 +23,50 @@ std::optional<std::vector<OutputColumn>> typed_columns(const Expr& subquery) {
     return columns;
 }
 
+bool needs_sharing(const LogicalOp& query) {
+    return !is_repeatable(query) && free_columns(query).empty();
+}
+
 }  // namespace
 
 void SharedSubqueries::share(LogicalOp& change) {
-    for (LogicalOp* op = &change; op->kind != LogicalKind::kScan; op = &op->child())
+    int from_item = 0;
+    for (LogicalOp* op = &change; op->kind != LogicalKind::kScan; op = &op->child()) {
         for_each_expr(*op, [&](ExprPtr& expr) {
             rewrite(expr, [&](ExprPtr& node) {
-                if (node->kind == ExprKind::kSubquery && node->location >= 0) share(*node);
+                if (node->kind != ExprKind::kSubquery || node->location < 0) return;
+                auto& call = node->get<SubqueryCall>();
+                if (!needs_sharing(*call.plan)) return;
+                if (std::optional<std::vector<OutputColumn>> columns = typed_columns(*node))
+                    call.plan = shared_scan(node->location, *call.plan, *std::move(columns));
             });
         });
+        if (op->kind == LogicalKind::kJoin && needs_sharing(op->child(1)))
+            op->children[1] =
+                shared_scan(--from_item, op->child(1), typed_output_columns(op->child(1)));
+    }
 }
 
-void SharedSubqueries::share(Expr& subquery) {
-    auto& call = subquery.get<SubqueryCall>();
-    if (is_repeatable(*call.plan) || !free_columns(*call.plan).empty()) return;
-    std::optional<std::vector<OutputColumn>> columns = typed_columns(subquery);
-    if (!columns) return;
-    std::unique_ptr<LogicalCte>& definition = by_location_[subquery.location];
+LogicalPtr SharedSubqueries::shared_scan(int key, const LogicalOp& query,
+                                         std::vector<OutputColumn> columns) {
+    std::unique_ptr<LogicalCte>& definition = definitions_[key];
     if (!definition) {
         definition = std::make_unique<LogicalCte>();
         definition->cte = context_.ctes.new_id();
         definition->name = "subquery";
         definition->materialized = true;
-        for (const OutputColumn& column : *columns) definition->columns.push_back(column.id);
-        definition->children.push_back(call.plan->clone());
+        for (const OutputColumn& column : columns) definition->columns.push_back(column.id);
+        definition->children.push_back(query.clone());
     }
-    auto scan = std::make_shared<LogicalCteScan>();
+    auto scan = std::make_unique<LogicalCteScan>();
     scan->cte = definition->cte;
     scan->alias = definition->name;
-    scan->columns = std::move(*columns);
-    call.plan = std::move(scan);
+    scan->columns = std::move(columns);
+    return scan;
 }
 
 LogicalPtr SharedSubqueries::around(LogicalPtr plan) && {
-    for (auto& [location, definition] : by_location_) {
+    for (auto& [key, definition] : definitions_) {
         definition->children.push_back(std::move(plan));
         plan = std::move(definition);
     }

@@ -10,7 +10,8 @@ namespace aerolith {
 class BindContext;
 
 /// A change of a table with children is bound once for each table. This class turns its volatile or
-/// locking subqueries into WITH queries, so that all tables see the result of one evaluation.
+/// locking subqueries and FROM items into WITH queries, so that all tables see the result of one
+/// evaluation.
 class SharedSubqueries {
   public:
     explicit SharedSubqueries(BindContext& context) : context_(context) {}
@@ -22,10 +23,12 @@ class SharedSubqueries {
     LogicalPtr around(LogicalPtr plan) &&;
 
   private:
-    void share(Expr& subquery);
+    /// Returns a scan of the WITH query for `key`, which the first call defines as `query`.
+    LogicalPtr shared_scan(int key, const LogicalOp& query, std::vector<OutputColumn> columns);
 
     BindContext& context_;
-    std::map<int, std::unique_ptr<LogicalCte>> by_location_;
+    /// The key of a subquery is its position in the text; the FROM items count down from -1.
+    std::map<int, std::unique_ptr<LogicalCte>> definitions_;
 };
 
 }  // namespace aerolith

@@ -110,7 +110,7 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
             return computed;
         return no_such_column(alias, column, scope, ref.location);
     }
-    ExprPtr bound = make_column(match->id, match->type, ref.location);
+    ExprPtr bound = match->reference(ref.location);
     context.note_columns(*bound);
     return bound;
 }
@@ -235,7 +235,7 @@ Status expand_star(BindContext& context, const ast::ColumnRef& ref, const Scope&
     }
     for (const ScopeColumn& column : found.table->columns) {
         if (!column.in_star) continue;
-        ExprPtr expr = make_column(column.id, column.type, ref.location);
+        ExprPtr expr = column.reference(ref.location);
         context.note_columns(*expr);
         add(column.name, std::move(expr));
     }

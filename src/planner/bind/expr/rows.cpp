@@ -87,7 +87,7 @@ ExprPtr whole_row(BindContext& context, const ScopeTable& table, int location, b
         // A table's row value has all present columns; an expanded star has those that it had.
         const bool is_present_row = is_value && !table.of_join;
         if (column.is_added() && !is_present_row) continue;
-        fields.push_back(make_column(column.id, column.type, location));
+        fields.push_back(column.reference(location));
         call.names.push_back(is_present_row && !column.is_aliased ? column.unaliased_name()
                                                                   : column.name);
     }

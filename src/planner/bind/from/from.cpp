@@ -191,7 +191,7 @@ Status add_table(ScopeTable table, const ast::Alias& alias, Scope& scope) {
             ++position;
         }
         column.table = scope.tables.size();
-        scope.visible.push_back({column.name, make_column(column.id, column.type), column.in_star});
+        scope.visible.push_back({column.name, column.reference(), column.in_star});
     }
     skip_dropped();
     scope.tables.push_back(std::move(table));

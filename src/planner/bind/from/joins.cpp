@@ -5,6 +5,7 @@
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/from/from.h"
 #include "planner/bind/resolve.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
@@ -26,16 +27,23 @@ std::size_t find_visible(const Scope& scope, std::size_t begin, std::size_t end,
     return found;
 }
 
+/// Returns a visible column of a join as a column of the join's alias.
+ScopeColumn aliased_column(BindContext& context, const Scope::Visible& column) {
+    const bool is_plain = column.expr->kind == ExprKind::kColumn;
+    return {.name = column.name,
+            .id = is_plain ? column.expr->column() : context.new_column(),
+            .type = column.expr->type,
+            .in_star = column.in_star,
+            .value = is_plain ? nullptr : column.expr->clone()};
+}
+
 /// USING (...) AS alias: a table of the merged columns alone.
-Status add_using_alias(const ast::JoinRef& ref, const std::vector<Scope::Visible>& merged,
-                       Scope& scope) {
+Status add_using_alias(BindContext& context, const ast::JoinRef& ref,
+                       const std::vector<Scope::Visible>& merged, Scope& scope) {
     ScopeTable entry;
     entry.alias = ref.using_alias;
-    for (const Scope::Visible& column : merged) {
-        if (column.expr->kind != ExprKind::kColumn)
-            return not_supported("an alias of USING over a full join", ref.location);
-        entry.columns.push_back({column.name, column.expr->column(), column.expr->type, 0});
-    }
+    for (const Scope::Visible& column : merged)
+        entry.columns.push_back(aliased_column(context, column));
     std::size_t visible = scope.visible.size();
     TRY(add_table(std::move(entry), {}, scope));
     scope.visible.resize(visible);
@@ -47,26 +55,24 @@ Result<ExprPtr> merged_value(BindContext& context, JoinKind kind, ExprPtr left, 
                              std::string_view name) {
     const Expr* both[] = {left.get(), right.get()};
     Oid type = TRY(context.coercer.common_type(both, "JOIN/USING"));
-    const std::int32_t typmod = left->type == right->type ? left->type.typmod : -1;
+    const Type merged{type, left->type == right->type ? left->type.typmod : -1};
     if (kind != JoinKind::kFull) {
         // An inner join takes the side that needs no cast.
         const bool takes_right =
             kind == JoinKind::kRight ||
-            (kind == JoinKind::kInner && left->type.oid != type && right->type.oid == type);
+            (kind == JoinKind::kInner && left->type != merged && right->type == merged);
         ExprPtr side = std::move(takes_right ? right : left);
-        if (side->type.oid == type) {
-            side->type.typmod = typmod;
-            return side;
-        }
-        return context.recorder.verbatim(
-            TRY(context.coercer.coerce_to_common(std::move(side), type, "JOIN/USING")),
-            quoted_name(name));
+        if (side->type == merged) return side;
+        side = TRY(context.coercer.coerce_to_common(std::move(side), type, "JOIN/USING"));
+        if (side->type != merged)
+            side = make_expr(ExprKind::kRelabel, merged, expr_list(std::move(side)));
+        return context.recorder.verbatim(std::move(side), quoted_name(name));
     }
     std::vector<ExprPtr> pair;
     pair.push_back(TRY(context.coercer.coerce_to_common(std::move(left), type, "JOIN/USING")));
     pair.push_back(TRY(context.coercer.coerce_to_common(std::move(right), type, "JOIN/USING")));
-    return context.recorder.verbatim(
-        make_expr(ExprKind::kCoalesce, {type, typmod}, std::move(pair)), quoted_name(name));
+    return context.recorder.verbatim(make_expr(ExprKind::kCoalesce, merged, std::move(pair)),
+                                     quoted_name(name));
 }
 
 /// USING and NATURAL: each pair of columns is compared, and then visible as one, before the others.
@@ -112,7 +118,7 @@ Status merge_columns(BindContext& context, const ast::JoinRef& ref, JoinSides si
         if (QueryRecord* record = context.recorder.current()) {
             TableRecord::Merged& pair = record->tables[&ref].merged.emplace_back();
             pair.name = name.name;
-            pair.is_computed = join.join == JoinKind::kFull || a->type.oid != b->type.oid;
+            pair.is_computed = join.join == JoinKind::kFull || a->type != b->type;
             collect_columns(*a, pair.columns);
             collect_columns(*b, pair.columns);
         }
@@ -122,7 +128,7 @@ Status merge_columns(BindContext& context, const ast::JoinRef& ref, JoinSides si
         hidden.insert(l);
         hidden.insert(r);
     }
-    if (!ref.using_alias.empty()) TRY(add_using_alias(ref, merged, scope));
+    if (!ref.using_alias.empty()) TRY(add_using_alias(context, ref, merged, scope));
     for (std::size_t i = sides.left_begin; i < sides.end; ++i) {
         if (!hidden.contains(i)) merged.push_back(std::move(scope.visible[i]));
     }
@@ -160,11 +166,9 @@ Status add_join_alias(BindContext& context, const ast::JoinRef& ref, std::size_t
             continue;
         }
         position += !scope.visible[i].name.empty();
-        const Expr& expr = *scope.visible[i].expr;
-        if (expr.kind != ExprKind::kColumn)
-            return not_supported("an alias over a full join with USING", ref.location);
-        entry.columns.push_back(
-            {scope.visible[i].name, expr.column(), expr.type, 0, scope.visible[i].in_star});
+        entry.columns.push_back(aliased_column(context, scope.visible[i]));
+        // A tree that is bound for printing refers to the column by the alias's name for it.
+        if (context.recorder.is_on()) entry.columns.back().value = nullptr;
     }
     for (std::size_t i = left_tables; i < scope.tables.size(); ++i) scope.tables[i].visible = false;
     scope.visible.resize(left_begin);
