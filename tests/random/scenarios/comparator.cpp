@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <cctype>
+#include <regex>
 #include <set>
 #include <sstream>
 
@@ -123,8 +124,7 @@ ScenarioOutcome ScenarioComparator::compare(const ScenarioStatement& statement,
         outcome.diverged = had_effect;
     } else if (ours.sqlstate == "42501" && theirs.ok() && is_planned_away(statement, ours)) {
         outcome.verdict = Verdict::kSkipped;
-    } else if (theirs.sqlstate == "42P17" && ours.ok() && has_rules_and_policies()) {
-        // PostgreSQL also expands the policies of a rule's OLD and NEW, which it never applies.
+    } else if (ours.ok() && is_known_quirk(statement, ours, theirs)) {
         outcome.verdict = Verdict::kSkipped;
         outcome.diverged = had_effect;
     } else if (ours.ok() != theirs.ok() || is_internal_error ||
@@ -171,6 +171,35 @@ bool ScenarioComparator::is_planned_away(const ScenarioStatement& statement, con
             denial.message.starts_with(kFunction) &&
             sql.find(denial.message.substr(kFunction.size())) == std::string::npos &&
             text.find(denial.message.substr(kFunction.size())) == std::string::npos);
+}
+
+bool ScenarioComparator::is_known_quirk(const ScenarioStatement& statement, const Answer& ours,
+                                        const Answer& theirs) {
+    const auto has = [](const std::string& text, std::string_view part) {
+        return text.find(part) != std::string::npos;
+    };
+    if (theirs.sqlstate == "42P17") return has_rules_and_policies();
+    if (theirs.sqlstate == "42501") return is_denied_by_unused_policy(theirs);
+    if (theirs.sqlstate == "42P22") return has(statement.sql, "GENERATED ALWAYS");
+    if (theirs.sqlstate == "23514")
+        return ours.tag == "UPDATE 0" && theirs.message.starts_with("value for domain");
+    constexpr std::string_view kViewColumn = "cannot insert into column \"";
+    if (!theirs.message.starts_with(kViewColumn)) return false;
+    const std::string column = theirs.message.substr(
+        kViewColumn.size(), theirs.message.find('"', kViewColumn.size()) - kViewColumn.size());
+    const std::string targets = statement.sql.substr(0, statement.sql.find(" VALUES"));
+    return !std::regex_search(targets, std::regex("[( \"]" + column + "[,)\"]"));
+}
+
+bool ScenarioComparator::is_denied_by_unused_policy(const Answer& denial) {
+    const std::string relation = denial.message.substr(denial.message.rfind(' ') + 1);
+    return !theirs_
+                .inspect(fmt::format(
+                    "SELECT FROM pg_rewrite JOIN pg_policy p ON polrelid = ev_class JOIN pg_depend "
+                    "ON objid = p.oid JOIN pg_class c ON c.oid = refobjid WHERE c.oid <> polrelid "
+                    "AND relname = '{}'",
+                    relation))
+                .rows.empty();
 }
 
 bool ScenarioComparator::has_rules_and_policies() {

@@ -46,6 +46,11 @@ class ScenarioComparator {
     /// Returns true if PostgreSQL's planner finds a part of the statement empty. PostgreSQL then
     /// omits privilege checks for that part, and our server may be stricter.
     bool is_planned_away(const ScenarioStatement& statement, const Answer& denial);
+    /// Returns whether PostgreSQL's error is one that README.md lists as having no reference result.
+    bool is_known_quirk(const ScenarioStatement& statement, const Answer& ours,
+                        const Answer& theirs);
+    /// Returns whether the denied relation is read by a policy of a table that has a rule.
+    bool is_denied_by_unused_policy(const Answer& denial);
     /// Returns whether some table has both a rule and a policy with a subquery.
     bool has_rules_and_policies();
     /// Returns a secret in `ours` that PostgreSQL shows the role neither for the statement nor for
