@@ -21,6 +21,17 @@ std::int16_t foreign_key_part(std::size_t position) {
     return static_cast<std::int16_t>(-1 - static_cast<std::int16_t>(position));
 }
 
+/// Returns whether the relation, which may be null, has the column, or else the part with the OID.
+bool has_part(const RelationPtr& relation, Oid oid, std::int16_t column) {
+    if (!relation) return false;
+    if (column > 0) return !relation->column(column).dropped;
+    const auto is_in = [oid](const auto& parts) {
+        return std::ranges::any_of(parts, [oid](const auto& part) { return part.oid == oid; });
+    };
+    return is_in(relation->constraints) || is_in(relation->indexes) || is_in(relation->triggers) ||
+           is_in(relation->policies) || is_in(relation->rules);
+}
+
 }  // namespace
 
 Status erase_schema(const SchemaDescriptor& schema, StatementContext& context) {
@@ -173,7 +184,7 @@ DropPlan::Item DropPlan::column_item(const RelationPtr& relation, const ColumnDe
             fmt::format("column {} of {}", name, describe(*relation)),
             std::move(on),
             std::nullopt,
-            fmt::format("ALTER TABLE {}{} DROP COLUMN IF EXISTS {} CASCADE",
+            fmt::format("ALTER TABLE {}{} DROP COLUMN {} CASCADE",
                         relation->partition_key ? "" : "ONLY ",
                         CatalogNames{context_.catalog(), {}}.relation(relation->oid), name)};
 }
@@ -219,7 +230,7 @@ void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
             found.push_back({nullptr, 0, other->relation, false,
                              fmt::format("column {} of composite type {}", name, of_type), on,
                              std::nullopt,
-                             fmt::format("ALTER TYPE {} DROP ATTRIBUTE {} CASCADE",
+                             fmt::format("ALTER TYPE {} DROP ATTRIBUTE IF EXISTS {} CASCADE",
                                          CatalogNames{catalog, {}}.type({other->oid}), name),
                              other->owner});
         }
@@ -380,6 +391,10 @@ Status DropPlan::execute_parts() {
     });
     for (const Item& item : items_) {
         if (item.removal.empty() || (item.relation && seen_.contains({item.relation->oid, 0})))
+            continue;
+        // The CASCADE of an earlier removal may have taken it.
+        if (item.relation &&
+            !has_part(context_.catalog().relation(item.relation->oid), item.oid, item.column))
             continue;
         const std::vector<RawStatement> parsed = TRY(Parser().parse(item.removal));
         const ast::Statement& statement = *parsed[0].statement;

@@ -22,7 +22,7 @@ void DropPlan::find_readers(ObjectUse used, const std::string& on, std::vector<I
             if (!is_reader(check.condition)) continue;
             const std::string name = quoted_name(check.name);
             found.push_back({nullptr, 0, check.oid, false, "constraint " + name, on, std::nullopt,
-                             fmt::format("ALTER DOMAIN {} DROP CONSTRAINT {}",
+                             fmt::format("ALTER DOMAIN {} DROP CONSTRAINT IF EXISTS {}",
                                          CatalogNames{catalog, {}}.type({oid}), name),
                              type->owner});
         }
@@ -68,7 +68,7 @@ std::optional<DropPlan::Item> DropPlan::reader_item(const RelationPtr& relation,
             if (relation->partition_bound && !relation->find_constraint(owned.name)->is_local)
                 return std::nullopt;
             return part_item("constraint",
-                             fmt::format("ALTER TABLE {}{} DROP CONSTRAINT IF EXISTS {} CASCADE",
+                             fmt::format("ALTER TABLE {}{} DROP CONSTRAINT {} CASCADE",
                                          relation->partition_key ? "" : "ONLY ", table, name));
         case kKey:
         case kIndexPredicate:
@@ -104,9 +104,9 @@ DropPlan::Item DropPlan::index_item(const RelationPtr& relation, const IndexDesc
             "index " + quoted_name(index.name),
             std::move(on),
             std::nullopt,
-            constraint ? fmt::format("ALTER TABLE {} DROP CONSTRAINT IF EXISTS {} CASCADE",
+            constraint ? fmt::format("ALTER TABLE {} DROP CONSTRAINT {} CASCADE",
                                      names.relation(relation->oid), quoted_name(constraint->name))
-                       : "DROP INDEX IF EXISTS " + names.relation(index.oid)};
+                       : "DROP INDEX " + names.relation(index.oid)};
 }
 
 void DropPlan::add_readers(ObjectUse used, const std::string& on) {
