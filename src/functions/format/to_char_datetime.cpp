@@ -4,6 +4,7 @@
 #include "functions/families.h"
 #include "functions/format/date_template.h"
 #include "functions/format/format.h"
+#include "functions/format/template_cache.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/datetime/zone.h"
@@ -287,7 +288,8 @@ Moment moment_of(std::int64_t local) {
 Result<bool> print_template(const Moment& moment, std::string_view format, std::string& out) {
     if (format.empty()) return false;
     TemplatePrinter printer(moment, out);
-    for (const TemplatePart& part : parse_date_template(format)) TRY(printer.print(part));
+    const auto parts = TRY(cached_template<std::vector<TemplatePart>>(format, parse_date_template));
+    for (const TemplatePart& part : *parts) TRY(printer.print(part));
     return true;
 }
 

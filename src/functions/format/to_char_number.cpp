@@ -3,6 +3,7 @@
 #include "functions/families.h"
 #include "functions/format/format.h"
 #include "functions/format/number_template.h"
+#include "functions/format/template_cache.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/numeric/numeric_math.h"
@@ -252,12 +253,14 @@ Status print_exact(const Numeric& value, const NumberTemplate& format, std::stri
 }
 
 Status numeric_to_char(std::string_view value, std::string_view text, std::string& out) {
-    return print_exact(decode_numeric(value), TRY(parse_number_template(text)), out);
+    return print_exact(decode_numeric(value),
+                       *TRY(cached_template<NumberTemplate>(text, parse_number_template)), out);
 }
 
 template <class T>
 Status integer_to_char(T value, std::string_view text, std::string& out) {
-    const NumberTemplate format = TRY(parse_number_template(text));
+    const NumberTemplate format =
+        *TRY(cached_template<NumberTemplate>(text, parse_number_template));
     if (format.exponent && sizeof(T) == 4) {
         out += exponent_form(static_cast<double>(value), format);
         return {};
@@ -273,7 +276,7 @@ Status integer_to_char(T value, std::string_view text, std::string& out) {
 /// No more digits behind the point than the type holds for certain.
 template <class T>
 Status float_to_char(T value, std::string_view text, std::string& out) {
-    NumberTemplate format = TRY(parse_number_template(text));
+    NumberTemplate format = *TRY(cached_template<NumberTemplate>(text, parse_number_template));
     if (format.roman) {
         print_roman(format, std::abs(value) < 1e6 ? std::llrint(value) : 0, out);
         return {};

@@ -1,4 +1,5 @@
 #include "functions/families.h"
+#include "functions/format/template_cache.h"
 #include "functions/format/template_reader.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
@@ -10,7 +11,8 @@ namespace aerolith {
 namespace {
 
 Result<ReadMoment> read_template(std::string_view text, std::string_view format) {
-    return read_by_template(text, parse_date_template(format));
+    return read_by_template(
+        text, *TRY(cached_template<std::vector<TemplatePart>>(format, parse_date_template)));
 }
 
 Result<std::int32_t> to_date(std::string_view text, std::string_view format) {

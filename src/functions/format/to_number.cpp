@@ -1,5 +1,6 @@
 #include "functions/families.h"
 #include "functions/format/number_template.h"
+#include "functions/format/template_cache.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/numeric/numeric_math.h"
@@ -108,7 +109,8 @@ class NumberReader {
 
 Result<bool> to_number(std::string_view text, std::string_view format_text, std::string& out) {
     if (format_text.empty()) return false;
-    const NumberTemplate format = TRY(parse_number_template(format_text));
+    const NumberTemplate format =
+        *TRY(cached_template<NumberTemplate>(format_text, parse_number_template));
     if (format.roman || format.exponent)
         return error(SqlState::kFeatureNotSupported, "\"{}\" not supported for input",
                      format.roman ? "RN" : "EEEE");
