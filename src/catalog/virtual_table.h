@@ -30,6 +30,9 @@ struct VirtualTable {
     /// Calls `emit` with one value per column for each row; stops at the first failure.
     using Emit = std::function<Status(std::vector<Value>)>;
     Status (*produce)(SystemViewContext& context, const Emit& emit) = nullptr;
+    /// Returns a string that is the same only if `produce` would return the same rows, also in another
+    /// session. Null if the rows can change at any time.
+    std::string (*version)(SystemViewContext& context) = nullptr;
     /// A view over other system tables instead of a row source; empty: none.
     std::string view_sql;
     /// Whether pg_class lists it as a view, however its rows are computed.

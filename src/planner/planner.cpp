@@ -35,9 +35,10 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     if (deeper_than(*plan, kMaxPlanDepth)) return failing_plan(stack_depth_exceeded());
     Status constants = check_constants(*plan, eval);
     const bool in_turn = needs_row_turns(*plan);
-    Estimator estimator;
+    Estimator estimator(eval);
     estimator.learn(*plan);
-    PhysicalPlan built = PhysicalBuilder(estimator, plan_methods(eval)).build_plan(*plan);
+    const PlanMethods methods = plan_methods(eval);
+    PhysicalPlan built = PhysicalBuilder(estimator, methods).build_plan(*plan);
     // Joins may come out in another order than written: the result's columns stay as they were
     // named.
     if (!wanted.empty()) built.root = project_columns(std::move(built.root), wanted);

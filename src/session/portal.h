@@ -13,6 +13,7 @@
 
 namespace aerolith {
 
+class CustomPlans;
 class PlanInstance;
 
 /// Describes a statement that the server wrote to enforce a constraint; see InternalQueries.
@@ -42,7 +43,9 @@ struct Prepared {
     std::string declaration;      // the PREPARE or DECLARE that has made it, if one has
     std::vector<Oid> positioned;  // see BoundStatement
     ast::StatementKind kind = ast::StatementKind::kSelect;
-    PhysicalPlanPtr plan;
+    PhysicalPlanPtr plan;                       // the generic one
+    std::shared_ptr<CustomPlans> custom_plans;  // null if parameter values cannot change the plan
+    std::int64_t generic_runs = 0, custom_runs = 0;
     std::shared_ptr<PlanInstance> instance;  // of its last run
     std::vector<TableUse> tables;
     std::vector<RelationAccess> accesses;

@@ -6,6 +6,7 @@
 #include "catalog/catalog.h"
 #include "sysviews/facts.h"
 #include "sysviews/fixed_rows.h"
+#include "sysviews/row_versions.h"
 #include "sysviews/sources.h"
 
 namespace aerolith {
@@ -97,6 +98,7 @@ void install_system_views() {
             table.columns.push_back({std::string(column.name), column.type});
         table.is_view = fact.kind == 'v';
         attach_source(table);
+        attach_row_version(table);
         tables.push_back(std::move(table));
     }
     VirtualTables::install(std::move(tables), describe_keys());

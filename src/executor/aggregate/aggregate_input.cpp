@@ -21,22 +21,26 @@ AggregateInput::AggregateInput(const PhysicalAggregate& node, ExecContext& conte
     }
 }
 
-/// Puts the values of the groups beside the rows, worked out once, and the keys.
+/// Puts the values of the groups beside the rows, so that they are computed once.
+Status AggregateInput::add(Chunk& rows, GroupTable& table, KeyBatch& keys) const {
+    TRY(context_.eval.check_interrupts());
+    std::vector<Vector> values;
+    values.reserve(groups_.size());
+    for (const EvaluatorPtr& group : groups_) values.push_back(TRY(group->evaluate(rows)));
+    for (std::size_t i = 0; i < values.size(); ++i) {
+        if (value_slots_[i] >= child_width_) rows.columns.push_back(values[i]);
+    }
+    TRY(groups_.empty() ? table.push_to_one_group(rows)
+                        : table.push_values(rows, std::move(values), encoder_, keys));
+    return {};
+}
+
 struct AggregateInput::WithValues final : RowSink {
     WithValues(const AggregateInput& input, const std::function<Result<GroupTable*>()>& next)
         : input(input), next(next) {}
     Result<bool> push(Chunk& chunk) override {
-        TRY(input.context_.eval.check_interrupts());
-        GroupTable& table = *TRY(next());
-        if (input.groups_.empty()) return table.push_to_one_group(chunk);
-        std::vector<Vector> values;
-        values.reserve(input.groups_.size());
-        for (const EvaluatorPtr& group : input.groups_)
-            values.push_back(TRY(group->evaluate(chunk)));
-        for (std::size_t i = 0; i < values.size(); ++i) {
-            if (input.value_slots_[i] >= input.child_width_) chunk.columns.push_back(values[i]);
-        }
-        return table.push_values(chunk, std::move(values), input.encoder_, keys);
+        TRY(input.add(chunk, *TRY(next()), keys));
+        return true;
     }
     const AggregateInput& input;
     const std::function<Result<GroupTable*>()>& next;

@@ -18,6 +18,8 @@ class AggregateInput {
     const std::vector<Type>& row_types() const { return row_types_; }
     const KeyEncoder& encoder() const { return encoder_; }
     std::size_t group_count() const { return groups_.size(); }
+    /// Adds rows of the child to the table; `keys` is scratch space.
+    Status add(Chunk& rows, GroupTable& table, KeyBatch& keys) const;
     /// Runs the child's rows into the table.
     Status feed(Operator& child, GroupTable& table) const;
     /// The same, into the table that `next` gives for each chunk.

@@ -1,5 +1,7 @@
 #include "executor/aggregate/partial_aggregate.h"
+#include "executor/operators/key_columns.h"
 #include "executor/operators/operators.h"
+#include "executor/operators/presorted_batches.h"
 #include "executor/parallel/pipeline.h"
 
 namespace aerolith {
@@ -23,11 +25,13 @@ class AggregateOperator final : public Operator {
         : node_(node),
           child_(make_operator_tree(node.child(), context)),
           input_(node, context),
+          presorted_(make_evaluators(node.presorted, context)),
           context_(context) {}
 
     Status run(PushTarget& target) override {
         if (node_.division.any() && TRY(run_parallel(target))) return {};
         statistics_ = {};
+        if (!presorted_.empty()) return aggregate_presorted(target);
         TRY(aggregate_all(target));
         if (context_.statistics && !node_.groups.empty()) {
             std::string disk =
@@ -47,23 +51,50 @@ class AggregateOperator final : public Operator {
         int level;
     };
 
+    /// A table returns its groups in the order of their first rows, and then those that it spilled.
+    /// A batch ends as soon as its table is full, so only the last presorted key can spill.
+    struct SortedGroups final : PresortedBatches::Consumer {
+        SortedGroups(AggregateOperator& op, PushTarget& target) : op(op), target(target) {}
+        Status add(Chunk& rows) override {
+            if (!table) table = op.input_.new_table(0);
+            return op.input_.add(rows, *table, keys);
+        }
+        Result<bool> finish_batch() override { return op.push_groups(std::move(table), target); }
+        bool is_full() const override { return table && table->full(); }
+
+        AggregateOperator& op;
+        PushTarget& target;
+        std::unique_ptr<GroupTable> table;
+        KeyBatch keys;
+    };
+
+    Status aggregate_presorted(PushTarget& target) {
+        const KeyEncoder encoder(key_columns(node_.presorted));
+        SortedGroups groups(*this, target);
+        return PresortedBatches(presorted_, encoder, groups, target).run(*child_);
+    }
+
     Status aggregate_all(PushTarget& target) {
-        std::vector<Pending> pending;
-        {
-            std::unique_ptr<GroupTable> table = input_.new_table(0);
-            TRY(input_.feed(*child_, *table));
-            if (node_.groups.empty() && table->size() == 0) table->add_empty_group();
-            if (!TRY(finish(*table, pending, target))) return {};
-        }
-        while (!pending.empty()) {
-            Pending next = std::move(pending.back());
-            pending.pop_back();
-            std::unique_ptr<GroupTable> table = input_.new_table(next.level);
-            TRY(push_keyed(next.rows, input_.row_types(), *table, context_.eval));
-            next.rows = {};
-            if (!TRY(finish(*table, pending, target))) return {};
-        }
+        std::unique_ptr<GroupTable> table = input_.new_table(0);
+        TRY(input_.feed(*child_, *table));
+        if (node_.groups.empty() && table->size() == 0) table->add_empty_group();
+        TRY(push_groups(std::move(table), target));
         return {};
+    }
+
+    /// Pushes the groups of the table and of the rows that it spilled. Returns false if the target
+    /// wants no more.
+    Result<bool> push_groups(std::unique_ptr<GroupTable> table, PushTarget& target) {
+        std::vector<Pending> pending;
+        while (TRY(finish(*table, pending, target))) {
+            if (pending.empty()) return true;
+            const Pending next = std::move(pending.back());
+            pending.pop_back();
+            table.reset();
+            table = input_.new_table(next.level);
+            TRY(push_keyed(next.rows, input_.row_types(), *table, context_.eval));
+        }
+        return false;
     }
 
     Result<bool> finish(GroupTable& table, std::vector<Pending>& pending, PushTarget& target) {
@@ -142,6 +173,7 @@ class AggregateOperator final : public Operator {
     const PhysicalAggregate& node_;
     OperatorPtr child_;
     AggregateInput input_;
+    std::vector<EvaluatorPtr> presorted_;
     ExecContext& context_;
     Statistics statistics_;
 };

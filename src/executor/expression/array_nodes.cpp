@@ -1,3 +1,4 @@
+#include "executor/expression/hashed_list.h"
 #include "executor/expression/nodes.h"
 #include "types/array/stacked_arrays.h"
 #include "types/type_info.h"
@@ -73,6 +74,7 @@ class AnyAllNode final : public Evaluator {
           element_(type_info(expr.children[1]->type.oid).element),
           scalar_(make_evaluator(*expr.children[0], context)),
           array_(make_evaluator(*expr.children[1], context)),
+          hashed_(HashedList::make(expr)),
           context_(context) {}
 
     Result<Vector> evaluate(const Chunk& chunk) override {
@@ -80,6 +82,8 @@ class AnyAllNode final : public Evaluator {
         Vector array = TRY(array_->evaluate(chunk));
         Vector out({type_oid::kBool});
         if (array.is_constant() && !array.is_null(0)) {
+            if (hashed_ && TRY(hashed_->evaluate(scalar, chunk.size, array, out, context_.eval)))
+                return out;
             // What fails may be an entry that no row has.
             if (const std::size_t entries = scalar.dictionary_size();
                 entries > 0 && entries < chunk.size && is_pure() &&
@@ -163,6 +167,7 @@ class AnyAllNode final : public Evaluator {
     AnyAllCall call_;
     Oid element_;
     EvaluatorPtr scalar_, array_;
+    std::unique_ptr<HashedList> hashed_;
     ExecContext& context_;
 };
 
@@ -171,13 +176,13 @@ class SubscriptNode final : public Evaluator {
     SubscriptNode(const Expr& expr, ExecContext& context)
         : slice_(expr.get<bool>()),
           type_(expr.type),
-          children_(make_evaluators(expr.children, context)) {}
+          children_(make_argument_nodes(expr.children, context)) {}
 
     Result<Vector> evaluate(const Chunk& chunk) override {
         std::vector<Vector> parts;
         parts.reserve(children_.size());
         for (const EvaluatorPtr& child : children_) parts.push_back(TRY(child->evaluate(chunk)));
-        Vector out(type_);
+        Vector out(type_, std::max<std::size_t>(chunk.size, 1));
         for (std::size_t row = 0; row < chunk.size; ++row) {
             auto is_null = [&](const Vector& part) { return is_given(part) && part.is_null(row); };
             if (std::ranges::any_of(parts, is_null))

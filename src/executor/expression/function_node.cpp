@@ -22,7 +22,9 @@ class FunctionNode final : public Evaluator {
                   std::ranges::any_of(expr.children, makes_bytes)),
           by_entries_(!function_.routine && function_.spec->volatility == Volatility::kImmutable),
           type_(expr.type),
-          children_(make_evaluators(expr.children, context)),
+          children_(by_entries_ && physical_of_type(expr.type.oid) != Physical::kBytes
+                        ? make_argument_nodes(expr.children, context)
+                        : make_evaluators(expr.children, context)),
           context_(context) {
         arguments_.resize(children_.size());
     }

@@ -1,4 +1,5 @@
 #include "executor/expression/nodes.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -23,17 +24,25 @@ class SlotNode final : public Evaluator {
 
 class ParameterNode final : public Evaluator {
   public:
-    ParameterNode(std::uint32_t index, Type type, ExecContext& context)
-        : index_(index), type_(type), context_(context) {}
-    Result<Vector> evaluate(const Chunk&) override {
+    ParameterNode(std::uint32_t index, Type type, ExecContext& context, bool may_borrow = false)
+        : index_(index), type_(type), may_borrow_(may_borrow), context_(context) {}
+    Result<Vector> evaluate(const Chunk& chunk) override {
+        constexpr std::size_t kMinBorrowedBytes = 256;
         const Value& value = context_.parameter(index_);
         if (value.is_null()) return Vector::constant(Value::null(type_));
+        if (may_borrow_ && chunk.size == 1 &&
+            value.as<std::string_view>().size() >= kMinBorrowedBytes) {
+            Vector borrowed(value.type(), Physical::kBytes, 1);
+            borrowed.data<std::string_view>()[0] = value.as<std::string_view>();
+            return borrowed;
+        }
         return Vector::constant(value);
     }
 
   private:
     std::uint32_t index_;
     Type type_;
+    bool may_borrow_;
     ExecContext& context_;
 };
 
@@ -52,6 +61,23 @@ class RelabelNode final : public Evaluator {
 };
 
 }  // namespace
+
+std::vector<EvaluatorPtr> make_argument_nodes(const std::vector<ExprPtr>& exprs,
+                                              ExecContext& context) {
+    std::vector<EvaluatorPtr> nodes;
+    nodes.reserve(exprs.size());
+    for (const ExprPtr& expr : exprs) {
+        const auto* parameter = std::get_if<ParameterRef>(&expr->payload);
+        // A subquery among the other arguments can assign a correlation parameter.
+        if (parameter && parameter->index < kFirstCorrelation &&
+            physical_of_type(expr->type.oid) == Physical::kBytes)
+            nodes.push_back(
+                std::make_unique<ParameterNode>(parameter->index, expr->type, context, true));
+        else
+            nodes.push_back(make_evaluator(*expr, context));
+    }
+    return nodes;
+}
 
 EvaluatorPtr make_constant_node(const Expr& expr) {
     return std::make_unique<ConstantNode>(expr.value());

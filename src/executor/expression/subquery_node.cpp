@@ -69,7 +69,8 @@ class SubqueryNode final : public Evaluator {
 
     Result<Vector> evaluate_uncorrelated(const Chunk& chunk) {
         if (!subquery_.comparison) {
-            if (!done_) value_ = TRY(result_of_run());
+            if (!done_)
+                value_ = TRY(subquery_.result_parameter ? init_plan_result() : result_of_run());
             done_ = subquery_.constant;
             return Vector::constant(value_);
         }
@@ -83,6 +84,17 @@ class SubqueryNode final : public Evaluator {
             out.set_value(row, comparison.result());
         }
         return out;
+    }
+
+    /// All evaluators of an init plan share its result. A parameter without a type is not set yet.
+    Result<Value> init_plan_result() {
+        const std::size_t slot = subquery_.result_parameter - kFirstCorrelation;
+        if (slot >= context_.correlations.size()) context_.correlations.resize(slot + 1);
+        if (context_.correlations[slot].type().oid == kInvalidOid) {
+            Value result = TRY(result_of_run());
+            context_.correlations[slot] = std::move(result);
+        }
+        return context_.correlations[slot];
     }
 
     Status keep_rows() {

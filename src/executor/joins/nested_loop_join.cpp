@@ -1,4 +1,5 @@
 #include "executor/expression/evaluator.h"
+#include "executor/joins/memoized_rows.h"
 #include "executor/operators/lookup_ahead.h"
 #include "executor/operators/operators.h"
 #include "executor/spill/row_spool.h"
@@ -34,7 +35,9 @@ class NestedLoopJoinOperator final : public Operator {
     /// One left row against right rows as they come.
     struct Left final : PushTarget {
         Left(NestedLoopJoinOperator& op, const RowSpool& rows, PushTarget& to)
-            : op(op), right_rows(rows), target(to) {}
+            : op(op), right_rows(rows), target(to) {
+            if (op.node_.memoizes) memoized.emplace(*op.right_, op.context_);
+        }
 
         Result<bool> push(Chunk& chunk) override {
             std::vector<Vector> outer;
@@ -72,7 +75,7 @@ class NestedLoopJoinOperator final : public Operator {
                 TRY(right_rows.read(right, op.context_.eval));
             } else {
                 correlate(outer, row);
-                TRY(op.right_->run(right));
+                TRY(memoized ? memoized->run(outer, row, right) : op.right_->run(right));
             }
             if (stopped) return false;
             JoinKind kind = op.node_.join;
@@ -91,6 +94,7 @@ class NestedLoopJoinOperator final : public Operator {
         NestedLoopJoinOperator& op;
         const RowSpool& right_rows;
         PushTarget& target;
+        std::optional<MemoizedRows> memoized;
         bool stopped = false;
     };
 

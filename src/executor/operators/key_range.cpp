@@ -1,10 +1,10 @@
 #include "executor/operators/key_range.h"
 
 #include "executor/expression/evaluator.h"
+#include "executor/operators/key_conversion.h"
 #include "executor/rows/entry_columns.h"
 #include "executor/rows/row_place.h"
 #include "executor/rows/table_format.h"
-#include "planner/logical/comparisons.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
 
@@ -28,39 +28,12 @@ std::vector<KeyPart> key_parts(const PhysicalScan& scan) {
     return parts;
 }
 
-std::int64_t integer_of(Oid type, Datum datum) {
-    if (type == type_oid::kInt2) return datum.as<std::int16_t>();
-    if (type == type_oid::kInt4) return datum.as<std::int32_t>();
-    return datum.as<std::int64_t>();
-}
-
-/// A bound brought to the key's type; integers out of its range say on which side they lie.
-struct Bound {
-    Datum datum;
-    int beyond = 0;  // -1 below every key value, 1 above
-};
-
-Bound narrow(Oid key, Oid type, Datum datum) {
-    if (key == type || !is_integer_type(key)) return {datum, 0};
-    std::int64_t value = integer_of(type, datum);
-    std::int64_t low = key == type_oid::kInt2   ? INT16_MIN
-                       : key == type_oid::kInt4 ? INT32_MIN
-                                                : INT64_MIN;
-    std::int64_t high = key == type_oid::kInt2   ? INT16_MAX
-                        : key == type_oid::kInt4 ? INT32_MAX
-                                                 : INT64_MAX;
-    if (value < low) return {datum, -1};
-    if (value > high) return {datum, 1};
-    if (key == type_oid::kInt2)
-        return {Datum::of<std::int16_t>(static_cast<std::int16_t>(value)), 0};
-    if (key == type_oid::kInt4)
-        return {Datum::of<std::int32_t>(static_cast<std::int32_t>(value)), 0};
-    return {Datum::of<std::int64_t>(value), 0};
-}
+/// Beyond it, the values of a further list are left to the scan's filter.
+constexpr std::size_t kMaxKeyCombinations = 100'000;
 
 /// Appends an equality; false when nothing can be equal.
 bool append_equal(const KeyPart& part, Oid type, Datum datum, std::string& key) {
-    Bound bound = narrow(part.type.oid, type, datum);
+    const ConvertedBound bound = convert_key(part.type.oid, type, datum);
     if (bound.beyond) return false;
     append_key_column(part.format, part.type.oid, false, bound.datum, key);
     return true;
@@ -84,8 +57,9 @@ class RangeSpan {
         if (part_.format.nulls == KeyNulls::kLast) all.end = nulls().start;
         return all;
     }
-    /// Keys on one side of a bound, within `span`.
-    void limit(KeySpan& span, const Bound& bound, bool is_low, bool inclusive) const {
+    /// Keys on one side of a bound, within `span`. `rest` continues it on the next columns.
+    void limit(KeySpan& span, const ConvertedBound& bound, std::string_view rest, bool is_low,
+               bool inclusive) const {
         if (bound.beyond) {
             bool empty = is_low == (bound.beyond > 0);
             if (empty) span.end = span.start;
@@ -93,6 +67,7 @@ class RangeSpan {
         }
         std::string key = prefix_;
         append_key_column(part_.format, part_.type.oid, false, bound.datum, key);
+        key += rest;
         bool at_start = is_low != part_.format.descending;
         if (at_start)
             span.start = std::max(span.start, inclusive ? key : prefix_end(key));
@@ -105,35 +80,51 @@ class RangeSpan {
     std::string prefix_;
 };
 
-Result<bool> add_range(const PhysicalScan& scan, const std::vector<KeyPart>& parts, std::size_t at,
-                       const std::string& prefix, ExecContext& context,
-                       std::vector<KeySpan>& spans) {
-    const IndexRange& range = scan.range;
-    bool plain = at >= parts.size() ||
-                 (!range.low && !range.high && !range.next_is_null && !range.next_not_null);
-    if (plain) {
-        spans.push_back(KeySpan::of_prefix(prefix));
-        return true;
+/// One end of the range, evaluated.
+struct RangeEnd {
+    Value value;
+    ConvertedBound converted;  // may point into `value`
+    std::string rest;
+};
+
+/// `parts` starts with the column of the range. Returns false if no key can match.
+Result<bool> evaluate_end(const Expr& expr, const std::vector<ExprPtr>& rest,
+                          std::span<const KeyPart> parts, bool is_low, ExecContext& context,
+                          RangeEnd& end) {
+    end.value = TRY(evaluate_scalar(expr, context));
+    if (end.value.is_null()) return false;
+    end.value.set_type(expr.type);
+    end.converted = convert_range_end(parts[0].type.oid, end.value, is_low, context.eval.format());
+    for (std::size_t i = 0; i < rest.size(); ++i) {
+        const Value next = TRY(evaluate_scalar(*rest[i], context));
+        if (next.is_null() ||
+            !append_equal(parts[i + 1], rest[i]->type.oid, next.datum(), end.rest))
+            break;
     }
-    const KeyPart& part = parts[at];
-    RangeSpan column(part, prefix);
-    if (range.next_is_null) {
-        if (part.format.nulls != KeyNulls::kNotNull) spans.push_back(column.nulls());
-        return true;
-    }
-    KeySpan span = column.values();
-    auto bound = [&](const ExprPtr& expr, bool is_low, bool inclusive) -> Result<bool> {
-        if (!expr) return true;
-        Value value = TRY(evaluate_scalar(*expr, context));
-        if (value.is_null()) return false;
-        column.limit(span, narrow(part.type.oid, expr->type.oid, value.datum()), is_low, inclusive);
-        return true;
-    };
-    if (!TRY(bound(range.low, true, range.low_inclusive)) ||
-        !TRY(bound(range.high, false, range.high_inclusive)))
-        return false;
-    if (span.start < span.end) spans.push_back(std::move(span));
     return true;
+}
+
+/// Adds a span for each prefix. `parts` starts with the column after the prefixes.
+Status add_ranges(const IndexRange& range, std::span<const KeyPart> parts,
+                  const std::vector<std::string>& prefixes, ExecContext& context,
+                  std::vector<KeySpan>& spans) {
+    if (parts.empty() || !range.next_not_null) {
+        for (const std::string& prefix : prefixes) spans.push_back(KeySpan::of_prefix(prefix));
+        return {};
+    }
+    RangeEnd low, high;
+    if (range.low && !TRY(evaluate_end(*range.low, range.low_rest, parts, true, context, low)))
+        return {};
+    if (range.high && !TRY(evaluate_end(*range.high, range.high_rest, parts, false, context, high)))
+        return {};
+    for (const std::string& prefix : prefixes) {
+        const RangeSpan column(parts[0], prefix);
+        KeySpan span = column.values();
+        if (range.low) column.limit(span, low.converted, low.rest, true, range.low_inclusive);
+        if (range.high) column.limit(span, high.converted, high.rest, false, range.high_inclusive);
+        if (span.start < span.end) spans.push_back(std::move(span));
+    }
+    return {};
 }
 
 /// What every key of the scan begins with, before its columns.
@@ -161,7 +152,7 @@ Result<std::vector<std::string>> keys_at_places(const PhysicalScan& scan, ExecCo
     };
     const Value value = TRY(evaluate_scalar(*scan.range.equal.front(), context));
     if (value.is_null()) return keys;
-    if (!scan.range.last_is_array) {
+    if (!scan.range.is_array(0)) {
         add(value.datum());
         return keys;
     }
@@ -174,40 +165,49 @@ Result<std::vector<std::string>> keys_at_places(const PhysicalScan& scan, ExecCo
     return keys;
 }
 
-/// Of the keys that begin with the prefix, behind which the parts are.
-Status add_spans(const PhysicalScan& scan, const std::vector<KeyPart>& parts, std::string prefix,
-                 ExecContext& context, std::vector<KeySpan>& spans) {
-    const IndexRange& range = scan.range;
-    std::size_t single = range.equal.size() - (range.last_is_array ? 1 : 0);
-    for (std::size_t i = 0; i < single; ++i) {
-        const Expr& expr = *range.equal[i];
-        Value value = TRY(evaluate_scalar(expr, context));
-        if (value.is_null() || !append_equal(parts[i], expr.type.oid, value.datum(), prefix))
-            return {};
-    }
-    if (!range.last_is_array) {
-        finish_key(scan, prefix);
-        TRY(add_range(scan, parts, single, prefix, context, spans));
-        return {};
-    }
-    const Expr& expr = *range.equal.back();
-    Value array = TRY(evaluate_scalar(expr, context));
-    if (array.is_null()) return {};
-    ArrayView view(array.as<std::string_view>());
+/// Returns the encoded values that column `at` may have, in key order and each once.
+Result<std::vector<std::string>> equal_values(const IndexRange& range, std::size_t at,
+                                              const KeyPart& part, ExecContext& context) {
     std::vector<std::string> keys;
-    for (ArrayView::Cursor element = view.elements(); element.next();) {
-        std::string key = prefix;
-        if (element.is_null() ||
-            !append_equal(parts[single], view.element_type(), element.datum(), key))
-            continue;
-        finish_key(scan, key);
-        keys.push_back(std::move(key));
+    if (range.is_null(at)) {
+        if (part.format.nulls != KeyNulls::kNotNull)
+            append_key_column(part.format, part.type.oid, true, Datum(), keys.emplace_back());
+        return keys;
     }
-    // In index order, each key once: the scan's order holds and no row comes twice.
+    const Value value = TRY(evaluate_scalar(*range.equal[at], context));
+    if (value.is_null()) return keys;
+    const auto add = [&](Oid type, Datum datum) {
+        if (!append_equal(part, type, datum, keys.emplace_back())) keys.pop_back();
+    };
+    if (!range.is_array(at)) {
+        add(range.equal[at]->type.oid, value.datum());
+        return keys;
+    }
+    const ArrayView view(value.as<std::string_view>());
+    for (ArrayView::Cursor element = view.elements(); element.next();)
+        if (!element.is_null()) add(view.element_type(), element.datum());
     std::ranges::sort(keys);
     keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
-    for (const std::string& key : keys) spans.push_back(KeySpan::of_prefix(key));
-    return {};
+    return keys;
+}
+
+/// Adds the spans of the keys that begin with `start`, which `parts` follow.
+Status add_spans(const PhysicalScan& scan, std::span<const KeyPart> parts, std::string start,
+                 ExecContext& context, std::vector<KeySpan>& spans) {
+    const IndexRange& range = scan.range;
+    std::vector<std::string> prefixes{std::move(start)};
+    for (std::size_t at = 0; at < range.equal.size(); ++at) {
+        const std::vector<std::string> values = TRY(equal_values(range, at, parts[at], context));
+        if (values.empty()) return {};
+        if (std::min(prefixes.size(), values.size()) > 1 &&
+            prefixes.size() * values.size() > kMaxKeyCombinations)
+            return add_ranges(range, {}, prefixes, context, spans);
+        for (const std::string& prefix : std::exchange(prefixes, {}))
+            for (const std::string& value : values) prefixes.push_back(prefix + value);
+    }
+    for (std::string& prefix : prefixes) finish_key(scan, prefix);
+    if (!scan.index && scan.table->sharding.is_hashed()) std::ranges::sort(prefixes);
+    return add_ranges(range, parts.subspan(range.equal.size()), prefixes, context, spans);
 }
 
 /// Looks for each value that the first column has.

@@ -44,7 +44,9 @@ OperatorPtr make_plain(const PhysicalNode& node, ExecContext& context) {
         case PlanKind::kAggregate:
             return make_aggregate(as<PhysicalAggregate>(node), context);
         case PlanKind::kSort:
-            return make_sort(as<PhysicalSort>(node), context);
+            return as<PhysicalSort>(node).presorted_keys > 0
+                       ? make_incremental_sort(as<PhysicalSort>(node), context)
+                       : make_sort(as<PhysicalSort>(node), context);
         case PlanKind::kLimit:
             return make_limit(as<PhysicalLimit>(node), context);
         case PlanKind::kDistinct:

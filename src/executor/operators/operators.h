@@ -45,6 +45,7 @@ OperatorPtr make_hash_join(const PhysicalHashJoin& node, ExecContext& context);
 OperatorPtr make_merge_join(const PhysicalMergeJoin& node, ExecContext& context);
 OperatorPtr make_aggregate(const PhysicalAggregate& node, ExecContext& context);
 OperatorPtr make_sort(const PhysicalSort& node, ExecContext& context);
+OperatorPtr make_incremental_sort(const PhysicalSort& node, ExecContext& context);
 OperatorPtr make_limit(const PhysicalLimit& node, ExecContext& context);
 OperatorPtr make_distinct(const PhysicalDistinct& node, ExecContext& context);
 OperatorPtr make_set_operation(const PhysicalSetOperation& node, ExecContext& context);

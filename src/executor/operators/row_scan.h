@@ -30,9 +30,19 @@ class RowScan final : public BatchSource {
         span_ = std::move(span);
         rows_read_ = 0;
         TRY(open());
+        if (scan_.expected_rows > 0) wanted_ = first_batch_rows(target);
         Result<bool> more = push_all(target);
         cursor_.reset();
         behind_.reset();
+        return more;
+    }
+    /// Like run(), but stops after about `max_rows` rows and moves the start of `span` past them.
+    /// REQUIRES: the scan is not in reverse.
+    Result<bool> run_first(KeySpan& span, std::size_t max_rows, PushTarget& target) {
+        max_rows_ = max_rows;
+        Result<bool> more = run(span, target);
+        max_rows_ = SIZE_MAX;
+        span.start = rows_read_ < max_rows ? span.end : std::move(span_.start);
         return more;
     }
     /// Rows or entries, by the last run().
@@ -88,6 +98,14 @@ class RowScan final : public BatchSource {
     /// Most scans that stop early stop there.
     static constexpr std::size_t kFirstBatch = 64;
 
+    /// For a scan that is expected to stop early. Each row behind an index entry costs a lookup.
+    std::size_t first_batch_rows(const PushTarget& target) const {
+        const double rows = target.wanted() > 1 && scan_.filter.empty()
+                                ? static_cast<double>(target.wanted())
+                                : scan_.expected_rows;
+        return static_cast<std::size_t>(std::min<double>(rows, kFirstBatch));
+    }
+
     Status open() {
         cursor_ = TRY(context_.transaction.scan(
             context_.snapshot, span_, scan_.reverse ? Direction::kReverse : Direction::kForward));
@@ -98,6 +116,10 @@ class RowScan final : public BatchSource {
 
     /// false: at the end.
     Result<bool> read_batch() {
+        if (rows_read_ >= max_rows_) {
+            span_.start = KeySpan::of_key(batch_.key(batch_.size() - 1)).end;
+            return false;
+        }
         if (was_full_ && starts_to_borrow()) {
             span_.start = KeySpan::of_key(batch_.key(batch_.size() - 1)).end;
             TRY(open());
@@ -105,7 +127,7 @@ class RowScan final : public BatchSource {
         TRY(cursor_->next(batch_, wanted_));
         rows_read_ += batch_.size();
         was_full_ = batch_.size() == wanted_;
-        wanted_ = std::min(kVectorSize, wanted_ * 8);
+        wanted_ = std::min(kVectorSize, wanted_ * (scan_.expected_rows > 0 ? 2 : 8));
         return !batch_.empty();
     }
 
@@ -192,7 +214,7 @@ class RowScan final : public BatchSource {
     KeySpan span_;
     std::unique_ptr<ScanCursor> cursor_;
     std::optional<RowsBehind> behind_;
-    std::size_t wanted_ = 0, rows_read_ = 0;
+    std::size_t wanted_ = 0, rows_read_ = 0, max_rows_ = SIZE_MAX;
     bool was_full_ = false;
 };
 

@@ -49,11 +49,18 @@ class ScanOperator final : public RenewableOperator {
     }
 
   private:
+    /// A scan that is expected to stop early reads this many rows from the row store first,
+    /// because a column segment is decoded in whole blocks.
+    static constexpr std::size_t kRowsBeforeSegments = 256;
+
     ScanRequest request() { return {node_, node_.filter, filter_, *counter_, context_}; }
 
     /// false: the target wants no more.
     Result<bool> run_span(KeySpan span, PushTarget& target) {
         if (!of_segments_ || span.end.empty()) return rows_->run(std::move(span), target);
+        if (node_.expected_rows > 0 && node_.expected_rows < kRowsBeforeSegments &&
+            !TRY(rows_->run_first(span, kRowsBeforeSegments, target)))
+            return false;
         Transaction& transaction = context_.transaction;
         while (span.start < span.end) {
             SegmentPiece piece = transaction.first_piece(context_.snapshot, *of_segments_, span);
@@ -80,54 +87,11 @@ class ScanOperator final : public RenewableOperator {
     std::optional<SegmentScan> segments_;
 };
 
-class VirtualScanOperator final : public Operator {
-  public:
-    VirtualScanOperator(const PhysicalVirtualScan& node, ExecContext& context)
-        : node_(node), filter_(node.filter, context), context_(context) {}
-
-    Status run(PushTarget& target) override {
-        Chunk chunk;
-        bool more = true;
-        auto start = [&] {
-            chunk = Chunk();
-            for (const Type& type : node_.types) chunk.columns.emplace_back(type);
-        };
-        auto flush = [&]() -> Status {
-            TRY(context_.eval.check_interrupts());
-            more = TRY(filter_.push(chunk, target));
-            start();
-            return {};
-        };
-        start();
-        Status produced =
-            node_.table->produce(*context_.views, [&](std::vector<Value> row) -> Status {
-                if (!more) return {};
-                for (std::size_t i = 0; i < node_.output.size(); ++i) {
-                    chunk.columns[i].set_value(chunk.size,
-                                               row[static_cast<std::size_t>(node_.output[i]) - 1]);
-                }
-                if (++chunk.size == kVectorSize) return flush();
-                return {};
-            });
-        TRY(std::move(produced));
-        if (chunk.size > 0 && more) TRY(flush());
-        return {};
-    }
-
-  private:
-    const PhysicalVirtualScan& node_;
-    Predicate filter_;
-    ExecContext& context_;
-};
-
 }  // namespace
 
 OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context) {
     if (node.search) return make_bitmap_scan(node, context);
     return std::make_unique<ScanOperator>(node, context);
-}
-OperatorPtr make_virtual_scan(const PhysicalVirtualScan& node, ExecContext& context) {
-    return std::make_unique<VirtualScanOperator>(node, context);
 }
 
 }  // namespace aerolith

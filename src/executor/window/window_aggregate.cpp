@@ -1,16 +1,34 @@
 #include "executor/window/partition.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
 
-/// An aggregate over moving frames: a frame that only grew takes the new rows in, any other starts
-/// anew.
+/// Shorter frames are cheaper to aggregate again.
+constexpr std::size_t kMinSlidingRows = 48;
+/// A suffix is kept for each block of rows. Blocks grow so that a frame has at most so many.
+constexpr std::size_t kMinBlockRows = 8, kMaxBlocks = 16384;
+
+/// Returns whether partial results can be combined in any grouping, and have a bounded size.
+bool can_slide(const WindowCallStep& step) {
+    if (step.own || depends_on_input_order(*step.call->aggregate->spec, step.result.oid))
+        return false;
+    const std::string_view name = step.call->aggregate->signature.name;
+    return name == "min" || name == "max" || step.result.oid == type_oid::kNumeric ||
+           physical_of_type(step.result.oid) != Physical::kBytes;
+}
+
+/// An aggregate over moving frames. A frame that only grows adds the new rows to its state. A long
+/// frame whose start moves is split at a pivot row, and combines a precomputed suffix of the rows
+/// before the pivot with the growing state of the rows after it (the two-stacks algorithm; Tangwongsan,
+/// Hirzel and Schneider, "Low-latency sliding-window aggregation in worst-case constant time", 2017).
 class WindowAggregateRun final : public WindowCallRun {
   public:
     WindowAggregateRun(const WindowCallStep& step, WindowPartition& partition,
                        const FrameClause& frames, ExecContext& context)
         : step_(step),
           spec_(step.own ? OwnAggregate::kSpec : *step.call->aggregate->spec),
+          can_slide_(can_slide(step)),
           context_(context),
           frames_(frames, partition),
           rows_(partition.rows()) {}
@@ -27,45 +45,92 @@ class WindowAggregateRun final : public WindowCallRun {
             }
             return spec_.finish(context_.eval, state_, out, to);
         }
-        bool grown = row > 0 && frame[0].begin == current_[0].begin &&
-                     frame[0].end >= current_[0].end && frame[1] == RowRange{} &&
-                     current_[1] == RowRange{};
+        const bool is_one_range = frame[1] == RowRange{};
+        const bool grown = row > 0 && is_one_range && current_[1] == RowRange{} &&
+                           frame[0].begin == current_[0].begin && frame[0].end >= current_[0].end;
         if (grown) {
-            TRY(add({current_[0].end, frame[0].end}));
+            TRY(add({current_[0].end, frame[0].end}, state_, arena_));
         } else {
-            restart();
-            for (const RowRange& range : frame) TRY(add(range));
+            arena_.clear();
+            state_ = new_state(arena_);
+            if (can_slide_ && is_one_range && frame[0].end >= frame[0].begin + kMinSlidingRows)
+                TRY(slide_to(frame[0]));
+            else
+                for (const RowRange& range : frame) TRY(add(range, state_, arena_));
         }
         current_ = frame;
         return spec_.finish(context_.eval, state_, out, to);
     }
 
   private:
-    void restart() {
-        arena_.clear();
-        state_ =
-            static_cast<std::byte*>(arena_.allocate(std::max<std::size_t>(16, spec_.state_size)));
+    /// The partial results of the rows [begin, end), split at `pivot`.
+    struct Split {
+        std::size_t begin = 0, pivot = 0, end = 0, block_rows = 0;
+        /// Entry i covers the last i + 1 blocks before the pivot.
+        std::vector<std::byte*> suffixes;
+        std::byte* tail = nullptr;  // of the rows from the pivot on
+        Arena arena;
+    };
+
+    std::byte* new_state(Arena& arena) const {
+        auto* state =
+            static_cast<std::byte*>(arena.allocate(std::max<std::size_t>(16, spec_.state_size)));
         if (step_.own)
-            step_.own->initialise(state_);
+            step_.own->initialise(state);
         else
-            spec_.initialise(state_);
+            spec_.initialise(state);
+        return state;
     }
 
-    Status add(RowRange range) {
+    Status split_at_end(RowRange frame) {
+        if (!split_) split_ = std::make_unique<Split>();
+        Split& split = *split_;
+        split.arena.clear();
+        split.suffixes.clear();
+        split.begin = frame.begin;
+        split.pivot = split.end = frame.end;
+        split.block_rows = std::max(kMinBlockRows, (frame.end - frame.begin) / kMaxBlocks);
+        split.tail = new_state(split.arena);
+        for (std::size_t end = frame.end; end >= frame.begin + split.block_rows;
+             end -= split.block_rows) {
+            std::byte* suffix = new_state(split.arena);
+            TRY(add({end - split.block_rows, end}, suffix, split.arena));
+            if (!split.suffixes.empty())
+                TRY(spec_.combine(context_.eval, split.suffixes.back(), suffix, split.arena));
+            split.suffixes.push_back(suffix);
+        }
+        return {};
+    }
+
+    /// Computes the frame into the empty `state_`.
+    Status slide_to(RowRange frame) {
+        if (!split_ || frame.begin < split_->begin || frame.begin > split_->pivot ||
+            frame.end < split_->end)
+            TRY(split_at_end(frame));
+        Split& split = *split_;
+        TRY(add({std::exchange(split.end, frame.end), frame.end}, split.tail, split.arena));
+        const std::size_t blocks = (split.pivot - frame.begin) / split.block_rows;
+        TRY(add({frame.begin, split.pivot - blocks * split.block_rows}, state_, arena_));
+        if (blocks > 0)
+            TRY(spec_.combine(context_.eval, split.suffixes[blocks - 1], state_, arena_));
+        return spec_.combine(context_.eval, split.tail, state_, arena_);
+    }
+
+    Status add(RowRange range, std::byte* state, Arena& arena) {
         while (range.begin < range.end) {
             TRY(context_.eval.check_interrupts());
             std::size_t at = TRY(rows_.seek(range.begin));
             std::size_t count =
                 std::min({range.end - range.begin,
                           static_cast<std::size_t>(rows_.page().end) - range.begin, kVectorSize});
-            TRY(add_of_page(at, at + count));
+            TRY(add_of_page(at, at + count, state, arena));
             range.begin += count;
         }
         return {};
     }
 
     /// Takes rows past FILTER, without NULLs where the aggregate skips them.
-    Status add_of_page(std::size_t begin, std::size_t end) {
+    Status add_of_page(std::size_t begin, std::size_t end, std::byte* state, Arena& arena) {
         const std::vector<Vector>& columns = rows_.rows().columns;
         const Vector* filter = step_.filter == SIZE_MAX ? nullptr : &columns[step_.filter];
         auto counts = [&](std::size_t row) {
@@ -76,6 +141,7 @@ class WindowAggregateRun final : public WindowCallRun {
             });
         };
         auto rows = std::make_shared<Selection>();
+        rows->reserve(end - begin);
         for (std::size_t row = begin; row < end; ++row) {
             if (counts(row)) rows->push_back(static_cast<std::uint32_t>(row));
         }
@@ -84,18 +150,20 @@ class WindowAggregateRun final : public WindowCallRun {
         arguments.reserve(step_.arguments.size());
         for (std::size_t argument : step_.arguments)
             arguments.push_back(columns[argument].slice(rows));
-        std::vector<std::byte*> targets(rows->size(), state_);
-        return spec_.update(context_.eval, arguments, rows->size(), targets.data(), arena_);
+        std::vector<std::byte*> targets(rows->size(), state);
+        return spec_.update(context_.eval, arguments, rows->size(), targets.data(), arena);
     }
 
     const WindowCallStep& step_;
     const AggregateSpec& spec_;
+    const bool can_slide_;
     ExecContext& context_;
     FrameCursor frames_;
     SpoolCursor rows_;
     Frame current_{};
     Arena arena_;
     std::byte* state_ = nullptr;
+    std::unique_ptr<Split> split_;
 };
 
 }  // namespace

@@ -4,6 +4,7 @@
 
 #include "catalog/index_methods.h"
 #include "catalog/virtual_table.h"
+#include "planner/cost/estimated_value.h"
 #include "planner/cost/joint_shares.h"
 #include "planner/cost/term_shares.h"
 #include "planner/logical/comparisons.h"
@@ -262,7 +263,7 @@ double Estimator::rows(const LogicalOp& op) const {
         case LogicalKind::kValues:
             return static_cast<const LogicalValues&>(op).estimated_rows();
         case LogicalKind::kSetFunction:
-            return 1000;
+            return estimated_rows(static_cast<const LogicalSetFunction&>(op), *eval_);
         case LogicalKind::kProjectSet:
             return rows(op.child()) * 100;
         case LogicalKind::kFilter:
@@ -287,6 +288,7 @@ double Estimator::rows(const LogicalOp& op) const {
         case LogicalKind::kLimit: {
             const auto& limit = static_cast<const LogicalLimit&>(op);
             double input = rows(op.child());
+            if (limit.limit && limit.limit->is_null_constant()) return input;
             if (limit.limit && limit.limit->is_constant())
                 return std::min(input,
                                 static_cast<double>(limit.limit->value().as<std::int64_t>()));

@@ -8,12 +8,16 @@
 
 namespace aerolith {
 
+class EvalContext;
 class TermShares;
 
 /// Row counts and selectivities from ANALYZE's statistics, PostgreSQL's defaults where there are
 /// none (manual, "Row Estimation Examples").
 class Estimator {
   public:
+    /// `eval` evaluates stable expressions such as now() - interval '1 day' for estimates.
+    explicit Estimator(EvalContext& eval) : eval_(&eval) {}
+
     /// Learns the columns below an operator; call once with the root of a statement (subqueries are
     /// learnt when met).
     void learn(const LogicalOp& op) { learn(op, false); }
@@ -24,6 +28,7 @@ class Estimator {
     /// Fraction of rows that pass.
     double selectivity(const Expr& condition) const;
     double selectivity(const std::vector<ExprPtr>& conditions) const;
+    double selectivity(const std::vector<const Expr*>& conditions) const;
     double selectivity(const LogicalFilter& filter) const;
     /// One for each condition, whose product is that of all. Of those that are not independent, as
     /// the two ends of a range and the columns of one key are, the first has it for all.
@@ -33,6 +38,10 @@ class Estimator {
     std::optional<double> term_selectivity(const Expr& condition) const;
     /// Distinct values of an expression among `rows` rows.
     double distinct(const Expr& expr, double rows) const;
+    /// Distinct combinations of the keys among `input_rows` rows.
+    double groups(const std::vector<const Expr*>& keys, double input_rows) const;
+    /// Returns whether distinct() of the expression is more than a guess.
+    bool has_statistics(const Expr& expr) const { return facts(expr) && facts(expr)->is_known(); }
     double table_rows(const LogicalScan& scan) const;
 
   private:
@@ -81,6 +90,7 @@ class Estimator {
     std::optional<Restriction> restriction_of(const Expr& condition) const;
     double call_selectivity(const Expr& call) const;
     double equal_selectivity(const ColumnFacts* column, const Expr& other) const;
+    double truth_selectivity(const Expr& tested, bool truth) const;
     double any_selectivity(const Expr& condition) const;
     double or_selectivity(const Expr& condition) const;
     /// Corrects `shares` of conditions on several columns of one table.
@@ -90,13 +100,15 @@ class Estimator {
     double key_selectivity(std::span<const Comparison> equalities) const;
     std::optional<double> matched_share(const LogicalJoin& join, double right_rows) const;
     double join_rows(const LogicalJoin& join) const;
-    double groups(const std::vector<const Expr*>& keys, double input_rows) const;
 
+    EvalContext* eval_;
     std::map<ColumnId, ColumnFacts> columns_;
     std::map<std::uint32_t, CteFacts> ctes_;
 };
 
 inline constexpr double kDefaultTableRows = 1000;
+/// Of a range whose two bounds are not known.
+inline constexpr double kDefaultRangeSelectivity = 0.005;
 
 /// What a row takes in the store, roughly: 32 bytes for a value of no fixed size, as PostgreSQL
 /// assumes, and the key and version beside the values.

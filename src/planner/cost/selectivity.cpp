@@ -1,9 +1,10 @@
 #include "planner/cost/estimate.h"
+#include "planner/cost/estimated_value.h"
 #include "planner/cost/joint_shares.h"
 #include "planner/cost/term_shares.h"
 #include "planner/cost/value_shares.h"
 #include "planner/logical/comparisons.h"
-#include "types/array/array.h"
+#include "planner/logical/pattern_prefix.h"
 #include "types/type_info.h"
 
 #include <numeric>
@@ -13,8 +14,8 @@ namespace {
 
 using OperatorKind = OperatorSpec::Kind;
 
-constexpr double kDefaultEqual = 0.005, kDefaultRange = 0.005, kDefaultInequality = 1.0 / 3,
-                 kDefaultLike = 0.02, kDefaultContains = 0.01, kDefaultOther = 0.25;
+constexpr double kDefaultEqual = 0.005, kDefaultInequality = 1.0 / 3, kDefaultLike = 0.02,
+                 kDefaultContains = 0.01, kDefaultOther = 0.25;
 
 double clamp(double selectivity) {
     return std::min(1.0, std::max(0.0, selectivity));
@@ -24,33 +25,18 @@ double like_selectivity(const ColumnStatistics* column, const Expr& call) {
     const std::string_view name = call.call().op->name;
     const Expr &text = *call.children[0], &pattern = *call.children[1];
     std::optional<double> share;
+    if (std::string prefix = column ? pattern_prefix(call) : std::string(); !prefix.empty()) {
+        const std::optional<double> before = share_below(*column, Value::text(prefix), false);
+        ++prefix.back();
+        const std::optional<double> through = share_below(*column, Value::text(prefix), false);
+        // A prefix within one bucket of the histogram is rare, but not absent.
+        if (before && through)
+            return std::max(*through - *before, 1 / std::max(1.0, column->distinct));
+    }
     if (column && name.ends_with("~~") && type_info(text.type.oid).category == 'S' &&
         pattern.is_constant() && !pattern.is_null_constant())
         share = share_like(*column, pattern.value().as<std::string_view>());
     return name.starts_with('!') ? 1 - share.value_or(kDefaultLike) : share.value_or(kDefaultLike);
-}
-
-/// Nothing: they are not all constants, or are converted.
-std::optional<std::vector<Value>> constant_elements(const Expr& list) {
-    const Expr* array = &strip_relabels(list);
-    if (array->kind == ExprKind::kArrayCast &&
-        strip_relabels(*array->children[1]).kind == ExprKind::kElement)
-        array = array->children[0].get();
-    std::vector<Value> values;
-    if (array->is_constant() && !array->is_null_constant()) {
-        const ArrayView elements(array->value().as<std::string_view>());
-        const Type type{elements.element_type()};
-        for (ArrayView::Cursor element = elements.elements(); element.next();)
-            if (!element.is_null())
-                values.push_back(Value::from(type, physical_of_type(type.oid), element.datum()));
-        return values;
-    }
-    if (array->kind != ExprKind::kArray) return std::nullopt;
-    for (const ExprPtr& element : array->children) {
-        if (!element->is_constant()) return std::nullopt;
-        if (!element->is_null_constant()) values.push_back(element->value());
-    }
-    return values;
 }
 
 bool is_in_list(const Expr& condition) {
@@ -91,23 +77,27 @@ double Estimator::equal_selectivity(const ColumnFacts* column, const Expr& other
     return clamp((1 - statistics->null_fraction) / std::max(1.0, statistics->distinct));
 }
 
+double Estimator::truth_selectivity(const Expr& tested, bool truth) const {
+    const ColumnFacts* column = facts(tested);
+    if (column && column->statistics)
+        return share_equal(*column->statistics, Value::boolean(truth));
+    if (tested.kind == ExprKind::kColumn) return 0.5;
+    return truth ? selectivity(tested) : 1 - selectivity(tested);
+}
+
 double Estimator::any_selectivity(const Expr& condition) const {
     constexpr std::size_t kMostLookedUp = 100;
     if (!is_in_list(condition)) return 0.5;
     const Expr &left = *condition.children[0], &array = *condition.children[1];
     const ColumnFacts* column = facts(left);
-    const std::optional<std::vector<Value>> values = constant_elements(array);
-    if (values && values->size() <= kMostLookedUp) {
+    if (const std::optional<std::vector<Value>> values =
+            estimated_length(array) <= kMostLookedUp ? constant_elements(array) : std::nullopt) {
         double share = 0;
         for (const Value& value : *values)
             share += equal_selectivity(column, *make_constant(value));
         return clamp(share);
     }
-    const std::size_t elements = values                           ? values->size()
-                                 : array.kind == ExprKind::kArray ? array.children.size()
-                                                                  : 10;
-    return clamp(static_cast<double>(elements) *
-                 equal_selectivity(column, *make_column(0, left.type)));
+    return clamp(estimated_length(array) * equal_selectivity(column, *make_column(0, left.type)));
 }
 
 /// What it implies for each of several tables has been asked of their rows before (imply_conditions).
@@ -151,12 +141,12 @@ double Estimator::or_selectivity(const Expr& condition) const {
 
 /// Nothing: the statistics do not say.
 std::optional<double> Estimator::bound_selectivity(const Comparison& bound) const {
-    if (!bound.column || !bound.column->statistics || !bound.right->is_constant() ||
-        bound.right->is_null_constant())
-        return std::nullopt;
+    if (!bound.column || !bound.column->statistics) return std::nullopt;
+    const std::optional<Value> value = estimated_value(*bound.right, *eval_);
+    if (!value) return std::nullopt;
     const ColumnStatistics& statistics = *bound.column->statistics;
     const std::optional<double> below =
-        share_below(statistics, bound.right->value(),
+        share_below(statistics, *value,
                     bound.kind == OperatorKind::kLessEqual || bound.kind == OperatorKind::kGreater);
     if (!below) return std::nullopt;
     return clamp(bound.is_below() ? *below : 1 - statistics.null_fraction - *below);
@@ -165,7 +155,7 @@ std::optional<double> Estimator::bound_selectivity(const Comparison& bound) cons
 /// Of two bounds of one column, one at each end.
 double Estimator::range_selectivity(const Comparison& one, const Comparison& other) const {
     const std::optional<double> first = bound_selectivity(one), second = bound_selectivity(other);
-    if (!first || !second) return kDefaultRange;
+    if (!first || !second) return kDefaultRangeSelectivity;
     return std::max(*first + *second - 1 + one.column->statistics->null_fraction,
                     1 / one.column->table_rows);
 }
@@ -240,7 +230,7 @@ double Estimator::selectivity(const Expr& condition) const {
         case ExprKind::kOr:
             return or_selectivity(condition);
         case ExprKind::kNot:
-            return 1 - selectivity(*condition.children.front());
+            return truth_selectivity(*condition.children.front(), false);
         case ExprKind::kFunction:
             return call_selectivity(condition);
         case ExprKind::kIsNull:
@@ -253,7 +243,19 @@ double Estimator::selectivity(const Expr& condition) const {
             return any_selectivity(condition);
         case ExprKind::kSubquery:
             return 0.5;
+        case ExprKind::kColumn:
+            return truth_selectivity(condition, true);
+        case ExprKind::kBooleanTest: {
+            using enum BooleanTestKind;
+            const BooleanTestKind test = condition.get<BooleanTestKind>();
+            if (test == kUnknown || test == kNotUnknown) return 0.5;
+            const double share =
+                truth_selectivity(*condition.children[0], test == kTrue || test == kNotTrue);
+            return test == kTrue || test == kFalse ? share : 1 - share;
+        }
         default:
+            // The binder adds the comparison of the first pair as a condition of its own.
+            if (row_comparison_step(condition)) return 1;
             return condition.type.oid == type_oid::kBool ? 0.5 : kDefaultOther;
     }
 }
@@ -262,8 +264,12 @@ double Estimator::selectivity(const std::vector<ExprPtr>& conditions) const {
     std::vector<const Expr*> all;
     all.reserve(conditions.size());
     for (const ExprPtr& condition : conditions) all.push_back(condition.get());
+    return selectivity(all);
+}
+
+double Estimator::selectivity(const std::vector<const Expr*>& conditions) const {
     double product = 1;
-    for (double share : selectivities(all)) product *= share;
+    for (double share : selectivities(conditions)) product *= share;
     return clamp(product);
 }
 

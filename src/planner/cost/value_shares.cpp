@@ -4,36 +4,12 @@
 #include <numeric>
 
 #include "functions/text/text_functions.h"
+#include "types/datetime/calendar.h"
 #include "types/numeric/small_numeric.h"
 #include "types/type_info.h"
 
 namespace aerolith {
 namespace {
-
-/// Of a value whose type has a measure of distance.
-std::optional<double> position_of(const Value& value) {
-    switch (value.type().oid) {
-        case type_oid::kInt2:
-            return value.as<std::int16_t>();
-        case type_oid::kInt4:
-        case type_oid::kDate:
-            return value.as<std::int32_t>();
-        case type_oid::kInt8:
-        case type_oid::kTimestamp:
-        case type_oid::kTimestamptz:
-            return static_cast<double>(value.as<std::int64_t>());
-        case type_oid::kFloat4:
-            return value.as<float>();
-        case type_oid::kFloat8:
-            return value.as<double>();
-        case type_oid::kNumeric:
-            if (const auto small = SmallNumeric::decode(value.as<std::string_view>()))
-                return static_cast<double>(small->value) / std::pow(10.0, small->scale);
-            [[fallthrough]];
-        default:
-            return std::nullopt;
-    }
-}
 
 /// As text and varchar are.
 bool are_ordered_alike(const TypeInfo& one, const TypeInfo& other) {
@@ -67,14 +43,44 @@ double common_share(const ColumnStatistics& column, const auto& is_wanted) {
 
 }  // namespace
 
+std::optional<double> position_of(const Value& value) {
+    switch (value.type().oid) {
+        case type_oid::kInt2:
+            return value.as<std::int16_t>();
+        case type_oid::kInt4:
+            return value.as<std::int32_t>();
+        case type_oid::kDate:
+            return value.as<std::int32_t>() * static_cast<double>(kMicrosPerDay);
+        case type_oid::kInterval: {
+            const auto span = value.as<Interval>();
+            return (span.months * 30.0 + span.days) * static_cast<double>(kMicrosPerDay) +
+                   static_cast<double>(span.microseconds);
+        }
+        case type_oid::kInt8:
+        case type_oid::kTimestamp:
+        case type_oid::kTimestamptz:
+            return static_cast<double>(value.as<std::int64_t>());
+        case type_oid::kFloat4:
+            return value.as<float>();
+        case type_oid::kFloat8:
+            return value.as<double>();
+        case type_oid::kNumeric:
+            if (const auto small = SmallNumeric::decode(value.as<std::string_view>()))
+                return static_cast<double>(small->value) / std::pow(10.0, small->scale);
+            [[fallthrough]];
+        default:
+            return std::nullopt;
+    }
+}
+
 bool is_comparable(const ColumnStatistics& column, const Value& value) {
     if (value.is_null()) return false;
     const std::vector<Value>& known =
         column.common_values.empty() ? column.histogram : column.common_values;
     if (known.empty()) return true;
     const TypeInfo &ours = type_info(known[0].type().oid), &theirs = type_info(value.type().oid);
-    return are_ordered_alike(ours, theirs) || (ours.category == 'N' && theirs.category == 'N' &&
-                                               position_of(known[0]) && position_of(value));
+    return are_ordered_alike(ours, theirs) ||
+           (ours.category == theirs.category && position_of(known[0]) && position_of(value));
 }
 
 int order_of(const Value& known, const Value& value) {

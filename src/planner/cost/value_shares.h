@@ -6,6 +6,9 @@
 
 namespace aerolith {
 
+/// Returns a number, or the microseconds of a date, timestamp or interval; nullopt for other types.
+std::optional<double> position_of(const Value& value);
+
 // What share of a table's rows has certain values in a column, by its common values and histogram.
 
 /// Whether order_of() knows those that the statistics have, and this one.

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <set>
 
 #include "catalog/descriptors.h"
@@ -27,6 +28,29 @@ inline OperatorSpec::Kind mirrored(OperatorSpec::Kind kind) {
 inline bool is_integer_type(Oid type) {
     return type == type_oid::kInt2 || type == type_oid::kInt4 || type == type_oid::kInt8;
 }
+
+inline bool is_datetime_type(Oid type) {
+    return type == type_oid::kDate || type == type_oid::kTimestamp ||
+           type == type_oid::kTimestamptz;
+}
+
+/// Returns whether equal values of the type cannot be told apart, as 1.0 and 1.00 can.
+bool has_one_form(Type type);
+
+/// Returns the elements of an array that are not NULL, or nullopt unless all are constants. Sets
+/// `has_null`, if given, when an element is NULL.
+std::optional<std::vector<Value>> constant_elements(const Expr& list, bool* has_null = nullptr);
+
+/// Returns the number of elements of an array, or PostgreSQL's guess of 10 if it is not known.
+double estimated_length(const Expr& array);
+
+/// One pair of a row comparison such as (a, b) < (x, y), as the binder expands it.
+struct RowComparisonStep {
+    const Expr* strict;  ///< a < x, which decides if the two differ
+    const Expr* rest;    ///< the comparison of the other pairs
+};
+/// Returns nullopt if the condition is not a row comparison of two or more pairs.
+std::optional<RowComparisonStep> row_comparison_step(const Expr& condition);
 
 /// Whether the values compare as the signed integers that they are stored as.
 inline bool compare_as_integers(Oid left, Oid right) {

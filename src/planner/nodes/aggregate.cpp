@@ -4,23 +4,24 @@
 #include "planner/physical/mobility.h"
 
 namespace aerolith {
-namespace {
-
-constexpr double kAggregatedRowCost = 0.05;
-
-}  // namespace
 
 void PhysicalAggregate::derive() {
     for (const ExprPtr& group : groups) types.push_back(group->type);
     for (const ExprPtr& call : aggregates) types.push_back(call->type);
     if (groups.empty()) rows = 1;
-    cost = child().cost + child().rows * kAggregatedRowCost;
+    cost = child().cost + child().rows * kRowCost;
 }
 
 SlotNames PhysicalAggregate::describe(Explainer& explainer, ExplainedNode& out) const {
     const bool has_groups = !groups.empty();
     ExplainedNode* first = &out;
-    name_aggregate(out, has_groups, division.any() ? "Finalize" : "");
+    if (presorted.empty()) {
+        name_aggregate(out, has_groups, division.any() ? "Finalize" : "");
+    } else {
+        name_node(out, "Aggregate", "GroupAggregate");
+        identify(out, "Strategy", "Sorted");
+        identify(out, "Partial Mode", "Simple");
+    }
     if (division.any()) {
         ExplainedNode& gather = out.children.emplace_back(estimated(*this, child().cost));
         name_node(gather, "Gather");

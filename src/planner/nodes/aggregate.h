@@ -5,9 +5,13 @@
 namespace aerolith {
 
 struct PhysicalAggregate : PhysicalNode {
+    static constexpr double kRowCost = 0.05;
     PhysicalAggregate() : PhysicalNode(PlanKind::kAggregate) {}
     std::vector<ExprPtr> groups;
     std::vector<ExprPtr> aggregates;  // kAggregate
+    /// The grouping keys by which the input is sorted. If there are any, groups are returned as soon
+    /// as they are complete, in the order of these keys.
+    std::vector<ExprPtr> presorted;
     WorkDivision division;  // as of a gather: each part is aggregated, the results are combined
 
     void derive() override;

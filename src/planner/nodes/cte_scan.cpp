@@ -3,14 +3,9 @@
 #include "planner/nodes/explainer.h"
 
 namespace aerolith {
-namespace {
-
-constexpr double kKeptRowCost = 0.02;
-
-}  // namespace
 
 void PhysicalCteScan::derive() {
-    cost = rows * kKeptRowCost;
+    cost = rows * kRowCost;
 }
 
 SlotNames PhysicalCteScan::describe(Explainer&, ExplainedNode& out) const {

@@ -5,6 +5,7 @@
 namespace aerolith {
 
 struct PhysicalCteScan : PhysicalNode {
+    static constexpr double kRowCost = 0.02;
     PhysicalCteScan() : PhysicalNode(PlanKind::kCteScan) {}
     std::uint32_t cte = 0;
     std::string alias;

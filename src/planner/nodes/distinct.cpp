@@ -3,15 +3,10 @@
 #include "planner/nodes/explainer.h"
 
 namespace aerolith {
-namespace {
-
-constexpr double kSoughtRowCost = 0.08;
-
-}  // namespace
 
 void PhysicalDistinct::derive() {
     pass_on_columns(child());
-    cost = child().cost + child().rows * kSoughtRowCost;
+    cost = child().cost + child().rows * row_cost(sorted);
 }
 
 SlotNames PhysicalDistinct::describe(Explainer& explainer, ExplainedNode& out) const {

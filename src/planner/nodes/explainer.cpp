@@ -76,6 +76,7 @@ SlotNames Explainer::add(const PhysicalNode& plan, ExplainedNode& parent) {
     std::vector<const PhysicalSubquery*> outer = std::exchange(subqueries_, {});
     SlotNames names = plan.describe(*this, out);
     for (const PhysicalSubquery* subquery : std::exchange(subqueries_, std::move(outer))) {
+        if (!shown_subqueries_.insert(subquery).second) continue;
         add(*subquery->plan, out);
         out.children.back().subplan = fmt::format("SubPlan {}", subquery->number);
     }

@@ -28,6 +28,7 @@ class Explainer {
     const Measure& measure_;
     std::set<const PhysicalNode*> divided_;
     std::vector<const PhysicalSubquery*> subqueries_;
+    std::set<const PhysicalSubquery*> shown_subqueries_;
 };
 
 /// With the node's estimates, and nothing else.

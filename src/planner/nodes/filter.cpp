@@ -4,15 +4,10 @@
 #include "planner/physical/mobility.h"
 
 namespace aerolith {
-namespace {
-
-constexpr double kAskedRowCost = 0.02;
-
-}  // namespace
 
 void PhysicalFilter::derive() {
     pass_on_columns(child());
-    cost = child().cost + child().rows * kAskedRowCost;
+    cost = child().cost + child().rows * kRowCost;
 }
 
 SlotNames PhysicalFilter::describe(Explainer& explainer, ExplainedNode& out) const {

@@ -5,6 +5,7 @@
 namespace aerolith {
 
 struct PhysicalFilter : PhysicalNode {
+    static constexpr double kRowCost = 0.02;
     PhysicalFilter() : PhysicalNode(PlanKind::kFilter) {}
     std::vector<ExprPtr> conditions;
 

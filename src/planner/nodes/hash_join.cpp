@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr double kBuildRowCost = 0.15, kProbeRowCost = 0.08, kStoppedRowCost = 0.01;
+constexpr double kProbeRowCost = 0.08, kStoppedRowCost = 0.01;
 
 bool keeps_right(JoinKind join) {
     return join == JoinKind::kRight || join == JoinKind::kFull;
@@ -25,9 +25,9 @@ void PhysicalHashJoin::derive() {
     for (std::size_t i = 0; i < left_keys.size(); ++i)
         is_filtered |= are_filter_keys(*left_keys[i], *right_keys[i]);
     is_filtered &= join == JoinKind::kInner || join == JoinKind::kSemi;
-    startup_cost = build_cost(child(1), right_share);
-    cost = startup_cost + probe_cost(child(0), is_filtered ? child(0).rows - rows : 0) +
-           rows * kPairCost;
+    startup_cost = child(1).cost + child(1).rows * right_share * kBuildRowCost;
+    cost = startup_cost + child(0).cost +
+           probe_cost(child(0).rows, is_filtered ? child(0).rows - rows : 0) + rows * kPairCost;
 }
 
 SlotNames PhysicalHashJoin::describe(Explainer& explainer, ExplainedNode& out) const {
@@ -60,13 +60,9 @@ std::optional<ScanSlot> PhysicalHashJoin::filterable_source(std::uint32_t slot) 
     return join == JoinKind::kInner ? child(1).filterable_source(slot - left_slots) : std::nullopt;
 }
 
-double PhysicalHashJoin::build_cost(const PhysicalNode& right, double share) {
-    return right.cost + right.rows * share * kBuildRowCost;
-}
-
-double PhysicalHashJoin::probe_cost(const PhysicalNode& left, double stopped_rows) {
+double PhysicalHashJoin::probe_cost(double rows, double stopped_rows) {
     const double stopped = std::max(0.0, stopped_rows);
-    return left.cost + (left.rows - stopped) * kProbeRowCost + stopped * kStoppedRowCost;
+    return (rows - stopped) * kProbeRowCost + stopped * kStoppedRowCost;
 }
 
 bool PhysicalHashJoin::are_filter_keys(const Expr& left, const Expr& right) {

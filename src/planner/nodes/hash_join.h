@@ -20,9 +20,9 @@ struct PhysicalHashJoin : PhysicalJoin {
         return child().kind == PlanKind::kExchange || child().kind == PlanKind::kShippedRows;
     }
 
-    static double build_cost(const PhysicalNode& right, double share);
-    /// `stopped_rows`: those that a runtime filter stops, at a fraction of the cost.
-    static double probe_cost(const PhysicalNode& left, double stopped_rows);
+    static constexpr double kBuildRowCost = 0.15;
+    /// Returns the cost of probing with `rows`, of which a runtime filter stops `stopped_rows`.
+    static double probe_cost(double rows, double stopped_rows);
     /// Whether the two sides of an equality are columns that can be filtered by each other.
     static bool are_filter_keys(const Expr& left, const Expr& right);
 

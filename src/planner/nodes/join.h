@@ -11,10 +11,10 @@ struct PhysicalJoin : PhysicalNode {
     /// Besides its keys; over left slots followed by right slots.
     std::vector<ExprPtr> conditions;
 
-  protected:
     /// Of making a row of two.
     static constexpr double kPairCost = 0.02;
 
+  protected:
     void derive_columns();
     /// What all joins end their description with.
     SlotNames describe_join(SlotNames left, const SlotNames& right, Explainer& explainer,

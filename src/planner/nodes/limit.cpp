@@ -7,7 +7,6 @@ namespace aerolith {
 void PhysicalLimit::derive() {
     pass_on_columns(child());
     rows = std::min(rows, child().rows);
-    cost = child().cost;
 }
 
 SlotNames PhysicalLimit::describe(Explainer& explainer, ExplainedNode& out) const {

@@ -3,15 +3,10 @@
 #include "planner/nodes/explainer.h"
 
 namespace aerolith {
-namespace {
-
-constexpr double kLockCost = 1;
-
-}  // namespace
 
 void PhysicalLockRows::derive() {
     pass_on_rows(child());
-    cost += rows * kLockCost;
+    cost += rows * kRowCost;
 }
 
 SlotNames PhysicalLockRows::describe(Explainer& explainer, ExplainedNode& out) const {

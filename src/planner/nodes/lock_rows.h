@@ -15,6 +15,7 @@ struct PhysicalRowMark {
 };
 
 struct PhysicalLockRows : PhysicalNode {
+    static constexpr double kRowCost = 1;
     PhysicalLockRows() : PhysicalNode(PlanKind::kLockRows) {}
     std::vector<PhysicalRowMark> marks;
     std::vector<ExprPtr> recheck;

@@ -5,15 +5,10 @@
 #include "planner/physical/mobility.h"
 
 namespace aerolith {
-namespace {
-
-constexpr double kMergedRowCost = 0.03;
-
-}  // namespace
 
 void PhysicalMergeJoin::derive() {
     derive_columns();
-    cost = cost_over(child(0), child(1));
+    cost = child(0).cost + child(1).cost + (child(0).rows + child(1).rows) * kRowCost;
 }
 
 SlotNames PhysicalMergeJoin::describe(Explainer& explainer, ExplainedNode& out) const {
@@ -33,10 +28,6 @@ const PhysicalNode* PhysicalMergeJoin::pipeline_source() const {
 std::optional<ScanSlot> PhysicalMergeJoin::filterable_source(std::uint32_t slot) const {
     if (slot >= child().types.size() || !all_run_anywhere(conditions)) return std::nullopt;
     return child().filterable_source(slot);
-}
-
-double PhysicalMergeJoin::cost_over(const PhysicalNode& left, const PhysicalNode& right) {
-    return left.cost + right.cost + (left.rows + right.rows) * kMergedRowCost;
 }
 
 }  // namespace aerolith

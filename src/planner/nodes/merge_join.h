@@ -13,7 +13,7 @@ struct PhysicalMergeJoin : PhysicalJoin {
     Oid key_type = kInvalidOid;                 // as of a hash join
     std::uint32_t first_key = 0, last_key = 0;
 
-    static double cost_over(const PhysicalNode& left, const PhysicalNode& right);
+    static constexpr double kRowCost = 0.03;  // for each row of either side
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

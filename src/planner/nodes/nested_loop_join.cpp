@@ -12,7 +12,17 @@ void PhysicalNestedLoopJoin::derive() {
 }
 
 SlotNames PhysicalNestedLoopJoin::describe(Explainer& explainer, ExplainedNode& out) const {
-    SlotNames left = explainer.add(child(0), out), right = explainer.add(child(1), out);
+    SlotNames left = explainer.add(child(0), out);
+    ExplainedNode* inner = &out;
+    if (memoizes) {
+        inner = &out.children.emplace_back(estimated(child(1), child(1).startup_cost));
+        inner->measured = explainer.measured(child(1));
+        name_node(*inner, "Memoize");
+        std::vector<std::string> keys;
+        for (const Correlation& key : correlations) keys.push_back(print_expr(*key.outer, left));
+        add_list(*inner, "Cache Key", keys);
+    }
+    const SlotNames right = explainer.add(child(1), *inner);
     name_node(out, "Nested Loop");
     return describe_join(std::move(left), right, explainer, out);
 }

@@ -9,6 +9,8 @@ namespace aerolith {
 struct PhysicalNestedLoopJoin : PhysicalJoin {
     PhysicalNestedLoopJoin() : PhysicalJoin(PlanKind::kNestedLoopJoin) {}
     std::vector<Correlation> correlations;
+    /// Keeps the right rows of each combination of parameter values, as far as memory allows.
+    bool memoizes = false;
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

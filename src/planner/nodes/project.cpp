@@ -4,11 +4,6 @@
 #include "planner/physical/mobility.h"
 
 namespace aerolith {
-namespace {
-
-constexpr double kValueCost = 0.01;
-
-}  // namespace
 
 void PhysicalProject::derive() {
     const auto computed = std::ranges::count_if(

@@ -5,6 +5,7 @@
 namespace aerolith {
 
 struct PhysicalProject : PhysicalNode {
+    static constexpr double kValueCost = 0.01;
     PhysicalProject() : PhysicalNode(PlanKind::kProject) {}
     std::vector<ExprPtr> exprs;
 

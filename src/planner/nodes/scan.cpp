@@ -81,12 +81,11 @@ SlotNames PhysicalScan::describe(Explainer& explainer, ExplainedNode& out) const
     }
     std::vector<std::string> asked =
         explainer.printed(search ? search->other_conditions : filter, names);
-    if (range.skips_first) {
+    if (range.skips_first)
         add_list(out, "Skipped Column",
                  {table->column((index ? index : table->primary_key())->columns[0].number).name});
-        for (const std::string& again : explainer.printed(index_conditions, names))
-            std::erase(asked, again);
-    }
+    for (const std::string& again : explainer.printed(index_conditions, names))
+        std::erase(asked, again);
     add_conditions(out, "Filter", asked);
     return names;
 }
@@ -95,7 +94,9 @@ const PhysicalNode* PhysicalScan::pipeline_source() const {
     const bool can_divide = !(search && search->ranked) && !unique_lookup && !reverse &&
                             !range.skips_first && all_run_anywhere(filter) &&
                             std::ranges::all_of(range.equal, is_uncorrelated) &&
-                            is_uncorrelated(range.low) && is_uncorrelated(range.high);
+                            is_uncorrelated(range.low) && is_uncorrelated(range.high) &&
+                            std::ranges::all_of(range.low_rest, is_uncorrelated) &&
+                            std::ranges::all_of(range.high_rest, is_uncorrelated);
     return can_divide ? this : nullptr;
 }
 

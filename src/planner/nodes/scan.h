@@ -5,18 +5,30 @@
 namespace aerolith {
 
 /// Bounds of a scan in index order: equal values for a prefix of the index's columns, then a range
-/// of the next. Expressions have no slots: constants, parameters and stable functions of them.
+/// of the next. The expressions have no slots, and are evaluated at the start of each run.
 struct IndexRange {
-    /// All that follows is of the columns behind the first, for each value of that (a skip scan). It may
-    /// then name more rows than it stands for.
+    static constexpr std::size_t kMaxColumns = 32;
+
+    /// The rest applies to the columns after the first, for each value of the first (a skip scan).
+    /// The scan can then read rows outside the bounds.
     bool skips_first = false;
     std::vector<ExprPtr> equal;
-    /// The last of `equal` is an array whose elements are looked up one after another.
-    bool last_is_array = false;
+    /// Bit i is set if equal[i] is an array of values. With several arrays, the scan can read rows
+    /// outside the bounds.
+    std::uint32_t arrays = 0;
+    /// Bit i is set if the column must be NULL; equal[i] is then a placeholder.
+    std::uint32_t nulls = 0;
+    /// A bound of another date or timestamp type than the column's admits a margin of further rows.
     ExprPtr low, high;
     bool low_inclusive = true, high_inclusive = true;
-    bool next_is_null = false;   // IS NULL on the column after the prefix
-    bool next_not_null = false;  // a range ends before (or starts after) the NULLs
+    /// Inclusive bounds of the following columns, for the rows that equal `low` or `high`.
+    std::vector<ExprPtr> low_rest, high_rest;
+    bool next_not_null = false;  ///< the range leaves out NULL
+
+    bool is_array(std::size_t i) const { return arrays >> i & 1; }
+    bool is_null(std::size_t i) const { return nulls >> i & 1; }
+    /// Returns whether `equal` is one combination of values that are not NULL.
+    bool is_one_key() const { return arrays == 0 && nulls == 0; }
 };
 
 /// Behind so many values of the first column a skip scan reads on without skipping.
@@ -41,14 +53,14 @@ struct PhysicalScan : PhysicalNode {
     std::vector<ExprPtr> index_conditions;  // for EXPLAIN: what the range stands for
     double scanned_rows = 0;                // those the filter sees
     double scanned_bytes = 0;
-    ExprPtr gate;  // see LogicalScan
+    double expected_rows = 0;  // that are read before the parent stops the scan; 0 if it does not
+    ExprPtr gate;              // see LogicalScan
     /// By slot: all that need be read of a large document. Fragments do without it.
     std::map<std::size_t, std::vector<DocumentPath>> parts;
 
     /// What EXPLAIN calls an index scan, unless it has a search or goes by place.
     bool uses_index() const {
-        return index || reverse || !range.equal.empty() || range.low || range.high ||
-               range.next_is_null;
+        return index || reverse || !range.equal.empty() || range.low || range.high;
     }
 
     void derive() override;

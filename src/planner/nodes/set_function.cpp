@@ -4,18 +4,13 @@
 #include "planner/physical/mobility.h"
 
 namespace aerolith {
-namespace {
-
-constexpr double kMadeRowCost = 0.05;
-
-}  // namespace
 
 void PhysicalSetFunction::derive() {
     if (!children.empty()) {
         pass_on_columns(child());
         cost = child().cost;
     }
-    cost += rows * kMadeRowCost;
+    cost += rows * kRowCost;
 }
 
 SlotNames PhysicalSetFunction::describe(Explainer& explainer, ExplainedNode& out) const {

@@ -5,6 +5,7 @@
 namespace aerolith {
 
 struct PhysicalSetFunction : PhysicalNode {
+    static constexpr double kRowCost = 0.05;
     explicit PhysicalSetFunction(PlanKind kind = PlanKind::kProjectSet) : PhysicalNode(kind) {}
     /// One function that is called for many rows of the child at once.
     bool is_batched() const {

@@ -30,8 +30,12 @@ SlotNames PhysicalSort::describe(Explainer& explainer, ExplainedNode& out) const
         if (key.nulls_first != key.descending)
             texts.back() += key.nulls_first ? " NULLS FIRST" : " NULLS LAST";
     }
-    name_node(*sorting, "Sort");
+    name_node(*sorting, presorted_keys > 0 ? "Incremental Sort" : "Sort");
     add_list(*sorting, "Sort Key", texts);
+    texts.clear();
+    for (const SortKey& key : std::span(keys).first(presorted_keys))
+        texts.push_back(print_expr(*key.expr, names));
+    add_list(*sorting, "Presorted Key", texts);
     return names;
 }
 

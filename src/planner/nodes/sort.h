@@ -7,6 +7,8 @@ namespace aerolith {
 struct PhysicalSort : PhysicalNode {
     PhysicalSort() : PhysicalNode(PlanKind::kSort) {}
     std::vector<SortKey> keys;
+    /// The input is already sorted by so many keys. If there are any, the sort is incremental.
+    std::size_t presorted_keys = 0;
     /// Top-N: limit + offset of the operator above, evaluated before the sort starts.
     ExprPtr limit, offset;
     WorkDivision division;  // as of a gather: each thread sorts its part, the parts are merged

@@ -3,16 +3,11 @@
 #include "planner/nodes/explainer.h"
 
 namespace aerolith {
-namespace {
-
-constexpr double kWindowValueCost = 0.05;
-
-}  // namespace
 
 void PhysicalWindow::derive() {
     for (const ExprPtr& call : calls) types.push_back(call->type);
     pass_on_rows(child());
-    cost += rows * kWindowValueCost * static_cast<double>(calls.size());
+    cost += rows * kValueCost * static_cast<double>(calls.size());
 }
 
 SlotNames PhysicalWindow::describe(Explainer& explainer, ExplainedNode& out) const {

@@ -7,6 +7,7 @@ namespace aerolith {
 /// The child's rows come sorted by partition, then order; the values of `calls` go behind its
 /// slots.
 struct PhysicalWindow : PhysicalNode {
+    static constexpr double kValueCost = 0.05;
     PhysicalWindow() : PhysicalNode(PlanKind::kWindow) {}
     WindowSpecification window;
     std::vector<ExprPtr> calls;  // kWindow

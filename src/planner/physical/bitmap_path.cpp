@@ -1,4 +1,4 @@
-#include "planner/physical/index_matching.h"
+#include "planner/physical/access_path.h"
 #include "planner/physical/row_search.h"
 #include "planner/physical/scan_costs.h"
 
@@ -18,7 +18,7 @@ class SearchFinder {
           table_rows_(std::max(1.0, estimator.table_rows(scan))) {}
 
     /// The cheapest, and with it those of other conditions that spare more than they cost.
-    std::optional<Found> best(const std::vector<ExprPtr>& conditions) const {
+    std::optional<Found> best(const ConditionList& conditions) const {
         std::vector<Found> all = candidates(conditions);
         if (all.empty()) return std::nullopt;
         std::ranges::stable_sort(all, {}, [&](const Found& found) {
@@ -42,15 +42,19 @@ class SearchFinder {
         return joined;
     }
 
+    /// Returns whether a range that was considered admits rows that do not meet its conditions.
+    bool is_lossy() const { return is_lossy_; }
+
   private:
     double whole_cost(double cost, double share) const {
         return cost + named_rows_cost(share, table_rows_);
     }
 
-    std::vector<Found> candidates(const std::vector<ExprPtr>& conditions) const {
+    std::vector<Found> candidates(const ConditionList& conditions) const {
         std::vector<Found> all;
         for (AccessPath& path : single_paths(scan_, conditions, estimator_)) {
             if (path.consumed.empty() || path.by_place) continue;
+            is_lossy_ |= !path.rechecked.empty();
             all.push_back({path.search ? std::move(path.search->rows) : range_of(path, conditions),
                            std::move(path.consumed)});
         }
@@ -61,7 +65,7 @@ class SearchFinder {
         return all;
     }
 
-    RowSearch range_of(AccessPath& path, const std::vector<ExprPtr>& conditions) const {
+    RowSearch range_of(AccessPath& path, const ConditionList& conditions) const {
         RowSearch search{RowSearch::Kind::kRange, path.index};
         search.range = std::make_unique<PhysicalScan>();
         search.range->table = scan_.table;
@@ -69,7 +73,7 @@ class SearchFinder {
         search.range->range = std::move(path.range);
         for (std::size_t i : path.consumed) search.conditions.push_back(conditions[i]->clone());
         search.share = path.unique_lookup ? 1 / table_rows_ : path.selectivity;
-        search.cost = kSeekCost + search.share * table_rows_ * kSortedKeyCost;
+        search.cost = path.seeks * kSeekCost + search.share * table_rows_ * kSortedKeyCost;
         return search;
     }
 
@@ -78,7 +82,7 @@ class SearchFinder {
         for (const ExprPtr& arm : condition.children) {
             std::vector<ExprPtr> conditions;
             split_conjunction(arm->clone(), conditions);
-            std::optional<Found> found = best(conditions);
+            std::optional<Found> found = best(condition_list(conditions));
             if (!found) return std::nullopt;
             any.cost += found->rows.cost;
             any.share += (1 - any.share) * found->rows.share;
@@ -93,18 +97,20 @@ class SearchFinder {
     const LogicalScan& scan_;
     const Estimator& estimator_;
     const double table_rows_;
+    mutable bool is_lossy_ = false;
 };
 
 }  // namespace
 
-std::optional<AccessPath> bitmap_path(const LogicalScan& scan,
-                                      const std::vector<ExprPtr>& conditions,
+std::optional<AccessPath> bitmap_path(const LogicalScan& scan, const ConditionList& conditions,
                                       const Estimator& estimator) {
-    std::optional<SearchFinder::Found> found = SearchFinder(scan, estimator).best(conditions);
+    const SearchFinder finder(scan, estimator);
+    std::optional<SearchFinder::Found> found = finder.best(conditions);
     if (!found || found->rows.parts.empty()) return std::nullopt;
     AccessPath path;
     path.selectivity = found->rows.share;
     path.consumed = std::move(found->consumed);
+    if (finder.is_lossy()) path.rechecked = path.consumed;
     path.search = std::make_shared<BitmapSearch>(BitmapSearch{std::move(found->rows)});
     return path;
 }

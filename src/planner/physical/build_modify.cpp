@@ -110,19 +110,19 @@ void PhysicalBuilder::fill_conflict(const LogicalInsert& op, const LogicalInsert
 }
 
 PhysicalPtr PhysicalBuilder::build_insert(const LogicalInsert& op) {
-    Built child = build(op.child(), {});
+    PhysicalPtr child = build(op.child());
     auto insert = std::make_unique<PhysicalInsert>();
     for (const AssignmentTarget& value : op.values)
-        insert->values.push_back(resolve(*value.expr, child.node->columns));
+        insert->values.push_back(resolve(*value.expr, child->columns));
     fill_modify(op, *insert, written_columns(op));
     fill_conflict(op, op, *insert);
-    return finish(std::move(insert), std::move(child.node));
+    return finish(std::move(insert), std::move(child));
 }
 
 PhysicalPtr PhysicalBuilder::build_update(const LogicalUpdate& op) {
-    Built child = build(op.child(), {});
+    PhysicalPtr child = build(op.child());
     auto update = std::make_unique<PhysicalUpdate>();
-    const Slots& slots = child.node->columns;
+    const Slots& slots = child->columns;
     Slots returning = written_columns(op);
     returning.insert(returning.end(), slots.begin(), slots.end());
     fill_modify(op, *update, returning);
@@ -132,19 +132,19 @@ PhysicalPtr PhysicalBuilder::build_update(const LogicalUpdate& op) {
             {position_of(op.row, assignment.number), resolve(*assignment.expr, slots)});
     }
     update->recheck = resolve_all(op.recheck, slots);
-    return finish(std::move(update), std::move(child.node));
+    return finish(std::move(update), std::move(child));
 }
 
 PhysicalPtr PhysicalBuilder::build_delete(const LogicalDelete& op) {
-    Built child = build(op.child(), {});
+    PhysicalPtr child = build(op.child());
     auto erase = std::make_unique<PhysicalDelete>();
-    const Slots& slots = child.node->columns;
+    const Slots& slots = child->columns;
     Slots returning = ids_of(op.row);
     returning.insert(returning.end(), slots.begin(), slots.end());
     fill_modify(op, *erase, returning);
     erase->mark = resolve_mark(op.mark, slots);
     erase->recheck = resolve_all(op.recheck, slots);
-    return finish(std::move(erase), std::move(child.node));
+    return finish(std::move(erase), std::move(child));
 }
 
 std::unique_ptr<PhysicalMerge> PhysicalBuilder::merge_into(const LogicalMerge& op,
@@ -175,11 +175,11 @@ std::unique_ptr<PhysicalMerge> PhysicalBuilder::merge_into(const LogicalMerge& o
 }
 
 PhysicalPtr PhysicalBuilder::build_merge(const LogicalMerge& op) {
-    Built child = build(op.child(), {});
-    std::unique_ptr<PhysicalMerge> merge = merge_into(op, op, child.node->columns);
+    PhysicalPtr child = build(op.child());
+    std::unique_ptr<PhysicalMerge> merge = merge_into(op, op, child->columns);
     for (const auto& member : op.members)
-        merge->members.push_back(merge_into(op, *member, child.node->columns));
-    return finish(std::move(merge), std::move(child.node));
+        merge->members.push_back(merge_into(op, *member, child->columns));
+    return finish(std::move(merge), std::move(child));
 }
 
 PhysicalPtr PhysicalBuilder::build_commands(const LogicalCommands& op) {
@@ -187,20 +187,19 @@ PhysicalPtr PhysicalBuilder::build_commands(const LogicalCommands& op) {
     auto commands = std::make_unique<PhysicalCommands>();
     commands->counted = op.counted;
     commands->returning = op.returning;
-    for (const LogicalPtr& child : op.children)
-        commands->children.push_back(build(*child, {}).node);
+    for (const LogicalPtr& child : op.children) {
+        init_plans_.clear();  // each command sees the changes of those before it
+        commands->children.push_back(build(*child));
+    }
     return finish(std::move(commands));
 }
 
-PhysicalBuilder::Built PhysicalBuilder::build_lock_rows(const LogicalLockRows& op,
-                                                        const WantedOrder& wanted) {
-    Built child = build(op.child(), wanted);
+PhysicalPtr PhysicalBuilder::lock_rows(const LogicalLockRows& op, PhysicalPtr child) {
     auto lock = std::make_unique<PhysicalLockRows>();
-    for (const RowMark& mark : op.marks)
-        lock->marks.push_back(resolve_mark(mark, child.node->columns));
-    lock->recheck = resolve_all(op.recheck, child.node->columns);
+    for (const RowMark& mark : op.marks) lock->marks.push_back(resolve_mark(mark, child->columns));
+    lock->recheck = resolve_all(op.recheck, child->columns);
     read_only_ = false;
-    return {finish(std::move(lock), std::move(child.node)), std::move(child.order)};
+    return finish(std::move(lock), std::move(child));
 }
 
 }  // namespace aerolith

@@ -2,7 +2,7 @@
 
 namespace aerolith {
 
-PhysicalBuilder::Built PhysicalBuilder::build_recursive(const LogicalRecursive& op) {
+PhysicalPtr PhysicalBuilder::build_recursive(const LogicalRecursive& op) {
     auto node = std::make_unique<PhysicalRecursive>();
     node->cte = op.cte;
     node->all = op.all;
@@ -10,17 +10,17 @@ PhysicalBuilder::Built PhysicalBuilder::build_recursive(const LogicalRecursive& 
     add_columns(op.columns, *node);
     node->rows = estimator_.rows(op);
     for (std::size_t i = 0; i < op.children.size(); ++i) {
-        Built child = build(op.child(i), {});
+        PhysicalPtr child = build(op.child(i));
         node->inputs.emplace_back();
         for (ColumnId id : op.inputs[i]) {
-            auto found = std::ranges::find(child.node->columns, id);
-            ASSERT(found != child.node->columns.end());
+            auto found = std::ranges::find(child->columns, id);
+            ASSERT(found != child->columns.end());
             node->inputs.back().push_back(
-                static_cast<std::uint32_t>(found - child.node->columns.begin()));
+                static_cast<std::uint32_t>(found - child->columns.begin()));
         }
-        node->children.push_back(std::move(child.node));
+        node->children.push_back(std::move(child));
     }
-    return {finish(std::move(node)), {}};
+    return finish(std::move(node));
 }
 
 }  // namespace aerolith

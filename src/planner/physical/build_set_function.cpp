@@ -2,12 +2,6 @@
 
 namespace aerolith {
 
-PhysicalBuilder::Built PhysicalBuilder::build_set_function(const LogicalSetFunction& op) {
-    return {set_functions(op, op.children.empty() ? nullptr : build(op.child(), {}).node,
-                          estimator_.rows(op)),
-            {}};
-}
-
 PhysicalPtr PhysicalBuilder::set_functions(const LogicalSetFunction& op, PhysicalPtr input,
                                            double rows) {
     auto node = std::make_unique<PhysicalSetFunction>(input ? PlanKind::kProjectSet
@@ -58,14 +52,6 @@ PhysicalPtr PhysicalBuilder::stack_on(PhysicalPtr left, const LogicalOp& op) {
         node->exprs.push_back(resolve(*item.expr, input->columns));
         node->columns.push_back(item.column.id);
     }
-    return finish(std::move(node), std::move(input));
-}
-
-PhysicalPtr PhysicalBuilder::filtered(PhysicalPtr input, const std::vector<ExprPtr>& conditions) {
-    if (conditions.empty()) return input;
-    auto node = std::make_unique<PhysicalFilter>();
-    node->conditions = resolve_all(conditions, input->columns);
-    node->rows = std::max(1.0, input->rows * estimator_.selectivity(conditions));
     return finish(std::move(node), std::move(input));
 }
 

@@ -1,5 +1,5 @@
 #include "functions/registry.h"
-#include "planner/physical/index_matching.h"
+#include "planner/physical/access_path.h"
 #include "planner/physical/row_search.h"
 #include "planner/physical/scan_costs.h"
 #include "types/own/own_types.h"
@@ -56,7 +56,8 @@ class TermMatcher {
             for (const TermOperator& op : (*served)->operators) {
                 if (op.oid != oid || (any && op.side != 0)) continue;
                 const Expr& operand = *call.children[1 - op.side];
-                if (is_column(*call.children[op.side], column) && usable_bound(scan_, operand))
+                if (is_column(*call.children[op.side], column) &&
+                    usable_bound(scan_.columns, operand))
                     return TermCondition{&op, column, operand.clone(), any};
             }
         }
@@ -103,8 +104,7 @@ ExprPtr index_condition(const Expr& condition, const TermCondition& served) {
 
 }  // namespace
 
-std::optional<AccessPath> inverted_path(const LogicalScan& scan,
-                                        const std::vector<ExprPtr>& conditions,
+std::optional<AccessPath> inverted_path(const LogicalScan& scan, const ConditionList& conditions,
                                         const IndexDescriptor& index,
                                         const IndexExpressions* expressions,
                                         const Estimator& estimator) {

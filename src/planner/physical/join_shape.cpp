@@ -35,8 +35,8 @@ EquiCondition equi_condition(const Expr& condition, const std::set<ColumnId>& le
     if (volatility_of(condition) == Volatility::kVolatile) return {};
     Oid type = common_key_type(a.type.oid, b.type.oid);
     if (type == kInvalidOid) return {};
-    if (contains_all(left, a) && contains_all(right, b)) return {&a, &b, type};
-    if (contains_all(left, b) && contains_all(right, a)) return {&b, &a, type};
+    if (contains_all(left, a) && contains_all(right, b)) return {&a, &b, type, &condition};
+    if (contains_all(left, b) && contains_all(right, a)) return {&b, &a, type, &condition};
     return {};
 }
 

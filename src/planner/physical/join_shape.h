@@ -13,6 +13,7 @@ struct EquiCondition {
     const Expr* left = nullptr;  ///< null: the condition is none
     const Expr* right = nullptr;
     Oid type = kInvalidOid;
+    const Expr* condition = nullptr;
 };
 
 EquiCondition equi_condition(const Expr& condition, const std::set<ColumnId>& left,

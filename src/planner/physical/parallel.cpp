@@ -12,7 +12,7 @@ namespace aerolith {
 namespace {
 
 bool can_combine(const PhysicalAggregate& node) {
-    return all_run_anywhere(node.groups) &&
+    return node.presorted.empty() && all_run_anywhere(node.groups) &&
            std::ranges::all_of(node.aggregates, [](const ExprPtr& expr) {
                const auto& call = expr->get<AggregateCall>();
                return call.function->spec->combine && !call.distinct && call.order.empty() &&
@@ -74,7 +74,7 @@ void add_parallelism(PhysicalPtr& node, const ParallelSettings& settings) {
         auto& sort = static_cast<PhysicalSort&>(*node);
         bool free = std::ranges::all_of(
             sort.keys, [](const SortKey& key) { return runs_anywhere(*key.expr); });
-        if (free) {
+        if (free && sort.presorted_keys == 0) {
             const Exchange exchange{node->child(), sort.limit ? 0 : node->rows,
                                     sort.limit ? node->rows : node->child().rows};
             sort.division = divide(*node->children[0], exchange, *node, settings);

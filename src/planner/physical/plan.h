@@ -39,6 +39,9 @@ struct PhysicalSubquery {
     std::vector<Correlation> correlations;
     /// Reads nothing of any outer row: one run serves the statement.
     bool constant = false;
+    /// For an init plan, which is a constant subquery with one result: the correlation parameter
+    /// that keeps the result for the rest of the statement. 0 for other subqueries.
+    std::uint32_t result_parameter = 0;
     /// ANY / ALL: over the outer row's slots, `outer_width` of them, followed by the subquery's.
     ExprPtr comparison;
     std::uint32_t outer_width = 0;
@@ -48,9 +51,16 @@ struct PhysicalSubquery {
     std::vector<ExprPtr> hash_keys;  // over the outer row
 };
 
+/// The estimated cost of planning a simple statement, in microseconds.
+inline constexpr double kPlanningCost = 50;
+
 /// A planned statement, kept by the plan cache.
 struct PhysicalPlan {
     PhysicalPtr root;
+    double cost = 0;  // estimated microseconds of one core
+    /// Whether the true cost can be far higher for some parameter values: a filtered scan is expected
+    /// to stop early, or a costly subquery is not part of `cost`.
+    bool has_risky_estimate = false;
     std::uint32_t correlation_count = 0;  // correlation parameters used anywhere
     bool read_only = true;
     bool in_turn = false;     // rows pass one by one, see needs_row_turns()

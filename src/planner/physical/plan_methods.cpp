@@ -2,19 +2,21 @@
 
 namespace aerolith {
 
+bool PlanMethods::is_enabled(std::string_view setting) const {
+    const Result<std::string> value = eval.setting(setting, true);
+    return !value.ok() || *value != "off";
+}
+
 PlanMethods plan_methods(EvalContext& eval) {
-    auto is_on = [&](std::string_view name) {
-        Result<std::string> value = eval.setting(name, true);
-        return !value.ok() || *value != "off";
-    };
-    return {.seq_scan = is_on("enable_seqscan"),
-            .index_scan = is_on("enable_indexscan"),
-            .bitmap_scan = is_on("enable_bitmapscan"),
-            .index_only_scan = is_on("enable_indexonlyscan"),
-            .hash_join = is_on("enable_hashjoin"),
-            .merge_join = is_on("enable_mergejoin"),
-            .nested_loop = is_on("enable_nestloop"),
-            .eval = eval};
+    PlanMethods methods{.eval = eval};
+    methods.seq_scan = methods.is_enabled("enable_seqscan");
+    methods.index_scan = methods.is_enabled("enable_indexscan");
+    methods.bitmap_scan = methods.is_enabled("enable_bitmapscan");
+    methods.index_only_scan = methods.is_enabled("enable_indexonlyscan");
+    methods.hash_join = methods.is_enabled("enable_hashjoin");
+    methods.merge_join = methods.is_enabled("enable_mergejoin");
+    methods.nested_loop = methods.is_enabled("enable_nestloop");
+    return methods;
 }
 
 }  // namespace aerolith

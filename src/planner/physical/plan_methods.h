@@ -15,6 +15,9 @@ struct PlanMethods {
     bool merge_join = true;
     bool nested_loop = true;
     EvalContext& eval;  ///< for what only a plan over much data asks
+
+    /// Reads a setting such as enable_memoize, which few statements need.
+    bool is_enabled(std::string_view setting) const;
 };
 
 /// What choosing a method that is off adds to a cost.

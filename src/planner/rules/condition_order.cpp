@@ -1,6 +1,6 @@
 #include "planner/rules/condition_order.h"
 
-#include "types/array/array.h"
+#include "planner/logical/comparisons.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -44,13 +44,6 @@ bool reads_columns(const Expr& expr) {
     return !columns.empty();
 }
 
-double length_of(const Expr& array) {
-    constexpr double kUnknownLength = 10;
-    if (array.kind == ExprKind::kArray) return static_cast<double>(array.children.size());
-    if (!array.is_constant() || array.value().is_null()) return kUnknownLength;
-    return static_cast<double>(ArrayView(array.value().as<std::string_view>()).size());
-}
-
 /// Calls and conversions, as PostgreSQL counts them.
 double cost_of(const Expr& condition) {
     constexpr double kSubqueryCost = 1000;
@@ -65,7 +58,7 @@ double cost_of(const Expr& condition) {
                 cost += 2;
                 break;
             case ExprKind::kAnyAll:
-                cost += length_of(*node.children[1]) / 2;
+                cost += estimated_length(*node.children[1]) / 2;
                 break;
             case ExprKind::kArrayCast:
                 cost += 5;
@@ -89,13 +82,15 @@ bool may_fail(const Expr& condition) {
     return fails;
 }
 
+bool is_harmless_node(const Expr& node) {
+    return node_is_total(node) &&
+           (node.kind != ExprKind::kFunction || !node.call().function->routine) &&
+           (node.kind != ExprKind::kAnyAll || !node.get<AnyAllCall>().comparison->routine);
+}
+
 bool is_harmless(const Expr& condition) {
     bool is_total = true;
-    walk(condition, [&](const Expr& node) {
-        is_total = is_total && node_is_total(node) &&
-                   (node.kind != ExprKind::kFunction || !node.call().function->routine) &&
-                   (node.kind != ExprKind::kAnyAll || !node.get<AnyAllCall>().comparison->routine);
-    });
+    walk(condition, [&](const Expr& node) { is_total = is_total && is_harmless_node(node); });
     return is_total && volatility_of(condition) != Volatility::kVolatile;
 }
 

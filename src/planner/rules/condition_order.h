@@ -18,6 +18,8 @@ bool may_fail(const Expr& condition);
 
 /// Whether it may be asked anywhere, and of any row, with nothing but its value to show for it.
 bool is_harmless(const Expr& condition);
+/// The same for the top node of an expression, whatever its children are.
+bool is_harmless_node(const Expr& node);
 
 /// The conditions that each arm of an OR is the AND of; of another condition there is one arm.
 std::vector<std::vector<ExprPtr>> split_disjunction(const Expr& condition);

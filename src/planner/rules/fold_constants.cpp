@@ -1,5 +1,7 @@
+#include "planner/logical/make.h"
 #include "planner/rules/rule.h"
 #include "types/array/array.h"
+#include "types/own/own_types.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -83,11 +85,71 @@ void fold_logic(ExprPtr& expr) {
         expr->children = std::move(kept);
 }
 
+/// x = true is x, and x = false is NOT x, so that conditions and index predicates have one form.
+void fold_boolean_equality(ExprPtr& expr) {
+    constexpr Oid kBoolEqual = 91, kBoolNotEqual = 85;
+    const OperatorSpec* op = expr->kind == ExprKind::kFunction ? expr->call().op : nullptr;
+    if (!op || (op->oid != kBoolEqual && op->oid != kBoolNotEqual)) return;
+    const std::size_t side = expr->children[1]->is_constant();
+    const Expr& constant = *expr->children[side];
+    if (!constant.is_constant() || constant.is_null_constant()) return;
+    const bool keeps_value = constant.value().as<bool>() == (op->oid == kBoolEqual);
+    ExprPtr other = std::move(expr->children[1 - side]);
+    expr = keeps_value ? std::move(other)
+                       : make_expr(ExprKind::kNot, expr->type, expr_list(std::move(other)));
+}
+
+void fold_null_test(ExprPtr& expr) {
+    const Expr& tested = *expr->children.front();
+    // For a composite value the test looks at the fields.
+    const char kind = type_info(base_type(tested.type).oid).kind;
+    if (tested.is_constant() && (tested.is_null_constant() || (kind != 'c' && kind != 'p')))
+        expr = make_constant(
+            Value::boolean(tested.is_null_constant() == (expr->kind == ExprKind::kIsNull)),
+            expr->location);
+}
+
+/// Removes the leading NULL constants, and everything after a constant that is then first.
+void fold_coalesce(ExprPtr& expr) {
+    std::vector<ExprPtr>& values = expr->children;
+    while (values.size() > 1 && values.front()->is_null_constant()) values.erase(values.begin());
+    if ((values.size() == 1 || values.front()->is_constant()) && values.front()->type == expr->type)
+        expr = ExprPtr(std::move(values.front()));
+}
+
+/// Removes the leading branches whose condition is a constant.
+void fold_case(ExprPtr& expr) {
+    std::vector<ExprPtr>& parts = expr->children;
+    std::size_t first = 0;
+    while (first + 1 < parts.size() && parts[first]->is_constant()) {
+        if (!parts[first]->is_null_constant() && parts[first]->value().as<bool>()) break;
+        first += 2;
+    }
+    const std::size_t chosen = first + 1 == parts.size() ? first : first + 1;
+    if (chosen < parts.size() && (chosen == first || parts[first]->is_constant()) &&
+        parts[chosen]->type == expr->type)
+        expr = ExprPtr(std::move(parts[chosen]));
+}
+
 void fold(ExprPtr& expr, EvalContext& eval) {
     switch (expr->kind) {
         case ExprKind::kFunction:
             if (expr->call().op) std::ranges::for_each(expr->children, fold_array);
             fold_call(expr, eval);
+            fold_boolean_equality(expr);
+            break;
+        case ExprKind::kAnyAll:
+            fold_array(expr->children[1]);
+            break;
+        case ExprKind::kIsNull:
+        case ExprKind::kIsNotNull:
+            fold_null_test(expr);
+            break;
+        case ExprKind::kCoalesce:
+            fold_coalesce(expr);
+            break;
+        case ExprKind::kCase:
+            fold_case(expr);
             break;
         case ExprKind::kAnd:
         case ExprKind::kOr:
@@ -125,6 +187,15 @@ void fold_conditions(std::vector<ExprPtr>& conditions) {
     conditions.push_back(std::move(kept));
 }
 
+/// Folding can turn a condition into an AND, or into true: WHERE NULL IS NULL OR a = 1
+void flatten_conditions(std::vector<ExprPtr>& conditions) {
+    for (ExprPtr& condition : std::exchange(conditions, {}))
+        if (!condition->is_constant() || condition->is_null_constant() ||
+            !condition->value().as<bool>())
+            split_conjunction(std::move(condition), conditions);
+    fold_conditions(conditions);
+}
+
 /// The equalities below IS DISTINCT FROM and NULLIF stay: their node looks at the two arguments
 /// itself.
 std::vector<const Expr*> fixed_nodes(const Expr& expr) {
@@ -148,8 +219,8 @@ void fold_tree(LogicalOp& op, EvalContext& eval) {
     for_each_expr(op, [&](ExprPtr& expr) { fold_expression(expr, eval); });
     if (op.kind == LogicalKind::kScan) fold_indexes(static_cast<LogicalScan&>(op), eval);
     if (op.kind == LogicalKind::kFilter)
-        fold_conditions(static_cast<LogicalFilter&>(op).conditions);
-    if (op.kind == LogicalKind::kJoin) fold_conditions(static_cast<LogicalJoin&>(op).conditions);
+        flatten_conditions(static_cast<LogicalFilter&>(op).conditions);
+    if (op.kind == LogicalKind::kJoin) flatten_conditions(static_cast<LogicalJoin&>(op).conditions);
     for (LogicalPtr& child : op.children) fold_tree(*child, eval);
 }
 

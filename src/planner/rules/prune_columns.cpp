@@ -1,9 +1,11 @@
+#include "planner/logical/comparisons.h"
+#include "planner/physical/key_bounds.h"
 #include "planner/rules/rule.h"
 
 /// Columns nobody reads are not fetched or computed. Volatile select-list items stay:
 ///   SELECT a FROM (SELECT a, nextval('s') FROM t) x
 /// must advance the sequence, as PostgreSQL does for a subquery it cannot flatten.
-/// Nor are the parts of large documents that nobody looks at.
+/// Nor are the unread parts of large documents, or a table that a LEFT JOIN adds by its unique key.
 namespace aerolith {
 namespace {
 
@@ -46,7 +48,7 @@ void prune_scan(LogicalScan& scan, const Needed& needed) {
             scan.parts[column.id] = needed.parts.at(column.id);
 }
 
-void prune(LogicalOp& op, Needed needed);
+void prune(LogicalPtr& plan, Needed needed);
 
 void prune_project(LogicalProject& project, Needed& needed) {
     std::erase_if(project.items, [&](const ProjectItem& item) {
@@ -74,7 +76,29 @@ void need_mark(const RowMark& mark, Needed& needed) {
     for (const ScanColumn& column : mark.columns) needed.insert(column.id);
 }
 
-void prune(LogicalOp& op, Needed needed) {
+/// Returns whether the join is a LEFT JOIN that finds at most one row, of which nothing is read.
+bool is_useless_join(const LogicalOp& op, const Needed& needed) {
+    if (op.kind != LogicalKind::kJoin) return false;
+    const auto& join = static_cast<const LogicalJoin&>(op);
+    const LogicalOp& right = join.child(1);
+    const LogicalOp& source = right.kind == LogicalKind::kFilter ? right.child() : right;
+    if (join.join != JoinKind::kLeft || join.lateral || source.kind != LogicalKind::kScan)
+        return false;
+    const auto& scan = static_cast<const LogicalScan&>(source);
+    const ConditionList conditions = condition_list(join.conditions);
+    std::set<std::int16_t> fixed;
+    for (const ScanColumn& column : scan.columns)
+        if (needed.contains(column.id)) return false;
+    for (const ScanColumn& column : scan.columns)
+        for (const KeyBound& bound :
+             key_bounds(scan.columns, conditions, {column.number, column.type}))
+            if (bound.kind == KeyBound::Kind::kEqual) fixed.insert(column.number);
+    return includes_unique_key(*scan.table, fixed);
+}
+
+void prune(LogicalPtr& plan, Needed needed) {
+    while (is_useless_join(*plan, needed)) plan = LogicalPtr(std::move(plan->children[0]));
+    LogicalOp& op = *plan;
     switch (op.kind) {
         case LogicalKind::kScan:
             return prune_scan(static_cast<LogicalScan&>(op), needed);
@@ -84,7 +108,7 @@ void prune(LogicalOp& op, Needed needed) {
             return;
         case LogicalKind::kProject:
             prune_project(static_cast<LogicalProject&>(op), needed);
-            for (LogicalPtr& child : op.children) prune(*child, needed);
+            for (LogicalPtr& child : op.children) prune(child, needed);
             return;
         case LogicalKind::kAggregate:
             std::erase_if(
@@ -99,7 +123,7 @@ void prune(LogicalOp& op, Needed needed) {
                 Needed of_arm = set.is_append() ? Needed() : Needed::all_of(set.inputs[i]);
                 for (std::size_t at = 0; set.is_append() && at < set.columns.size(); ++at)
                     of_arm.pass_on(set.inputs[i][at], needed, set.columns[at].id);
-                prune(*op.children[i], std::move(of_arm));
+                prune(op.children[i], std::move(of_arm));
             }
             return;
         }
@@ -111,13 +135,13 @@ void prune(LogicalOp& op, Needed needed) {
         case LogicalKind::kRecursive: {
             auto& recursive = static_cast<LogicalRecursive&>(op);
             for (std::size_t i = 0; i < 2; ++i)
-                prune(*op.children[i], Needed::all_of(recursive.inputs[i]));
+                prune(op.children[i], Needed::all_of(recursive.inputs[i]));
             return;
         }
         case LogicalKind::kCte: {
             const auto& cte = static_cast<const LogicalCte&>(op);
-            prune(*op.children[0], Needed::all_of(cte.columns));
-            prune(*op.children[1], std::move(needed));
+            prune(op.children[0], Needed::all_of(cte.columns));
+            prune(op.children[1], std::move(needed));
             return;
         }
         case LogicalKind::kLockRows:
@@ -146,13 +170,13 @@ void prune(LogicalOp& op, Needed needed) {
         std::set<ColumnId>& ids = static_cast<LogicalJoin&>(op).needed.emplace(needed.whole);
         for (const auto& [id, paths] : needed.parts) ids.insert(id);
     }
-    for (LogicalPtr& child : op.children) prune(*child, needed);
+    for (LogicalPtr& child : op.children) prune(child, needed);
 }
 
 }  // namespace
 
 void prune_columns(LogicalPtr& root, RuleContext&) {
-    prune(*root, Needed::all_of(output_columns(*root)));
+    prune(root, Needed::all_of(output_columns(*root)));
 }
 
 }  // namespace aerolith

@@ -1,10 +1,11 @@
+#include "planner/logical/comparisons.h"
 #include "planner/rules/condition_order.h"
 #include "planner/rules/rule.h"
 
 /// Conditions move down to where their columns come from. Not past LIMIT, which chose its rows
 /// before the filter:
 ///   SELECT * FROM (SELECT * FROM t ORDER BY a LIMIT 1) s WHERE a > 5
-/// nor past DISTINCT ON, nor into the inner side of an outer join from above, nor when they or the
+/// nor past a window or DISTINCT ON except on their keys, nor into the inner side of an outer join from above, nor when they or the
 /// columns they read are volatile:
 ///   SELECT * FROM (SELECT random() r, count(*) FROM t GROUP BY 1) s WHERE r > 0.5
 /// One that may fail stays above what a subquery leaves out (condition_order.h).
@@ -169,14 +170,36 @@ void push_free(LogicalPtr& op, Conditions conditions, int level) {
     place_filter(op, std::move(above));
 }
 
-/// Each arm of UNION ALL gets the conditions over its own columns.
+/// Past an operator that treats each group of `keys` separately: the conditions on those keys keep
+/// or drop whole groups.
+void push_into_groups(LogicalPtr& op, const std::vector<ExprPtr>& keys, Conditions conditions,
+                      int level) {
+    std::set<ColumnId> others = columns_of(*op);
+    for (const ExprPtr& key : keys)
+        if (key->kind == ExprKind::kColumn && has_one_form(key->type)) others.erase(key->column());
+    Conditions below, above;
+    for (PushedCondition& condition : conditions) {
+        const Expr& expr = *condition.expr;
+        const bool moves = is_free(expr) && !may_fail(expr) && !reads_any(expr, others);
+        (moves ? below : above).push_back(std::move(condition));
+    }
+    push(op->children.front(), std::move(below), level);
+    place_filter(op, std::move(above));
+}
+
+/// Each arm of a set operation gets the conditions over its own columns.
 void push_into_arms(LogicalPtr& op, Conditions conditions, int level) {
     const auto& append = static_cast<const LogicalSetOperation&>(*op);
     const bool all_are_free = std::ranges::all_of(
         conditions, [](const PushedCondition& condition) { return is_free(*condition.expr); });
+    std::set<ColumnId> ambiguous;
+    for (const OutputColumn& column : append.columns)
+        if (!append.is_append() && !has_one_form(column.type)) ambiguous.insert(column.id);
     Conditions below, above;
     for (PushedCondition& condition : conditions) {
-        const bool moves = all_are_free || (is_free(*condition.expr) && !may_fail(*condition.expr));
+        const Expr& expr = *condition.expr;
+        const bool moves = (append.is_append() && all_are_free) ||
+                           (is_free(expr) && !may_fail(expr) && !reads_any(expr, ambiguous));
         (moves ? below : above).push_back(std::move(condition));
     }
     for (std::size_t arm = 0; arm < op->children.size(); ++arm) {
@@ -217,11 +240,14 @@ void push(LogicalPtr& op, Conditions conditions, int level) {
             return push_free(op, std::move(conditions), level);
         case LogicalKind::kSort:
             return push(op->children.front(), std::move(conditions), level);
+        case LogicalKind::kWindow:
+            return push_into_groups(op, static_cast<LogicalWindow&>(*op).window.partition,
+                                    std::move(conditions), level);
         case LogicalKind::kDistinct:
-            if (static_cast<LogicalDistinct&>(*op).first_of_sorted) break;
+            if (const auto& distinct = static_cast<LogicalDistinct&>(*op); distinct.first_of_sorted)
+                return push_into_groups(op, distinct.keys, std::move(conditions), level);
             return push_free(op, std::move(conditions), level);
         case LogicalKind::kSetOperation:
-            if (!static_cast<LogicalSetOperation&>(*op).is_append()) break;
             return push_into_arms(op, std::move(conditions), level);
         case LogicalKind::kCte:
             push(op->children[0], {}, level);

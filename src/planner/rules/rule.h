@@ -13,7 +13,7 @@ struct RuleContext {
     EvalContext& eval;
     std::uint32_t disabled = 0;  // by position in all_rules
     /// It knows the WITH queries around the plan at hand.
-    Estimator outer = {};
+    Estimator outer{eval};
     /// Of the columns and WITH queries that rules make: beyond all that a binder does.
     std::uint32_t next_id = 1u << 30;
 

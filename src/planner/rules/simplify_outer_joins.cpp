@@ -1,3 +1,4 @@
+#include "planner/logical/comparisons.h"
 #include "planner/rules/rule.h"
 
 /// A condition that no row without a partner meets turns an outer join into an inner one. It has to
@@ -12,7 +13,9 @@ using Columns = std::set<ColumnId>;
 /// Whether a comparison with the elements of the array gives NULL for a NULL scalar, however many
 /// there are: `NULL > ALL ('{}')` is true.
 bool has_elements(const Expr& array) {
-    return array.kind == ExprKind::kArray && !array.children.empty();
+    const std::optional<std::vector<Value>> constants = constant_elements(array);
+    return constants ? !constants->empty()
+                     : array.kind == ExprKind::kArray && !array.children.empty();
 }
 
 /// Whether the expression is NULL when all of `missing` are.

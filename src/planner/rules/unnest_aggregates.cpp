@@ -1,5 +1,5 @@
 #include "planner/logical/make.h"
-#include "planner/physical/builder.h"
+#include "planner/physical/path_search.h"
 #include "planner/rules/condition_order.h"
 #include "planner/rules/grouped_subquery.h"
 #include "planner/rules/keyed_subquery.h"
@@ -34,6 +34,13 @@ bool has_joinable_subquery(const Expr& expr) {
                       node.get<SubqueryCall>().kind != SubqueryKind::kArray);
     });
     return has;
+}
+
+bool has_correlation(const LogicalOp& op) {
+    bool has = op.kind == LogicalKind::kJoin && static_cast<const LogicalJoin&>(op).lateral;
+    for_each_expr(op, [&](const Expr& expr) { has = has || has_joinable_subquery(expr); });
+    return has || std::ranges::any_of(
+                      op.children, [](const LogicalPtr& child) { return has_correlation(*child); });
 }
 
 bool reads_tables(const LogicalOp& op) {
@@ -115,7 +122,8 @@ class AggregateUnnester {
         if (op->kind == LogicalKind::kCte)
             context_.outer.learn_definition(static_cast<LogicalCte&>(*op));
         const bool reads_all =
-            op->kind == LogicalKind::kSort || op->kind == LogicalKind::kAggregate;
+            (op->kind == LogicalKind::kSort || op->kind == LogicalKind::kAggregate) &&
+            (wants_all || !has_correlation(*op) || !can_stream(*op));
         for (LogicalPtr& child : op->children)
             unnest(child, reads_all || (wants_all && op->kind != LogicalKind::kLimit));
         if (op->kind == LogicalKind::kJoin && wants_all) unnest_lateral(op);
@@ -278,11 +286,22 @@ class AggregateUnnester {
         }
     }
 
+    /// Returns whether an index lets the operator return its first rows before it has read all.
+    bool can_stream(const LogicalOp& op) const {
+        constexpr double kFirstRows = 0.01;
+        const Estimator estimator = context_.estimator_for(op);
+        const PlanMethods methods = plan_methods(context_.eval);
+        PathSearch search(estimator, methods);
+        const PathSet& paths = search.paths(op, {.stops_early = true});
+        return paths.cheapest(kFirstRows)->cost_at(kFirstRows) < paths.cheapest()->total_cost / 2;
+    }
+
     double rows_of(const LogicalOp& op) const { return context_.estimator_for(op).rows(op); }
 
     double cost_of(const LogicalOp& op) const {
         const Estimator estimator = context_.estimator_for(op);
-        return PhysicalBuilder(estimator, plan_methods(context_.eval)).build_plan(op).root->cost;
+        const PlanMethods methods = plan_methods(context_.eval);
+        return PathSearch(estimator, methods).cheapest(op).total_cost;
     }
 
     const LogicalPtr& root_;

@@ -66,7 +66,8 @@ Result<std::uint64_t> run_embedded(Prepared& prepared, const std::vector<Value>&
     const std::optional<Snapshot>& callers = backend.frame().snapshot;
     if (reads_as_caller && callers)
         TRY(check_snapshot_access(prepared.accesses, callers->timestamp, backend));
-    ExecContext* context = reads_as_caller && callers ? &run.open_at(*callers) : TRY(run.open({}));
+    ExecContext* context = reads_as_caller && callers ? &run.open_at(*callers, variables)
+                                                      : TRY(run.open_with_variables(variables));
     context->variables = &variables;
     if (rows) context->ctes = *rows;
     CountingTarget counted(target);

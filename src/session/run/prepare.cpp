@@ -7,6 +7,7 @@
 #include "parser/ast/cursor.h"
 #include "parser/ast/explain.h"
 #include "planner/bind/stored/stored_trees.h"
+#include "planner/custom_plans.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
@@ -138,6 +139,9 @@ Status plan_prepared(Prepared& prepared, Backend& backend) {
     prepared.routines = std::move(bound.routines);
     prepared.as_of = std::shared_ptr<const Expr>(std::move(bound.as_of));
     Status allowed = check_privileges(prepared.accesses, prepared.objects, backend);
+    const bool has_parameters =
+        !prepared.parameters.empty() || prepared.variables || prepared.stored;
+    prepared.custom_plans = allowed.ok() && has_parameters ? CustomPlans::make(bound) : nullptr;
     // Planning evaluates immutable functions, so a statement that is denied is not planned.
     prepared.plan = allowed.ok() ? plan_statement(bound, backend.eval())
                                  : plan_query(std::make_unique<LogicalEmpty>(), {}, backend.eval());

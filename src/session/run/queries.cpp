@@ -35,7 +35,7 @@ class ClientTarget final : public RowSink {
 Status run_explained(StatementRun& run, ExecContext& context, const Prepared& prepared,
                      PushTarget& target, Backend& backend) {
     const std::int64_t least_millis = backend.settings().hot().logged_plan_ms;
-    const PhysicalPlanPtr plan = prepared.plan;
+    const PhysicalPlanPtr plan = run.plan();
     PlanStatistics statistics;
     const ScopedValue measured(
         context.statistics,

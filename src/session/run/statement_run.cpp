@@ -4,6 +4,7 @@
 #include "executor/expression/evaluator.h"
 #include "executor/statements/check_access.h"
 #include "executor/statements/inner_query.h"
+#include "planner/custom_plans.h"
 #include "runtime/fiber.h"
 #include "session/backend/backend.h"
 #include "session/run/plan_instance.h"
@@ -134,7 +135,7 @@ Result<Timestamp> StatementRun::choose_moment(const std::vector<Value>& paramete
     return moment;
 }
 
-Result<ExecContext*> StatementRun::open(std::vector<Value> parameters) {
+Result<Snapshot> StatementRun::prepare_snapshot(const std::vector<Value>& parameters) {
     SessionCatalog& catalog = backend_->catalog_state();
     Snapshot snapshot = follower_snapshot_ ? *follower_snapshot_ : TRY(take_snapshot());
     // The snapshot may have waited for changes of the catalog: system tables show them, and a REVOKE
@@ -150,8 +151,17 @@ Result<ExecContext*> StatementRun::open(std::vector<Value> parameters) {
         (backend_->transaction().fixed_snapshot() && prepared_->plan->read_only))
         TRY(plan_for_past(*prepared_, snapshot.timestamp, *backend_));
     TRY(check_readable(prepared_->tables));
-    open_at(snapshot).parameters = std::move(parameters);
-    return &instance_->context();
+    return snapshot;
+}
+
+Result<ExecContext*> StatementRun::open(std::vector<Value> parameters) {
+    ExecContext& context = open_at(TRY(prepare_snapshot(parameters)), parameters);
+    context.parameters = std::move(parameters);
+    return &context;
+}
+
+Result<ExecContext*> StatementRun::open_with_variables(const std::vector<Value>& variables) {
+    return &open_at(TRY(prepare_snapshot({})), variables);
 }
 
 Status StatementRun::run_within(const ExecContext& outer, PushTarget& target) {
@@ -166,14 +176,21 @@ Status StatementRun::run_within(const ExecContext& outer, PushTarget& target) {
     return run(target);
 }
 
-ExecContext& StatementRun::open_at(const Snapshot& snapshot) {
-    // What runs within may plan the same statement anew.
-    if (prepared_) plan_ = prepared_->plan;
+void StatementRun::choose_plan(std::span<const Value> values) {
+    // A statement that runs within this one may replace the plan of `prepared_`.
+    plan_ = prepared_->plan;
+    if (prepared_->custom_plans)
+        plan_ = prepared_->custom_plans->choose(plan_, values, backend_->eval());
+    ++(plan_ == prepared_->plan ? prepared_->generic_runs : prepared_->custom_runs);
+}
+
+ExecContext& StatementRun::open_at(const Snapshot& snapshot, std::span<const Value> values) {
+    if (prepared_) choose_plan(values);
     if (prepared_ && prepared_->instance && prepared_->instance->is_free_for(plan_)) {
         instance_ = prepared_->instance;
     } else {
         instance_ = std::make_shared<PlanInstance>(plan_);
-        if (prepared_) prepared_->instance = instance_;
+        if (prepared_ && plan_ == prepared_->plan) prepared_->instance = instance_;
     }
     ExecContext& context = instance_->open(backend_->exec_context(snapshot));
     context.correlations.resize(plan_->correlation_count);

@@ -31,8 +31,14 @@ class StatementRun {
 
     /// Takes the statement's snapshot. The context lives as long as the run.
     Result<ExecContext*> open(std::vector<Value> parameters);
-    /// With that of another statement.
-    ExecContext& open_at(const Snapshot& snapshot);
+    /// The same for a statement of a function, whose `variables` outlive the run.
+    Result<ExecContext*> open_with_variables(const std::vector<Value>& variables);
+    /// With the snapshot of another statement. `values` only choose the plan.
+    ExecContext& open_at(const Snapshot& snapshot, std::span<const Value> values = {});
+    /// Chooses the generic plan or a custom one for the values. Opening the run calls it.
+    void choose_plan(std::span<const Value> values);
+    /// REQUIRES: the plan has been chosen.
+    const PhysicalPlanPtr& plan() const { return plan_; }
     /// Lets threads, and other nodes, help. Not for a cursor: while it waits, its transaction may write.
     void allow_workers();
 
@@ -49,6 +55,8 @@ class StatementRun {
     /// It asks no other node: neither for its snapshot nor for table locks.
     bool reads_from_follower() const;
     Result<Snapshot> take_snapshot();
+    /// Returns the snapshot to read, and plans the statement for it if it is in the past.
+    Result<Snapshot> prepare_snapshot(const std::vector<Value>& parameters);
     /// Evaluates AS OF SYSTEM TIME. Fails with 42501 unless the current role may read the history.
     Result<Timestamp> choose_moment(const std::vector<Value>& parameters);
 

@@ -92,7 +92,7 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
     PreparedPtr prepared;
     if (const auto* execute = statement.statement->try_as<ast::ExecuteStatement>()) {
         prepared = TRY(session.prepared_statements().find(execute->name));
-        if (request.analyze) parameters = TRY(arguments_of(*execute, *prepared, session));
+        parameters = TRY(arguments_of(*execute, *prepared, session));
         from = {};  // it knows no variables of a function
     } else {
         RawStatement raw;
@@ -108,7 +108,8 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
     PlanStatistics statistics;
     std::int64_t started = system_clock().monotonic_nanos();
     if (request.analyze) {
-        ExecContext* context = TRY(run.open(std::move(parameters)));
+        ExecContext* context = TRY(from.values ? run.open_with_variables(*from.values)
+                                               : run.open(std::move(parameters)));
         context->statistics = &statistics;
         context->variables = from.values;
         // What it calls does not see them.
@@ -119,6 +120,8 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
         if (request.buffers) io.emplace();
         TRY(run.run(nowhere));
         if (io) request.output.buffers = buffers_of(io->counts);
+    } else {
+        run.choose_plan(from.values ? *from.values : parameters);
     }
     std::int64_t ended = system_clock().monotonic_nanos();
     if (request.summary.value_or(request.analyze)) {
@@ -126,7 +129,7 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
         if (request.analyze) request.output.execution_time = milliseconds(ended - started);
     }
     const std::vector<std::string> lines = format_plan(
-        measured_plan(*prepared->plan, request.verbose, request.analyze ? &statistics : nullptr),
+        measured_plan(*run.plan(), request.verbose, request.analyze ? &statistics : nullptr),
         request.output);
     Session::StatementDescription description;
     describe_session_statement(syntax, session, description);

@@ -22,7 +22,9 @@ Status produce_pg_prepared_statements(SystemViewContext& context, const VirtualT
             .set("statement", shown_text(*statement))
             .set("prepare_time", statement->prepare_time);
         row.set("parameter_types", array_text(types)).set("from_sql", statement->from_sql);
-        TRY(row.set("generic_plans", 0).set("custom_plans", 0).emit());
+        TRY(row.set("generic_plans", statement->generic_runs)
+                .set("custom_plans", statement->custom_runs)
+                .emit());
     }
     return {};
 }

@@ -3,6 +3,7 @@
 #include "common/long_value.h"
 
 #include "common/bytes.h"
+#include "types/array/array_in_place.h"
 #include "types/type_parts.h"
 
 namespace aerolith {
@@ -24,6 +25,21 @@ std::vector<std::size_t> strides(const std::vector<ArrayDimension>& dimensions) 
     for (std::size_t at = dimensions.size(); at-- > 1;)
         steps[at - 1] = steps[at] * static_cast<std::size_t>(dimensions[at].size);
     return steps;
+}
+
+/// Returns the offset of an element in `bytes`, if all elements have a fixed size and none is NULL.
+std::optional<std::size_t> fixed_offset(const ArrayView& array, std::string_view bytes,
+                                        std::size_t position) {
+    const Physical physical = array.element_info().physical;
+    const std::size_t first = kHeaderSize + array.dimension_count() * 8;
+    const std::size_t stride = 4 + dispatch_physical(physical, []<class T>() { return sizeof(T); });
+    if (physical == Physical::kBytes || bytes.size() != first + array.size() * stride)
+        return std::nullopt;
+    return first + position * stride;
+}
+
+void overwrite(Value& v, std::size_t at, std::string_view s) {
+    s.copy(const_cast<char*>(v.as<std::string_view>().data()) + at, s.size());
 }
 
 }  // namespace
@@ -135,6 +151,13 @@ Value array_element(std::string_view bytes, const std::vector<std::int32_t>& sub
         if (offset < 0 || offset >= dimensions[at].size) return Value::null(type);
         place += static_cast<std::size_t>(offset) * steps[at];
     }
+    if (const std::optional<std::size_t> offset = fixed_offset(array, bytes, place))
+        return dispatch_physical(array.element_info().physical, [&]<class T>() {
+            if constexpr (std::is_same_v<T, std::string_view>)
+                return Value::null(type);
+            else
+                return Value::of(type, load_little<T>(bytes.data() + *offset + 4));
+        });
     ArrayView::Cursor cursor = array.elements();
     do cursor.next();
     while (place--);
@@ -230,6 +253,32 @@ Status array_assign(std::string_view bytes, const std::vector<std::int32_t>& sub
     dimensions[0].lower -= static_cast<std::int32_t>(added_before);
     builder.finish(dimensions, out);
     return {};
+}
+
+bool array_assign_in_place(Value& target, std::int32_t subscript, const Value& value) {
+    if (target.is_null()) return false;
+    const auto bytes = target.as<std::string_view>();
+    const ArrayView array(bytes);
+    if (array.dimension_count() != 1 || value.is_null()) return false;
+    const ArrayDimension dimension = array.dimension(0);
+    const std::int64_t position = std::int64_t{subscript} - dimension.lower;
+    if (position < 0 || position > dimension.size || subscript == INT32_MAX) return false;
+    ArrayBuilder builder(array.element_type());
+    builder.add_value(value);
+    std::string single;
+    builder.finish({}, single);
+    const std::string_view element = std::string_view(single).substr(kHeaderSize);
+    if (position < dimension.size) {
+        const auto offset = fixed_offset(array, bytes, static_cast<std::size_t>(position));
+        if (offset) overwrite(target, *offset, element);
+        return offset.has_value();
+    }
+    if (bytes.size() + element.size() > kMaxArrayBytes) return false;
+    target.append(element);
+    std::string size;
+    append_little(size, dimension.size + 1);
+    overwrite(target, kHeaderSize, size);
+    return true;
 }
 
 int compare_arrays(std::string_view left_bytes, std::string_view right_bytes) {

@@ -2,6 +2,7 @@
 #include "executor/spill/row_spool.h"
 #include "session/routines/plpgsql/program.h"
 #include "types/array/array.h"
+#include "types/array/array_in_place.h"
 #include "types/array/stacked_arrays.h"
 #include "types/record/record.h"
 #include "types/text/collation.h"
@@ -165,6 +166,8 @@ Status Place::assign(Activation& function, Value value) const {
         places.push_back(at.as<std::int32_t>());
     }
     value = TRY(function.sql.convert(std::move(value), {element, type.typmod}));
+    if (places.size() == 1 && array_assign_in_place(function.values[slot], places[0], value))
+        return {};
     std::string array, changed;
     if (function.values[slot].is_null())
         ArrayBuilder(element).finish(array);

@@ -1,5 +1,7 @@
 #include "parser/parser.h"
 #include "session/routines/plpgsql/program.h"
+#include "types/array/array.h"
+#include "types/array/array_in_place.h"
 #include "types/type_info.h"
 
 namespace aerolith::plpgsql {
@@ -17,6 +19,23 @@ std::vector<std::string_view> split_statements(std::string_view text) {
         statements.push_back(
             text.substr(static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length)));
     return statements;
+}
+
+/// Returns nullopt unless the value, which is not NULL, is a one-dimensional array that can grow.
+std::optional<std::int32_t> subscript_after_last(const Value& value) {
+    if (!type_info(value.type().oid).is_array()) return std::nullopt;
+    const ArrayView array(value.as<std::string_view>());
+    if (array.dimension_count() != 1) return std::nullopt;
+    const std::int64_t next = std::int64_t{array.dimension(0).lower} + array.dimension(0).size;
+    return next < INT32_MAX ? std::optional(static_cast<std::int32_t>(next)) : std::nullopt;
+}
+
+Status assign_element(Value& array, std::int32_t subscript, const Value& element) {
+    if (array_assign_in_place(array, subscript, element)) return {};
+    std::string changed;
+    TRY(array_assign(array.as<std::string_view>(), {subscript}, element, changed));
+    array = Value::of<std::string_view>(array.type(), changed);
+    return {};
 }
 
 }  // namespace
@@ -138,9 +157,10 @@ Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
     if (std::shared_ptr<const Expr> expr = FunctionSql::lone_expression(*prepared_)) {
         code_ = ScalarCode::compile(*expr);
         if (code_ && !code_->calls_routines()) plain_in_ = prepared_->catalog_number;
-        constexpr Oid kTextConcatenation = 1258;
+        constexpr Oid kTextConcatenation = 1258, kArrayAppend = 378;
         if (expr->kind == ExprKind::kFunction &&
-            expr->call().function->spec->oid == kTextConcatenation &&
+            (expr->call().function->spec->oid == kTextConcatenation ||
+             expr->call().function->spec->oid == kArrayAppend) &&
             expr->children[0]->kind == ExprKind::kParameter) {
             appends_to_ = expr->children[0]->get<ParameterRef>().index;
             appended_ = std::make_shared<ReadyExpression>(
@@ -185,14 +205,18 @@ Result<Value> EmbeddedSql::evaluate(Activation& function) {
 Result<bool> EmbeddedSql::append(Activation& function) {
     constexpr std::size_t kLongest = 256u << 20;  // beyond it || itself says when it is too long
     const std::uint32_t slot = *appends_to_;
-    const Value& text = function.values[slot];
-    if (text.is_null() || text.type().oid != type_oid::kText || !fits(function) ||
-        !function.sql.is_current(*prepared_) || text.as<std::string_view>().size() > kLongest)
+    const Value& target = function.values[slot];
+    if (target.is_null() || !fits(function) || !function.sql.is_current(*prepared_) ||
+        target.as<std::string_view>().size() > kLongest)
         return false;
+    const std::optional<std::int32_t> subscript = subscript_after_last(target);
+    if (!subscript && target.type().oid != type_oid::kText) return false;
     const std::shared_ptr<ReadyExpression> appended = appended_;
     const Value more =
         TRY(appended->evaluate(function.sql, function.values, function.reads_as_caller));
-    if (more.is_null())
+    if (subscript)
+        TRY(assign_element(function.values[slot], *subscript, more));
+    else if (more.is_null())
         function.values[slot] = Value::null({type_oid::kText});
     else
         function.values[slot].append(more.as<std::string_view>());

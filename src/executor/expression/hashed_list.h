@@ -1,0 +1,33 @@
+#pragma once
+
+#include "executor/operators/key_table.h"
+#include "executor/spill/key_batch.h"
+
+namespace aerolith {
+
+/// Evaluates `x = ANY (array)` and `x <> ALL (array)` with a hash table of the elements.
+class HashedList {
+  public:
+    /// Returns null unless the kAnyAll expression is one of the two, with a built-in equality.
+    static std::unique_ptr<HashedList> make(const Expr& any_all);
+    HashedList(Oid key_type, bool is_negated);
+
+    /// Writes the result for the first `count` values to `out`. Returns false, with nothing written,
+    /// as long as comparing with each element costs less than hashing the array.
+    Result<bool> evaluate(const Vector& values, std::size_t count, const Vector& array, Vector& out,
+                          EvalContext& eval);
+
+  private:
+    Status build(EvalContext& eval);
+
+    const KeyEncoder encoder_;
+    const bool is_negated_;
+    /// The array of the last call, the values that were compared with it, and its elements.
+    Vector array_;
+    std::size_t compared_ = 0;
+    std::unique_ptr<KeyTable> elements_;
+    bool has_null_ = false;
+    KeyBatch keys_;
+};
+
+}  // namespace aerolith

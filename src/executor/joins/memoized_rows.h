@@ -1,0 +1,31 @@
+#pragma once
+
+#include <unordered_map>
+
+#include "executor/operators/operator.h"
+#include "executor/spill/memory_budget.h"
+
+namespace aerolith {
+
+/// Caches the rows of the inner side of a nested loop by the values of its parameters. When the
+/// cache exceeds the memory of one hash table, it is emptied.
+class MemoizedRows {
+  public:
+    /// `inner` must return the same rows whenever its parameters are the same.
+    MemoizedRows(Operator& inner, const ExecContext& context)
+        : inner_(inner), budget_(context.hash_mem_bytes) {}
+
+    /// Pushes the rows for the parameters in row `row` of `parameters`, which the caller has also
+    /// assigned to the correlation parameters.
+    Status run(const std::vector<Vector>& parameters, std::size_t row, PushTarget& target);
+
+  private:
+    struct Recorder;
+
+    Operator& inner_;
+    MemoryBudget budget_;
+    std::unordered_map<std::string, std::vector<Chunk>> results_;
+    std::size_t bytes_ = 0;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,52 @@
+#pragma once
+
+#include <map>
+#include <mutex>
+
+#include "catalog/virtual_table.h"
+#include "executor/operators/key_table.h"
+#include "executor/operators/row_store.h"
+
+namespace aerolith {
+
+/// All rows of a system table at one time, with hash indexes that are built on first use.
+/// Thread-safe: the rows are immutable.
+class SystemRows {
+  public:
+    /// The rows with the same values in some columns.
+    class Index {
+      public:
+        Index(const RowStore& rows, const std::vector<std::int16_t>& columns);
+
+        /// Appends the numbers of the rows that equal row `row` of `values`, in ascending order.
+        void find(const std::vector<Vector>& values, std::size_t row, Selection& out) const;
+
+      private:
+        KeyEncoder encoder_;
+        KeyTable keys_;
+        std::vector<std::uint32_t> first_;  // by key
+        std::vector<std::uint32_t> next_;   // by row; KeyTable::kNone ends the list
+    };
+
+    explicit SystemRows(std::vector<Type> types) : rows_(std::move(types)) {}
+
+    /// Returns the table's present rows. They come from a cache of the process if the table has a
+    /// version and that is unchanged. Fails with the errors of the row source, and when cancelled.
+    static Result<std::shared_ptr<const SystemRows>> of(const VirtualTable& table,
+                                                        ExecContext& context);
+
+    const RowStore& rows() const { return rows_; }
+    /// `columns` are positions from 1, of types that have a key encoding.
+    const Index& index(const std::vector<std::int16_t>& columns) const;
+
+  private:
+    RowStore rows_;
+    mutable std::mutex mutex_;
+    mutable std::map<std::vector<std::int16_t>, Index> indexes_;
+};
+
+/// Runs the table's row source and pushes the `columns` (positions from 1) of its rows.
+Status produce_rows(const VirtualTable& table, const std::vector<std::int16_t>& columns,
+                    ExecContext& context, PushTarget& target);
+
+}  // namespace aerolith

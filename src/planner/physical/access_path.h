@@ -1,0 +1,57 @@
+#pragma once
+
+#include "planner/cost/estimate.h"
+#include "planner/physical/key_bounds.h"
+#include "planner/physical/row_search.h"
+
+/// Matches the indexes of a table to the conditions of a scan.
+namespace aerolith {
+
+/// An index, or the table's own key, with the part of it that the conditions select.
+struct AccessPath {
+    const IndexDescriptor* index = nullptr;
+    bool is_table_key = false;
+    IndexRange range;                      ///< its expressions are not resolved yet
+    std::shared_ptr<BitmapSearch> search;  ///< instead of `index` and `range`
+    /// The positions of the conditions that the range or the search uses, and of those among them
+    /// that the rows must still be tested for.
+    std::vector<std::size_t> consumed, rechecked;
+    double seeks = 1;
+    double selectivity = 1;  ///< the share of the table's rows that is read
+    bool unique_lookup = false;
+    bool by_place = false;  ///< see PhysicalScan
+    /// The columns by which a forward scan sorts the rows, and whether they identify a row.
+    std::vector<KeyColumn> order;
+    bool order_is_unique = false;
+};
+
+/// Returns every usable path. The first one reads the table by its own key.
+std::vector<AccessPath> access_paths(const LogicalScan& scan, const ConditionList& conditions,
+                                     const Estimator& estimator);
+
+/// The same without skip scans and combinations of indexes.
+std::vector<AccessPath> single_paths(const LogicalScan& scan, const ConditionList& conditions,
+                                     const Estimator& estimator);
+
+/// Returns nullopt if the inverted index serves no condition. `expressions` is null if it has none.
+std::optional<AccessPath> inverted_path(const LogicalScan& scan, const ConditionList& conditions,
+                                        const IndexDescriptor& index,
+                                        const IndexExpressions* expressions,
+                                        const Estimator& estimator);
+
+/// Combines several indexes: one for each arm of an OR, or for different conditions. Returns nullopt
+/// if one index alone is as good.
+std::optional<AccessPath> bitmap_path(const LogicalScan& scan, const ConditionList& conditions,
+                                      const Estimator& estimator);
+
+struct ProvidedOrder {
+    std::size_t sorted_keys = 0;
+    bool reverse = false;         ///< the scan must run backward
+    bool has_open_range = false;  ///< see PathProperties
+};
+
+/// Returns how much of the wanted order the path provides, in the better direction.
+ProvidedOrder provided_order(const LogicalScan& scan, const ConditionList& conditions,
+                             const AccessPath& path, const SortOrder& wanted);
+
+}  // namespace aerolith

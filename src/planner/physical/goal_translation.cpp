@@ -1,0 +1,79 @@
+#include "planner/physical/goal_translation.h"
+
+#include "planner/logical/comparisons.h"
+#include "planner/rules/condition_order.h"
+
+namespace aerolith {
+
+ColumnSources::ColumnSources(const LogicalOp& op, PathSearch& search) : search_(search) {
+    for (ColumnId id : output_columns(op)) values_[id] = nullptr;
+}
+
+void ColumnSources::add_plain_columns(const std::vector<ExprPtr>& keys) {
+    for (const ExprPtr& key : keys)
+        if (key->kind == ExprKind::kColumn && has_one_form(key->type)) add(key->column(), *key);
+}
+
+const Expr* ColumnSources::substitute(const Expr& expr, bool (*is_allowed)(const Expr&)) const {
+    if (contains_kind(expr, ExprKind::kSubquery)) return nullptr;
+    bool is_possible = true;
+    ExprPtr copy = expr.clone();
+    rewrite(copy, [&](ExprPtr& node) {
+        if (node->kind != ExprKind::kColumn) return;
+        const auto output = values_.find(node->column());
+        if (output == values_.end()) return;
+        if (output->second && is_allowed(*output->second))
+            node = output->second->clone();
+        else
+            is_possible = false;
+    });
+    return is_possible ? search_.keep(std::move(copy)) : nullptr;
+}
+
+SortOrder ColumnSources::translate(const SortOrder& order) const {
+    SortOrder below;
+    for (const OrderKey& key : order) {
+        const Expr* expr = substitute(*key.expr, [](const Expr& value) {
+            return volatility_of(value) != Volatility::kVolatile &&
+                   !contains_kind(value, ExprKind::kSubquery);
+        });
+        if (!expr || volatility_of(*expr) == Volatility::kVolatile) break;
+        below.push_back({expr, key.descending, key.nulls_first});
+    }
+    return below;
+}
+
+ConditionList ColumnSources::translate(const ConditionList& conditions, ConditionList& kept) const {
+    ConditionList below;
+    for (const Expr* condition : conditions) {
+        // The value is then computed for rows that the operator's input may go on to hide.
+        const Expr* translated = substitute(*condition, is_harmless);
+        translated ? below.push_back(translated) : kept.push_back(condition);
+    }
+    return below;
+}
+
+bool reads_any_of(const Expr& expr, const std::set<ColumnId>& columns) {
+    std::set<ColumnId> read;
+    collect_columns(expr, read);
+    return std::ranges::any_of(read, [&](ColumnId id) { return columns.contains(id); });
+}
+
+bool is_repeatable(const Expr& expr) {
+    bool repeatable = volatility_of(expr) != Volatility::kVolatile;
+    walk(expr, [&](const Expr& node) {
+        if (node.kind == ExprKind::kSubquery)
+            repeatable = repeatable && is_repeatable(*node.get<SubqueryCall>().plan);
+    });
+    return repeatable;
+}
+
+bool is_leakproof(const Expr& condition, const std::set<ColumnId>& columns) {
+    bool leakproof = true;
+    walk(condition, [&](const Expr& node) {
+        leakproof = leakproof && (is_harmless_node(node) || !reads_any_of(node, columns));
+    });
+    return leakproof;
+}
+
+}  // namespace aerolith

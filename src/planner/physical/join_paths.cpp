@@ -1,0 +1,67 @@
+#include "planner/physical/goal_translation.h"
+#include "planner/physical/join_inputs.h"
+#include "planner/physical/operator_paths.h"
+
+namespace aerolith {
+namespace {
+
+/// Returns whether a condition on the join's result can be applied to the rows of the side instead.
+bool can_filter_side(const LogicalJoin& op, std::size_t side) {
+    if (op.join == JoinKind::kFull || (side == 1 && op.lateral)) return false;
+    return op.join == JoinKind::kInner || (side == 1) == (op.join == JoinKind::kRight);
+}
+
+}  // namespace
+
+JoinInputs::JoinInputs(const LogicalJoin& op, const PathGoal& goal, PathSearch& search)
+    : op(op),
+      goal(goal),
+      search(search),
+      columns{id_set(output_columns(op.child(0))), id_set(output_columns(op.child(1)))} {
+    ConditionList applied;
+    for (const Expr* condition : goal.conditions) {
+        const std::size_t side = reads_any_of(*condition, columns[1]);
+        if (!can_filter_side(op, side) || (side == 1 && reads_any_of(*condition, columns[0]))) {
+            kept.push_back(condition);
+            continue;
+        }
+        conditions[side].push_back(condition);
+        applied.push_back(condition);
+    }
+    for (const ExprPtr& condition : op.conditions)
+        if (const EquiCondition equi = equi_condition(*condition, columns[0], columns[1]);
+            equi.left)
+            equalities.push_back(equi);
+    rows = search.rows(op, applied);
+}
+
+const PathSet& JoinInputs::paths(std::size_t side, SortOrder order, bool stops_early) const {
+    return search.paths(op.child(side), {std::move(order), conditions[side], stops_early});
+}
+
+SortOrder JoinInputs::order_of(std::size_t side) const {
+    SortOrder order;
+    for (OrderKey key : goal.order) {
+        // In the result of an inner join, the two sides of an equality have the same value.
+        for (const EquiCondition& equi : equalities) {
+            const Expr *own = side == 0 ? equi.left : equi.right,
+                       *other = side == 0 ? equi.right : equi.left;
+            if (op.join == JoinKind::kInner && same_expr(*other, *key.expr)) key.expr = own;
+        }
+        if (reads_any_of(*key.expr, columns[1 - side])) break;
+        order.push_back(key);
+    }
+    return order;
+}
+
+PathSet join_paths(const LogicalJoin& op, const PathGoal& goal, PathSearch& search) {
+    const JoinInputs join(op, goal, search);
+    const bool can_loop = op.join != JoinKind::kRight && op.join != JoinKind::kFull;
+    PathSet set(goal);
+    if (!op.lateral && (!join.equalities.empty() || !can_loop)) offer_hash_join(join, set);
+    if (!op.lateral && can_loop && search.methods.merge_join) offer_merge_joins(join, set);
+    if (op.join != JoinKind::kFull) offer_nested_loops(join, set);
+    return filtered_paths(std::move(set), join.kept, goal, search);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,231 @@
+#include "planner/physical/key_bounds.h"
+
+#include "planner/logical/comparisons.h"
+#include "planner/logical/pattern_prefix.h"
+#include "types/own/own_types.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+using BoundKind = KeyBound::Kind;
+using Comparator = OperatorSpec::Kind;
+
+bool is_plain_text(Oid type) {
+    return type == type_oid::kText || type == type_oid::kVarchar || type == type_oid::kName;
+}
+
+/// Returns whether values of `bound` compare with keys of `column` as the key bytes do. The executor
+/// converts integers of other widths.
+bool is_comparable(Type column_type, Type bound_type) {
+    if (column_type.oid == bound_type.oid) return true;
+    const Oid column = base_type(column_type).oid, bound = base_type(bound_type).oid;
+    return column == bound || (is_integer_type(column) && is_integer_type(bound)) ||
+           (is_plain_text(column) && is_plain_text(bound));
+}
+
+/// Returns the expression below casts that keep the order of its values.
+const Expr& strip_neutral_casts(const Expr& expr) {
+    const Expr* inner = &expr;
+    while (inner->kind == ExprKind::kRelabel &&
+           is_comparable(inner->type, inner->children[0]->type))
+        inner = inner->children[0].get();
+    return *inner;
+}
+
+/// Returns kOther unless the expression is a binary operator that an ordered index can serve.
+Comparator comparator_of(const Expr& expr) {
+    if (expr.kind != ExprKind::kFunction || !expr.call().op || expr.children.size() != 2)
+        return Comparator::kOther;
+    // The operators of text_pattern_ops compare bytes, as our text keys do.
+    switch (expr.call().op->oid) {
+        case 2314:
+            return Comparator::kLess;
+        case 2315:
+            return Comparator::kLessEqual;
+        case 2317:
+            return Comparator::kGreaterEqual;
+        case 2318:
+            return Comparator::kGreater;
+        default:
+            return expr.call().op->kind;
+    }
+}
+
+bool is_low_bound(Comparator kind) {
+    return kind == Comparator::kGreater || kind == Comparator::kGreaterEqual;
+}
+
+bool is_high_bound(Comparator kind) {
+    return kind == Comparator::kLess || kind == Comparator::kLessEqual;
+}
+
+/// `key <kind> value`, whichever side the key was written on.
+struct KeyComparison {
+    Comparator kind = Comparator::kOther;
+    const Expr* value = nullptr;
+};
+
+KeyComparison key_comparison(std::span<const ScanColumn> columns, const Expr& condition,
+                             const KeyColumn& key) {
+    const Comparator kind = comparator_of(condition);
+    if (kind != Comparator::kEqual && !is_low_bound(kind) && !is_high_bound(kind)) return {};
+    for (std::size_t side = 0; side < 2; ++side) {
+        const Expr& value = *condition.children[1 - side];
+        if (is_key(columns, *condition.children[side], key) && usable_bound(columns, value))
+            return {side == 0 ? kind : mirrored(kind), &value};
+    }
+    return {};
+}
+
+class BoundCollector {
+  public:
+    BoundCollector(std::span<const ScanColumn> columns, const KeyColumn& key)
+        : columns_(columns), key_(key) {}
+
+    void add(const Expr& condition, std::size_t position) {
+        position_ = position;
+        switch (condition.kind) {
+            case ExprKind::kIsNull:
+            case ExprKind::kIsNotNull:
+                return add_null_test(condition);
+            case ExprKind::kAnyAll:
+                return add_list(condition);
+            case ExprKind::kNot:
+                return add_truth(*condition.children[0], false);
+            case ExprKind::kBooleanTest:
+                if (const auto test = condition.get<BooleanTestKind>();
+                    test == BooleanTestKind::kTrue || test == BooleanTestKind::kFalse)
+                    add_truth(*condition.children[0], test == BooleanTestKind::kTrue);
+                return;
+            case ExprKind::kFunction:
+                add_comparison(condition);
+                add_pattern(condition);
+                [[fallthrough]];
+            default:
+                return add_truth(condition, true);
+        }
+    }
+
+    std::vector<KeyBound> bounds;
+
+  private:
+    void push(BoundKind kind, ExprPtr value, bool inclusive = true, bool is_exact = true) {
+        bounds.push_back({kind, position_, std::move(value), inclusive, is_exact});
+    }
+
+    void add_null_test(const Expr& test) {
+        // A composite value also counts as NULL if its fields are.
+        if (is_key(columns_, *test.children[0], key_) && type_info(key_.type.oid).category != 'C')
+            push(test.kind == ExprKind::kIsNull ? BoundKind::kIsNull : BoundKind::kIsNotNull,
+                 nullptr);
+    }
+
+    void add_truth(const Expr& tested, bool truth) {
+        if (key_.type.oid == type_oid::kBool && is_key(columns_, tested, key_))
+            push(BoundKind::kEqual, make_constant(Value::boolean(truth)));
+    }
+
+    void add_list(const Expr& condition) {
+        const auto& call = condition.get<AnyAllCall>();
+        const Expr& array = *condition.children[1];
+        if (call.op && call.op->kind == Comparator::kEqual && !call.all &&
+            is_key(columns_, *condition.children[0], key_) && usable_bound(columns_, array) &&
+            is_comparable(key_.type, {type_info(array.type.oid).element}))
+            push(BoundKind::kAnyOf, array.clone());
+    }
+
+    void add_comparison(const Expr& condition) {
+        const auto [kind, value] = key_comparison(columns_, condition, key_);
+        if (!value) return;
+        const bool is_exact = is_comparable(key_.type, value->type);
+        // The executor converts between these types with a margin for changes of the time zone.
+        if (!is_exact &&
+            !(is_datetime_type(base_type(key_.type).oid) && is_datetime_type(value->type.oid)))
+            return;
+        if (kind == Comparator::kEqual && is_exact) return push(BoundKind::kEqual, value->clone());
+        const bool inclusive =
+            !is_exact || kind == Comparator::kGreaterEqual || kind == Comparator::kLessEqual;
+        if (!is_high_bound(kind)) push(BoundKind::kLow, value->clone(), inclusive, is_exact);
+        if (!is_low_bound(kind)) push(BoundKind::kHigh, value->clone(), inclusive, is_exact);
+    }
+
+    void add_pattern(const Expr& condition) {
+        if (condition.children.size() != 2 || !is_plain_text(base_type(key_.type).oid) ||
+            !is_key(columns_, *condition.children[0], key_))
+            return;
+        std::string prefix = pattern_prefix(condition);
+        if (prefix.empty()) return;
+        push(BoundKind::kLow, make_constant(Value::text(prefix)), true, false);
+        ++prefix.back();  // UTF-8 has no byte 0xFF
+        push(BoundKind::kHigh, make_constant(Value::text(prefix)), false, false);
+    }
+
+    const std::span<const ScanColumn> columns_;
+    const KeyColumn& key_;
+    std::size_t position_ = 0;
+};
+
+}  // namespace
+
+bool is_key(std::span<const ScanColumn> columns, const Expr& expr, const KeyColumn& key) {
+    const Expr& inner = strip_neutral_casts(expr);
+    if (key.expr) return same_expr(inner, strip_neutral_casts(*key.expr));
+    return inner.kind == ExprKind::kColumn &&
+           std::ranges::any_of(columns, [&](const ScanColumn& column) {
+               return column.id == inner.column() && column.number == key.number;
+           });
+}
+
+bool usable_bound(std::span<const ScanColumn> columns, const Expr& expr) {
+    if (expr.is_constant() || expr.kind == ExprKind::kParameter) return true;
+    std::set<ColumnId> read;
+    collect_columns(expr, read);
+    bool is_usable =
+        volatility_of(expr) != Volatility::kVolatile &&
+        std::ranges::none_of(columns, [&](const ScanColumn& own) { return read.contains(own.id); });
+    walk(expr, [&](const Expr& node) {
+        if (node.kind != ExprKind::kSubquery) return;
+        // An init plan runs once per statement even if it locks rows or is volatile.
+        const auto& call = node.get<SubqueryCall>();
+        is_usable = is_usable && (is_repeatable(*call.plan) ||
+                                  (!call.comparison && free_columns(*call.plan).empty()));
+    });
+    return is_usable;
+}
+
+std::vector<KeyBound> key_bounds(std::span<const ScanColumn> columns,
+                                 const ConditionList& conditions, const KeyColumn& key) {
+    BoundCollector collector(columns, key);
+    for (std::size_t i = 0; i < conditions.size(); ++i) collector.add(*conditions[i], i);
+    return std::move(collector.bounds);
+}
+
+std::vector<ExprPtr> row_bound_rest(std::span<const ScanColumn> columns, const Expr& condition,
+                                    std::span<const KeyColumn> key, const Expr& first_value,
+                                    bool is_low) {
+    std::vector<ExprPtr> rest;
+    const Expr* step = &condition;
+    for (std::size_t i = 0; step && i < key.size() && key[i].descending == key[0].descending; ++i) {
+        const std::optional<RowComparisonStep> pair = row_comparison_step(*step);
+        const auto [kind, value] = key_comparison(columns, pair ? *pair->strict : *step, key[i]);
+        if (!value || !(is_low ? is_low_bound(kind) : is_high_bound(kind)) ||
+            !is_comparable(key[i].type, value->type) || (i == 0 && !same_expr(*value, first_value)))
+            break;
+        if (i > 0) rest.push_back(value->clone());
+        step = pair ? pair->rest : nullptr;
+    }
+    return rest;
+}
+
+bool is_fixed_by(std::span<const ScanColumn> columns, const ConditionList& conditions,
+                 const Expr& expr) {
+    if (usable_bound(columns, expr)) return true;
+    return std::ranges::any_of(key_bounds(columns, conditions, {.type = expr.type, .expr = &expr}),
+                               [](const KeyBound& bound) {
+                                   return bound.kind == BoundKind::kEqual ||
+                                          bound.kind == BoundKind::kIsNull;
+                               });
+}
+
+}  // namespace aerolith

@@ -1,0 +1,51 @@
+#pragma once
+
+#include "planner/physical/path.h"
+
+/// Finds the conditions that restrict a column of an ordered index.
+namespace aerolith {
+
+/// One column of an ordered key: of an index, or of the table's own key.
+struct KeyColumn {
+    std::int16_t number = 0;
+    Type type;
+    bool descending = false;
+    bool nulls_first = false;
+    const Expr* expr = nullptr;  ///< of an index on an expression
+    bool not_null = false;
+};
+
+/// What one condition specifies about a key column.
+struct KeyBound {
+    enum class Kind : std::uint8_t { kEqual, kAnyOf, kIsNull, kIsNotNull, kLow, kHigh };
+    Kind kind = Kind::kEqual;
+    std::size_t condition = 0;  ///< its position in the list
+    /// Reads no column of the scan. An array for kAnyOf; null for the two NULL tests.
+    ExprPtr value = nullptr;
+    bool inclusive = true;
+    /// False if the bound also admits keys that do not meet the condition.
+    bool is_exact = true;
+};
+
+/// Returns the bounds that the conditions put on `key`. `columns` are those of the scan.
+std::vector<KeyBound> key_bounds(std::span<const ScanColumn> columns,
+                                 const ConditionList& conditions, const KeyColumn& key);
+
+/// For a row comparison such as (a, b, c) > (1, 2, 3) whose first pair is on key[0], returns the
+/// values that continue the bound on the next columns of `key`: 2 and 3. Returns nothing unless the
+/// comparison is a lower bound (`is_low`) or an upper one, and starts with `first_value`.
+std::vector<ExprPtr> row_bound_rest(std::span<const ScanColumn> columns, const Expr& condition,
+                                    std::span<const KeyColumn> key, const Expr& first_value,
+                                    bool is_low);
+
+/// Returns whether the expression is the key column, and compares as the column does.
+bool is_key(std::span<const ScanColumn> columns, const Expr& expr, const KeyColumn& key);
+
+/// Returns whether the expression can be computed once, before the scan reads its first row.
+bool usable_bound(std::span<const ScanColumn> columns, const Expr& expr);
+
+/// Returns whether a condition of the form `expr = value` gives the expression one value in the scan.
+bool is_fixed_by(std::span<const ScanColumn> columns, const ConditionList& conditions,
+                 const Expr& expr);
+
+}  // namespace aerolith

@@ -1,0 +1,116 @@
+#include "planner/physical/path_search.h"
+
+#include "planner/physical/builder.h"
+#include "planner/physical/operator_paths.h"
+
+namespace aerolith {
+namespace {
+
+template <class Op>
+const Op& operator_as(const LogicalOp& op) {
+    return static_cast<const Op&>(op);
+}
+
+bool is_same_goal(const PathGoal& one, const PathGoal& other) {
+    return one.stops_early == other.stops_early && one.limit == other.limit &&
+           one.limit_follows_order == other.limit_follows_order &&
+           one.conditions == other.conditions && one.order.size() == other.order.size() &&
+           common_prefix(one.order, other.order) == one.order.size();
+}
+
+double row_cost_of(LogicalKind kind) {
+    switch (kind) {
+        case LogicalKind::kInsert:
+            return PhysicalInsert::kRowCost;
+        case LogicalKind::kUpdate:
+            return PhysicalUpdate::kRowCost;
+        case LogicalKind::kDelete:
+            return PhysicalDelete::kRowCost;
+        case LogicalKind::kMerge:
+            return PhysicalMerge::kRowCost;
+        case LogicalKind::kSetFunction:
+        case LogicalKind::kProjectSet:
+            return PhysicalSetFunction::kRowCost;
+        case LogicalKind::kCteScan:
+            return PhysicalCteScan::kRowCost;
+        default:
+            return 0;
+    }
+}
+
+/// For an operator with one implementation, which reads the cheapest paths of its children.
+PathSet only_path(const LogicalOp& op, const PathGoal& goal, PathSearch& search) {
+    PathProperties path{.rows = search.rows(op)};
+    for (const LogicalPtr& child : op.children) {
+        const PlanPath& input = search.cheapest(*child);
+        path.startup_cost += input.total_cost;
+        if (is_modify(op.kind)) path.rows = input.rows;
+    }
+    path.total_cost = path.startup_cost + path.rows * row_cost_of(op.kind);
+    PathSet set(goal);
+    search.offer(set, path,
+                 [&op](PhysicalBuilder& builder, double) { return builder.build_operator(op); });
+    return filtered_paths(std::move(set), goal.conditions, goal, search);
+}
+
+PathSet find_paths(const LogicalOp& op, const PathGoal& goal, PathSearch& search) {
+    const bool is_filter = op.kind == LogicalKind::kFilter;
+    const LogicalOp& source = is_filter ? op.child() : op;
+    if (source.kind == LogicalKind::kScan || source.kind == LogicalKind::kVirtualScan) {
+        const ConditionList own =
+            is_filter ? condition_list(operator_as<LogicalFilter>(op).conditions) : ConditionList();
+        return source.kind == LogicalKind::kScan
+                   ? scan_paths(operator_as<LogicalScan>(source), own, goal, search)
+                   : system_table_paths(operator_as<LogicalVirtualScan>(source), own, goal, search);
+    }
+    switch (op.kind) {
+        case LogicalKind::kFilter:
+            return filter_paths(operator_as<LogicalFilter>(op), goal, search);
+        case LogicalKind::kProject:
+            return project_paths(operator_as<LogicalProject>(op), goal, search);
+        case LogicalKind::kLimit:
+            return limit_paths(operator_as<LogicalLimit>(op), goal, search);
+        case LogicalKind::kLockRows:
+            return lock_paths(operator_as<LogicalLockRows>(op), goal, search);
+        case LogicalKind::kCte:
+            return cte_paths(operator_as<LogicalCte>(op), goal, search);
+        case LogicalKind::kJoin:
+            return join_paths(operator_as<LogicalJoin>(op), goal, search);
+        case LogicalKind::kSort:
+            return sort_paths(operator_as<LogicalSort>(op), goal, search);
+        case LogicalKind::kWindow:
+            return window_paths(operator_as<LogicalWindow>(op), goal, search);
+        case LogicalKind::kAggregate:
+            return aggregate_paths(operator_as<LogicalAggregate>(op), goal, search);
+        case LogicalKind::kDistinct:
+            return distinct_paths(operator_as<LogicalDistinct>(op), goal, search);
+        case LogicalKind::kSetOperation:
+            return set_operation_paths(operator_as<LogicalSetOperation>(op), goal, search);
+        default:
+            return only_path(op, goal, search);
+    }
+}
+
+}  // namespace
+
+const PathSet& PathSearch::paths(const LogicalOp& op, const PathGoal& goal) {
+    Memo& memo = memos_[&op];
+    for (const auto& [known, set] : memo.goals)
+        if (is_same_goal(known, goal)) return set;
+    ++goal_count_;
+    PathSet set = find_paths(op, goal, *this);
+    return memo.goals.emplace_back(goal, std::move(set)).second;
+}
+
+double PathSearch::rows(const LogicalOp& op, const ConditionList& conditions) {
+    std::optional<double>& all = memos_[&op].rows;
+    if (!all) all = estimator.rows(op);
+    return std::max(1.0, *all * estimator.selectivity(conditions));
+}
+
+bool PathSearch::is_over_budget() const {
+    constexpr std::size_t kBaseGoals = 1000, kGoalsPerOperator = 8;
+    return goal_count_ > kBaseGoals + kGoalsPerOperator * memos_.size();
+}
+
+}  // namespace aerolith

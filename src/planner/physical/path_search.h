@@ -1,0 +1,53 @@
+#pragma once
+
+#include <list>
+#include <unordered_map>
+
+#include "planner/cost/estimate.h"
+#include "planner/physical/path.h"
+#include "planner/physical/plan_methods.h"
+
+namespace aerolith {
+
+/// Finds the paths of the operators of one query. Goals travel down the logical plan, sets of paths
+/// travel up, and each result is memoized (Selinger et al., "Access path selection in a relational
+/// database management system", 1979; Graefe and McKenna, "The Volcano optimizer generator", 1993).
+/// docs/planner.md describes the design. The plan and the estimator must outlive the search.
+class PathSearch {
+  public:
+    PathSearch(const Estimator& estimator, const PlanMethods& methods)
+        : estimator(estimator), methods(methods) {}
+
+    /// Returns at least one path. The set stays valid as long as the search.
+    const PathSet& paths(const LogicalOp& op, const PathGoal& goal);
+    const PlanPath& cheapest(const LogicalOp& op) { return *paths(op, {}).cheapest(); }
+
+    /// Adds a path to `set` unless it is dominated.
+    template <class Build>
+    void offer(PathSet& set, const PathProperties& properties, Build&& build) {
+        if (!set.dominates(properties))
+            set.insert(paths_.emplace_back(PlanPath{properties, std::forward<Build>(build)}));
+    }
+    /// Keeps an expression alive as long as the search.
+    const Expr* keep(ExprPtr expr) { return exprs_.emplace_back(std::move(expr)).get(); }
+    /// Returns the estimated rows of the operator that meet the conditions, at least 1.
+    double rows(const LogicalOp& op, const ConditionList& conditions = {});
+    /// Returns whether so many goals have been searched that optional ones should be left out.
+    bool is_over_budget() const;
+
+    const Estimator& estimator;
+    const PlanMethods& methods;
+
+  private:
+    struct Memo {
+        std::optional<double> rows;
+        std::list<std::pair<PathGoal, PathSet>> goals;
+    };
+
+    std::unordered_map<const LogicalOp*, Memo> memos_;
+    std::list<PlanPath> paths_;
+    std::vector<ExprPtr> exprs_;
+    std::size_t goal_count_ = 0;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,140 @@
+// Paths of the operators that need sorted input.
+#include "planner/physical/builder.h"
+#include "planner/physical/goal_translation.h"
+#include "planner/physical/operator_paths.h"
+#include "planner/physical/row_search.h"
+
+namespace aerolith {
+namespace {
+
+/// Of comparing a row with the last of the first rows so far.
+constexpr double kDiscardedRowCost = 0.1;
+
+double sort_cost(double rows, const LogicalLimit* limit) {
+    const double all = PhysicalSort::cost_of(rows);
+    if (!limit) return all;
+    return std::min(all,
+                    rows * kDiscardedRowCost + PhysicalSort::cost_of(rows_read_by(*limit, rows)));
+}
+
+PhysicalPtr sort_node(PhysicalPtr input, const SortOrder& order, std::size_t presorted_keys,
+                      const LogicalLimit* limit, PhysicalBuilder& builder) {
+    auto sort = std::make_unique<PhysicalSort>();
+    for (const OrderKey& key : order)
+        sort->keys.push_back(
+            {builder.resolve(*key.expr, input->columns), key.descending, key.nulls_first});
+    sort->presorted_keys = presorted_keys;
+    if (limit) {
+        sort->limit = builder.resolve(*limit->limit, {});
+        if (limit->offset) sort->offset = builder.resolve(*limit->offset, {});
+    }
+    sort = finish(std::move(sort), std::move(input));
+    if (presorted_keys == 0) push_down_ranking(*sort);
+    return sort;
+}
+
+/// Returns the estimated number of distinct values of the first `count` keys.
+double groups_of(const SortOrder& order, std::size_t count, double rows, PathSearch& search) {
+    std::vector<const Expr*> keys;
+    for (const OrderKey& key : std::span(order).first(count)) keys.push_back(key.expr);
+    return search.estimator.groups(keys, rows);
+}
+
+PhysicalPtr window_node(const LogicalWindow& op, PhysicalPtr input, PhysicalBuilder& builder) {
+    auto node = std::make_unique<PhysicalWindow>();
+    node->window = op.window.clone();
+    WindowSpecification::each(
+        node->window, [&](ExprPtr& expr) { expr = builder.resolve(*expr, input->columns); });
+    for (const AggregateItem& item : op.calls) {
+        node->calls.push_back(builder.resolve(*item.call, input->columns));
+        node->columns.push_back(item.column.id);
+    }
+    return finish(std::move(node), std::move(input));
+}
+
+/// Returns whether the window operator returns each row as soon as it has read it.
+bool only_ranks(const LogicalWindow& op) {
+    return std::ranges::all_of(op.calls, [](const AggregateItem& item) {
+        const WindowFunction* function = item.call->get<WindowCall>().function;
+        return function && function->spec->kind <= WindowKind::kDenseRank;
+    });
+}
+
+}  // namespace
+
+PathSet sorted_paths(const LogicalOp& op, const PathGoal& goal, PathSearch& search) {
+    PathGoal below = goal;
+    below.limit_follows_order = goal.limit != nullptr;
+    const PathSet& inputs = search.paths(op, below);
+    const std::size_t keys = goal.order.size();
+    PathSet set(goal);
+    for (const PlanPath* input : inputs)
+        if (input->sorted_keys == keys && !set.dominates(*input)) set.insert(*input);
+
+    const auto offer_sort = [&](PathProperties path, const PlanPath* input, std::size_t presorted) {
+        path.sorted_keys = keys;
+        search.offer(set, path,
+                     [input, presorted, order = goal.order, limit = goal.limit](
+                         PhysicalBuilder& builder, double fraction) {
+                         return sort_node(input->build(builder, presorted > 0 ? fraction : 1),
+                                          order, presorted, limit, builder);
+                     });
+    };
+    if (const PlanPath* input = inputs.cheapest(); input->sorted_keys < keys)
+        offer_sort(input->blocked(sort_cost(input->rows, goal.limit)), input, 0);
+    // When all rows are needed, a full sort is as good and can run in parallel.
+    if (!goal.stops_early) return set;
+    for (const PlanPath* input : inputs) {
+        if (input->sorted_keys == 0 || input->sorted_keys == keys ||
+            !search.methods.is_enabled("enable_incremental_sort"))
+            continue;
+        const double groups = groups_of(goal.order, input->sorted_keys, input->rows, search);
+        const double per_group = sort_cost(input->rows / groups, goal.limit);
+        PathProperties path = input->plus(groups * per_group);
+        path.startup_cost = input->cost_at(1 / groups) + per_group;
+        offer_sort(path, input, input->sorted_keys);
+    }
+    return set;
+}
+
+PathSet sort_paths(const LogicalSort& op, const PathGoal& goal, PathSearch& search) {
+    const PathGoal own{.order = sort_order(op.keys),
+                       .conditions = goal.conditions,
+                       .stops_early = goal.stops_early,
+                       .limit = goal.limit_follows_order ? nullptr : goal.limit};
+    PathSet set(goal);
+    for (const PlanPath* input : sorted_paths(op.child(), own, search)) {
+        PathProperties path = input->plus(0);
+        path.sorted_keys = common_prefix(goal.order, own.order);
+        search.offer(set, path, input->build);
+    }
+    return set;
+}
+
+PathSet window_paths(const LogicalWindow& op, const PathGoal& goal, PathSearch& search) {
+    PathGoal below{.stops_early = goal.stops_early};
+    for (const ExprPtr& key : op.window.partition) below.order.push_back({key.get()});
+    std::ranges::copy(sort_order(op.window.order), std::back_inserter(below.order));
+    ColumnSources sources(op, search);
+    sources.add_plain_columns(op.window.partition);
+    ConditionList kept;
+    below.conditions = sources.translate(goal.conditions, kept);
+
+    const double row_cost = PhysicalWindow::kValueCost * static_cast<double>(op.calls.size());
+    PathSet set(goal);
+    for (const PlanPath* input : sorted_paths(op.child(), below, search)) {
+        const double first_partition =
+            only_ranks(op)
+                ? 0
+                : 1 / groups_of(below.order, op.window.partition.size(), input->rows, search);
+        PathProperties path = input->plus(input->rows * row_cost);
+        path.startup_cost = path.cost_at(first_partition);
+        path.sorted_keys = common_prefix(goal.order, below.order);
+        search.offer(set, path, [&op, input, first_partition](PhysicalBuilder& builder, double f) {
+            return window_node(op, input->build(builder, std::max(f, first_partition)), builder);
+        });
+    }
+    return filtered_paths(std::move(set), kept, goal, search);
+}
+
+}  // namespace aerolith

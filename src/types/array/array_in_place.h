@@ -1,0 +1,14 @@
+#pragma once
+
+#include <cstdint>
+
+#include "types/value.h"
+
+namespace aerolith {
+
+/// Does what array_assign() does, to `array` itself and in constant time. Returns false and changes
+/// nothing unless the array has one dimension, and the value is not NULL and follows the last
+/// element or replaces one of a fixed size.
+bool array_assign_in_place(Value& array, std::int32_t subscript, const Value& value);
+
+}  // namespace aerolith
