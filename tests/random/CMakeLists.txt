@@ -1,5 +1,5 @@
 # Statements at random, and in each other's way, on ours and on PostgreSQL.
-set(programs calls indexes paths programs queries sessions subqueries texts)
+set(programs calls cliffs indexes paths programs queries sessions subqueries texts)
 list(JOIN programs "|" mains)
 aerolith_test_target(generators *.cpp EXCLUDE "^(main|races|${mains})[.]cpp" LIBRARY DEPENDS test_harness)
 foreach(name ${programs})
@@ -19,6 +19,7 @@ target_compile_definitions(random_mutations PRIVATE SHAPES_FILE="${CMAKE_CURRENT
 aerolith_suite(random.statements random_statements ${server})
 aerolith_suite(random.queries random_queries ${server} COST 40)
 aerolith_suite(random.subqueries random_subqueries ${server} 1)
+aerolith_suite(random.cliffs random_cliffs ${server} 1 1000 1 10 COST 20)
 aerolith_suite(random.calls random_calls ${server} 1)
 aerolith_suite(random.paths random_paths ${server} 1)
 aerolith_suite(random.texts random_texts ${server} 1)
