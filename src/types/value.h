@@ -52,6 +52,10 @@ class Value {
     }
     /// REQUIRES: it has bytes.
     void append(std::string_view bytes) { bytes_ += bytes; }
+    /// Replaces the bytes from `offset` on. REQUIRES: the value has that many bytes.
+    void overwrite(std::size_t offset, std::string_view bytes) {
+        bytes.copy(bytes_.data() + offset, bytes.size());
+    }
 
     const Type& type() const { return type_; }
     void set_type(Type type) { type_ = type; }

@@ -38,10 +38,6 @@ std::optional<std::size_t> fixed_offset(const ArrayView& array, std::string_view
     return first + position * stride;
 }
 
-void overwrite(Value& v, std::size_t at, std::string_view s) {
-    s.copy(const_cast<char*>(v.as<std::string_view>().data()) + at, s.size());
-}
-
 }  // namespace
 
 ArrayView::ArrayView(std::string_view bytes) : bytes_(bytes) {
@@ -270,14 +266,14 @@ bool array_assign_in_place(Value& target, std::int32_t subscript, const Value& v
     const std::string_view element = std::string_view(single).substr(kHeaderSize);
     if (position < dimension.size) {
         const auto offset = fixed_offset(array, bytes, static_cast<std::size_t>(position));
-        if (offset) overwrite(target, *offset, element);
+        if (offset) target.overwrite(*offset, element);
         return offset.has_value();
     }
     if (bytes.size() + element.size() > kMaxArrayBytes) return false;
     target.append(element);
     std::string size;
     append_little(size, dimension.size + 1);
-    overwrite(target, kHeaderSize, size);
+    target.overwrite(kHeaderSize, size);
     return true;
 }
 
