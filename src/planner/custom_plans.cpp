@@ -1,5 +1,6 @@
 #include "planner/custom_plans.h"
 
+#include "planner/logical/parameters.h"
 #include "planner/planner.h"
 
 namespace aerolith {
@@ -9,23 +10,14 @@ namespace {
 constexpr std::size_t kTrialPlans = 5;
 
 void substitute_parameters(LogicalOp& op, std::span<const Value> values) {
-    for_each_expr(op, [&](ExprPtr& expr) {
-        rewrite(expr, [&](ExprPtr& node) {
-            if (node->kind == ExprKind::kSubquery) {
-                std::shared_ptr<LogicalOp>& inner = node->get<SubqueryCall>().plan;
-                inner = inner->clone();
-                substitute_parameters(*inner, values);
-            }
-            if (node->kind != ExprKind::kParameter) return;
-            const std::uint32_t index = node->get<ParameterRef>().index;
-            if (index >= values.size()) return;
-            Value value = values[index];
-            if (!value.is_null() && value.type().oid != node->type.oid) return;
-            value.set_type(node->type);
-            node = make_constant(std::move(value), node->location);
-        });
+    replace_parameters(op, [&](ExprPtr& node) {
+        const std::uint32_t index = node->get<ParameterRef>().index;
+        if (index >= values.size()) return;
+        Value value = values[index];
+        if (!value.is_null() && value.type().oid != node->type.oid) return;
+        value.set_type(node->type);
+        node = make_constant(std::move(value), node->location);
     });
-    for (LogicalPtr& child : op.children) substitute_parameters(*child, values);
 }
 
 /// Returns whether a parameter can decide which rows are read, or how many.

@@ -4,6 +4,8 @@
 #include "planner/bind/argument_names.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/query/query.h"
+#include "planner/logical/parameters.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -39,14 +41,42 @@ std::shared_ptr<const ast::Statement> only_statement(const FunctionDescriptor& f
     return parsed.ok() && parsed->size() == 1 ? parsed->front().statement : nullptr;
 }
 
-bool can_inline(const Routine& routine) {
-    const FunctionDescriptor& function = routine.descriptor;
-    return function.language == "sql" && function.kind == 'f' && !function.returns_set &&
-           !function.strict && !function.security_definer && function.settings.empty() &&
-           function.outputs().empty() && is_plain(function.result) &&
-           std::ranges::all_of(function.parameters, [](const FunctionParameter& parameter) {
-               return parameter.mode == 'i' && is_plain(parameter.type);
-           });
+bool can_inline(const BindContext& context, const FunctionDescriptor& function,
+                const std::vector<ExprPtr>& arguments) {
+    const BindEnvironment& environment = context.environment;
+    // Generated SQL is bound without the session's search path, which the body may need.
+    if (!environment.constrained_tables.empty() || context.recorder.is_on() ||
+        context.symbols.is_recording() || environment.inlined.size() >= kDeepest ||
+        std::ranges::count(environment.inlined, function.oid) > 0)
+        return false;
+    const std::vector<Oid> inputs = function.input_types();
+    return function.language == "sql" && function.kind == 'f' && !function.strict &&
+           !function.security_definer && function.settings.empty() &&
+           arguments.size() == inputs.size() && std::ranges::all_of(inputs, is_plain);
+}
+
+/// Returns whether the argument can be evaluated any number of times.
+bool can_repeat(const ExprPtr& argument) {
+    return volatility_of(*argument) != Volatility::kVolatile &&
+           !contains_kind(*argument, ExprKind::kSubquery);
+}
+
+/// Binds the body with the rights of the current user, also inside a view.
+Result<SelectOutput> bind_body(BindContext& context, const FunctionDescriptor& function,
+                               const ast::SelectStatement& select) {
+    BindEnvironment& environment = context.environment;
+    const BoundTree* stored = function.standard_body ? function.statements[0].get() : nullptr;
+    ArgumentNames names(stored ? stored->label : function.name, input_parameters(function));
+    const ScopedValue<Variables*> variables(environment.variables, &names);
+    const ScopedValue parameters(context.parameters, ParameterTypes(function.input_types(), false));
+    const ScopedValue past_reads(environment.past_reads, PastReads::kNone);
+    const ScopedValue callers(environment.inlined);
+    environment.inlined.push_back(function.oid);
+    const InsideDefinition definition(context);
+    const auto reader = context.uses.read_as(kInvalidOid);
+    std::optional<InsideTree> inside;
+    if (stored) inside.emplace(context, *stored, &names);
+    return bind_select(context, select, nullptr, true);
 }
 
 }  // namespace
@@ -54,13 +84,9 @@ bool can_inline(const Routine& routine) {
 ExprPtr inline_call(BindContext& context, const Routine& routine, std::size_t known_routines,
                     const std::vector<ExprPtr>& arguments, int location) {
     const FunctionDescriptor& function = routine.descriptor;
-    // Generated SQL is bound without the session's search path, which the body may need.
-    if (!context.environment.constrained_tables.empty()) return nullptr;
-    if (context.recorder.is_on() || context.symbols.is_recording() ||
-        context.environment.inlined.size() >= kDeepest || !can_inline(routine) ||
-        arguments.size() != function.parameters.size() ||
-        std::ranges::find(context.environment.inlined, function.oid) !=
-            context.environment.inlined.end())
+    if (function.returns_set || !function.outputs().empty() || !is_plain(function.result) ||
+        !can_inline(context, function, arguments) ||
+        std::ranges::count(function.parameters, 'v', &FunctionParameter::mode) > 0)
         return nullptr;
     const std::shared_ptr<const ast::Statement> statement = only_statement(function);
     const ast::Expr* syntax = statement ? only_expression(*statement) : nullptr;
@@ -105,6 +131,37 @@ ExprPtr inline_call(BindContext& context, const Routine& routine, std::size_t kn
     });
     context.uses.note_inlined(routine, known_routines, body.uses);
     return value;
+}
+
+LogicalPtr inline_set_call(BindContext& context, const SetFunctionItem& call, int location) {
+    if (!call.function || !call.function->routine) return nullptr;
+    const FunctionDescriptor& function = call.function->routine->descriptor;
+    if (!function.returns_set || function.volatility == static_cast<char>(Volatility::kVolatile) ||
+        !can_inline(context, function, call.arguments) || !context.uses.is_executable() ||
+        type_info(function.result).kind == 'd' || !std::ranges::all_of(call.arguments, can_repeat))
+        return nullptr;
+    // The names in a text body are looked up by the search path, which a stored tree does not use.
+    if (context.symbols.is_active() && !function.standard_body) return nullptr;
+    const std::shared_ptr<const ast::Statement> statement = only_statement(function);
+    const auto* select = statement ? statement->try_as<ast::SelectStatement>() : nullptr;
+    if (!select || select->into) return nullptr;
+    // The call reports the errors of the body, and converts columns and collations.
+    Result<SelectOutput> body = bind_body(context, function, *select);
+    if (!body.ok() || context.uses.has_collations() || !is_repeatable(*body->plan) ||
+        !std::ranges::equal(body->columns, call.columns, [](const auto& has, const auto& needs) {
+            return has.type.oid == needs.type.oid &&
+                   (needs.type.typmod < 0 || has.type.typmod == needs.type.typmod);
+        }))
+        return nullptr;
+    replace_parameters(*body->plan, [&](ExprPtr& node) {
+        node = call.arguments[node->get<ParameterRef>().index]->clone();
+    });
+    auto project = std::make_unique<LogicalProject>();
+    for (std::size_t i = 0; i < call.columns.size(); ++i)
+        project->items.push_back(
+            {call.columns[i], make_column(body->columns[i].id, call.columns[i].type, location)});
+    project->children.push_back(std::move(body->plan));
+    return project;
 }
 
 }  // namespace aerolith

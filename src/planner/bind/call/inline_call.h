@@ -1,6 +1,6 @@
 #pragma once
 
-#include "planner/logical/expr.h"
+#include "planner/logical/operators.h"
 
 namespace aerolith {
 
@@ -10,5 +10,9 @@ class BindContext;
 /// null: it has to be called. `known_routines`: see StatementUses::note_inlined.
 ExprPtr inline_call(BindContext& context, const Routine& routine, std::size_t known_routines,
                     const std::vector<ExprPtr>& arguments, int location);
+
+/// Returns the query of a set-returning SQL function as a plan with the columns of `call`, so that
+/// conditions, orders and limits reach its tables. Returns null if the function has to be called.
+LogicalPtr inline_set_call(BindContext& context, const SetFunctionItem& call, int location);
 
 }  // namespace aerolith

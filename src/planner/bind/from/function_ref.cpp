@@ -4,6 +4,7 @@
 #include "functions/registry.h"
 #include "planner/bind/call/arguments.h"
 #include "planner/bind/call/calls.h"
+#include "planner/bind/call/inline_call.h"
 #include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/column_names.h"
@@ -269,10 +270,14 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
         for (const SetFunctionItem& item : op->items)
             record->tables[&ref].functions.push_back(item.clone());
     }
-    if (!has_rows) return op;
+    LogicalPtr rows = one && !ref.with_ordinality
+                          ? inline_set_call(context, op->items[0], ref.location)
+                          : nullptr;
+    if (!rows) rows = std::move(op);
+    if (!has_rows) return rows;
     auto project = std::make_unique<LogicalProject>();
     project->items = std::move(columns);
-    project->children.push_back(std::move(op));
+    project->children.push_back(std::move(rows));
     return project;
 }
 
