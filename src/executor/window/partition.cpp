@@ -28,6 +28,20 @@ Status WindowPartition::write_starts() {
     return {};
 }
 
+Status WindowPartition::copy_from(WindowPartition& other) {
+    SpoolCursor rows(other.rows()), starts(other.group_starts());
+    for (std::size_t row = 0; row < other.size(); row += rows.rows().size) {
+        TRY(rows.seek(row));
+        TRY(add(rows.rows()));
+    }
+    for (std::size_t group = 0; group < other.groups(); ++group) {
+        const std::size_t at = TRY(starts.seek(group));
+        TRY(start_group(
+            static_cast<std::size_t>(starts.rows().columns[0].at(at).as<std::int64_t>())));
+    }
+    return {};
+}
+
 Status WindowPartition::finish() {
     TRY(start_group(size()));
     --group_count_;

@@ -20,6 +20,8 @@ class WindowPartition {
     /// The next row to come is the first of a new group.
     Status start_group(std::size_t row);
     Status finish();
+    /// Appends the rows and groups of a finished partition to this empty one.
+    Status copy_from(WindowPartition& other);
 
     std::size_t size() const { return static_cast<std::size_t>(rows_.rows()); }
     std::size_t groups() const { return group_count_; }

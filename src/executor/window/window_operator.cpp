@@ -88,18 +88,34 @@ class WindowOperator final : public Operator {
                 }
                 if (rows == 0) {
                     partition_key = key;
-                    partition.emplace(op.types_, op.context_);
+                    partition = std::make_unique<WindowPartition>(op.types_, op.context_);
                 }
                 key.clear();
                 op.order_encoder_.encode(order_keys, row, key);
                 if (rows == 0 || key != peer_key) {
                     TRY(partition->start_group(rows));
                     peer_key = key;
+                    first_peer = rows;
                 }
                 ++rows;
             }
             TRY(keep(wide, begin, chunk.size));
-            return true;
+            if (op.node_.lookahead) TRY(emit_early());
+            return !stopped;
+        }
+
+        /// Returns the rows whose values no later row can change. Each call computes the partition
+        /// from its first row, so the calls are spaced geometrically to keep the total work linear.
+        Status emit_early() {
+            constexpr std::size_t kGrowth = 3;
+            const std::size_t complete = first_peer - std::min(first_peer, *op.node_.lookahead);
+            if (complete <= emitted * kGrowth) return {};
+            TRY(emit_until(complete));
+            if (stopped) return {};
+            auto reopened = std::make_unique<WindowPartition>(op.types_, op.context_);
+            TRY(reopened->copy_from(*partition));
+            partition = std::move(reopened);
+            return {};
         }
 
         Status keep(const Chunk& wide, std::size_t begin, std::size_t end) {
@@ -118,19 +134,26 @@ class WindowOperator final : public Operator {
 
         Status finish_partition() {
             if (rows == 0) return {};
+            TRY(emit_until(rows));
+            rows = emitted = 0;
+            return {};
+        }
+
+        Status emit_until(std::size_t last) {
             TRY(partition->finish());
             std::vector<std::unique_ptr<WindowCallRun>> calls;
             calls.reserve(op.steps_.size());
             for (const WindowCallStep& step : op.steps_)
                 calls.push_back(run_window_call(step, *partition, frames, op.context_));
             SpoolCursor cursor(partition->rows());
-            for (std::size_t row = 0; row < rows && !stopped;) {
+            for (std::size_t row = 0; row < last && !stopped;) {
                 std::size_t at = TRY(cursor.seek(row));
-                std::size_t end = std::min(cursor.rows().size, at + kVectorSize);
+                const std::size_t left = (row < emitted ? emitted : last) - row;
+                std::size_t end = std::min(cursor.rows().size, at + std::min(left, kVectorSize));
                 TRY(emit(calls, row, cursor.rows(), at, end));
                 row += end - at;
             }
-            rows = 0;
+            emitted = last;
             return {};
         }
 
@@ -149,15 +172,17 @@ class WindowOperator final : public Operator {
                     TRY(calls[i]->compute(first + row - at, page, row, values, row - at));
                 out.columns.push_back(std::move(values));
             }
-            stopped = !TRY(target.push(out));
+            if (first >= emitted) stopped = !TRY(target.push(out));
             return {};
         }
 
         WindowOperator& op;
         const FrameClause& frames;
         PushTarget& target;
-        std::optional<WindowPartition> partition;
-        std::size_t rows = 0;  // of the partition so far
+        std::unique_ptr<WindowPartition> partition;
+        std::size_t rows = 0;        // of the partition so far
+        std::size_t emitted = 0;     // of these rows
+        std::size_t first_peer = 0;  // of the last row
         std::string partition_key, peer_key;
         bool stopped = false;
     };

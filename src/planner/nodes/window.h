@@ -11,6 +11,9 @@ struct PhysicalWindow : PhysicalNode {
     PhysicalWindow() : PhysicalNode(PlanKind::kWindow) {}
     WindowSpecification window;
     std::vector<ExprPtr> calls;  // kWindow
+    /// Set if the parent may stop early, and the values of a row depend on at most this many rows
+    /// after its peers. The operator then returns rows before it has read their whole partition.
+    std::optional<std::size_t> lookahead;
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

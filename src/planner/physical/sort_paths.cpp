@@ -3,6 +3,7 @@
 #include "planner/physical/goal_translation.h"
 #include "planner/physical/operator_paths.h"
 #include "planner/physical/row_search.h"
+#include "planner/physical/window_lookahead.h"
 
 namespace aerolith {
 namespace {
@@ -40,8 +41,10 @@ double groups_of(const SortOrder& order, std::size_t count, double rows, PathSea
     return search.estimator.groups(keys, rows);
 }
 
-PhysicalPtr window_node(const LogicalWindow& op, PhysicalPtr input, PhysicalBuilder& builder) {
+PhysicalPtr window_node(const LogicalWindow& op, PhysicalPtr input, bool stops_early,
+                        PhysicalBuilder& builder) {
     auto node = std::make_unique<PhysicalWindow>();
+    if (stops_early) node->lookahead = window_lookahead(op);
     node->window = op.window.clone();
     WindowSpecification::each(
         node->window, [&](ExprPtr& expr) { expr = builder.resolve(*expr, input->columns); });
@@ -121,17 +124,18 @@ PathSet window_paths(const LogicalWindow& op, const PathGoal& goal, PathSearch& 
     below.conditions = sources.translate(goal.conditions, kept);
 
     const double row_cost = PhysicalWindow::kValueCost * static_cast<double>(op.calls.size());
+    const std::size_t blocking_keys =
+        window_lookahead(op) ? below.order.size() : op.window.partition.size();
     PathSet set(goal);
     for (const PlanPath* input : sorted_paths(op.child(), below, search)) {
         const double first_partition =
-            only_ranks(op)
-                ? 0
-                : 1 / groups_of(below.order, op.window.partition.size(), input->rows, search);
+            only_ranks(op) ? 0 : 1 / groups_of(below.order, blocking_keys, input->rows, search);
         PathProperties path = input->plus(input->rows * row_cost);
         path.startup_cost = path.cost_at(first_partition);
         path.sorted_keys = common_prefix(goal.order, below.order);
         search.offer(set, path, [&op, input, first_partition](PhysicalBuilder& builder, double f) {
-            return window_node(op, input->build(builder, std::max(f, first_partition)), builder);
+            return window_node(op, input->build(builder, std::max(f, first_partition)), f < 1,
+                               builder);
         });
     }
     return filtered_paths(std::move(set), kept, goal, search);
