@@ -69,11 +69,15 @@ bool is_repeatable(const Expr& expr) {
 }
 
 bool is_leakproof(const Expr& condition, const std::set<ColumnId>& columns) {
-    bool leakproof = true;
-    walk(condition, [&](const Expr& node) {
-        leakproof = leakproof && (is_harmless_node(node) || !reads_any_of(node, columns));
-    });
-    return leakproof;
+    if (!reads_any_of(condition, columns) || is_harmless(condition)) return true;
+    // The operands of a call are evaluated for every row. Those of CASE or AND would show by their
+    // evaluation what the other operands found.
+    const bool evaluates_all =
+        condition.kind == ExprKind::kFunction || condition.kind == ExprKind::kAnyAll;
+    return evaluates_all && is_harmless_node(condition) &&
+           std::ranges::all_of(condition.children, [&](const ExprPtr& operand) {
+               return !reads_any_of(*operand, columns) || is_harmless(*operand);
+           });
 }
 
 }  // namespace aerolith

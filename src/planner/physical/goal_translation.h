@@ -40,7 +40,7 @@ bool reads_any_of(const Expr& expr, const std::set<ColumnId>& columns);
 bool is_repeatable(const Expr& expr);
 
 /// Returns whether the condition reveals nothing but its result about the values of `columns`: no
-/// part that reads them can fail or calls a user-defined function.
+/// part that depends on them can fail or calls a user-defined function.
 bool is_leakproof(const Expr& condition, const std::set<ColumnId>& columns);
 
 }  // namespace aerolith

@@ -1,6 +1,7 @@
 // Paths of aggregation and DISTINCT.
 #include <numeric>
 
+#include "planner/logical/comparisons.h"
 #include "planner/logical/make.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/goal_translation.h"
@@ -140,12 +141,13 @@ PathSet aggregate_paths(const LogicalAggregate& op, const PathGoal& goal, PathSe
     if (op.groups.empty() || !op.grouping_sets.empty()) {
         kept = goal.conditions;
     } else if (goal.stops_early || !goal.conditions.empty()) {
-        ColumnSources sources(op, search);
+        ColumnSources sources(op, search), filtered(op, search);
         for (const ProjectItem& group : op.groups) {
             sources.add(group.column.id, *group.expr);
+            if (has_one_form(group.expr->type)) filtered.add(group.column.id, *group.expr);
             keys.push_back(group.expr.get());
         }
-        below.conditions = sources.translate(goal.conditions, kept);
+        below.conditions = filtered.translate(goal.conditions, kept);
         wanted = sources.translate(goal.order);
     }
     const PlanPath* all = search.paths(op.child(), below).cheapest();

@@ -115,7 +115,11 @@ PathSet project_paths(const LogicalProject& op, const PathGoal& goal, PathSearch
     ConditionList kept;
     if (!goal.order.empty() || !goal.conditions.empty()) {
         ColumnSources sources(op, search);
-        for (const ProjectItem& item : op.items) sources.add(item.column.id, *item.expr);
+        // A volatile value is computed for the same rows, in the same order, whatever the parent needs.
+        if (std::ranges::none_of(op.items, [](const ProjectItem& item) {
+                return volatility_of(*item.expr) == Volatility::kVolatile;
+            }))
+            for (const ProjectItem& item : op.items) sources.add(item.column.id, *item.expr);
         below.order = sources.translate(goal.order);
         below.conditions = sources.translate(goal.conditions, kept);
         if (!kept.empty() || (goal.limit_follows_order && below.order.size() < goal.order.size()))
@@ -165,8 +169,8 @@ const PlanPath& first_rows_path(const LogicalOp& op, const PathGoal& goal, PathS
 
 PathSet lock_paths(const LogicalLockRows& op, const PathGoal& goal, PathSearch& search) {
     PathSet set(goal);
-    for (const PlanPath* input :
-         search.paths(op.child(), {.order = goal.order, .stops_early = goal.stops_early}))
+    // No order is passed on: after a wait, the lock returns a newer version of the row.
+    for (const PlanPath* input : search.paths(op.child(), {.stops_early = goal.stops_early}))
         search.offer(set, input->plus(input->rows * PhysicalLockRows::kRowCost),
                      [&op, input](PhysicalBuilder& builder, double fraction) {
                          return builder.lock_rows(op, input->build(builder, fraction));

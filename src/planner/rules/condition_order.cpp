@@ -14,13 +14,22 @@ constexpr Oid kTotalFunctions[] = {
     3214, 3215, 3216, 3478, 3217, 3940,                                      // parts of a jsonb
 };
 
+/// A LIKE pattern raises an error if it ends with the escape character.
+bool is_valid_pattern(const Expr& pattern) {
+    return pattern.is_constant() &&
+           (pattern.is_null_constant() || !pattern.value().as<std::string_view>().ends_with('\\'));
+}
+
+bool is_comparison(const OperatorSpec* op) {
+    return op && op->kind != OperatorSpec::Kind::kOther && op->kind != OperatorSpec::Kind::kLike;
+}
+
 bool call_is_total(const Expr& expr) {
     const FunctionCall& call = expr.call();
     if (call.op && call.op->kind == OperatorSpec::Kind::kLike)
-        return expr.children[1]->is_constant();
-    if (call.op && call.op->kind != OperatorSpec::Kind::kOther) return true;
-    return std::ranges::find(kTotalFunctions, call.function->spec->oid) !=
-           std::end(kTotalFunctions);
+        return is_valid_pattern(*expr.children[1]);
+    return is_comparison(call.op) ||
+           std::ranges::count(kTotalFunctions, call.function->spec->oid) > 0;
 }
 
 bool node_is_total(const Expr& expr) {
@@ -31,6 +40,12 @@ bool node_is_total(const Expr& expr) {
             return type_info(expr.type.oid).category == 'S';
         case ExprKind::kTypmod:
             return expr.get<bool>() && type_info(expr.type.oid).category == 'S';
+        case ExprKind::kAnyAll:
+            return is_comparison(expr.get<AnyAllCall>().op);
+        case ExprKind::kArray:  // the dimensions of nested arrays have to match
+            return std::ranges::none_of(expr.children, [](const ExprPtr& element) {
+                return type_info(element->type.oid).is_array();
+            });
         case ExprKind::kSubquery:
             return false;
         default:
@@ -38,10 +53,12 @@ bool node_is_total(const Expr& expr) {
     }
 }
 
+/// An element or a shared value may come from a column.
 bool reads_columns(const Expr& expr) {
     std::set<ColumnId> columns;
     collect_columns(expr, columns);
-    return !columns.empty();
+    return !columns.empty() || contains_kind(expr, ExprKind::kElement) ||
+           contains_kind(expr, ExprKind::kLetValue);
 }
 
 /// Calls and conversions, as PostgreSQL counts them.
@@ -76,6 +93,9 @@ double cost_of(const Expr& condition) {
 }  // namespace
 
 bool may_fail(const Expr& condition) {
+    std::set<ColumnId> columns;
+    collect_columns(condition, columns);
+    if (columns.empty()) return false;
     bool fails = false;
     walk(condition,
          [&](const Expr& node) { fails = fails || (!node_is_total(node) && reads_columns(node)); });

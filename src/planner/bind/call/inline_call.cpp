@@ -153,9 +153,15 @@ LogicalPtr inline_set_call(BindContext& context, const SetFunctionItem& call, in
                    (needs.type.typmod < 0 || has.type.typmod == needs.type.typmod);
         }))
         return nullptr;
+    std::vector<bool> is_used(call.arguments.size());
     replace_parameters(*body->plan, [&](ExprPtr& node) {
-        node = call.arguments[node->get<ParameterRef>().index]->clone();
+        const std::uint32_t index = node->get<ParameterRef>().index;
+        is_used[index] = true;
+        node = call.arguments[index]->clone();
     });
+    // An unused argument still has to be checked and evaluated.
+    for (std::size_t i = 0; i < is_used.size(); ++i)
+        if (!is_used[i] && !call.arguments[i]->is_constant()) return nullptr;
     auto project = std::make_unique<LogicalProject>();
     for (std::size_t i = 0; i < call.columns.size(); ++i)
         project->items.push_back(
