@@ -54,6 +54,9 @@ class EvalContext {
     virtual Result<std::int64_t> nextval(Oid sequence) = 0;
     /// For the column whose identity it is: that takes no right to the sequence.
     virtual Result<std::int64_t> next_identity(Oid sequence) { return nextval(sequence); }
+    /// Announces that the next call of nextval() or next_identity() is the first of `count`
+    /// consecutive calls for one sequence, so that their values can be fetched together.
+    virtual void expect_sequence_calls(std::size_t /*count*/) {}
     virtual Result<std::int64_t> currval(Oid sequence) = 0;
     virtual Result<std::int64_t> lastval() = 0;
     virtual Result<std::int64_t> setval(Oid sequence, std::int64_t value, bool is_called) = 0;

@@ -162,8 +162,14 @@ Result<std::int64_t> SessionEval::next_identity(Oid oid) {
                      "cannot execute nextval() in a read-only transaction");
     }
     SequenceId id{oid, relation->sequence->generation};
+    SequenceOptions options = options_of(*relation->sequence);
+    // Whole multiples of CACHE leave the sequence where single calls would.
+    const auto calls = static_cast<std::int64_t>(sequence_calls_);
+    if (calls > options.cache && !options.cycle)
+        options.cache *= (calls + options.cache - 1) / options.cache;
+    if (sequence_calls_ > 1) --sequence_calls_;
     const std::int64_t value = TRY(session_.storage().sequences().nextval(
-        session_.sequence_cache(), id, options_of(*relation->sequence), relation->name));
+        session_.sequence_cache(), id, options, relation->name));
     last_sequence_ = oid;
     return value;
 }

@@ -47,6 +47,7 @@ class SessionEval final : public EvalContext {
     std::size_t other_nodes() override;
     std::vector<std::string> search_path(bool implicit) override;
     Result<std::int64_t> nextval(Oid sequence) override;
+    void expect_sequence_calls(std::size_t count) override { sequence_calls_ = count; }
     Result<std::int64_t> next_identity(Oid sequence) override;
     Result<std::int64_t> currval(Oid sequence) override;
     Result<std::int64_t> lastval() override;
@@ -83,6 +84,7 @@ class SessionEval final : public EvalContext {
     std::unique_ptr<ObjectNames> names_;
     FiberExecutor* pool_ = nullptr;
     Oid last_sequence_ = kInvalidOid;  // of lastval()
+    std::size_t sequence_calls_ = 1;   // that are certain to come, including the next one
 };
 
 }  // namespace aerolith

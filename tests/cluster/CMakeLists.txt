@@ -35,6 +35,8 @@ aerolith_test_target(cluster_digests digests.cpp DEPENDS test_harness aerolith_s
 aerolith_suite(cluster.digests cluster_digests ${server})
 aerolith_test_target(cluster_sessions sessions.cpp DEPENDS test_harness)
 aerolith_suite(cluster.sessions cluster_sessions ${server})
+aerolith_test_target(cluster_messages messages.cpp DEPENDS test_harness)
+aerolith_suite(cluster.messages cluster_messages ${server})
 aerolith_test_target(cluster_distributed distributed.cpp DEPENDS test_harness)
 aerolith_suite(cluster.distributed cluster_distributed ${server} COST 40)
 aerolith_test_target(cluster_follower_reads follower_reads.cpp DEPENDS test_harness)

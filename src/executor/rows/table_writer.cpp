@@ -1,4 +1,7 @@
 #include "executor/rows/table_writer.h"
+
+#include <deque>
+
 #include "executor/counts/transaction_counts.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/ordered_writer.h"
@@ -65,6 +68,11 @@ Result<std::optional<TableWriter::Conflict>> TableWriter::find_conflict(
             format_->index_entry(index, rows, row, index_prefix(0), computed.values);
         if (!entry.unique) continue;
         conflict.entry_key = std::move(entry.key);
+        if (const auto known = taken_entries_.find(conflict.entry_key);
+            known != taken_entries_.end()) {
+            conflict.row_key = known->second;
+            if (TRY(persists(conflict))) return std::optional(std::move(conflict));
+        }
         if (TRY(claims_.entry_taken(conflict.entry_key, conflict.row_key)))
             return std::optional(std::move(conflict));
     }
@@ -123,26 +131,87 @@ bool TableWriter::locks_ahead(std::size_t rows) const {
     return rows > 1 && context_.transaction.locks_are_remote() && !may_be_away(format_->table());
 }
 
-/// They are locked for a moment: whoever writes them is waited for, one by one and later.
-void TableWriter::find_taken(const std::vector<std::string_view>& keys) {
+void TableWriter::while_shared(const std::vector<std::string_view>& keys,
+                               const std::function<void(std::size_t)>& inspect) {
     Transaction& transaction = context_.transaction;
     std::vector<Transaction::RowToLock> locks;
     locks.reserve(keys.size());
     for (std::string_view key : keys) locks.push_back({key, RowLockMode::kShare});
     const SavepointId before = transaction.savepoint();
-    const std::size_t locked = transaction.lock_ahead(locks);
-    for (std::string_view key : std::span(keys).first(locked)) {
-        const Result<LatestVersion> latest = transaction.latest(key, buffer_);
-        if (latest.ok() && latest->exists()) taken_.emplace(key);
-    }
+    inspect(transaction.lock_ahead(locks));
     transaction.rollback_to(before);
     transaction.release(before);
+}
+
+/// A transaction that is writing one of the rows is waited for later, by find_conflict().
+void TableWriter::find_taken(const std::vector<std::string_view>& keys) {
+    while_shared(keys, [&](std::size_t locked) {
+        for (std::string_view key : std::span(keys).first(locked)) {
+            const Result<LatestVersion> latest = context_.transaction.latest(key, buffer_);
+            if (latest.ok() && latest->exists()) taken_.emplace(key);
+        }
+    });
+}
+
+Status TableWriter::lock_entry_conflicts_ahead(const Chunk& rows, const IndexDescriptor& index,
+                                               std::optional<RowLockMode> others) {
+    Transaction& transaction = context_.transaction;
+    std::deque<Conflict> proposed;  // the locks point into it
+    std::vector<Transaction::RowToLock> locks;
+    std::vector<std::pair<const Conflict*, std::size_t>>
+        found;  // with the positions of their locks
+    std::vector<std::string_view> old_keys, new_keys;
+    auto fresh = std::make_shared<Selection>();
+    for (std::uint32_t row = 0; row < rows.size; ++row) {
+        const IndexKeys::Values computed = TRY(index_keys_.compute(index, rows, row));
+        Conflict& keys = proposed.emplace_back();
+        if (computed.included) {
+            TableFormat::Entry entry =
+                format_->index_entry(index, rows, row, index_prefix(0), computed.values);
+            if (entry.unique) keys.entry_key = std::move(entry.key);
+        }
+        if (!keys.entry_key.empty() && TRY(transaction.latest(keys.entry_key, buffer_)).exists()) {
+            keys.row_key = TRY(format_->row_key_of(keys.entry_key, buffer_.view()));
+            found.emplace_back(&keys, others ? locks.size() : old_keys.size());
+            others ? locks.push_back({keys.row_key, *others}) : old_keys.push_back(keys.row_key);
+            continue;
+        }
+        if (!keys.entry_key.empty()) locks.push_back({keys.entry_key, RowLockMode::kUpdate});
+        format_->encode_key(rows, row, 0, keys.row_key);
+        if (!format_->has_hidden_key() && !TRY(transaction.latest(keys.row_key, buffer_)).exists())
+            locks.push_back({keys.row_key, RowLockMode::kUpdate});
+        new_keys.push_back(keys.row_key);
+        fresh->push_back(row);
+    }
+    const auto note_taken = [&](std::size_t locked) {
+        for (const auto& [conflict, position] : found) {
+            if (position >= locked) break;
+            if (const Result<bool> taken = persists(*conflict); taken.ok() && *taken)
+                taken_entries_.emplace(conflict->entry_key, conflict->row_key);
+        }
+    };
+    if (!others) while_shared(old_keys, note_taken);
+    const std::size_t locked = transaction.lock_ahead(locks);
+    if (others) note_taken(locked);
+    if (locked < locks.size()) return {};
+    Chunk chosen = rows;
+    chosen.select(fresh);
+    lock_entries_ahead(chosen, new_keys);
+    return {};
 }
 
 void TableWriter::lock_conflicts_ahead(const Chunk& rows, const std::vector<Oid>& indexes,
                                        std::optional<RowLockMode> others) {
     taken_.clear();
-    if (!locks_ahead(rows.size) || format_->has_hidden_key()) return;
+    taken_entries_.clear();
+    if (!locks_ahead(rows.size)) return;
+    for (const IndexDescriptor& index : format_->table().indexes) {
+        if (indexes.size() != 1 || index.oid != indexes[0] || &index == key_index()) continue;
+        // find_conflict() raises the same error when it reaches the row.
+        std::ignore = lock_entry_conflicts_ahead(rows, index, others);
+        return;
+    }
+    if (format_->has_hidden_key()) return;
     // A key that is not looked for is locked once its row is inserted, if it is.
     const IndexDescriptor* own = key_index();
     if (!own || (!indexes.empty() && std::ranges::find(indexes, own->oid) == indexes.end())) return;

@@ -68,7 +68,13 @@ class TableWriter {
     Result<bool> all_new(const std::vector<std::string_view>& keys);
     /// Whether it pays to ask for locks of so many rows together.
     bool locks_ahead(std::size_t rows) const;
+    /// Calls `inspect` while as many of the rows as are free are locked for sharing, with their count.
+    void while_shared(const std::vector<std::string_view>& keys,
+                      const std::function<void(std::size_t)>& inspect);
     void find_taken(const std::vector<std::string_view>& keys);
+    /// lock_conflicts_ahead() for a unique index other than the table's key.
+    Status lock_entry_conflicts_ahead(const Chunk& rows, const IndexDescriptor& index,
+                                      std::optional<RowLockMode> others);
     Status change_entries(const IndexedRow* before, const IndexedRow* after);
     const IndexDescriptor* key_index() const;
     Error duplicate_row(const IndexedRow& row);
@@ -84,6 +90,8 @@ class TableWriter {
     std::vector<WrittenRow>* written_ = nullptr;
     TransactionCounts* counts_ = nullptr;
     std::set<std::string, std::less<>> taken_;  // keys of rows that are in the way for sure
+    /// The same for the keys of unique index entries, with the keys of their rows.
+    std::map<std::string, std::string, std::less<>> taken_entries_;
 };
 
 /// "(1, null, abc)" for the detail of constraint errors.

@@ -84,6 +84,15 @@ Result<std::int64_t> next_value(EvalContext& context, std::int32_t sequence) {
 Result<std::int64_t> next_identity(EvalContext& context, std::int32_t sequence) {
     return context.next_identity(as_oid(sequence));
 }
+/// Fetches the values for all rows at once: in a cluster, each fetch is a call to another node.
+template <auto next>
+Status next_values(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
+                   Vector& out) {
+    if (arguments[0].is_constant()) context.expect_sequence_calls(count);
+    Status done = vectorise<next>(context, arguments, count, out);
+    context.expect_sequence_calls(1);
+    return done;
+}
 Result<std::int64_t> current_value(EvalContext& context, std::int32_t sequence) {
     return context.currval(as_oid(sequence));
 }
@@ -229,8 +238,8 @@ constexpr FunctionSpec kSessionFunctions[] = {
     stable(function(1079, "regclass(text) -> regclass", vectorise<relation_of>,
                     "The relation of a name.", {})),
     in_turn(internal(kNextIdentityFunction, "aerolith_next_identity(internal) -> bigint",
-                     vectorise<next_identity>)),
-    in_turn(function(1574, "nextval(regclass) -> bigint", vectorise<next_value>,
+                     next_values<next_identity>)),
+    in_turn(function(1574, "nextval(regclass) -> bigint", next_values<next_value>,
                      "Advances a sequence.", {})),
     in_turn(function(1575, "currval(regclass) -> bigint", vectorise<current_value>,
                      "The value nextval last gave in this session.", {})),
