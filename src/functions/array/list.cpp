@@ -149,7 +149,9 @@ Status add_element(EvalContext&, std::span<const Vector> arguments, std::size_t 
                              "argument must be empty or one-dimensional array");
             if (array.dimension_count()) {
                 dimensions = array.dimensions();
-                ++dimensions[0].size;
+                if (std::int64_t{dimensions[0].lower} + ++dimensions[0].size > INT32_MAX)
+                    return error(SqlState::kProgramLimitExceeded,
+                                 "array lower bound is too large: {}", dimensions[0].lower);
             }
             add_all(array, builder);
         }
