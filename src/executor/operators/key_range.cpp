@@ -216,7 +216,7 @@ Status add_skipping_spans(const PhysicalScan& scan, ExecContext& context,
     const std::vector<KeyPart> parts = key_parts(scan), others(parts.begin() + 1, parts.end());
     KeySpan rest = KeySpan::of_prefix(key_start(scan));
     KeyValueBatch first;
-    for (std::size_t skips = 0; skips < kMostSkips; ++skips) {
+    for (std::size_t skips = 0; skips < kMostSkips && spans.size() < kMaxKeyCombinations; ++skips) {
         TRY(context.eval.check_interrupts());
         TRY(TRY(context.transaction.scan(context.snapshot, rest))->next(first, 1));
         if (first.empty()) return {};

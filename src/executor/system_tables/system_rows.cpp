@@ -34,6 +34,8 @@ class SystemRowsCache {
         const std::size_t bytes = 2 * rows->rows().bytes();
         const auto max_bytes = static_cast<std::size_t>(process_memory::limit_bytes() / 16);
         const std::scoped_lock lock(mutex_);
+        entries_.remove_if(
+            [&](const Entry& entry) { return entry.table == table && entry.version == version; });
         entries_.push_front({table, std::move(version), std::move(rows), bytes});
         std::size_t kept_bytes = 0, versions = 0;
         entries_.remove_if([&](const Entry& entry) {
@@ -47,7 +49,7 @@ class SystemRowsCache {
 
   private:
     /// Of one table. Databases, and for some tables roles, have a version each.
-    static constexpr std::size_t kMaxVersions = 6;
+    static constexpr std::size_t kMaxVersions = 16;
 
     struct Entry {
         Oid table;

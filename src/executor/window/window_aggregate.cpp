@@ -89,7 +89,7 @@ class WindowAggregateRun final : public WindowCallRun {
         split.suffixes.clear();
         split.begin = frame.begin;
         split.pivot = split.end = frame.end;
-        split.block_rows = std::max(kMinBlockRows, (frame.end - frame.begin) / kMaxBlocks);
+        split.block_rows = std::max(min_block_rows_, (frame.end - frame.begin) / kMaxBlocks);
         split.tail = new_state(split.arena);
         for (std::size_t end = frame.end; end >= frame.begin + split.block_rows;
              end -= split.block_rows) {
@@ -98,6 +98,13 @@ class WindowAggregateRun final : public WindowCallRun {
             if (!split.suffixes.empty())
                 TRY(spec_.combine(context_.eval, split.suffixes.back(), suffix, split.arena));
             split.suffixes.push_back(suffix);
+            if (split.suffixes.size() > 1 &&
+                split.arena.bytes_reserved() > context_.work_mem_bytes) {
+                // The states hold long values, so fewer of them have to do.
+                min_block_rows_ = split.block_rows * 4;
+                split_.reset();
+                return split_at_end(frame);
+            }
         }
         return {};
     }
@@ -164,6 +171,7 @@ class WindowAggregateRun final : public WindowCallRun {
     Arena arena_;
     std::byte* state_ = nullptr;
     std::unique_ptr<Split> split_;
+    std::size_t min_block_rows_ = kMinBlockRows;
 };
 
 }  // namespace

@@ -179,8 +179,8 @@ Status StatementRun::run_within(const ExecContext& outer, PushTarget& target) {
 void StatementRun::choose_plan(std::span<const Value> values) {
     // A statement that runs within this one may replace the plan of `prepared_`.
     plan_ = prepared_->plan;
-    if (prepared_->custom_plans)
-        plan_ = prepared_->custom_plans->choose(plan_, values, backend_->eval());
+    if (const std::shared_ptr<CustomPlans> plans = prepared_->custom_plans)
+        plan_ = plans->choose(plan_, values, backend_->eval());
     ++(plan_ == prepared_->plan ? prepared_->generic_runs : prepared_->custom_runs);
 }
 
