@@ -15,7 +15,7 @@ Error rejected_commit() {
 }
 
 void RaftProposals::add(RaftIndex index, RaftTerm term, Replica::OnApplied done) {
-    pending_[index] = {term, std::move(done)};
+    pending_.emplace(index, Pending{term, std::move(done)});
 }
 
 void RaftProposals::applied(RaftIndex index, RaftTerm term, bool is_rejected) {

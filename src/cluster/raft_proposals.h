@@ -23,7 +23,9 @@ class RaftProposals {
         RaftTerm term;
         Replica::OnApplied done;
     };
-    std::map<RaftIndex, Pending> pending_;
+    /// A node that leads again can reuse an index. Its earlier proposal there stays undecided,
+    /// because another node that has the entry can still commit it.
+    std::multimap<RaftIndex, Pending> pending_;
 };
 
 /// A proposal that cannot happen any more.

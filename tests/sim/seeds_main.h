@@ -33,6 +33,7 @@ int run_seeds(int argc, char** argv) {
             if (wrong.empty()) continue;
             ++failed;
             std::printf("seed %llu: %s\n", static_cast<unsigned long long>(seed), wrong.c_str());
+            std::fflush(stdout);
         }
     };
     std::vector<std::thread> threads;

@@ -128,7 +128,10 @@ void TransactionNode::start_rows() {
 }
 
 void TransactionNode::stopped() {
-    while (running_ > 0 || peers_.at_work(id()) > 0) ASSERT(scheduler_.step());
+    // The other nodes keep the scheduler busy, so a fiber that never ends would hang the simulator.
+    constexpr std::size_t kMaxSteps = 2'000'000;
+    for (std::size_t steps = 0; running_ > 0 || peers_.at_work(id()) > 0; ++steps)
+        ASSERT(steps < kMaxSteps && scheduler_.step());
     manager_.reset();
     cluster_.reset();
     rows_.reset();
