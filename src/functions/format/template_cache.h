@@ -14,18 +14,23 @@ namespace aerolith {
 template <class Template, class Parse>
 Result<std::shared_ptr<const Template>> cached_template(std::string_view text, Parse parse) {
     constexpr std::size_t kEntries = 8, kMaxTextBytes = 128;
+    struct Entry {
+        std::string text;  // the template may point into it
+        Template parsed;
+    };
     struct Cache {
-        std::array<std::pair<std::string, std::shared_ptr<const Template>>, kEntries> entries;
+        std::array<std::shared_ptr<Entry>, kEntries> entries;
         std::size_t next = 0;
     };
-    if (text.size() > kMaxTextBytes)
-        return std::make_shared<const Template>(TRY(Result<Template>(parse(text))));
     thread_local Cache cache;
-    for (const auto& [known, parsed] : cache.entries)
-        if (parsed && known == text) return parsed;
-    auto parsed = std::make_shared<const Template>(TRY(Result<Template>(parse(text))));
-    cache.entries[cache.next++ % kEntries] = {std::string(text), parsed};
-    return parsed;
+    for (const std::shared_ptr<Entry>& entry : cache.entries)
+        if (entry && entry->text == text)
+            return std::shared_ptr<const Template>(entry, &entry->parsed);
+    const auto entry = std::make_shared<Entry>();
+    entry->text = text;
+    entry->parsed = TRY(Result<Template>(parse(entry->text)));
+    if (text.size() <= kMaxTextBytes) cache.entries[cache.next++ % kEntries] = entry;
+    return std::shared_ptr<const Template>(entry, &entry->parsed);
 }
 
 }  // namespace aerolith
