@@ -8,23 +8,48 @@ bool is_filter_key(const EquiCondition& equi) {
     return PhysicalHashJoin::are_filter_keys(*equi.left, *equi.right);
 }
 
+/// Predicts PhysicalNode::filterable_source() for a side that is not built yet.
+bool reaches_local_scan(const LogicalOp& op, ColumnId column) {
+    const auto through = [&](const std::vector<ProjectItem>& items) {
+        return std::ranges::any_of(items, [&](const ProjectItem& item) {
+            return item.column.id == column && item.expr->kind == ExprKind::kColumn &&
+                   reaches_local_scan(op.child(), item.expr->column());
+        });
+    };
+    switch (op.kind) {
+        case LogicalKind::kScan: {
+            const auto& scan = static_cast<const LogicalScan&>(op);
+            return std::ranges::count(scan.columns, column, &ScanColumn::id) > 0 &&
+                   !may_be_away(*scan.table);
+        }
+        case LogicalKind::kFilter:
+            return reaches_local_scan(op.child(), column);
+        case LogicalKind::kProject:
+            return through(static_cast<const LogicalProject&>(op).items);
+        case LogicalKind::kAggregate:
+            return through(static_cast<const LogicalAggregate&>(op).groups);
+        case LogicalKind::kJoin:
+            return reaches_local_scan(op.child(0), column) ||
+                   (static_cast<const LogicalJoin&>(op).join == JoinKind::kInner &&
+                    reaches_local_scan(op.child(1), column));
+        default:
+            return false;
+    }
+}
+
 /// Returns the share of the right side that remains when the keys of the left side filter it, or 1
 /// if they cannot or it is not worth keeping the left side. An inner join has its smaller side right.
-double partner_share(const JoinInputs& join, const PhysicalNode& left, const PhysicalNode& right) {
+double partner_share(const JoinInputs& join, double left_rows, double right_rows,
+                     const std::function<bool(ColumnId)>& is_filterable) {
     constexpr double kMaxShare = 0.25;
     const JoinKind kind = join.op.join;
     if (kind != JoinKind::kSemi && kind != JoinKind::kAnti && kind != JoinKind::kLeft) return 1;
     double share = 1;
-    for (const EquiCondition& equi : join.equalities) {
-        if (!is_filter_key(equi)) continue;
-        const std::optional<ScanSlot> source =
-            right.filterable_source(slot_of(right.columns, equi.right->column()));
-        // Filters do not travel to other nodes.
-        if (source && !may_be_away(*source->scan->table))
+    for (const EquiCondition& equi : join.equalities)
+        if (is_filter_key(equi) && is_filterable(equi.right->column()))
             share = std::min(share,
-                             left.rows / join.search.estimator.distinct(*equi.right, right.rows));
-    }
-    return share <= kMaxShare && left.rows < right.rows ? share : 1;
+                             left_rows / join.search.estimator.distinct(*equi.right, right_rows));
+    return share <= kMaxShare && left_rows < right_rows ? share : 1;
 }
 
 /// For a side whose rows are copied.
@@ -39,7 +64,12 @@ PhysicalPtr hash_join_node(const JoinInputs& inputs, PhysicalPtr left, PhysicalP
                            double rows, PhysicalBuilder& builder) {
     const LogicalJoin& op = inputs.op;
     auto join = std::make_unique<PhysicalHashJoin>();
-    join->right_share = partner_share(inputs, *left, *right);
+    join->right_share = partner_share(inputs, left->rows, right->rows, [&](ColumnId key) {
+        const std::optional<ScanSlot> source =
+            right->filterable_source(slot_of(right->columns, key));
+        // Filters do not travel to other nodes.
+        return source && !may_be_away(*source->scan->table);
+    });
     join->left_first = join->right_share < 1;
     right = without_unneeded(std::move(right), op);
     if (join->left_first) left = without_unneeded(std::move(left), op);
@@ -66,14 +96,18 @@ void offer_hash_join(const JoinInputs& join, PathSet& set) {
     const PlanPath* right = &join.cheapest(1);
     const bool is_filtered = (op.join == JoinKind::kInner || op.join == JoinKind::kSemi) &&
                              std::ranges::any_of(join.equalities, is_filter_key);
-    const double build = right->total_cost + right->rows * PhysicalHashJoin::kBuildRowCost +
-                         (join.search.methods.hash_join ? 0 : kDisabledCost);
     for (const PlanPath* left : join.paths(0, {}, join.goal.stops_early)) {
+        const double share = partner_share(join, left->rows, right->rows, [&](ColumnId key) {
+            return reaches_local_scan(op.child(1), key);
+        });
+        const double build = right->total_cost +
+                             right->rows * share * PhysicalHashJoin::kBuildRowCost +
+                             (join.search.methods.hash_join ? 0 : kDisabledCost);
         const double stopped = is_filtered ? left->rows - join.rows : 0;
         PathProperties path = left->plus(build + PhysicalHashJoin::probe_cost(left->rows, stopped) +
                                          join.rows * PhysicalJoin::kPairCost);
         path.rows = join.rows;
-        path.startup_cost += build;
+        path.startup_cost = (share < 1 ? left->total_cost : left->startup_cost) + build;
         path.is_parameterized |= right->is_parameterized;
         path.remote_scans += right->remote_scans;
         path.is_key_lookup = false;

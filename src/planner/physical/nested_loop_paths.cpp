@@ -20,6 +20,8 @@ constexpr double kComplexPairCost = 0.2;
 /// An underestimated outer side runs an inner side that is more than a scan too often. Such an
 /// inner side must cost at most this share of computing it whole.
 constexpr double kMaxComplexInnerShare = 0.25;
+/// The costs of operators other than scans assume full batches, which such an inner side lacks.
+constexpr double kComplexRerunFactor = 4;
 /// When all rows are read, a loop is kept for its order only up to this multiple of the least cost.
 constexpr double kMaxCostOfOrder = 1.2;
 
@@ -154,7 +156,8 @@ class LoopFinder {
         if (!inner.path->is_parameterized ||
             (!is_scan && inner.path->total_cost > whole * kMaxComplexInnerShare))
             return false;
-        for (const PlanPath* outer : outers_) offer(outer, inner, 0, rerun_cost(*outer, inner));
+        for (const PlanPath* outer : outers_)
+            offer(outer, inner, 0, rerun_cost(*outer, inner) * (is_scan ? 1 : kComplexRerunFactor));
         return true;
     }
 
