@@ -12,7 +12,8 @@ namespace aerolith {
 /// Returns `parse(text)`, where `parse` returns a Template or a Result of one. Each thread keeps its
 /// last few short templates, so that a statement parses its constant templates once.
 template <class Template, class Parse>
-Result<std::shared_ptr<const Template>> cached_template(std::string_view text, Parse parse) {
+[[gnu::noinline]] Result<std::shared_ptr<const Template>> cached_template(std::string_view text,
+                                                                          Parse parse) {
     constexpr std::size_t kEntries = 8, kMaxTextBytes = 128;
     struct Entry {
         std::string text;  // the template may point into it
