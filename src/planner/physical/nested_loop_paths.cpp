@@ -20,14 +20,20 @@ constexpr double kComplexPairCost = 0.2;
 /// An underestimated outer side runs an inner side that is more than a scan too often. Such an
 /// inner side must cost at most this share of computing it whole.
 constexpr double kMaxComplexInnerShare = 0.25;
-/// The costs of operators other than scans assume full batches, which such an inner side lacks.
-constexpr double kComplexRerunFactor = 4;
+/// The cost of an aggregate assumes full batches, and omits creating its hash table for each run.
+constexpr double kAggregateRerunFactor = 4;
 /// When all rows are read, a loop is kept for its order only up to this multiple of the least cost.
 constexpr double kMaxCostOfOrder = 1.2;
 
 bool is_table_scan(const LogicalOp& op) {
     const LogicalKind kind = (op.kind == LogicalKind::kFilter ? op.child() : op).kind;
     return kind == LogicalKind::kScan || kind == LogicalKind::kVirtualScan;
+}
+
+bool has_aggregate(const LogicalOp& op) {
+    return op.kind == LogicalKind::kAggregate ||
+           std::ranges::any_of(op.children,
+                               [](const LogicalPtr& child) { return has_aggregate(*child); });
 }
 
 bool ends_at_first_match(JoinKind kind) {
@@ -156,8 +162,9 @@ class LoopFinder {
         if (!inner.path->is_parameterized ||
             (!is_scan && inner.path->total_cost > whole * kMaxComplexInnerShare))
             return false;
+        const double factor = has_aggregate(*inner.op) ? kAggregateRerunFactor : 1;
         for (const PlanPath* outer : outers_)
-            offer(outer, inner, 0, rerun_cost(*outer, inner) * (is_scan ? 1 : kComplexRerunFactor));
+            offer(outer, inner, 0, rerun_cost(*outer, inner) * factor);
         return true;
     }
 
