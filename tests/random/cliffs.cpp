@@ -63,6 +63,8 @@ int main(int argc, char** argv) {
     fmt::print("{} statements from seed {} on, at scale {}\n", count, first, scale);
     return run_test([&] {
         Twins twins(argv[1], {});
+        // PostgreSQL then analyzes every row, so that its plans do not depend on a random sample.
+        expect(twins.theirs().execute("SET default_statistics_target = 400").ok(), "SET failed");
         for (const std::string& sql : application_schema(scale)) twins.set_up(sql);
         // The counters of PostgreSQL's parallel workers arrive only after the transaction.
         twins.set_up(
