@@ -289,6 +289,11 @@ Status RuleBinder::fire_rule(const RuleDescriptor& rule, LogicalModify& change,
                     condition ? filtered(std::move(plan), condition->clone()) : std::move(plan),
                     &rule, nullptr, outer_};
     };
+    // The owner needs SELECT on the columns of OLD and NEW that an action reads.
+    for (const ScopeTable& row : scope.tables)
+        for (const ScopeColumn& column : row.columns)
+            context_.uses.remember_source(column.id, change.table->oid,
+                                          change.table->find_column(column.name)->number);
     if (obstacle_.empty()) obstacle_ = obstacle_of(rule);
     for (std::size_t i = 0; collects_ && i < rule.actions.size(); ++i) {
         const auto action = TRY(decode_statement(rule.actions[i]->nodes));

@@ -12,6 +12,7 @@ constexpr Oid kTotalFunctions[] = {
     868,  870,  871,  872,  875,  876,  881,  882,  884,  885,  1258, 1317,  // of texts
     1318, 1372, 1374, 1375, 1381, 2311, 3062, 3696,                          //
     3214, 3215, 3216, 3478, 3217, 3940,                                      // parts of a jsonb
+    745,  746,  1299, 2647, 2648,  // the user and the time
 };
 
 /// A LIKE pattern raises an error if it ends with the escape character.
@@ -61,6 +62,12 @@ bool reads_columns(const Expr& expr) {
            contains_kind(expr, ExprKind::kLetValue);
 }
 
+/// Returns whether the value of one child decides if another child is evaluated.
+bool is_conditional(const Expr& node) {
+    return node.kind == ExprKind::kCase || node.kind == ExprKind::kCoalesce ||
+           node.kind == ExprKind::kAnd || node.kind == ExprKind::kOr;
+}
+
 /// Calls and conversions, as PostgreSQL counts them.
 double cost_of(const Expr& condition) {
     constexpr double kSubqueryCost = 1000;
@@ -97,8 +104,13 @@ bool may_fail(const Expr& condition) {
     collect_columns(condition, columns);
     if (columns.empty()) return false;
     bool fails = false;
-    walk(condition,
-         [&](const Expr& node) { fails = fails || (!node_is_total(node) && reads_columns(node)); });
+    walk(condition, [&](const Expr& node) {
+        bool is_total = node_is_total(node);
+        // An error in a constant branch still reveals that the row chose this branch.
+        if (is_conditional(node) && !fails)
+            walk(node, [&](const Expr& inner) { is_total = is_total && node_is_total(inner); });
+        fails = fails || (!is_total && reads_columns(node));
+    });
     return fails;
 }
 

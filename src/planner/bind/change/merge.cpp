@@ -181,7 +181,10 @@ Result<BoundStatement> bind_merge(BindContext& context, const ast::MergeStatemen
     split_conjunction(std::move(condition), static_cast<LogicalJoin&>(*joined).conditions);
     for (const ExprPtr& each : static_cast<LogicalJoin&>(*joined).conditions)
         merge->recheck.push_back(each->clone());
-    TRY(context.policies.secure_change(*merge, &target.tables.front()));
+    const bool reads_target =
+        context.uses.reads_any(target.tables.front().stored_columns()) ||
+        std::ranges::count(merge->actions, MergeAction::Kind::kNothing, &MergeAction::kind) > 0;
+    TRY(context.policies.secure_change(*merge, &target.tables.front(), reads_target));
     merge->children.push_back(std::move(joined));
     BoundStatement bound;
     bound.plan = std::move(merge);

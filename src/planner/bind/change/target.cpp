@@ -78,7 +78,7 @@ void note_written(BindContext& context, const LogicalModify& change) {
 }
 
 Status complete_change(BindContext& context, LogicalModify& change, const ScopeTable* target,
-                       const ast::OnConflict* conflict) {
+                       const ast::OnConflict* conflict, bool reads_target) {
     note_written(context, change);
     if (conflict) TRY(bind_arbiters(context, *conflict, static_cast<LogicalInsert&>(change)));
     if (change.kind == LogicalKind::kDelete) {
@@ -88,7 +88,7 @@ Status complete_change(BindContext& context, LogicalModify& change, const ScopeT
         std::erase_if(erase.row, [](const ScanColumn& column) { return column.number < 0; });
         erase.recheck = conditions_to_recheck(change.child());
         bind_foreign_keys(context, change);
-        return context.policies.secure_change(change, target);
+        return context.policies.secure_change(change, target, reads_target);
     }
     if (change.kind == LogicalKind::kUpdate) {
         auto& update = static_cast<LogicalUpdate&>(change);
@@ -102,7 +102,7 @@ Status complete_change(BindContext& context, LogicalModify& change, const ScopeT
         update.recheck = conditions_to_recheck(change.child());
     }
     TRY(bind_checks(context, change));
-    return context.policies.secure_change(change, target);
+    return context.policies.secure_change(change, target, reads_target);
 }
 
 }  // namespace aerolith

@@ -21,6 +21,6 @@ Status bind_returning(BindContext& context, ast::List<ast::Target> targets, Logi
 void note_written(BindContext& context, const LogicalModify& change);
 /// Of a change whose clauses are bound: what its table adds to them. `target`: null of INSERT.
 Status complete_change(BindContext& context, LogicalModify& change, const ScopeTable* target,
-                       const ast::OnConflict* conflict);
+                       const ast::OnConflict* conflict, bool reads_target);
 
 }  // namespace aerolith

@@ -46,9 +46,17 @@ void StatementUses::note_columns(const Expr& expr) {
     walk(expr, [&](const Expr& node) {
         if (node.kind != ExprKind::kColumn) return;
         auto source = sources_.find(node.column());
-        if (source != sources_.end())
-            access_as(source->second.table, source->second.role)
-                .selected.insert(source->second.attribute);
+        if (source == sources_.end()) return;
+        source->second.is_read = true;
+        access_as(source->second.table, source->second.role)
+            .selected.insert(source->second.attribute);
+    });
+}
+
+bool StatementUses::reads_any(const std::vector<ScanColumn>& columns) const {
+    return std::ranges::any_of(columns, [&](const ScanColumn& column) {
+        const auto source = sources_.find(column.id);
+        return source != sources_.end() && source->second.is_read;
     });
 }
 

@@ -40,6 +40,8 @@ class StatementUses {
     std::vector<ResultField> fields_of(const std::vector<OutputColumn>& columns) const;
     /// The columns in `expr` are read.
     void note_columns(const Expr& expr);
+    /// Returns whether note_columns() has seen one of the columns.
+    bool reads_any(const std::vector<ScanColumn>& columns) const;
     /// For expressions of the table's own: nobody needs a privilege for what they read.
     [[nodiscard]] ScopedValue<bool> pause_notes() { return {notes_columns_, false}; }
 
@@ -80,6 +82,7 @@ class StatementUses {
         Oid table;
         std::int16_t attribute;
         Oid role;
+        bool is_read = false;
     };
     RelationAccess& access_as(Oid relation, Oid role);
 

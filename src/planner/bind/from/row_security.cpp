@@ -116,10 +116,8 @@ Status RowSecurity::secure_scan(LogicalPtr& scan, ScopeTable& table, bool is_tar
     return is_target ? Status() : hide_rows(table, 'r');
 }
 
-Status RowSecurity::secure_change(LogicalModify& modify, const ScopeTable* target) {
+Status RowSecurity::secure_change(LogicalModify& modify, const ScopeTable* target, bool reads) {
     if (!TRY(is_secured(*modify.table))) return {};
-    const RelationAccess& used = context_.uses.access(modify.table->oid);
-    const bool reads = (used.needed & privilege::kSelect) || !used.selected.empty();
     auto add = [&](char command, std::uint8_t operation, CheckKind kind, bool is_write) -> Status {
         for (RowCheck& check : TRY(policy_checks(*modify.table, command, modify.row, is_write))) {
             check.kind = kind;

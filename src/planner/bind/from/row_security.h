@@ -22,7 +22,8 @@ class RowSecurity {
     /// Adds the policies for `command` to the table's barrier, if it has one.
     Status hide_rows(const ScopeTable& table, char command);
     /// Of a change whose other parts are bound. `target`: where its rows come from; null: INSERT.
-    Status secure_change(LogicalModify& modify, const ScopeTable* target);
+    /// `reads`: the statement reads the rows that it changes, so the SELECT policies apply too.
+    Status secure_change(LogicalModify& modify, const ScopeTable* target, bool reads);
 
   private:
     Result<ExprPtr> bind_policy(const BoundTree& tree, const RelationDescriptor& table,

@@ -71,9 +71,13 @@ ViewChange::ViewChange(BindContext& context, LogicalModify& change, const ScopeT
       change_(change),
       event_(!target                               ? TriggerDescriptor::kInsert
              : change.kind == LogicalKind::kUpdate ? TriggerDescriptor::kUpdate
-                                                   : TriggerDescriptor::kDelete) {
+                                                   : TriggerDescriptor::kDelete),
+      reads_target_(context.uses.reads_any(change.row) || context.uses.reads_any(change.system) ||
+                    (target && context.uses.reads_any(target->stored_columns()))) {
     if (target) target_ = *target;
     if (!conflict) return;
+    // Whether there is a conflict reveals the values of the arbiter's columns.
+    reads_target_ |= !conflict->arbiter.empty() || !conflict->constraint.empty();
     conflict_ = *conflict;
     arbiters_.assign(conflict->arbiter.begin(), conflict->arbiter.end());
     conflict_->arbiter = arbiters_;
@@ -94,7 +98,7 @@ Status ViewChange::rewrite() {
         TRY(descend());
     }
     TRY(complete_change(context_, change_, target_ ? &*target_ : nullptr,
-                        conflict_ ? &*conflict_ : nullptr));
+                        conflict_ ? &*conflict_ : nullptr, reads_target_));
     return target_ && change_.table->kind == RelationKind::kView ? read_for_triggers() : Status();
 }
 
@@ -107,7 +111,6 @@ Status ViewChange::descend() {
     for (const ast::IndexElement& arbiter : arbiters_)
         if (const ColumnDescriptor* column = view_->find_column(arbiter.column))
             context_.uses.access(view_->oid).selected.insert(column->number);
-    const bool reads = !context_.uses.access(view_->oid).selected.empty();
     context_.uses.pass_to(reader_of(*view_));
     context_.uses.use_table(simple_.base, TableAccess::kWrite);
     context_.uses.access(simple_.base->oid).needed |= words_for(event_).privilege;
@@ -126,7 +129,7 @@ Status ViewChange::descend() {
     std::set<std::int16_t> selected = context_.uses.access(simple_.base->oid).selected;
     if (target_) TRY(move_scan());
     if (event_ != TriggerDescriptor::kDelete) TRY(replace_row(row, change_.row));
-    if (reads) {
+    if (reads_target_) {
         for (const ObjectUse& use : view_->query->uses)
             if (use.object == simple_.base->oid && use.column > 0) selected.insert(use.column);
     }

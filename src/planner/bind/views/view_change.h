@@ -37,6 +37,8 @@ class ViewChange {
     BindContext& context_;
     LogicalModify& change_;
     const std::uint8_t event_;
+    /// The statement reads the rows that it changes. Other scans of the relation do not count.
+    bool reads_target_;
     std::optional<ScopeTable> target_;
     std::optional<ast::OnConflict> conflict_;
     std::vector<ast::IndexElement> arbiters_;  // of conflict_
