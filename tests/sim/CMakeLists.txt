@@ -23,6 +23,8 @@ aerolith_suite(sim.groups groups_sim 1 500 COST 90)
 aerolith_suite(sim.groups.late groups_sim 5000108 1)
 aerolith_suite(sim.transactions transaction_sim 1 200 COST 110)
 aerolith_suite(sim.transactions.liar transaction_sim --liar 1 60 3 COST 20)
+# A node lacks a part that the other honest nodes have dropped, and the liar no longer answers.
+aerolith_suite(sim.transactions.lost_part transaction_sim --liar 812615 1)
 aerolith_suite(sim.transactions.guards transaction_sim --guards 50 COST 10)
 aerolith_suite(sim.lies lies_sim 1 600 COST 40)
 aerolith_suite(sim.lies.guards lies_sim --guards 20000 COST 40)

@@ -109,6 +109,7 @@ void PartFetcher::take(const PartName& part, const Result<PartsAnswer>& answer, 
     std::lock_guard storing(storing_);
     if (stopped_) return;
     const std::vector<RaftNode> nodes = sources(part.group);
+    const bool is_usable = answer.ok() && is_right(part, *answer);
     RaftIndex entry;
     bool is_gone;
     {
@@ -120,15 +121,16 @@ void PartFetcher::take(const PartName& part, const Result<PartsAnswer>& answer, 
         entry = one.entry;
         const bool ended = answer.ok() && answer->parts.empty();
         one.was_ended = one.was_ended || ended;
-        if (ended || is_behind(answer)) one.without.insert(from);
-        is_gone =
-            clock_.monotonic_nanos() - one.since > kPatience && one.was_ended &&
-            std::ranges::all_of(nodes, [&](RaftNode node) { return one.without.contains(node); });
+        // A member that stays down, or that sends wrong data, must not stall this node for ever.
+        const bool is_overdue = clock_.monotonic_nanos() - one.since > kPatience;
+        if (ended || is_behind(answer) || (is_overdue && !is_usable)) one.without.insert(from);
+        is_gone = is_overdue && one.was_ended && std::ranges::all_of(nodes, [&](RaftNode node) {
+                      return one.without.contains(node);
+                  });
         if (is_gone) wanted_.erase(wanted);
     }
     if (is_gone) return system_.need_state_with(entry);
-    if (!answer.ok() || !is_right(part, *answer) || !store(part.group, answer->parts, entry))
-        return;
+    if (!is_usable || !store(part.group, answer->parts, entry)) return;
     {
         std::lock_guard lock(mutex_);
         wanted_.erase({part.group, part.index});
