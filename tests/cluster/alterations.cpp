@@ -18,22 +18,28 @@ namespace {
 constexpr int kNodes = 3;
 constexpr int kRows = 20'000;
 
-/// Does the same to the table that is altered and to another one, which is not.
+/// Does the same to the table that is altered and to another one, which is not. Each writer has its
+/// own range of ids: a row that another one added between the two statements would get only one.
 class Writer final : public BusyClient {
   public:
-    explicit Writer(unsigned seed) : BusyClient(seed) {}
+    Writer(unsigned seed, int node) : BusyClient(seed), first_id_((node - 1) * kIds) {}
     ~Writer() override { stop(); }
 
   private:
+    static constexpr int kIds = 2 * kRows / kNodes, kUpdatedIds = 10;
+    const int first_id_;
+
+    int any_id() { return first_id_ + below(kIds - kUpdatedIds); }
+
     std::string change() {
-        const int id = below(2 * kRows), n = below(500), u = below(1'000'000'000);
+        const int id = any_id(), n = below(500), u = below(1'000'000'000);
         switch (below(7)) {
             case 0:
                 return fmt::format("INSERT INTO $ (id, u, n) VALUES ({}, {}, {})", id, u, n);
             case 1:
                 return fmt::format("UPDATE $ SET n = {} WHERE id = {}", n, id);
             case 2:
-                return fmt::format("UPDATE $ SET id = {} WHERE id = {}", below(2 * kRows), id);
+                return fmt::format("UPDATE $ SET id = {} WHERE id = {}", any_id(), id);
             case 3:
                 return fmt::format("UPDATE $ SET u = {} WHERE id = {}", u, id);
             case 4:
@@ -43,7 +49,8 @@ class Writer final : public BusyClient {
                     "DELETE FROM $ WHERE id = {0}; INSERT INTO $ (id, u, n) VALUES ({0}, {1}, {2})",
                     id, u, n);
             default:
-                return fmt::format("UPDATE $ SET n = {} WHERE id BETWEEN {} AND {}", n, id, id + 9);
+                return fmt::format("UPDATE $ SET n = {} WHERE id BETWEEN {} AND {}", n, id,
+                                   id + kUpdatedIds - 1);
         }
     }
 
@@ -164,7 +171,7 @@ void run(const std::string& binary, int rounds, unsigned seed) {
                                  table, kRows));
     std::vector<std::unique_ptr<BusyClient>> clients;
     for (int node = 1; node <= kNodes; ++node) {
-        clients.push_back(std::make_unique<Writer>(seed + static_cast<unsigned>(node)));
+        clients.push_back(std::make_unique<Writer>(seed + static_cast<unsigned>(node), node));
         clients.back()->start(cluster, node);
     }
     clients.push_back(std::make_unique<Reader>(seed));
