@@ -74,8 +74,9 @@ LogicalPtr without_target(const LogicalProject& values, const LogicalModify& cha
         return std::ranges::count(target.columns, id, &ScanColumn::id) > 0;
     });
     auto rest = std::make_unique<LogicalProject>();
+    // NEW counts as a row of the table even if the statement assigns a constant.
     for (const ProjectItem& item : values.items)
-        if (read.contains(item.column.id)) rest->items.push_back({item.column, item.expr->clone()});
+        if (read.contains(item.column.id)) return nullptr;
     rest->children.push_back(change.child().clone());
     first_scan(rest->children[0]) = std::make_unique<LogicalEmpty>();
     for_each_column(*rest, note);
