@@ -17,6 +17,7 @@ class Owned {
 
     Status reassign(Oid heir) {
         TRY(lock_relations());
+        TRY(check_may_reassign(heir));
         return change_all([&](Oid& owner, std::optional<Acl>& acl) {
             if (roles_.contains(owner)) change_owner(acl, std::exchange(owner, heir), heir);
             return Status();
@@ -48,6 +49,18 @@ class Owned {
         // NOLINTNEXTLINE(performance-inefficient-vector-operation): SharedMap has no size()
         for (const auto& [oid, object] : by_oid) objects.push_back(*object);
         return objects;
+    }
+
+    /// PostgreSQL makes the checks of ALTER ... OWNER TO, except for relations and types.
+    Status check_may_reassign(Oid heir) const {
+        const auto moves = [&](Oid owner) { return owner != heir && roles_.contains(owner); };
+        for (const auto& [oid, schema] : context_.catalog().schemas())
+            if (moves(schema->owner)) TRY(require_create_in_database(context_));
+        for (const SchemaObject& object : all_objects(context_))
+            if (moves(object.head.owner) && object.object_class != ObjectClass::kType &&
+                object.head.schema != kInvalidOid)
+                TRY(require_may_receive(heir, object.head.schema, context_));
+        return {};
     }
 
     bool has_policy_for_roles(const RelationDescriptor& table) const {

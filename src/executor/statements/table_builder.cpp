@@ -47,9 +47,17 @@ Result<ColumnDescriptor*> TableBuilder::column_named(std::string_view name, int 
 
 Result<std::string> TableBuilder::constraint_name(std::string_view given, std::string_view columns,
                                                   std::string_view kind) const {
-    std::string name = given.empty() ? choose_name(table_.name, columns, kind, table_.schema,
-                                                   context_, own_names())
-                                     : std::string(given);
+    std::string name(given);
+    if (name.empty()) {
+        // As in PostgreSQL, no constraint of the schema has the name, such as a copy made by LIKE.
+        std::vector<std::string> taken = own_names();
+        for (const auto& [oid, other] : context_.catalog().relations())
+            for (const ConstraintDescriptor& constraint : other->constraints)
+                if (other->schema == table_.schema && oid != table_.oid &&
+                    constraint.name.starts_with(table_.name))
+                    taken.push_back(constraint.name);
+        name = choose_name(table_.name, columns, kind, table_.schema, context_, taken);
+    }
     if (table_.find_constraint(name)) {
         return error(SqlState::kDuplicateObject,
                      "constraint \"{}\" for relation \"{}\" already exists", name, table_.name);

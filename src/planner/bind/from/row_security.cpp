@@ -22,6 +22,20 @@ std::vector<ExprPtr>* recheck_of(LogicalModify& modify) {
     }
 }
 
+bool is_true(const ExprPtr& condition) {
+    return condition->is_constant() && !condition->is_null_constant() &&
+           condition->value().as<bool>();
+}
+
+/// Takes back the privileges that were required since `before` was copied.
+void restore_accesses(const std::vector<RelationAccess>& before, StatementUses& uses) {
+    for (std::size_t i = 0; i < uses.accesses().size(); ++i) {
+        const Oid relation = uses.accesses()[i].relation, role = uses.accesses()[i].role;
+        const auto as_role = uses.read_as(role);
+        uses.access(relation) = i < before.size() ? before[i] : RelationAccess{relation, role};
+    }
+}
+
 }  // namespace
 
 Result<bool> RowSecurity::is_secured(const RelationDescriptor& table) const {
@@ -76,8 +90,14 @@ Result<std::vector<RowCheck>> RowSecurity::policy_checks(const RelationDescripto
         return is_write && policy.writable ? policy.writable : policy.visible;
     };
     std::vector<ExprPtr> permitted;
+    const std::vector<RelationAccess> before = context_.uses.accesses();
     for (const PolicyDescriptor* policy : policies.permissive)
         if (tree_of(*policy)) permitted.push_back(TRY(bind_policy(*tree_of(*policy), table, row)));
+    // As in PostgreSQL, USING (true) spares the privileges on what the other policies read.
+    if (permitted.size() > 1 && std::ranges::any_of(permitted, is_true)) {
+        std::erase_if(permitted, std::not_fn(is_true));
+        restore_accesses(before, context_.uses);
+    }
     std::vector<RowCheck> checks;
     if (permitted.empty()) {
         checks.push_back({CheckKind::kPolicy, "", make_constant(Value::boolean(false))});
