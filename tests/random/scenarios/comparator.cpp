@@ -153,15 +153,27 @@ ScenarioOutcome ScenarioComparator::compare_restore() {
         outcome.diverged = true;
         return outcome;
     }
+    const auto view_columns = [&] {
+        return theirs_
+            .inspect(
+                "SELECT attrelid::regclass::text, attname, atttypid::regtype::text FROM "
+                "pg_attribute JOIN pg_class c "
+                "ON c.oid = attrelid WHERE relkind IN ('v', 'm') AND attnum > 0 AND c.oid >= 16384 "
+                "ORDER BY 1, 2")
+            .rows;
+    };
+    const auto before = view_columns();
     ours_.switch_to_restored();
     theirs_.switch_to_restored();
+    if (view_columns() != before) return {.verdict = Verdict::kSkipped, .diverged = true};
     return {.verdict = Verdict::kSameResult, .had_effect = true};
 }
 
 bool ScenarioComparator::is_planned_away(const ScenarioStatement& statement, const Answer& denial) {
     const std::string explain = statement.sql.starts_with("EXPLAIN") ? "" : "EXPLAIN (VERBOSE) ";
     // SET LOCAL can precede the statement.
-    std::string sql = statement.sql;
+    std::string sql =
+        std::regex_replace(statement.sql, std::regex(R"(^COPY \((.*)\) TO STDOUT)"), "$1");
     const Answer plan = theirs_.try_out(
         statement.role, sql.insert(sql.starts_with("SET LOCAL") ? sql.find(';') + 1 : 0, explain));
     const std::string text = printed_rows(plan);

@@ -189,7 +189,8 @@ class ScenarioRunner {
         ScenarioDatabase& reference = comparator_.reference();
         const Answer answer = kind == Grammar::Kind::kQuery ? reference.inspect(sql)
                                                             : reference.execute("postgres", sql);
-        expect(answer.ok(),
+        // An overload that a step has added can make a call ambiguous; the query then has no rows.
+        expect(answer.ok() || answer.sqlstate == "42725",
                fmt::format("a query of the grammar failed: {}: {}", sql, answer.summary()));
         for (const Answer::Row& row : answer.rows) {
             GrammarExpander::Row& values = entry->second.emplace_back();
