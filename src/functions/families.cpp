@@ -57,6 +57,7 @@ Families all_families() {
         point_functions(),
         box_functions(),
         circle_functions(),
+        position_functions(),
         path_functions(),
         range_functions(),
         range_difference_functions(),

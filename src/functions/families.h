@@ -36,6 +36,7 @@ std::span<const FunctionSpec> bit_string_functions();
 std::span<const FunctionSpec> point_functions();
 std::span<const FunctionSpec> box_functions();
 std::span<const FunctionSpec> circle_functions();
+std::span<const FunctionSpec> position_functions();
 std::span<const FunctionSpec> path_functions();
 std::span<const FunctionSpec> range_functions();
 std::span<const FunctionSpec> range_difference_functions();

@@ -52,6 +52,12 @@ bool is_no_answer(const Answer& answer) {
     return answer.sqlstate == "0A000" || answer.sqlstate == "XX000";
 }
 
+/// PostgreSQL words this error differently if its planner meets the modifier first.
+bool is_same_typmod_error(const Answer& ours, const Answer& theirs) {
+    return ours.message.starts_with("unrecognized interval typmod") &&
+           theirs.message.starts_with("invalid INTERVAL typmod");
+}
+
 std::unique_ptr<Connection> open(Server& server) {
     std::string problem;
     auto connection = Connection::open(server.conninfo(), &problem);
@@ -115,7 +121,8 @@ Twins::Comparison Twins::compare(const std::string& sql, bool retries) {
         throw std::runtime_error("the server ended, or did not answer: " + sql +
                                  our_server_->log_tail());
     // An internal error is a fault of ours unless PostgreSQL raises it with the same message.
-    if (!ours.sqlstate.starts_with("XX") || ours.summary() == theirs.summary()) {
+    if (!ours.sqlstate.starts_with("XX") || ours.summary() == theirs.summary() ||
+        is_same_typmod_error(ours, theirs)) {
         if (!ours.ok() && ours.sqlstate == theirs.sqlstate) return {Verdict::kSameError};
         if (is_no_answer(theirs)) return {Verdict::kSkipped};
         if (ours.ok() && printed(ours) == printed(theirs)) return {Verdict::kSameResult};

@@ -79,31 +79,6 @@ bool box_at_least(const Box& a, const Box& b) {
     return box_at_most(b, a);
 }
 
-bool box_left(const Box& a, const Box& b) {
-    return is_less(a.high.x, b.low.x);
-}
-bool box_not_right(const Box& a, const Box& b) {
-    return is_at_most(a.high.x, b.high.x);
-}
-bool box_right(const Box& a, const Box& b) {
-    return is_less(b.high.x, a.low.x);
-}
-bool box_not_left(const Box& a, const Box& b) {
-    return is_at_most(b.low.x, a.low.x);
-}
-bool box_below(const Box& a, const Box& b) {
-    return is_less(a.high.y, b.low.y);
-}
-bool box_not_above(const Box& a, const Box& b) {
-    return is_at_most(a.high.y, b.high.y);
-}
-bool box_above(const Box& a, const Box& b) {
-    return is_less(b.high.y, a.low.y);
-}
-bool box_not_below(const Box& a, const Box& b) {
-    return is_at_most(b.low.y, a.low.y);
-}
-
 Box move_box(const Box& box, Point by) {
     return {add_points(box.high, by), add_points(box.low, by)};
 }
@@ -150,14 +125,6 @@ constexpr FunctionSpec kBoxFunctions[] = {
     internal(127, "box_gt(box, box) -> boolean", kOverShapes<larger_box>),
     internal(130, "box_le(box, box) -> boolean", kOverShapes<box_at_most>),
     internal(126, "box_ge(box, box) -> boolean", kOverShapes<box_at_least>),
-    internal(188, "box_left(box, box) -> boolean", kOverShapes<box_left>),
-    internal(189, "box_overleft(box, box) -> boolean", kOverShapes<box_not_right>),
-    internal(190, "box_overright(box, box) -> boolean", kOverShapes<box_not_left>),
-    internal(191, "box_right(box, box) -> boolean", kOverShapes<box_right>),
-    internal(2562, "box_below(box, box) -> boolean", kOverShapes<box_below>),
-    internal(2563, "box_overbelow(box, box) -> boolean", kOverShapes<box_not_above>),
-    internal(2564, "box_overabove(box, box) -> boolean", kOverShapes<box_not_below>),
-    internal(2565, "box_above(box, box) -> boolean", kOverShapes<box_above>),
     internal(1422, "box_add(box, point) -> box", kOverShapes<move_box>),
     internal(1423, "box_sub(box, point) -> box", kOverShapes<move_box_back>),
     internal(1424, "box_mul(box, point) -> box", kOverShapes<stretch_box>),

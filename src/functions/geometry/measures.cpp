@@ -12,34 +12,48 @@ double distance(Point a, Point b) {
     return std::max(x, y) * std::sqrt(1 + share * share);
 }
 
+namespace {
+
+bool is_on(Point at, const LineSegment& segment) {
+    return are_close(distance(at, segment.from) + distance(at, segment.to),
+                     distance(segment.from, segment.to));
+}
+
+/// A segment without length counts as upright.
+std::optional<Point> crossing(const LineSegment& segment, Line other) {
+    Line one = Line::through(segment.from, segment.to);
+    if (are_close(one.b, 0.0)) std::swap(one, other);
+    if (are_close(one.b, 0.0) || are_close(other.a, one.a * (other.b / one.b))) return std::nullopt;
+    const double x = (one.b * other.c - other.b * one.c) / (one.a * other.b - other.a * one.b);
+    const Point at{x + 0.0, -(one.a * x + one.c) / one.b + 0.0};  // no -0
+    if (!is_on(at, segment)) return std::nullopt;
+    return are_close(at, segment.from) ? segment.from : are_close(at, segment.to) ? segment.to : at;
+}
+
+Line perpendicular(const LineSegment& segment, Point through) {
+    const auto [from, to] = segment;
+    if (are_close(from.x, to.x)) return {0, -1, through.y};
+    if (are_close(from.y, to.y)) return {-1, 0, through.x};
+    const double slope = (from.x - to.x) / (to.y - from.y);
+    return {slope, -1, through.y - slope * through.x};
+}
+
+}  // namespace
+
+// A projection would be shorter, but differs from PostgreSQL in the last digits.
 double distance(const LineSegment& segment, Point point) {
-    const Point along = subtract_points(segment.to, segment.from);
-    const double square = along.x * along.x + along.y * along.y;
-    if (square == 0) return distance(segment.from, point);
-    const Point to = subtract_points(point, segment.from);
-    const double share = std::clamp((to.x * along.x + to.y * along.y) / square, 0.0, 1.0);
-    return distance(Point{segment.from.x + share * along.x, segment.from.y + share * along.y},
-                    point);
+    const std::optional<Point> foot = crossing(segment, perpendicular(segment, point));
+    return foot ? distance(*foot, point)
+                : std::min(distance(segment.from, point), distance(segment.to, point));
 }
 
 Point middle(Point a, Point b) {
     return {(a.x + b.x) / 2, (a.y + b.y) / 2};
 }
 
-/// Where their lines meet, if that is on both; a segment without length counts as upright.
 std::optional<Point> crossing(const LineSegment& a, const LineSegment& b) {
-    Line one = Line::through(a.from, a.to), other = Line::through(b.from, b.to);
-    if (are_close(one.b, 0.0)) std::swap(one, other);
-    if (are_close(one.b, 0.0) || are_close(other.a, one.a * (other.b / one.b))) return std::nullopt;
-    const double x = (one.b * other.c - other.b * one.c) / (one.a * other.b - other.a * one.b);
-    Point at{x + 0.0, -(one.a * x + one.c) / one.b + 0.0};  // no -0
-    auto is_on = [&](const LineSegment& segment) {
-        return are_close(distance(at, segment.from) + distance(at, segment.to),
-                         distance(segment.from, segment.to));
-    };
-    if (!is_on(a)) return std::nullopt;
-    at = are_close(at, a.from) ? a.from : are_close(at, a.to) ? a.to : at;
-    return is_on(b) ? std::optional(at) : std::nullopt;
+    const std::optional<Point> at = crossing(a, Line::through(b.from, b.to));
+    return at && is_on(*at, b) ? at : std::nullopt;
 }
 
 Point add_points(Point a, Point b) {

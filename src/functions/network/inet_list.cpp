@@ -210,7 +210,8 @@ Status add_to_distance(std::int64_t distance, std::string_view value, std::strin
     return move_address(value, distance, false, out);
 }
 Status subtract_distance(std::string_view value, std::int64_t distance, std::string& out) {
-    return move_address(value, distance, true, out);
+    // PostgreSQL negates the distance, which leaves the smallest one as it is.
+    return move_address(value, distance, distance != std::numeric_limits<std::int64_t>::min(), out);
 }
 
 Result<std::int64_t> network_distance(std::string_view left, std::string_view right) {
@@ -219,8 +220,8 @@ Result<std::int64_t> network_distance(std::string_view left, std::string_view ri
                      "cannot subtract inet values of different sizes");
     const Wide from = number_of(load_network(right)), to = number_of(load_network(left));
     constexpr Wide kMost = std::numeric_limits<std::int64_t>::max();
-    if ((to >= from && to - from > kMost) || (to < from && from - to > kMost + 1))
-        return out_of_range();
+    // As in PostgreSQL, the difference of IPv6 addresses wraps around.
+    if (to - from > kMost && from - to > kMost + 1) return out_of_range();
     return static_cast<std::int64_t>(static_cast<std::uint64_t>(to - from));
 }
 
