@@ -13,6 +13,9 @@ constexpr bool is_enumerator(auto value) {
 constexpr bool is_enumerator(BoundValue::Kind kind) {
     return kind <= BoundValue::Kind::kNull;
 }
+constexpr bool is_enumerator(IndexColumn::Form form) {
+    return form <= IndexColumn::Form::kTerms;
+}
 constexpr bool is_enumerator(BoundTree::Kind kind) {
     return kind <= BoundTree::Kind::kRoutineStatement;
 }
@@ -214,7 +217,8 @@ class DescriptorMapper {
 
     void map(IndexColumn& d, catalog_proto::IndexColumn& m) {
         VALUE(number), TREE(expression), MESSAGE(type), VALUE(descending), VALUE(nulls_first);
-        VALUE(operator_class), VALUE(collation);
+        VALUE(operator_class), VALUE(collation), VALUE(form), VALUE(sort_collation);
+        VALUE(collation_version);
     }
 
     void map(IndexDescriptor& d, catalog_proto::IndexDescriptor& m) {

@@ -50,7 +50,7 @@ MEMBERS(ColumnDescriptor, d.number, d.name, d.type, d.not_null, d.dropped, d.ide
         d.default_oid, d.default_value, d.missing_value, d.acl, d.comment, d.statistics_target,
         d.storage, d.compression, d.is_local, d.collation)
 MEMBERS(IndexColumn, d.number, d.expression, d.type, d.descending, d.nulls_first, d.operator_class,
-        d.collation)
+        d.collation, d.form, d.sort_collation, d.collation_version)
 MEMBERS(IndexDescriptor, d.oid, d.storage, d.name, d.unique, d.primary, d.nulls_not_distinct,
         d.constraint, d.columns, d.included, d.attribute_names, d.stores_included, d.predicate,
         d.options, d.comment, d.method, d.valid, d.parent, d.clustered, not_stored)
@@ -123,6 +123,7 @@ struct RandomFiller {
     void fill(RelationKind& value) { value = static_cast<RelationKind>("rvmSfi"[random() % 6]); }
     void fill(CastContext& value) { value = static_cast<CastContext>("iae"[random() % 3]); }
     void fill(CastMethod& value) { value = static_cast<CastMethod>("fbi"[random() % 3]); }
+    void fill(IndexColumn::Form& value) { value = static_cast<IndexColumn::Form>(random() % 4); }
     void fill(BoundValue::Kind& value) { value = static_cast<BoundValue::Kind>(random() % 4); }
     void fill(fts::TokenKind& value) {
         value = static_cast<fts::TokenKind>(random() % (std::size(fts::kTokenTypes) + 1));

@@ -124,7 +124,17 @@ struct IndexColumn {
     bool descending = false;
     bool nulls_first = false;
     std::string operator_class;  // of an inverted index; empty: the type's default
-    std::string collation = {};  // as written: entries are in the order of their bytes anyway
+    std::string collation = {};  // as written
+
+    /// What the entries have for a value; see key_forms.h.
+    enum class Form : std::uint8_t {
+        kPlain,     ///< the value, in the order of its type; texts are in the order of their bytes
+        kCollated,  ///< the ICU sort key of `sort_collation`, and then the value
+        kSpatial,   ///< a SpatialKey
+        kTerms,     ///< a GiST index that is stored as an inverted one
+    };
+    Form form = Form::kPlain;
+    std::string sort_collation = {}, collation_version = {};
 };
 
 struct IndexDescriptor {

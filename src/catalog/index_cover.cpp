@@ -12,8 +12,9 @@ bool is_readable_key(Oid type) {
 }
 
 bool has_readable_keys(const IndexDescriptor& index) {
-    return std::ranges::all_of(
-        index.columns, [](const IndexColumn& column) { return is_readable_key(column.type.oid); });
+    return std::ranges::all_of(index.columns, [](const IndexColumn& column) {
+        return column.form == IndexColumn::Form::kPlain && is_readable_key(column.type.oid);
+    });
 }
 
 bool has_readable_keys(const RelationDescriptor& table) {

@@ -26,7 +26,9 @@ struct IndexMethod {
 const IndexMethod* find_index_method(std::string_view name);
 const IndexMethod& method_of(const IndexDescriptor& index);
 inline IndexKind kind_of(const IndexDescriptor& index) {
-    return method_of(index).kind;
+    const bool has_terms =
+        !index.columns.empty() && index.columns[0].form == IndexColumn::Form::kTerms;
+    return has_terms ? IndexKind::kInverted : method_of(index).kind;
 }
 
 }  // namespace aerolith

@@ -4,6 +4,7 @@
 #include "SqlParser.h"
 #include "parser/antlr/bare_labels.h"
 #include "parser/antlr/lexer_tables.h"
+#include "parser/antlr/pattern_scan.h"
 #include "parser/antlr/prediction_tables.h"
 #include "parser/antlr/tokenizer.h"
 #include "parser/build/shape_finder.h"
@@ -60,6 +61,15 @@ class Parser::Impl {
             escapes);
     }
     std::vector<Error> take_warnings() { return tokenizer_.take_warnings(); }
+
+    std::optional<QueryPattern> scan(std::string_view sql) {
+        try {
+            tokenizer_.run(sql);
+        } catch (const ParseFailure&) {
+            return std::nullopt;
+        }
+        return antlr_glue::pattern_of(sql, stream_.tokens);
+    }
 
     const antlr4::dfa::Vocabulary& vocabulary() const { return parser_.getVocabulary(); }
 
@@ -118,9 +128,10 @@ class Parser::Impl {
             const SqlToken& first = stream_.tokens[nodes[node].token];
             const SqlToken& last = stream_.tokens[nodes[next].token - 1];
             const StatementShape shape = shapes_.find(sql, node, *arena);
+            const std::span<const ParsedLiteral> literals = builder.literals();
             result.push_back({std::shared_ptr<const ast::Statement>(std::move(arena), statement),
                               statement->kind, static_cast<int>(first.begin),
-                              static_cast<int>(last.end() - first.begin), shape});
+                              static_cast<int>(last.end() - first.begin), shape, literals});
         }
         return result;
     }
@@ -153,6 +164,10 @@ Result<std::vector<RawStatement>> Parser::parse(std::string_view sql, bool escap
 }
 std::vector<Error> Parser::take_warnings() {
     return impl_->take_warnings();
+}
+
+std::optional<QueryPattern> Parser::scan(std::string_view sql) {
+    return impl_->scan(sql);
 }
 
 Result<std::shared_ptr<const ast::Expr>> Parser::parse_expression(std::string_view sql) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -8,6 +9,7 @@
 #include "parser/ast/expr.h"
 #include "parser/ast/statement.h"
 #include "parser/ast/type_name.h"
+#include "parser/query_pattern.h"
 #include "parser/statement_shape.h"
 
 namespace aerolith {
@@ -20,6 +22,8 @@ struct RawStatement {
     int begin = 0;   ///< Byte offset of the statement in the parsed text,
     int length = 0;  ///< without the semicolon and the space around it.
     StatementShape shape = {};
+    /// The numbers and strings of the statement, as far as it has at most a few thousand.
+    std::span<const ParsedLiteral> literals = {};
 };
 
 /// SQL text to syntax trees. Reusable, and worth reusing: keep one per session. Not thread-safe;
@@ -38,6 +42,10 @@ class Parser {
     /// strings, as standard_conforming_strings = off has it; take_warnings() tells where.
     Result<std::vector<RawStatement>> parse(std::string_view sql, bool escapes = false);
     std::vector<Error> take_warnings();
+
+    /// Returns the pattern of `sql` without parsing it, or nullopt unless it is one SELECT, INSERT,
+    /// UPDATE, DELETE or MERGE whose syntax tree may be reused with other literals.
+    std::optional<QueryPattern> scan(std::string_view sql);
 
     /// Parses a text that consists of one expression.
     Result<std::shared_ptr<const ast::Expr>> parse_expression(std::string_view sql);

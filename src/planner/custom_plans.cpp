@@ -2,23 +2,15 @@
 
 #include "planner/logical/parameters.h"
 #include "planner/planner.h"
+#include "planner/rules/condition_order.h"
 
 namespace aerolith {
 namespace {
 
 /// So many custom plans show what they cost on average.
 constexpr std::size_t kTrialPlans = 5;
-
-void substitute_parameters(LogicalOp& op, std::span<const Value> values) {
-    replace_parameters(op, [&](ExprPtr& node) {
-        const std::uint32_t index = node->get<ParameterRef>().index;
-        if (index >= values.size()) return;
-        Value value = values[index];
-        if (!value.is_null() && value.type().oid != node->type.oid) return;
-        value.set_type(node->type);
-        node = make_constant(std::move(value), node->location);
-    });
-}
+/// Planning adds little to a generic plan that costs more than this multiple of it.
+constexpr double kMaxUnpreparedCost = 5;
 
 /// Returns whether a parameter can decide which rows are read, or how many.
 bool has_deciding_parameter(const LogicalOp& op, bool is_in_subquery) {
@@ -36,19 +28,67 @@ bool has_deciding_parameter(const LogicalOp& op, bool is_in_subquery) {
            });
 }
 
+/// Returns whether constant folding could raise an error once the parameters have values.
+bool may_fail_folding(const Expr& expr) {
+    bool found = false;
+    walk(expr, [&](const Expr& node) {
+        found = found || (!is_harmless_node(node) && node.kind != ExprKind::kSubquery &&
+                          contains_kind(node, ExprKind::kParameter) &&
+                          !contains_kind(node, ExprKind::kColumn) &&
+                          volatility_of(node) == Volatility::kImmutable);
+    });
+    return found;
+}
+
+/// Returns whether every run of the plan computes all of its expressions.
+bool computes_everything(const LogicalOp& plan) {
+    if (plan.kind != LogicalKind::kInsert ||
+        (plan.child().kind != LogicalKind::kEmpty && plan.child().kind != LogicalKind::kValues))
+        return false;
+    using Action = ConflictClause::Action;
+    const auto& insert = static_cast<const LogicalInsert&>(plan);
+    bool has_branch = insert.conflict.action == Action::kUpdate ||
+                      (insert.conflict.action == Action::kNothing && insert.returning.present);
+    for_each_operator(plan, [&](const LogicalOp& op) {
+        for_each_expr(op, [&](const Expr& expr) {
+            for (const ExprKind kind : {ExprKind::kCase, ExprKind::kCoalesce, ExprKind::kAnd,
+                                        ExprKind::kOr, ExprKind::kSubquery})
+                has_branch = has_branch || (contains_kind(expr, kind) && may_fail_folding(expr));
+        });
+    });
+    return !has_branch;
+}
+
+bool may_fail_folding(const LogicalOp& plan) {
+    if (computes_everything(plan)) return false;
+    bool found = false;
+    for_each_operator(plan, [&](const LogicalOp& op) {
+        for_each_expr(op, [&](const Expr& expr) { found = found || may_fail_folding(expr); });
+    });
+    return found;
+}
+
 }  // namespace
 
-std::unique_ptr<CustomPlans> CustomPlans::make(const BoundStatement& bound) {
-    if (bound.tables.empty() || deeper_than(*bound.plan, kMaxPlanDepth) ||
-        !has_deciding_parameter(*bound.plan, false))
-        return nullptr;
-    return std::make_unique<CustomPlans>(bound.plan->clone(), bound.tables);
+std::unique_ptr<CustomPlans> CustomPlans::make(const BoundStatement& bound,
+                                               ParameterOrigin origin) {
+    if (deeper_than(*bound.plan, kMaxPlanDepth)) return nullptr;
+    const bool must_fold = origin == ParameterOrigin::kLiterals && may_fail_folding(*bound.plan);
+    const bool may_differ = (origin == ParameterOrigin::kLiterals || !bound.tables.empty()) &&
+                            has_deciding_parameter(*bound.plan, false);
+    return must_fold || may_differ ? std::make_unique<CustomPlans>(bound, origin, must_fold)
+                                   : nullptr;
 }
 
 bool CustomPlans::wants_custom_plan(const PhysicalPlan& generic, EvalContext& eval) const {
-    const Result<std::string> mode = eval.setting("plan_cache_mode", true);
-    if (mode.ok() && *mode != "auto") return *mode == "force_custom_plan";
     const double planning = kPlanningCost * static_cast<double>(tables_.size() + 1);
+    if (origin_ != ParameterOrigin::kLiterals) {
+        const Result<std::string> mode = eval.setting("plan_cache_mode", true);
+        if (mode.ok() && *mode != "auto") return *mode == "force_custom_plan";
+    }
+    if (origin_ != ParameterOrigin::kPrepared &&
+        (must_fold_ || generic.has_risky_estimate || generic.cost > planning * kMaxUnpreparedCost))
+        return true;
     if (generic.cost <= planning && !generic.has_risky_estimate) return false;
     return custom_count_ < kTrialPlans ||
            custom_cost_ / static_cast<double>(custom_count_) + planning < generic.cost;
@@ -59,10 +99,10 @@ PhysicalPlanPtr CustomPlans::choose(const PhysicalPlanPtr& generic, std::span<co
     if (values.empty() || !wants_custom_plan(*generic, eval)) return generic;
     LogicalPtr plan = plan_->clone();
     substitute_parameters(*plan, values);
-    PhysicalPlanPtr custom = plan_query(std::move(plan), tables_, eval);
+    PhysicalPlanPtr custom = plan_query(std::move(plan), tables_, eval, is_for_cursor_);
     ++custom_count_;
     // The generic plan raises the error of a constant only if a row reaches it.
-    if (custom->constant_error) custom = generic;
+    if (custom->constant_error && origin_ != ParameterOrigin::kLiterals) custom = generic;
     custom_cost_ += custom->cost;
     return custom;
 }

@@ -9,17 +9,30 @@ namespace aerolith {
 
 class EvalContext;
 
+/// Says why a statement has parameters, and so how much its client expects a plan for their values.
+enum class ParameterOrigin : std::uint8_t {
+    kPrepared,  ///< a named statement, or one in a function
+    kUnnamed,   ///< the unnamed statement of the protocol
+    kLiterals,  ///< the server made them from literals
+};
+
 /// Chooses, for each execution of a statement with parameters, between its generic plan and a custom
-/// plan for the parameter values. The policy is that of PostgreSQL's plan_cache_mode, except that a
-/// generic plan that costs little more than planning is used from the start. Not thread-safe.
+/// plan for the parameter values. For kPrepared, the policy is that of PostgreSQL's plan_cache_mode,
+/// except that a generic plan that costs little more than planning is used from the start. Other
+/// statements get their generic plan only if it is cheap for any values. Not thread-safe.
 class CustomPlans {
   public:
     /// Copies the statement's logical plan. Returns null if parameter values cannot change the plan.
-    static std::unique_ptr<CustomPlans> make(const BoundStatement& bound);
-    CustomPlans(LogicalPtr plan, std::vector<TableUse> tables)
-        : plan_(std::move(plan)), tables_(std::move(tables)) {}
+    static std::unique_ptr<CustomPlans> make(const BoundStatement& bound, ParameterOrigin origin);
+    CustomPlans(const BoundStatement& bound, ParameterOrigin origin, bool must_fold)
+        : plan_(bound.plan->clone()),
+          tables_(bound.tables),
+          is_for_cursor_(bound.is_for_cursor),
+          origin_(origin),
+          must_fold_(must_fold) {}
 
-    /// Returns `generic`, or a new plan that is valid only for these values.
+    /// Returns `generic`, or a new plan that is valid only for these values. A new plan has a
+    /// constant_error only for kLiterals.
     PhysicalPlanPtr choose(const PhysicalPlanPtr& generic, std::span<const Value> values,
                            EvalContext& eval);
 
@@ -28,6 +41,9 @@ class CustomPlans {
 
     const LogicalPtr plan_;
     const std::vector<TableUse> tables_;
+    const bool is_for_cursor_;
+    const ParameterOrigin origin_;
+    const bool must_fold_;  // an expression of literals can fail, even if no row reaches it
     std::size_t custom_count_ = 0;
     double custom_cost_ = 0;  // the sum over the custom plans
 };

@@ -26,10 +26,21 @@ std::uint32_t disabled_rules(EvalContext& eval) {
     return rules.ok() ? *rules : 0;
 }
 
+double cursor_fraction(EvalContext& eval) {
+    constexpr double kMinFraction = 1e-10;
+    const Result<std::string> fraction = eval.setting("cursor_tuple_fraction", true);
+    return fraction.ok() ? std::max(kMinFraction, std::atof(fraction->c_str())) : 1;
+}
+
 }  // namespace
 
-PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, EvalContext& eval) {
+PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, EvalContext& eval,
+                           bool is_for_cursor) {
     RuleContext context{eval, disabled_rules(eval)};
+    for (const TableUse& use : tables) {
+        context.has_barrier_view |= !use.table->option("security_barrier").empty();
+        context.hides_rows |= context.has_barrier_view || use.table->row_security;
+    }
     std::vector<ColumnId> wanted = output_columns(*plan);
     apply_rules(plan, context);
     if (deeper_than(*plan, kMaxPlanDepth)) return failing_plan(stack_depth_exceeded());
@@ -37,13 +48,18 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     const bool in_turn = needs_row_turns(*plan);
     Estimator estimator(eval);
     estimator.learn(*plan);
-    const PlanMethods methods = plan_methods(eval);
-    PhysicalPlan built = PhysicalBuilder(estimator, methods).build_plan(*plan);
+    PlanMethods methods = plan_methods(eval);
+    methods.hides_rows = context.hides_rows;
+    PhysicalPlan built = PhysicalBuilder(estimator, methods)
+                             .build_plan(*plan, is_for_cursor ? cursor_fraction(eval) : 1);
     // Joins may come out in another order than written: the result's columns stay as they were
     // named.
     if (!wanted.empty()) built.root = project_columns(std::move(built.root), wanted);
     if (built.read_only) add_parallelism(built.root, parallel_settings(eval));
     built.in_turn = in_turn;
+    built.has_risky_estimate |= estimator.has_ignored_skew();
+    built.suits_one_setting = estimator.has_read_setting();
+    built.has_risky_estimate |= built.suits_one_setting;
     for (const TableUse& use : tables)
         if (use.table->has_rows()) built.tables.push_back(use.table->oid);
     if (!constants.ok()) built.constant_error = constants.take_error();
@@ -51,7 +67,7 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
 }
 
 PhysicalPlanPtr plan_statement(BoundStatement& bound, EvalContext& eval) {
-    return plan_query(std::move(bound.plan), bound.tables, eval);
+    return plan_query(std::move(bound.plan), bound.tables, eval, bound.is_for_cursor);
 }
 
 }  // namespace aerolith

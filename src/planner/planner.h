@@ -9,6 +9,7 @@ namespace aerolith {
 /// consumed.
 PhysicalPlanPtr plan_statement(BoundStatement& bound, EvalContext& eval);
 /// The same for a plan on its own (COPY's insert). `tables`: that it works with.
-PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, EvalContext& eval);
+PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, EvalContext& eval,
+                           bool is_for_cursor = false);
 
 }  // namespace aerolith

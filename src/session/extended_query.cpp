@@ -145,7 +145,14 @@ Result<bool> run_utility_portal(Portal& portal, std::uint64_t max_rows, Client& 
 }  // namespace
 
 Result<PreparedPtr> SessionImpl::prepare_text(std::string_view sql,
-                                              std::span<const Oid> parameter_types) {
+                                              std::span<const Oid> parameter_types,
+                                              bool is_unnamed) {
+    QueryCache& cache = backend_.query_cache();
+    if (is_unnamed && transaction_.state() != TransactionState::kFailed) {
+        TRY(transaction_.ensure());
+        TRY(backend_.refresh_catalog());
+        if (PreparedPtr known = cache.find_unnamed(sql, parameter_types)) return known;
+    }
     const std::vector<RawStatement> parsed = TRY(parse_text(sql));
     if (parsed.size() > 1)
         return Error(SqlState::kSyntaxError,
@@ -163,8 +170,11 @@ Result<PreparedPtr> SessionImpl::prepare_text(std::string_view sql,
         TRY(backend_.refresh_catalog());
     }
     TRY(check_types_exist(parameter_types));
-    PreparedPtr prepared = TRY(make_prepared(
-        parsed.front(), sql, {parameter_types.begin(), parameter_types.end()}, true, backend_));
+    PreparedPtr prepared =
+        TRY(is_unnamed
+                ? cache.prepare_unnamed(parsed.front(), sql, parameter_types)
+                : make_prepared(parsed.front(), sql,
+                                {parameter_types.begin(), parameter_types.end()}, true, backend_));
     for (std::size_t i = 0; i < prepared->parameters.size(); ++i) {
         if (prepared->parameters[i] == kInvalidOid)
             return error(SqlState::kIndeterminateDatatype,
@@ -178,7 +188,7 @@ Status SessionImpl::parse(std::string_view name, std::string_view sql,
     cancel_token().clear_statement();
     auto add = [&]() -> Status {
         TRY(backend_.prepared_statements().check_unused(name));
-        PreparedPtr prepared = TRY(prepare_text(sql, parameter_types));
+        PreparedPtr prepared = TRY(prepare_text(sql, parameter_types, name.empty()));
         prepared->name = name;
         prepared->fixed_result = true;
         prepared->prepare_time = backend_.eval().clock_time();

@@ -16,6 +16,8 @@ struct NodeCounters {
     std::atomic<std::uint64_t> sessions{0};
     std::atomic<std::uint64_t> sessions_refused{0};
     std::atomic<std::uint64_t> statements{0};
+    std::atomic<std::uint64_t> reused_queries{
+        0};  ///< that the QueryCache spared parsing and binding
     std::atomic<std::uint64_t> errors{0};
     std::atomic<std::uint64_t> commits{0};
     std::atomic<std::uint64_t> rollbacks{0};

@@ -58,6 +58,8 @@ void add_sessions(Instance::Parts& parts, MetricList& list) {
     list.count("sessions_refused", counters.sessions_refused, "",
                "clients that were not, after they had authenticated");
     list.count("statements", counters.statements, "", "that clients have sent");
+    list.count("reused_queries", counters.reused_queries, "",
+               "Unprepared queries that reused the parsing and binding of an earlier one.");
     list.count("errors", counters.errors, "", "that clients have been told of");
     list.count("transactions_committed", counters.commits, "", "of this node's clients");
     list.count("transactions_rolled_back", counters.rollbacks, "", "of this node's clients");

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "parser/parser.h"
+#include "planner/custom_plans.h"
 #include "planner/planner.h"
 #include "session/client.h"
 #include "session/cursor_rows.h"
@@ -13,7 +14,6 @@
 
 namespace aerolith {
 
-class CustomPlans;
 class PlanInstance;
 
 /// Describes a statement that the server wrote to enforce a constraint; see InternalQueries.
@@ -45,6 +45,14 @@ struct Prepared {
     ast::StatementKind kind = ast::StatementKind::kSelect;
     PhysicalPlanPtr plan;                       // the generic one
     std::shared_ptr<CustomPlans> custom_plans;  // null if parameter values cannot change the plan
+    ParameterOrigin parameter_origin = ParameterOrigin::kPrepared;
+    /// The plan may serve other messages with the same text (QueryCache). Planning again clears it.
+    bool is_reusable = false;
+    /// If set, `raw` may have other literals than the statement that starts at this offset of `text`.
+    std::optional<int> parse_again_at;
+    /// Parameter values may exclude partitions that the plan has; see plan_for_values().
+    bool prunes_by_values = false, has_pruned_by_values = false;
+    std::vector<Value> known_values;  ///< if not empty, the plan is valid only for these parameters
     std::int64_t generic_runs = 0, custom_runs = 0;
     std::shared_ptr<PlanInstance> instance;  // of its last run
     std::vector<TableUse> tables;

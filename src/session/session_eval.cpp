@@ -7,6 +7,7 @@
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
 #include "executor/statements/authorize.h"
+#include "executor/triggers/trigger_batch.h"
 #include "runtime/fiber.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
@@ -28,6 +29,27 @@ SequenceOptions options_of(const SequenceDescriptor& sequence) {
     options.cycle = sequence.cycle;
     options.cache = sequence.cache;
     return options;
+}
+
+/// Returns nullopt if the sequence is exhausted. `calls` are known to follow, including this one.
+Result<std::optional<std::int64_t>> next_of_batch(TriggerBatch& batch, SequenceId id,
+                                                  SequenceOptions options, std::size_t calls,
+                                                  SequenceManager& sequences) {
+    // A trigger that inserts only sometimes leaves a gap of at most this multiple of its values.
+    constexpr std::int64_t kGrowth = 3, kMaxBlock = 4096;
+    TriggerBatch::Block& block = batch.blocks[id];
+    if (block.left > 0) {
+        --block.left;
+        block.last += block.increment;
+    } else {
+        options.cache = std::max({std::min({block.used * kGrowth, batch.events_left, kMaxBlock}),
+                                  static_cast<std::int64_t>(calls), std::int64_t{1}});
+        const std::optional<SequenceValues> values = TRY(sequences.take(id, options));
+        if (!values) return std::optional<std::int64_t>();
+        block = {values->first, options.increment, values->count - 1, block.used};
+    }
+    ++block.used;
+    return std::optional(block.last);
 }
 
 }  // namespace
@@ -163,6 +185,15 @@ Result<std::int64_t> SessionEval::next_identity(Oid oid) {
     }
     SequenceId id{oid, relation->sequence->generation};
     SequenceOptions options = options_of(*relation->sequence);
+    if (TriggerBatch* batch = session_.constraints().trigger_batch;
+        batch && options.cache == 1 && !options.cycle) {
+        if (const std::optional<std::int64_t> value = TRY(next_of_batch(
+                *batch, id, options, sequence_calls_, session_.storage().sequences()))) {
+            if (sequence_calls_ > 1) --sequence_calls_;
+            session_.sequence_cache().set_current(last_sequence_ = oid, *value);
+            return *value;
+        }
+    }
     // Whole multiples of CACHE leave the sequence where single calls would.
     const auto calls = static_cast<std::int64_t>(sequence_calls_);
     if (calls > options.cache && !options.cycle)
@@ -194,6 +225,7 @@ Result<std::int64_t> SessionEval::lastval() {
 }
 
 Result<std::int64_t> SessionEval::setval(Oid oid, std::int64_t value, bool is_called) {
+    if (TriggerBatch* batch = session_.constraints().trigger_batch) batch->blocks.clear();
     TRY(require(*TRY(sequence(oid)), privilege::kUpdate));
     RelationPtr relation = TRY(locked_sequence(oid));
     if (session_.transaction().read_only() && !relation->temporary) {

@@ -16,6 +16,7 @@ SessionImpl::SessionImpl(Instance& instance, SessionOptions options, Oid databas
 
 CancelTimer SessionImpl::begin_message(std::string_view state, std::string_view query) {
     cancel_token().clear_statement();
+    transaction_.begin_request();
     process_.set_activity(state, query,
                           transaction_.is_open() ? transaction_.current().start_wall_micros() : 0);
     return {process_.executor, cancel_token(),

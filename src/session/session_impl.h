@@ -73,12 +73,21 @@ class SessionImpl final : public Session {
 
     // simple_query.cpp
     Status run_string(std::string_view sql, CancelTimer& timer, Client& client);
-    Status run_statement(const RawStatement& raw, std::string_view sql, Client& client);
-    Status run_counted(const RawStatement& raw, std::string_view sql, Client& client);
-    Status run_last(const RawStatement& raw, std::string_view sql, Client& client);
+    /// One statement of the query string `sql`.
+    struct StringPart {
+        const RawStatement& raw;
+        std::string_view parsed_text;  ///< `sql`, or the earlier text that a cached `raw` is from
+        std::string_view sql;
+        std::optional<QueryCache::Lookup> lookup;
+    };
+    StringPart part_of(const RawStatement& raw, std::string_view sql);
+    Status run_statement(StringPart& part, Client& client);
+    Status run_counted(StringPart& part, Client& client);
+    Status run_last(StringPart& part, Client& client);
 
     // extended_query.cpp
-    Result<PreparedPtr> prepare_text(std::string_view sql, std::span<const Oid> parameter_types);
+    Result<PreparedPtr> prepare_text(std::string_view sql, std::span<const Oid> parameter_types,
+                                     bool is_unnamed);
     Result<PortalPtr> make_portal(const PreparedPtr& prepared,
                                   std::span<const ParameterValue> parameters,
                                   std::span<const ValueFormat> result_formats);

@@ -22,37 +22,54 @@ Status SessionImpl::simple_query(std::string_view sql, Client& client) {
     return ran;
 }
 
+SessionImpl::StringPart SessionImpl::part_of(const RawStatement& raw, std::string_view sql) {
+    if (!is_query_kind(raw.kind) || sql.size() > QueryCache::kMaxTextBytes) return {raw, sql, sql};
+    const std::string_view text =
+        sql.substr(static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length));
+    return {raw, sql, sql, backend_.query_cache().look_up(text, parser_)};
+}
+
 Status SessionImpl::run_string(std::string_view sql, CancelTimer& timer, Client& client) {
-    const std::vector<RawStatement> statements = TRY(parse_text(sql));
+    std::optional<QueryCache::Lookup> whole = backend_.query_cache().look_up(sql, parser_);
+    const RawStatement* cached = whole ? whole->raw : nullptr;
+    const std::string_view parsed_text = cached ? whole->raw_text : sql;
+    const std::vector<RawStatement> parsed =
+        cached ? std::vector<RawStatement>() : TRY(parse_text(sql));
+    const std::span<const RawStatement> statements = cached ? std::span(cached, 1) : parsed;
     backend_.log().begins({sql}, statements);
     if (statements.empty()) return client.empty_query();
-    TracedRequest::describe(statements.front(), sql, backend_);
+    TracedRequest::describe(statements.front(), parsed_text, backend_);
     const bool is_idle = transaction_.state() == TransactionState::kIdle;
     const ScopedValue frame(
         backend_.frame(),
         StatementFrame{.is_in_string = statements.size() > 1,
                        .is_whole_transaction = is_idle && statements.size() == 1});
     for (std::size_t i = 0; i + 1 < statements.size(); ++i) {
-        TRY(run_counted(statements[i], sql, client));
+        StringPart part = part_of(statements[i], sql);
+        TRY(run_counted(part, client));
         timer.restart(std::chrono::milliseconds(settings_.hot().statement_timeout_ms));
     }
-    const RawStatement& last = statements.back();
+    StringPart last = statements.size() == 1
+                          ? StringPart{statements[0], parsed_text, sql, std::move(whole)}
+                          : part_of(statements.back(), sql);
     const bool is_alone =
-        transaction_.state() == TransactionState::kIdle && is_query_kind(last.kind);
+        transaction_.state() == TransactionState::kIdle && is_query_kind(last.raw.kind);
     DelayedAnswer answer(client);
     const ScopedValue<Client*> hears(process_.client, &answer);
-    Status ran = run_last(last, sql, answer);
+    Status ran = run_last(last, answer);
     for (int runs = 1; !ran.ok() && is_alone && can_run_anew(ran.error(), answer, runs); ++runs) {
         transaction_.abort_statement();
         answer.forget();
-        ran = run_last(last, sql, answer);
+        ran = run_last(last, answer);
     }
     if (ran.ok()) return answer.release();
     answer.tell_columns().ok();
     return ran;
 }
 
-Status SessionImpl::run_statement(const RawStatement& raw, std::string_view sql, Client& client) {
+Status SessionImpl::run_statement(StringPart& part, Client& client) {
+    const RawStatement& raw = part.raw;
+    const std::string_view sql = part.sql;
     TRY(check_failed_block(*raw.statement));
     TRY(cancel_token().check());
     if (transaction_.state() != TransactionState::kFailed) TRY(transaction_.ensure());
@@ -66,22 +83,25 @@ Status SessionImpl::run_statement(const RawStatement& raw, std::string_view sql,
     TRY(backend_.catalog_state().load());
     backend_.eval().set_statement_time(backend_.eval().clock_time());
     Portal portal;
-    portal.statement = TRY(make_prepared(raw, sql, {}, false, backend_));
+    if (part.lookup)
+        TRY(backend_.query_cache().fill_portal(*part.lookup, raw, sql, portal));
+    else
+        portal.statement = TRY(make_prepared(raw, sql, {}, false, backend_));
     return run_query(portal, true, client, backend_);
 }
 
-Status SessionImpl::run_counted(const RawStatement& raw, std::string_view sql, Client& client) {
-    backend_.statistics().begin_statement(raw.shape);
+Status SessionImpl::run_counted(StringPart& part, Client& client) {
+    backend_.statistics().begin_statement(part.raw.shape);
     CountedAnswer answer(client);
-    TRY(run_statement(raw, sql, answer));
-    backend_.statistics().end_statement(raw, sql, answer.run());
+    TRY(run_statement(part, answer));
+    backend_.statistics().end_statement(part.raw, part.parsed_text, answer.run());
     return {};
 }
 
 /// The last statement of a string, and the end of the implicit transaction around it. A COMMIT
 /// inside the string has ended what came before it.
-Status SessionImpl::run_last(const RawStatement& raw, std::string_view sql, Client& client) {
-    TRY(run_counted(raw, sql, client));
+Status SessionImpl::run_last(StringPart& part, Client& client) {
+    TRY(run_counted(part, client));
     TRY(check_end());
     return transaction_.state() == TransactionState::kImplicit ? transaction_.commit() : Status();
 }

@@ -14,6 +14,10 @@ class SequenceCache {
   public:
     /// The last value nextval() gave in this session.
     std::optional<std::int64_t> current(Oid sequence) const;
+    /// Notes a value that the session got from SequenceManager::take().
+    void set_current(Oid sequence, std::int64_t value) {
+        entries_[last_sequence_ = sequence] = {.has_current = true, .current = value};
+    }
     /// DISCARD SEQUENCES.
     void clear() { entries_.clear(); }
     /// lastval()
@@ -42,6 +46,10 @@ class SequenceManager {
                                  const SequenceOptions& options, std::string_view name);
     Status setval(SequenceCache& cache, SequenceId id, const SequenceOptions& options,
                   std::int64_t value, bool is_called, std::string_view name);
+    /// See SequenceSource::take().
+    Result<std::optional<SequenceValues>> take(SequenceId id, const SequenceOptions& options) {
+        return source_.take(id, options);
+    }
     Result<SequenceState> state(SequenceId id, const SequenceOptions& options) {
         return source_.state(id, options);
     }

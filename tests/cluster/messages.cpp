@@ -27,6 +27,14 @@ ConnectionPtr connect(Cluster& cluster, int node) {
     return connection;
 }
 
+void on_every_node(Cluster& cluster, const std::function<void(Connection&)>& work) {
+    std::vector<std::future<void>> clients;
+    for (int node = 1; node <= cluster.size(); ++node)
+        clients.push_back(
+            std::async(std::launch::async, [&, node] { work(*connect(cluster, node)); }));
+    for (std::future<void>& client : clients) client.get();
+}
+
 /// Heartbeats add messages in proportion to the time that a statement takes, so the statement is
 /// repeated until one run is within the limit.
 void expect_few_messages(Connection& connection, const std::string& sql) {
@@ -68,22 +76,54 @@ void writes_are_batched(Cluster& cluster) {
     }
 }
 
+void routines_are_batched(Cluster& cluster) {
+    const ConnectionPtr follower = connect(cluster, kFollower);
+    answer(*follower, R"(
+        CREATE TABLE t (k int PRIMARY KEY, n int DEFAULT 0);
+        INSERT INTO t (k) SELECT generate_series(1, 1000);
+        CREATE TABLE audit (id bigserial PRIMARY KEY, k int);
+        CREATE FUNCTION audited() RETURNS trigger LANGUAGE plpgsql
+            AS 'BEGIN INSERT INTO audit (k) VALUES (NEW.k); RETURN NEW; END';
+        CREATE TRIGGER audited AFTER UPDATE ON t FOR EACH ROW EXECUTE FUNCTION audited())");
+    for (const int rows : {200, 800}) {
+        expect_few_messages(*follower, fmt::format("UPDATE t SET n = n + 1 WHERE k <= {}", rows));
+        expect_few_messages(*follower,
+                            fmt::format("DO 'DECLARE v int; BEGIN FOR i IN 1..{} LOOP "
+                                        "SELECT n INTO v FROM t WHERE k = i; END LOOP; END'",
+                                        rows));
+    }
+    expect_everywhere(
+        cluster, "SELECT count(*) = (SELECT sum(n) FROM t) AND max(id) = count(*) FROM audit", "t");
+}
+
+/// A function that has taken a lock must see the writes of its previous holder.
+void locks_order_the_reads_of_routines(Cluster& cluster) {
+    constexpr int kRounds = 60;
+    scalar(cluster, 1, R"(
+        CREATE TABLE numbered (n int);
+        CREATE FUNCTION add_next() RETURNS void LANGUAGE plpgsql AS 'BEGIN
+            PERFORM count(*) FROM numbered;
+            PERFORM pg_advisory_xact_lock(1);
+            INSERT INTO numbered SELECT count(*) FROM numbered; END')");
+    on_every_node(cluster, [](Connection& connection) {
+        for (int round = 0; round < kRounds; ++round) answer(connection, "SELECT add_next()");
+    });
+    expect_everywhere(cluster, "SELECT count(DISTINCT n) FROM numbered",
+                      std::to_string(cluster.size() * kRounds));
+}
+
 /// Every node upserts the same keys. In each round, half of the keys are new.
 void concurrent_upserts_lose_nothing(Cluster& cluster) {
     constexpr int kRounds = 30;
     scalar(cluster, 1, "CREATE TABLE counted (id serial PRIMARY KEY, k int UNIQUE, n int)");
-    std::vector<std::future<void>> clients;
-    for (int node = 1; node <= cluster.size(); ++node)
-        clients.push_back(std::async(std::launch::async, [&cluster, node] {
-            const ConnectionPtr connection = connect(cluster, node);
-            for (int round = 0; round < kRounds; ++round)
-                answer(*connection,
-                       fmt::format(
-                           "INSERT INTO counted (k, n) SELECT g, 1 FROM generate_series({}, {}) g "
-                           "ON CONFLICT (k) DO UPDATE SET n = counted.n + 1",
-                           round * 10, round * 10 + 19));
-        }));
-    for (std::future<void>& client : clients) client.get();
+    on_every_node(cluster, [](Connection& connection) {
+        for (int round = 0; round < kRounds; ++round)
+            answer(
+                connection,
+                fmt::format("INSERT INTO counted (k, n) SELECT g, 1 FROM generate_series({}, {}) g "
+                            "ON CONFLICT (k) DO UPDATE SET n = counted.n + 1",
+                            round * 10, round * 10 + 19));
+    });
     expect_everywhere(cluster, "SELECT count(*) || ' ' || sum(n) FROM counted",
                       fmt::format("{} {}", kRounds * 10 + 10, cluster.size() * kRounds * 20));
 }
@@ -98,6 +138,8 @@ int main(int argc, char** argv) {
     return run_test([&] {
         Cluster cluster(argv[1], 3, {kStableLeader});
         writes_are_batched(cluster);
+        routines_are_batched(cluster);
+        locks_order_the_reads_of_routines(cluster);
         concurrent_upserts_lose_nothing(cluster);
     });
 }

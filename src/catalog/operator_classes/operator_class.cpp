@@ -6,8 +6,9 @@
 namespace aerolith {
 namespace {
 
-constexpr const OperatorClass* kOperatorClasses[] = {&kArrayOps, &kJsonbOps,   &kJsonbPathOps,
-                                                     &kTextOps,  &kTrigramOps, &kTsVectorOps};
+constexpr const OperatorClass* kOperatorClasses[] = {&kArrayOps,   &kJsonbOps,   &kJsonbPathOps,
+                                                     &kTextOps,    &kTrigramOps, &kGistTrigramOps,
+                                                     &kTsVectorOps};
 
 bool takes_type(const OperatorClass& candidate, const TypeInfo& type) {
     if (candidate.type == type_oid::kText && type.oid == type_oid::kVarchar) return true;
@@ -15,9 +16,9 @@ bool takes_type(const OperatorClass& candidate, const TypeInfo& type) {
     return type.category == 'A' && type.element != kInvalidOid;
 }
 
-Error no_such_class(std::string_view name) {
+Error no_such_class(std::string_view name, std::string_view method = "gin") {
     return error(SqlState::kUndefinedObject,
-                 "operator class \"{}\" does not exist for access method \"gin\"", name);
+                 "operator class \"{}\" does not exist for access method \"{}\"", name, method);
 }
 
 Error no_default_class(const IndexColumn& column) {
@@ -62,12 +63,14 @@ const ExtensionDescriptor* extension_of_class(const IndexColumn& column,
 }
 
 Result<const OperatorClass*> operator_class_in(const DatabaseDescriptor& database,
-                                               const IndexColumn& column) {
+                                               const IndexColumn& column, std::string_view method) {
     const OperatorClass* found = TRY(operator_class_of(column));
+    if (found->method != method) return no_such_class(found->name, method);
     if (found->extension.empty() ||
         std::ranges::count(database.extensions, found->extension, &ExtensionDescriptor::name) > 0)
         return found;
-    return column.operator_class.empty() ? no_default_class(column) : no_such_class(found->name);
+    return column.operator_class.empty() ? no_default_class(column)
+                                         : no_such_class(found->name, method);
 }
 
 }  // namespace aerolith

@@ -13,6 +13,11 @@ struct TermOperator {
     std::size_t side = 0;  ///< where the indexed value stands: 0 left, 1 right
     /// Of the bytes of the other side's value.
     Result<TermQuery> (*query)(std::string_view operand) = nullptr;
+    /// An extension's operator has no fixed OID, and is known by its function instead.
+    Oid function = kInvalidOid;
+    /// For an operator that compares with a threshold: its setting, and this instead of `query`.
+    std::string_view threshold = {};
+    TermQuery (*query_at)(std::string_view operand, double threshold) = nullptr;
 };
 
 /// How an inverted index takes values of a type apart, and what it finds them by.
@@ -25,6 +30,7 @@ struct OperatorClass {
     Status (*terms)(std::string_view value, TermList& out) = nullptr;
     std::span<const TermOperator> operators;
     std::string_view extension = {};  ///< that a database needs for it
+    std::string_view method = "gin";
 };
 
 /// The class that a column of an inverted index has by its name and type. 42704, 42804, 42883: there
@@ -36,9 +42,10 @@ const ExtensionDescriptor* extension_of_class(const IndexColumn& column,
                                               const DatabaseDescriptor& database);
 /// As operator_class_of(), for a column that is being defined there.
 Result<const OperatorClass*> operator_class_in(const DatabaseDescriptor& database,
-                                               const IndexColumn& column);
+                                               const IndexColumn& column, std::string_view method);
 
 // One for each file; operator_class.cpp lists them.
-extern const OperatorClass kArrayOps, kJsonbOps, kJsonbPathOps, kTextOps, kTrigramOps, kTsVectorOps;
+extern const OperatorClass kArrayOps, kJsonbOps, kJsonbPathOps, kTextOps, kTrigramOps,
+    kGistTrigramOps, kTsVectorOps;
 
 }  // namespace aerolith

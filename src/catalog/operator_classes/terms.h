@@ -40,13 +40,14 @@ class TermList {
 
 /// The terms that a row must have to meet a condition.
 struct TermQuery {
-    enum class Kind : std::uint8_t { kTerm, kPrefix, kAnd, kOr };
+    enum class Kind : std::uint8_t { kTerm, kPrefix, kAnd, kOr, kAtLeast };
 
     Kind kind = Kind::kAnd;
     std::string term;              ///< or its beginning
-    std::vector<TermQuery> parts;  ///< of kAnd and kOr
+    std::vector<TermQuery> parts;  ///< of kAnd, kOr and kAtLeast
     /// Every row that has them does meet it.
     bool is_exact = false;
+    std::size_t minimum = 0;  ///< of kAtLeast: so many parts, from 1 to all
 
     static TermQuery all_rows() { return {Kind::kAnd}; }
     static TermQuery no_rows() { return {Kind::kOr, {}, {}, true}; }

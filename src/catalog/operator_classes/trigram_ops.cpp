@@ -1,8 +1,12 @@
 // Terms of a text: its trigrams, in UTF-8.
 #include <unicode/uchar.h>
 
+#include <cmath>
+#include <set>
+
 #include "catalog/operator_classes/operator_class.h"
 #include "functions/regex/parser.h"
+#include "functions/trigram/similarity.h"
 #include "functions/trigram/trigrams.h"
 #include "types/text/utf8.h"
 
@@ -88,6 +92,26 @@ Result<TermQuery> has_trigrams_of_regex(std::string_view pattern) {
     return RegexTrigrams::of(syntax, *syntax.root);
 }
 
+/// Each measure is at most the share of the operand's trigrams that a text has.
+TermQuery has_enough_trigrams(std::string_view operand, double threshold) {
+    if (threshold <= 0) return TermQuery::all_rows();
+    std::set<std::string> trigrams;
+    each_trigram(operand, [&](std::string_view trigram) { trigrams.emplace(trigram); });
+    if (trigrams.empty()) return TermQuery::no_rows();
+    // The measures are rounded to single precision.
+    const double minimum = std::ceil(threshold * static_cast<double>(trigrams.size()) * (1 - 1e-6));
+    TermQuery query{.kind = TermQuery::Kind::kAtLeast,
+                    .minimum = static_cast<std::size_t>(minimum)};
+    for (const std::string& trigram : trigrams) query.parts.push_back(TermQuery::of(trigram));
+    return query;
+}
+
+constexpr TermOperator similarity_operator(Oid function, std::size_t side,
+                                           std::string_view setting) {
+    return {
+        .side = side, .function = function, .threshold = setting, .query_at = has_enough_trigrams};
+}
+
 constexpr TermOperator kTrigramOperators[] = {
     {1209, 0, has_trigrams<each_pattern_trigram>},  // LIKE
     {1627, 0, has_trigrams<each_pattern_trigram>},  // ILIKE
@@ -95,11 +119,20 @@ constexpr TermOperator kTrigramOperators[] = {
     {1228, 0, has_trigrams_of_regex<true>},         // ~*
     {98, 0, has_trigrams<each_trigram>},            // =
     {98, 1, has_trigrams<each_trigram>},
+    similarity_operator(trigram_function::kSimilar, 0, kSimilarityThreshold),
+    similarity_operator(trigram_function::kSimilar, 1, kSimilarityThreshold),
+    similarity_operator(trigram_function::kHasWord, 1, kWordThreshold),
+    similarity_operator(trigram_function::kHasWordMirrored, 0, kWordThreshold),
+    similarity_operator(trigram_function::kHasStrictWord, 1, kStrictWordThreshold),
+    similarity_operator(trigram_function::kHasStrictWordMirrored, 0, kStrictWordThreshold),
 };
 
 }  // namespace
 
 const OperatorClass kTrigramOps{"gin_trgm_ops",    15401,    type_oid::kText, false, trigram_terms,
                                 kTrigramOperators, "pg_trgm"};
+const OperatorClass kGistTrigramOps{"gist_trgm_ops", 15402,         type_oid::kText,
+                                    false,           trigram_terms, kTrigramOperators,
+                                    "pg_trgm",       "gist"};
 
 }  // namespace aerolith

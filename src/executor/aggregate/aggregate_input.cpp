@@ -22,7 +22,7 @@ AggregateInput::AggregateInput(const PhysicalAggregate& node, ExecContext& conte
 }
 
 /// Puts the values of the groups beside the rows, so that they are computed once.
-Status AggregateInput::add(Chunk& rows, GroupTable& table, KeyBatch& keys) const {
+Result<std::vector<Vector>> AggregateInput::group_values(Chunk& rows) const {
     TRY(context_.eval.check_interrupts());
     std::vector<Vector> values;
     values.reserve(groups_.size());
@@ -30,6 +30,11 @@ Status AggregateInput::add(Chunk& rows, GroupTable& table, KeyBatch& keys) const
     for (std::size_t i = 0; i < values.size(); ++i) {
         if (value_slots_[i] >= child_width_) rows.columns.push_back(values[i]);
     }
+    return values;
+}
+
+Status AggregateInput::add(Chunk& rows, GroupTable& table, KeyBatch& keys) const {
+    std::vector<Vector> values = TRY(group_values(rows));
     TRY(groups_.empty() ? table.push_to_one_group(rows)
                         : table.push_values(rows, std::move(values), encoder_, keys));
     return {};

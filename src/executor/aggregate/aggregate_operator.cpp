@@ -1,4 +1,6 @@
 #include "executor/aggregate/partial_aggregate.h"
+#include "executor/aggregate/partitioned_aggregate.h"
+#include "executor/aggregate/spilled_groups.h"
 #include "executor/operators/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/presorted_batches.h"
@@ -29,7 +31,10 @@ class AggregateOperator final : public Operator {
           context_(context) {}
 
     Status run(PushTarget& target) override {
-        if (node_.division.any() && TRY(run_parallel(target))) return {};
+        if (node_.division.any() &&
+            TRY(node_.is_partitioned ? run_partitioned_aggregate(node_, context_, target)
+                                     : run_parallel(target)))
+            return {};
         statistics_ = {};
         if (!presorted_.empty()) return aggregate_presorted(target);
         TRY(aggregate_all(target));
@@ -45,12 +50,6 @@ class AggregateOperator final : public Operator {
     }
 
   private:
-    /// Rows whose groups found no room, to be aggregated with a hash of their own.
-    struct Pending {
-        RowRun rows;
-        int level;
-    };
-
     /// A table returns its groups in the order of their first rows, and then those that it spilled.
     /// A batch ends as soon as its table is full, so only the last presorted key can spill.
     struct SortedGroups final : PresortedBatches::Consumer {
@@ -82,39 +81,12 @@ class AggregateOperator final : public Operator {
         return {};
     }
 
-    /// Pushes the groups of the table and of the rows that it spilled. Returns false if the target
-    /// wants no more.
     Result<bool> push_groups(std::unique_ptr<GroupTable> table, PushTarget& target) {
-        std::vector<Pending> pending;
-        while (TRY(finish(*table, pending, target))) {
-            if (pending.empty()) return true;
-            const Pending next = std::move(pending.back());
-            pending.pop_back();
-            table.reset();
-            table = input_.new_table(next.level);
-            TRY(push_keyed(next.rows, input_.row_types(), *table, context_.eval));
-        }
-        return false;
+        return push_all_groups(input_, std::move(table), target, context_.eval, statistics_);
     }
 
-    Result<bool> finish(GroupTable& table, std::vector<Pending>& pending, PushTarget& target) {
-        int level = table.spilled().level() + 1;
-        statistics_.kilobytes = std::max(statistics_.kilobytes, table.budget().peak_kilobytes());
-        statistics_.disk_bytes +=
-            table.spilled().rows() > 0 ? TRY(queue_parts(table, level, pending)) : 0;
-        ++statistics_.batches;
-        return table.emit(target);
-    }
-
-    Result<std::uint64_t> queue_parts(GroupTable& table, int level, std::vector<Pending>& pending) {
-        for (RowRun& part : TRY(table.spilled().finish())) {
-            if (part.rows > 0) pending.push_back({std::move(part), level});
-        }
-        return table.spilled().disk_bytes();
-    }
-
-    /// A table per worker, combined at the end. false: not possible, or some table did not fit;
-    /// nothing was pushed.
+    /// A table per worker, combined at the end. If one does not fit, the input is read again and
+    /// partitioned. Returns false, with nothing pushed, if the input cannot be divided.
     Result<bool> run_parallel(PushTarget& target) {
         struct Partial {
             Partial(const PhysicalAggregate& node, ExecContext& context)
@@ -151,7 +123,10 @@ class AggregateOperator final : public Operator {
         }
         Status status =
             pipeline.run(pipeline.parts(), [](std::size_t) -> Result<bool> { return true; });
-        if (overflow.load(std::memory_order_relaxed)) return false;
+        if (overflow.load(std::memory_order_relaxed)) {
+            partials.clear();
+            return !node_.groups.empty() && TRY(run_partitioned_aggregate(node_, context_, target));
+        }
         TRY(std::move(status));
         std::unique_ptr<GroupTable> all = input_.new_table(0);
         for (std::unique_ptr<Partial>& partial : partials) {
@@ -165,17 +140,12 @@ class AggregateOperator final : public Operator {
         return true;
     }
 
-    struct Statistics {
-        std::size_t batches = 0, kilobytes = 0;
-        std::uint64_t disk_bytes = 0;
-    };
-
     const PhysicalAggregate& node_;
     OperatorPtr child_;
     AggregateInput input_;
     std::vector<EvaluatorPtr> presorted_;
     ExecContext& context_;
-    Statistics statistics_;
+    AggregateUsage statistics_;
 };
 
 }  // namespace

@@ -64,6 +64,43 @@ class UnitedRows final : public RowCursor {
     std::vector<RowCursorPtr> heap_;
 };
 
+/// No row before that of the n-th cursor, in the order of their rows, can be named by n cursors.
+class QuorumRows final : public RowCursor {
+  public:
+    QuorumRows(std::size_t minimum, std::vector<RowCursorPtr> parts)
+        : minimum_(minimum), parts_(std::move(parts)) {}
+
+    Result<bool> seek(std::string_view row) override {
+        if (!row_.empty() && compare_short(row_, row) >= 0) return true;
+        const auto is_before = [](const RowCursorPtr& left, const RowCursorPtr& right) {
+            return compare_short(left->row(), right->row()) < 0;
+        };
+        for (target_ = row;;) {
+            stop_point();
+            std::size_t at_target = 0;
+            for (RowCursorPtr& part : parts_) {
+                if (TRY(part->seek(target_)))
+                    at_target += part->row() == target_;
+                else
+                    part.reset();
+            }
+            std::erase(parts_, nullptr);
+            if (parts_.size() < minimum_) return false;
+            if (at_target >= minimum_) break;
+            const auto nth = parts_.begin() + static_cast<std::ptrdiff_t>(minimum_ - 1);
+            std::ranges::nth_element(parts_, nth, is_before);
+            target_ = (*nth)->row();
+        }
+        row_ = target_;
+        return true;
+    }
+
+  private:
+    const std::size_t minimum_;
+    std::vector<RowCursorPtr> parts_;
+    std::string target_;
+};
+
 }  // namespace
 
 void RowKeys::clear() {
@@ -119,6 +156,10 @@ RowCursorPtr united_rows(std::vector<RowCursorPtr> parts) {
     if (std::count(parts.begin(), parts.end(), nullptr) > 0) return nullptr;
     if (parts.size() == 1) return std::move(parts[0]);
     return std::make_unique<UnitedRows>(std::move(parts));
+}
+
+RowCursorPtr rows_of_at_least(std::size_t minimum, std::vector<RowCursorPtr> parts) {
+    return std::make_unique<QuorumRows>(minimum, std::move(parts));
 }
 
 bool GatheredRows::add(std::string_view row, std::size_t& room) {

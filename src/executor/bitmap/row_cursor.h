@@ -55,6 +55,8 @@ using RowCursorPtr = std::unique_ptr<RowCursor>;
 RowCursorPtr common_rows(std::vector<RowCursorPtr> parts);
 /// Those that any of them names.
 RowCursorPtr united_rows(std::vector<RowCursorPtr> parts);
+/// Those that at least `minimum` of them name. REQUIRES: it is at least 1, and no part is null.
+RowCursorPtr rows_of_at_least(std::size_t minimum, std::vector<RowCursorPtr> parts);
 
 /// Rows that come in another order, and are sorted first.
 class GatheredRows final : public RowCursor {

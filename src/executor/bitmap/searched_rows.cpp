@@ -13,14 +13,19 @@
 namespace aerolith {
 namespace {
 
-Result<TermQuery> query_of_operand(const TermCondition& condition, const Value& operand) {
+Result<TermQuery> query_of_operand(const TermCondition& condition, const Value& operand,
+                                   EvalContext& eval) {
+    const auto query_of = [&, op = *condition.op](Datum value) -> Result<TermQuery> {
+        if (op.query) return op.query(value.as<std::string_view>());
+        return op.query_at(value.as<std::string_view>(),
+                           std::stod(TRY(eval.setting(op.threshold, false))));
+    };
     if (operand.is_null()) return TermQuery::no_rows();
-    if (!condition.any) return condition.op->query(operand.as<std::string_view>());
+    if (!condition.any) return query_of(operand.datum());
     TermQuery query = TermQuery::no_rows();
     const ArrayView operands(operand.as<std::string_view>());
     for (ArrayView::Cursor one = operands.elements(); one.next();)
-        if (!one.is_null())
-            query.allow(TRY(condition.op->query(one.datum().as<std::string_view>())));
+        if (!one.is_null()) query.allow(TRY(query_of(one.datum())));
     return query;
 }
 
@@ -28,7 +33,7 @@ Result<TermQuery> query_of_operand(const TermCondition& condition, const Value& 
 Result<TermQuery> term_query_of(const TermCondition& condition, ExecContext& context) {
     if (condition.op) {
         const Value operand = TRY(evaluate_scalar(*condition.operand, context));
-        TermQuery query = TRY(query_of_operand(condition, operand));
+        TermQuery query = TRY(query_of_operand(condition, operand, context.eval));
         query.set_column(condition.column);
         return query;
     }
@@ -97,7 +102,7 @@ Result<std::unique_ptr<SearchedRows>> SearchedRows::narrowed(std::span<const Fur
 }
 
 const PostingParts* SearchedRows::index_to_narrow() const {
-    return are_all_ || has_prefix(terms_.front().query) ? nullptr : &terms_.front().index;
+    return are_all_ || needs_row_keys(terms_.front().query) ? nullptr : &terms_.front().index;
 }
 
 Result<RowCursorPtr> SearchedRows::open_part(const RowSearch& search) {

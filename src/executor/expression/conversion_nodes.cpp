@@ -16,7 +16,7 @@ class InOutNode final : public Evaluator {
 
     Result<Vector> evaluate(const Chunk& chunk) override {
         Vector value = TRY(child_->evaluate(chunk));
-        Vector out(type_);
+        Vector out(type_, std::max<std::size_t>(chunk.size, 1));
         std::string text, bytes;
         for (std::size_t row = 0; row < chunk.size; ++row) {
             if (value.is_null(row)) {
@@ -60,7 +60,7 @@ class TypmodNode final : public Evaluator {
 
     Result<Vector> evaluate(const Chunk& chunk) override {
         Vector value = TRY(child_->evaluate(chunk));
-        Vector out(type_);
+        Vector out(type_, std::max<std::size_t>(chunk.size, 1));
         std::string bytes;
         for (std::size_t row = 0; row < chunk.size; ++row) {
             if (value.is_null(row)) {

@@ -1,6 +1,8 @@
 #include "executor/expression/evaluator.h"
 
 #include "executor/expression/nodes.h"
+#include "executor/expression/one_time.h"
+#include "planner/physical/plan.h"
 #include "types/number_loops.h"
 
 namespace aerolith {
@@ -10,6 +12,22 @@ std::vector<EvaluatorPtr> make_evaluators(const std::vector<ExprPtr>& exprs, Exe
     evaluators.reserve(exprs.size());
     for (const ExprPtr& expr : exprs) evaluators.push_back(make_evaluator(*expr, context));
     return evaluators;
+}
+
+bool is_same_for_all_rows(const Expr& expr) {
+    using enum ExprKind;
+    if (expr.kind == kSlot || expr.kind == kElement || expr.kind == kLetValue) return false;
+    if (expr.kind == kSubquery) {
+        const PhysicalSubquery& subquery = *expr.get<std::shared_ptr<const PhysicalSubquery>>();
+        return subquery.result_parameter != 0;  // an init plan
+    }
+    return std::ranges::all_of(
+        expr.children, [](const ExprPtr& child) { return !child || is_same_for_all_rows(*child); });
+}
+
+bool is_known_false(const Expr& condition, ExecContext& context) {
+    const Result<Value> truth = evaluate_scalar(condition, context);
+    return truth.ok() && (truth->is_null() || !truth->as<bool>());
 }
 
 const Chunk& single_row() {
@@ -108,7 +126,23 @@ Status Predicate::filter(Chunk& chunk) const {
     return {};
 }
 
-EvaluatorPtr make_evaluator(const Expr& expr, ExecContext& context) {
+namespace {
+
+/// Computes an expression that is the same for all rows once for each chunk.
+class PerChunkNode final : public Evaluator {
+  public:
+    explicit PerChunkNode(EvaluatorPtr node) : node_(std::move(node)) {}
+    Result<Vector> evaluate(const Chunk& chunk) override {
+        if (chunk.size <= 1) return node_->evaluate(chunk);
+        const Vector one = TRY(node_->evaluate(single_row()));
+        return one.is_constant() ? one : Vector::constant(one.value(0));
+    }
+
+  private:
+    EvaluatorPtr node_;
+};
+
+EvaluatorPtr make_node(const Expr& expr, ExecContext& context) {
     switch (expr.kind) {
         case ExprKind::kConstant:
             return make_constant_node(expr);
@@ -129,6 +163,7 @@ EvaluatorPtr make_evaluator(const Expr& expr, ExecContext& context) {
         case ExprKind::kDistinct:
             return make_distinct_node(expr, context);
         case ExprKind::kCase:
+            if (EvaluatorPtr hashed = make_hashed_case_node(expr, context)) return hashed;
             return make_case_node(expr, context);
         case ExprKind::kCoalesce:
             return make_coalesce_node(expr, context);
@@ -166,6 +201,20 @@ EvaluatorPtr make_evaluator(const Expr& expr, ExecContext& context) {
             break;
     }
     UNREACHABLE();  // columns, aggregates, windows and sets are taken out by the planner
+}
+
+}  // namespace
+
+EvaluatorPtr make_evaluator(const Expr& expr, ExecContext& context) {
+    using enum ExprKind;
+    // The other nodes that cost much notice constant arguments themselves.
+    constexpr ExprKind kRowByRow[] = {kInOut,  kTypmod, kCase,  kCoalesce, kMinMax,
+                                      kNullIf, kRow,    kField, kSubscript};
+    EvaluatorPtr node = make_node(expr, context);
+    if (std::ranges::count(kRowByRow, expr.kind) > 0 && is_same_for_all_rows(expr) &&
+        volatility_of(expr) != Volatility::kVolatile)
+        return std::make_unique<PerChunkNode>(std::move(node));
+    return node;
 }
 
 }  // namespace aerolith

@@ -10,22 +10,24 @@ constexpr std::size_t kMinHashedElements = 12, kMinHashedValues = 4;
 
 }  // namespace
 
+Oid hashed_key_type(Oid left, Oid right) {
+    if (is_integer_type(left) && is_integer_type(right)) return type_oid::kInt8;
+    const TypeInfo& info = type_info(left);
+    // Comparing records or arrays can fail, which a hash table would hide.
+    const bool is_hashable = left == right && info.hash && info.encode_key &&
+                             info.category != 'A' && info.category != 'C' && info.kind != 'p';
+    return is_hashable ? left : kInvalidOid;
+}
+
 std::unique_ptr<HashedList> HashedList::make(const Expr& any_all) {
     using Kind = OperatorSpec::Kind;
     const auto& call = any_all.get<AnyAllCall>();
     if (!call.op || call.op->kind != (call.all ? Kind::kNotEqual : Kind::kEqual) ||
         call.comparison->routine)
         return nullptr;
-    const Oid value = any_all.children[0]->type.oid;
-    const Oid element = type_info(any_all.children[1]->type.oid).element;
-    if (is_integer_type(value) && is_integer_type(element))
-        return std::make_unique<HashedList>(type_oid::kInt8, call.all);
-    const TypeInfo& info = type_info(value);
-    // Comparing records or arrays can fail, which a hash table would hide.
-    if (value != element || !info.hash || !info.encode_key || info.category == 'A' ||
-        info.category == 'C' || info.kind == 'p')
-        return nullptr;
-    return std::make_unique<HashedList>(value, call.all);
+    const Oid key_type = hashed_key_type(any_all.children[0]->type.oid,
+                                         type_info(any_all.children[1]->type.oid).element);
+    return key_type == kInvalidOid ? nullptr : std::make_unique<HashedList>(key_type, call.all);
 }
 
 HashedList::HashedList(Oid key_type, bool is_negated)

@@ -5,6 +5,9 @@
 
 namespace aerolith {
 
+/// Returns the type under which equal values of the two types have equal keys, or kInvalidOid.
+Oid hashed_key_type(Oid left, Oid right);
+
 /// Evaluates `x = ANY (array)` and `x <> ALL (array)` with a hash table of the elements.
 class HashedList {
   public:

@@ -18,6 +18,8 @@ EvaluatorPtr make_logic_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_boolean_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_distinct_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_case_node(const Expr& expr, ExecContext& context);
+/// Returns null unless the CASE compares one value with many constants.
+EvaluatorPtr make_hashed_case_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_coalesce_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_min_max_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_null_if_node(const Expr& expr, ExecContext& context);

@@ -3,6 +3,7 @@
 #include <fmt/ranges.h>
 
 #include "catalog/partitions.h"
+#include "catalog/spatial/extent.h"
 #include "executor/rows/table_format.h"
 #include "functions/text/text_functions.h"
 #include "types/type_info.h"
@@ -30,10 +31,12 @@ class Exclusion {
             return {};
         std::string claimed = index_prefix(index_.storage), same;
         for (std::size_t i = 0; i < key.size(); ++i) {
-            if (constraint_.operators[i] == "=")
+            const bool is_shape = spatial_family(key[i].type().oid) == SpatialFamily::kShape;
+            if (constraint_.operators[i] == "=" && !is_shape)
                 append_key_value(key[i].type().oid, key[i].datum(), claimed);
             same += fmt::format(" AND one.k{0} {1} ${0} AND other.k{0} {2} ${0}", i + 1,
-                                operator_at(i, "="), operator_at(i, constraint_.operators[i]));
+                                operator_at(i, is_shape ? "~=" : "="),
+                                operator_at(i, constraint_.operators[i]));
         }
         TRY(queries_.claim(claimed));
         return find_pair(same, std::move(key), "conflicting key value violates", "existing key");

@@ -7,6 +7,7 @@
 #include "executor/foreign_keys/referenced_rows.h"
 #include "executor/rows/table_format.h"
 #include "executor/triggers/row_triggers.h"
+#include "executor/triggers/trigger_batch.h"
 #include "functions/text/text_functions.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
@@ -280,11 +281,19 @@ Status settle_foreign_keys(ExecContext& context) {
     context.foreign_key_keys.clear();
     lock_referenced_ahead(events, context);
     HeldKeys held(*context.internal);
+    TriggerBatch batch;
+    std::map<Oid, std::int64_t> queued;  // events by trigger
+    if (!context.internal->trigger_batch && context.transaction.locks_are_remote())
+        for (const ForeignKeyEvent& event : events)
+            if (event.trigger) ++queued[trigger_of(*event.trigger).oid];
+    const ScopedValue batching(context.internal->trigger_batch,
+                               queued.empty() ? context.internal->trigger_batch : &batch);
     for (std::size_t i = 0; i < events.size(); ++i) {
         TRY(context.eval.check_interrupts());
         ForeignKeyEvent event = std::move(events[i]);
         if (event.kind == ForeignKeyEvent::Kind::kTrigger) {
             const TriggerEvent& trigger = *event.trigger;
+            if (!queued.empty()) batch.events_left = queued[trigger_of(trigger).oid]--;
             if (context.internal->is_deferred(trigger_of(trigger)))
                 TRY(context.internal->defer(std::move(event)));
             else

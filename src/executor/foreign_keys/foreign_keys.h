@@ -13,6 +13,7 @@ namespace aerolith {
 class PushTarget;
 struct ExecContext;
 struct StatementChanges;
+struct TriggerBatch;
 struct TriggerCall;
 struct TriggerEvent;
 
@@ -92,6 +93,8 @@ class InternalQueries {
 
     /// The changes of the statement whose foreign key actions run now; the actions add to them.
     std::shared_ptr<StatementChanges> trigger_state;
+    /// Of the outermost statement whose triggers fire now; null at the leader.
+    TriggerBatch* trigger_batch = nullptr;
 };
 
 /// Returns "OPERATOR(schema.name)" for generated SQL that compares values of these types: the

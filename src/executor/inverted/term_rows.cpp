@@ -51,6 +51,7 @@ struct CursorMaker {
                 parts.push_back(std::make_unique<TermRows>(part, query.term, context));
         }
         for (const TermQuery& part : query.parts) parts.push_back(TRY(make(part)));
+        if (query.kind == Kind::kAtLeast) return rows_of_at_least(query.minimum, std::move(parts));
         return query.kind == Kind::kAnd ? common_rows(std::move(parts))
                                         : united_rows(std::move(parts));
     }
@@ -63,15 +64,16 @@ struct CursorMaker {
 
 }  // namespace
 
-bool has_prefix(const TermQuery& query) {
-    return query.kind == TermQuery::Kind::kPrefix || std::ranges::any_of(query.parts, has_prefix);
+bool needs_row_keys(const TermQuery& query) {
+    return query.kind == TermQuery::Kind::kPrefix || query.kind == TermQuery::Kind::kAtLeast ||
+           std::ranges::any_of(query.parts, needs_row_keys);
 }
 
 Result<RowCursorPtr> open_term_rows(TermQuery& query, const PostingParts& index,
                                     const RelationDescriptor& table, std::size_t& room,
                                     ExecContext& context, KeptTerms* kept) {
     const std::size_t width = row_number_bytes(table);
-    if (width > 0 && !query.is_all_rows() && !query.is_no_rows() && !has_prefix(query))
+    if (width > 0 && !query.is_all_rows() && !query.is_no_rows() && !needs_row_keys(query))
         return open_numbered_rows(query, index, width, kept, context);
     CursorMaker maker{index, room, context};
     RowCursorPtr rows = TRY(maker.make(query));

@@ -16,6 +16,7 @@ Result<RowCursorPtr> open_term_rows(TermQuery& query, const PostingParts& index,
                                     const RelationDescriptor& table, std::size_t& room,
                                     ExecContext& context, KeptTerms* kept = nullptr);
 
-bool has_prefix(const TermQuery& query);
+/// Returns whether the query has a part that only cursors over row keys can answer.
+bool needs_row_keys(const TermQuery& query);
 
 }  // namespace aerolith

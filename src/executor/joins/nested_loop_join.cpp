@@ -1,3 +1,4 @@
+#include "common/scoped_value.h"
 #include "executor/expression/evaluator.h"
 #include "executor/joins/memoized_rows.h"
 #include "executor/operators/lookup_ahead.h"
@@ -28,10 +29,24 @@ class NestedLoopJoinOperator final : public Operator {
             TRY(rows.finish());
         }
         Left left(*this, rows, target);
-        return left_->run(left);
+        TRY(left_->run(left));
+        return left.remaining && !left.stopped ? run_fallback(*left.remaining, target) : Status();
     }
 
   private:
+    Status run_fallback(RowSpool& remaining, PushTarget& target) {
+        struct Remaining final : WithRows {
+            explicit Remaining(const RowSpool& spool) : rows(spool) {}
+            Result<const RowSpool*> all() override { return &rows; }
+            const RowSpool& rows;
+        } source(remaining);
+        TRY(remaining.finish());
+        const ScopedValue<WithRows*> offered(context_.ctes[PhysicalNestedLoopJoin::kRemainingRows],
+                                             &source);
+        if (!fallback_) fallback_ = make_operator_tree(node_.child(2), context_);
+        return fallback_->run(target);
+    }
+
     /// One left row against right rows as they come.
     struct Left final : PushTarget {
         Left(NestedLoopJoinOperator& op, const RowSpool& rows, PushTarget& to)
@@ -40,6 +55,13 @@ class NestedLoopJoinOperator final : public Operator {
         }
 
         Result<bool> push(Chunk& chunk) override {
+            if ((seen += chunk.size) > op.node_.max_loops) {
+                if (!remaining)
+                    remaining.emplace(op.node_.child(0).types, op.context_.temp,
+                                      op.context_.work_mem_bytes);
+                TRY(remaining->add(chunk));
+                return true;
+            }
             std::vector<Vector> outer;
             outer.reserve(op.outer_.size());
             for (const EvaluatorPtr& evaluator : op.outer_)
@@ -88,13 +110,16 @@ class NestedLoopJoinOperator final : public Operator {
                 for (const Type& type : op.node_.child(1).types)
                     out.columns.push_back(Vector::constant(Value::null(type)));
             }
-            return target.push(out);
+            stopped = !TRY(target.push(out));
+            return !stopped;
         }
 
         NestedLoopJoinOperator& op;
         const RowSpool& right_rows;
         PushTarget& target;
         std::optional<MemoizedRows> memoized;
+        std::optional<RowSpool> remaining;  // the rows after max_loops
+        std::uint64_t seen = 0;
         bool stopped = false;
     };
 
@@ -127,7 +152,7 @@ class NestedLoopJoinOperator final : public Operator {
     };
 
     const PhysicalNestedLoopJoin& node_;
-    OperatorPtr left_, right_;
+    OperatorPtr left_, right_, fallback_;
     std::vector<EvaluatorPtr> outer_;
     Predicate conditions_;
     LookupAhead ahead_;

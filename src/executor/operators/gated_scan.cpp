@@ -1,18 +1,16 @@
-#include "executor/expression/evaluator.h"
+#include "executor/expression/one_time.h"
 #include "executor/operators/operators.h"
 
 namespace aerolith {
 namespace {
 
-/// Of a partition that parameters of the statement may rule out.
+/// A scan that is skipped unless its gate holds.
 class GatedScan final : public Operator {
   public:
     GatedScan(const PhysicalScan& node, ExecContext& context) : node_(node), context_(context) {}
 
     Status run(PushTarget& target) override {
-        // What fails in the gate fails in the scan, if it comes to that.
-        const Result<Value> is_open = evaluate_scalar(*node_.gate, context_);
-        if (is_open.ok() && (is_open->is_null() || !is_open->as<bool>())) {
+        if (is_known_false(*node_.gate, context_)) {
             if (context_.statistics) context_.note(node_, {"Pruned: true"});
             return {};
         }

@@ -2,6 +2,7 @@
 
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_conversion.h"
+#include "executor/operators/spatial_spans.h"
 #include "executor/rows/entry_columns.h"
 #include "executor/rows/row_place.h"
 #include "executor/rows/table_format.h"
@@ -14,13 +15,19 @@ namespace {
 struct KeyPart {
     Type type;
     KeyColumnFormat format;
+    const IndexColumn* column = nullptr;  // null for the table's own key
+
+    void append(Datum value, std::string& key) const {
+        column ? append_index_column(*column, type.oid, false, value, key)
+               : append_key_column(format, type.oid, false, value, key);
+    }
 };
 
 std::vector<KeyPart> key_parts(const PhysicalScan& scan) {
     std::vector<KeyPart> parts;
     if (scan.index) {
         for (const IndexColumn& column : scan.index->columns)
-            parts.push_back({column.type, TableFormat::key_format(column)});
+            parts.push_back({column.type, TableFormat::key_format(column), &column});
         return parts;
     }
     for (std::int16_t number : scan.table->key_columns)
@@ -35,7 +42,7 @@ constexpr std::size_t kMaxKeyCombinations = 100'000;
 bool append_equal(const KeyPart& part, Oid type, Datum datum, std::string& key) {
     const ConvertedBound bound = convert_key(part.type.oid, type, datum);
     if (bound.beyond) return false;
-    append_key_column(part.format, part.type.oid, false, bound.datum, key);
+    part.append(bound.datum, key);
     return true;
 }
 
@@ -66,7 +73,7 @@ class RangeSpan {
             return;
         }
         std::string key = prefix_;
-        append_key_column(part_.format, part_.type.oid, false, bound.datum, key);
+        part_.append(bound.datum, key);
         key += rest;
         bool at_start = is_low != part_.format.descending;
         if (at_start)
@@ -104,10 +111,23 @@ Result<bool> evaluate_end(const Expr& expr, const std::vector<ExprPtr>& rest,
     return true;
 }
 
+Status add_spatial_ranges(const IndexRange& range, const std::vector<std::string>& prefixes,
+                          ExecContext& context, std::vector<KeySpan>& spans) {
+    const Value shape = TRY(evaluate_scalar(*range.shape, context));
+    if (shape.is_null()) return {};
+    const SpatialQuery query =
+        spatial_query(*range.spatial_test, extent_of(range.shape->type.oid, shape.datum()));
+    for (const std::string& prefix : prefixes)
+        TRY(SpatialEntries(prefix, context).add_spans(query, spans));
+    return {};
+}
+
 /// Adds a span for each prefix. `parts` starts with the column after the prefixes.
 Status add_ranges(const IndexRange& range, std::span<const KeyPart> parts,
                   const std::vector<std::string>& prefixes, ExecContext& context,
                   std::vector<KeySpan>& spans) {
+    if (!parts.empty() && range.spatial_test)
+        return add_spatial_ranges(range, prefixes, context, spans);
     if (parts.empty() || !range.next_not_null) {
         for (const std::string& prefix : prefixes) spans.push_back(KeySpan::of_prefix(prefix));
         return {};
@@ -248,6 +268,12 @@ Result<std::string> lookup_key(const PhysicalScan& scan, ExecContext& context) {
     }
     finish_key(scan, key);
     return key;
+}
+
+Result<std::vector<std::string>> key_prefixes(const PhysicalScan& scan, ExecContext& context) {
+    std::vector<std::string> prefixes;
+    for (KeySpan& span : TRY(key_spans(scan, context))) prefixes.push_back(std::move(span.start));
+    return prefixes;
 }
 
 Result<std::vector<KeySpan>> key_spans(const PhysicalScan& scan, ExecContext& context) {

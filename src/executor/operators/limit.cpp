@@ -30,8 +30,6 @@ class LimitOperator final : public RenewableOperator {
                              "OFFSET must not be negative");
         }
         if (window.left == 0) return {};
-        if (node_.returns_offset_rows)
-            window.left += std::min(std::exchange(window.skip, 0), INT64_MAX - window.left);
         return child_->run(window);
     }
 

@@ -34,6 +34,7 @@ OperatorPtr make_empty(const PhysicalEmpty& node, ExecContext& context);
 OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context);
 OperatorPtr make_commands(const PhysicalCommands& node, ExecContext& context);
 OperatorPtr make_gated_scan(const PhysicalScan& node, ExecContext& context);
+OperatorPtr make_nearest_scan(const PhysicalScan& node, ExecContext& context);
 OperatorPtr make_virtual_scan(const PhysicalVirtualScan& node, ExecContext& context);
 OperatorPtr make_values(const PhysicalValues& node, ExecContext& context);
 OperatorPtr make_past_query(const PhysicalValues& node, ExecContext& context);
@@ -49,6 +50,7 @@ OperatorPtr make_incremental_sort(const PhysicalSort& node, ExecContext& context
 OperatorPtr make_limit(const PhysicalLimit& node, ExecContext& context);
 OperatorPtr make_distinct(const PhysicalDistinct& node, ExecContext& context);
 OperatorPtr make_set_operation(const PhysicalSetOperation& node, ExecContext& context);
+OperatorPtr make_merge_append(const PhysicalSetOperation& node, ExecContext& context);
 OperatorPtr make_cte(const PhysicalCte& node, ExecContext& context);
 OperatorPtr make_cte_scan(const PhysicalCteScan& node, ExecContext& context);
 OperatorPtr make_recursive(const PhysicalRecursive& node, ExecContext& context);

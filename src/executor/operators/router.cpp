@@ -4,6 +4,7 @@
 
 #include <numeric>
 
+#include "catalog/partition_index.h"
 #include "catalog/partitions.h"
 #include "executor/operators/row_inserter.h"
 #include "executor/rows/error_places.h"
@@ -42,6 +43,9 @@ struct Router::Stop {
     const PhysicalRoute& route;
     const Predicate condition;
     std::vector<std::unique_ptr<Stop>> next;
+    /// For a table with many partitions.
+    std::shared_ptr<const PartitionIndex> index;
+    EvaluatorPtr first_key;
     std::optional<ColumnOrder> order;
     std::unique_ptr<RowInserter> inserter;
 };
@@ -93,12 +97,49 @@ Status Router::find(Stop& stop, const Chunk& rows, Selection some, std::vector<S
         for (std::uint32_t row : some) found[row] = &stop;
         return {};
     }
-    for (std::size_t i = 0; i < stop.next.size() && !some.empty(); ++i) {
+    const auto offer = [&](std::size_t i, Selection& candidates) -> Status {
         std::unique_ptr<Stop>& next = stop.next[i];
         if (!next) next = std::make_unique<Stop>(stop.route.partitions[i], context_);
-        TRY(find(*next, rows, TRY(next->take(rows, some)), found));
+        return find(*next, rows, TRY(next->take(rows, candidates)), found);
+    };
+    constexpr std::size_t kMinIndexedPartitions = 8;
+    if (stop.next.size() >= kMinIndexedPartitions && context_.catalog && !some.empty()) {
+        for (auto& [partition, guessed] :
+             TRY(guess_partitions(stop, rows, std::exchange(some, {})))) {
+            if (partition < stop.next.size()) TRY(offer(partition, guessed));
+            some.insert(some.end(), guessed.begin(), guessed.end());
+        }
+        std::ranges::sort(some);
     }
+    for (std::size_t i = 0; i < stop.next.size() && !some.empty(); ++i) TRY(offer(i, some));
     return some.empty() ? Status() : no_partition(stop, rows, some.front());
+}
+
+Result<std::map<std::size_t, Selection>> Router::guess_partitions(Stop& stop, const Chunk& rows,
+                                                                  const Selection& some) {
+    if (!stop.index) {
+        stop.index = PartitionIndex::of(*stop.route.table, *context_.catalog);
+        stop.first_key = make_evaluator(*stop.route.key[0], context_);
+    }
+    // Partitions are in the order of their OIDs, but for the default one at the end.
+    std::span<const PhysicalRoute> bounded = stop.route.partitions;
+    if (bounded.back().condition.empty()) bounded = bounded.first(bounded.size() - 1);
+    const Vector keys = TRY(stop.first_key->evaluate(selected(rows, some)));
+    const bool is_comparable = stop.index->takes(keys.type().oid);
+    std::map<std::size_t, Selection> guesses;
+    std::vector<Oid> oids;
+    for (std::size_t i = 0; i < some.size(); ++i) {
+        oids.clear();
+        if (is_comparable) stop.index->find_equal(keys.value(i), oids);
+        const auto route =
+            std::ranges::lower_bound(bounded, oids.empty() ? kInvalidOid : oids[0], {},
+                                     [](const auto& each) { return each.table->oid; });
+        const bool is_known =
+            !oids.empty() && route != bounded.end() && route->table->oid == oids[0];
+        guesses[is_known ? static_cast<std::size_t>(route - bounded.begin()) : SIZE_MAX].push_back(
+            some[i]);
+    }
+    return guesses;
 }
 
 Error Router::no_partition(const Stop& stop, const Chunk& rows, std::size_t row) {

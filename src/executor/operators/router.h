@@ -26,6 +26,9 @@ class Router {
 
     /// Says where each of `some` of the rows goes.
     Status find(Stop& stop, const Chunk& rows, Selection some, std::vector<Stop*>& found);
+    /// Returns the rows by the position of their likely partition; SIZE_MAX if there is none.
+    Result<std::map<std::size_t, Selection>> guess_partitions(Stop& stop, const Chunk& rows,
+                                                              const Selection& some);
     Error no_partition(const Stop& stop, const Chunk& rows, std::size_t row);
     Status write(Stop& stop, const Chunk& rows, PushTarget& target);
 

@@ -28,9 +28,12 @@ class RowScan final : public BatchSource {
     Result<bool> run(KeySpan span, PushTarget& target) {
         if (!scan_.unique_lookup) runtime_filters_.renew();
         span_ = std::move(span);
+        behind_.reset();
         rows_read_ = 0;
         TRY(open());
         if (scan_.expected_rows > 0) wanted_ = first_batch_rows(target);
+        // Batches of entries grow while none passes; the first match should not bring a whole one.
+        if (scan_.expected_rows > 0 && !scan_.entry_filter.empty()) max_fetched_ = wanted_;
         Result<bool> more = push_all(target);
         cursor_.reset();
         behind_.reset();
@@ -67,6 +70,27 @@ class RowScan final : public BatchSource {
         }
         const Batch batch = TRY(narrow(chunk));
         return push(batch, chunk, target);
+    }
+
+    /// Reads the rows whose keys are the starts of the spans, in batches and without an iterator.
+    Status look_up_all(std::span<KeySpan> spans, PushTarget& target) {
+        runtime_filters_.renew();
+        std::size_t wanted = scan_.expected_rows > 0 ? first_batch_rows(target) : kFirstBatch;
+        for (; !spans.empty(); wanted = std::min(kVectorSize, wanted * 4)) {
+            RowsBehind& behind = behind_.emplace(RowsBehind());
+            for (; !spans.empty() && behind.keys.size() < wanted; spans = spans.subspan(1))
+                behind.keys.push_back(std::move(spans.front().start));
+            TRY(request_remote_rows());
+            while (behind.fetched < behind.keys.size()) {
+                TRY(context_.eval.check_interrupts());
+                Chunk chunk;
+                TRY(fetch_rows(chunk));
+                if (chunk.size == 0) continue;
+                const Batch batch = TRY(narrow(chunk));
+                if (!TRY(push(batch, chunk, target))) return {};
+            }
+        }
+        return {};
     }
 
     Result<Batch> next(Chunk& chunk) override {
@@ -145,8 +169,31 @@ class RowScan final : public BatchSource {
         RowsBehind& behind = behind_.emplace(RowsBehind());
         behind.keys.reserve(batch_.size());
         EntryRows entries(format_, context_);
-        for (std::size_t i = 0; i < batch_.size(); ++i)
+        const SelectionPtr passed = TRY(passing_entries());
+        for (std::size_t at = 0; at < (passed ? passed->size() : batch_.size()); ++at) {
+            const std::size_t i = passed ? (*passed)[at] : at;
             TRY(entries.append(batch_.key(i), batch_.value(i), behind.keys));
+        }
+        return request_remote_rows();
+    }
+
+    /// Returns null if all entries of the batch pass.
+    Result<SelectionPtr> passing_entries() {
+        if (scan_.entry_filter.empty() || may_have_reused_keys(*scan_.table, context_))
+            return SelectionPtr();
+        if (!entry_columns_) entry_columns_.emplace(format_, *scan_.index, scan_.output);
+        if (!entry_filter_) entry_filter_.emplace(scan_.entry_filter, context_);
+        Chunk chunk;
+        if (!TRY(entry_columns_->decode(batch_.keys(), batch_.values(), batch_.size(), scan_.types,
+                                        chunk)))
+            return SelectionPtr();
+        Result<SelectionPtr> passed = entry_filter_->matching(chunk);
+        // A comparison can fail for unusual values; the filter then decides whether that matters.
+        return passed.ok() ? *passed : SelectionPtr();
+    }
+
+    Status request_remote_rows() {
+        RowsBehind& behind = *behind_;
         if (!may_be_away(*scan_.table)) return {};
         behind.ahead.clear(context_.snapshot.timestamp);
         return context_.transaction.get_ahead(context_.snapshot, behind.keys, behind.ahead);
@@ -158,15 +205,22 @@ class RowScan final : public BatchSource {
         behind.buffers.clear();
         behind.buffers.reserve(behind.keys.size() - behind.fetched);  // views point into them
         std::vector<std::string_view> keys, rows;
-        for (std::size_t bytes = 0; bytes < kVectorBytes && behind.fetched < behind.keys.size();) {
+        const std::size_t max_rows =
+            std::exchange(max_fetched_, std::min(kVectorSize, max_fetched_ * 2));
+        for (std::size_t bytes = 0; bytes < kVectorBytes && keys.size() < max_rows &&
+                                    behind.fetched < behind.keys.size();) {
             keys.push_back(behind.keys[behind.fetched++]);
             RowBuffer& row = behind.buffers.emplace_back();
-            if (!TRY(context_.transaction.get(context_.snapshot, keys.back(), row, &behind.ahead)))
-                return missing_row();
+            if (!TRY(
+                    context_.transaction.get(context_.snapshot, keys.back(), row, &behind.ahead))) {
+                if (scan_.index) return missing_row();
+                keys.pop_back();
+                continue;
+            }
             rows.push_back(row.view());
             bytes += row.view().size();
         }
-        return decode_rows(keys.data(), rows.data(), keys.size(), chunk);
+        return keys.empty() ? Status() : decode_rows(keys.data(), rows.data(), keys.size(), chunk);
     }
 
     /// false: their rows are needed.
@@ -210,11 +264,12 @@ class RowScan final : public BatchSource {
     KeyValueBatch batch_;
     RowBuffer row_;
     std::optional<EntryColumns> entry_columns_;
+    std::optional<Predicate> entry_filter_;
     // Of a run():
     KeySpan span_;
     std::unique_ptr<ScanCursor> cursor_;
     std::optional<RowsBehind> behind_;
-    std::size_t wanted_ = 0, rows_read_ = 0, max_rows_ = SIZE_MAX;
+    std::size_t wanted_ = 0, rows_read_ = 0, max_rows_ = SIZE_MAX, max_fetched_ = kVectorSize;
     bool was_full_ = false;
 };
 

@@ -36,6 +36,7 @@ class ScanOperator final : public RenewableOperator {
         }
         std::vector<KeySpan> spans = TRY(key_spans(node_, context_));
         if (node_.reverse) std::ranges::reverse(spans);
+        if (is_list_of_keys()) return rows_->look_up_all(spans, target);
         for (KeySpan& span : spans) {
             if (!TRY(run_span(std::move(span), target))) break;
         }
@@ -52,6 +53,13 @@ class ScanOperator final : public RenewableOperator {
     /// A scan that is expected to stop early reads this many rows from the row store first,
     /// because a column segment is decoded in whole blocks.
     static constexpr std::size_t kRowsBeforeSegments = 256;
+
+    bool is_list_of_keys() const {
+        const IndexRange& range = node_.range;
+        return node_.by_place || (!node_.index && !range.skips_first && range.nulls == 0 &&
+                                  std::has_single_bit(range.arrays) &&
+                                  range.equal.size() == node_.table->key_columns.size());
+    }
 
     ScanRequest request() { return {node_, node_.filter, filter_, *counter_, context_}; }
 
@@ -91,6 +99,7 @@ class ScanOperator final : public RenewableOperator {
 
 OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context) {
     if (node.search) return make_bitmap_scan(node, context);
+    if (node.distance) return make_nearest_scan(node, context);
     return std::make_unique<ScanOperator>(node, context);
 }
 

@@ -121,6 +121,7 @@ class SetOperationOperator final : public Operator {
 }  // namespace
 
 OperatorPtr make_set_operation(const PhysicalSetOperation& node, ExecContext& context) {
+    if (!node.merge_keys.empty()) return make_merge_append(node, context);
     return std::make_unique<SetOperationOperator>(node, context);
 }
 

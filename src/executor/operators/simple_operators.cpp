@@ -1,4 +1,5 @@
 #include "executor/expression/evaluator.h"
+#include "executor/expression/one_time.h"
 #include "executor/expression/slices.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/renewable.h"
@@ -142,9 +143,15 @@ class FilterOperator final : public RenewableOperator {
     FilterOperator(const PhysicalFilter& node, ExecContext& context)
         : node_(node),
           child_(make_operator_tree(node.child(), context)),
-          predicate_(node.conditions, context) {}
+          predicate_(node.conditions, context),
+          context_(context) {}
 
     Status run(PushTarget& target) override {
+        for (const ExprPtr& condition : node_.conditions)
+            if (node_.child().kind != PlanKind::kEmpty && is_same_for_all_rows(*condition) &&
+                volatility_of(*condition) != Volatility::kVolatile &&
+                is_known_false(*condition, context_))
+                return {};
         struct Transform final : PushTarget {
             Result<bool> push(Chunk& chunk) override { return predicate.push(chunk, target); }
             std::uint64_t wanted() const override { return target.wanted(); }
@@ -162,6 +169,7 @@ class FilterOperator final : public RenewableOperator {
     const PhysicalFilter& node_;
     OperatorPtr child_;
     Predicate predicate_;
+    ExecContext& context_;
 };
 
 }  // namespace

@@ -38,9 +38,10 @@ EntryColumns::EntryColumns(const TableFormat& format, const IndexDescriptor& ind
     const std::vector<std::int16_t> stored = stored_columns(index);
     for (const std::int16_t number : output) {
         const bool is_in_key = std::ranges::count(index.columns, number, &IndexColumn::number) > 0;
-        sources_.push_back(is_in_key && has_readable_keys(index)    ? Source::kKey
-                           : std::ranges::count(stored, number) > 0 ? Source::kValue
-                                                                    : Source::kRowKey);
+        sources_.push_back(!covers(format.table(), index, std::span(&number, 1)) ? Source::kNone
+                           : is_in_key && has_readable_keys(index)               ? Source::kKey
+                           : std::ranges::count(stored, number) > 0              ? Source::kValue
+                                                                                 : Source::kRowKey);
     }
 }
 
@@ -89,7 +90,10 @@ Result<bool> EntryColumns::decode(const std::string_view* keys, const std::strin
                                   std::size_t count, const std::vector<Type>& types,
                                   Chunk& chunk) const {
     chunk = {{}, count};
-    for (const Type& type : types) chunk.columns.emplace_back(type, count);
+    for (std::size_t i = 0; i < types.size(); ++i)
+        chunk.columns.push_back(sources_[i] == Source::kNone
+                                    ? Vector::constant(Value::null(types[i]))
+                                    : Vector(types[i], count));
     auto has = [this](Source source) { return std::ranges::count(sources_, source) > 0; };
     for (std::size_t row = 0; has(Source::kKey) && row < count; ++row) {
         KeyReader reader(keys[row]);

@@ -12,7 +12,7 @@ Status read_key_column(KeyReader& key, KeyColumnFormat format, Oid type, Vector*
 /// Reads columns of a table out of the entries of an ordered index (catalog/index_cover.h).
 class EntryColumns {
   public:
-    /// `output`: by attnum. REQUIRES: the index covers them. All outlive it.
+    /// `output`: by attnum; a column that the index does not cover is NULL. All must outlive this.
     EntryColumns(const TableFormat& format, const IndexDescriptor& index,
                  const std::vector<std::int16_t>& output);
 
@@ -21,7 +21,7 @@ class EntryColumns {
                         std::size_t count, const std::vector<Type>& types, Chunk& chunk) const;
 
   private:
-    enum class Source : std::uint8_t { kValue, kKey, kRowKey };
+    enum class Source : std::uint8_t { kValue, kKey, kRowKey, kNone };
 
     Vector* target(std::int16_t number, Source source, Chunk& chunk) const;
     Status read_row_key(std::string_view key, std::string_view value, Chunk& chunk,

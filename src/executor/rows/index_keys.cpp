@@ -1,5 +1,6 @@
 #include "executor/rows/index_keys.h"
 
+#include "catalog/key_forms.h"
 #include "planner/bind/binder.h"
 #include "planner/physical/mobility.h"
 
@@ -74,6 +75,12 @@ bool IndexKeys::runs_anywhere(const IndexDescriptor& index) {
 Result<IndexKeys::Values> IndexKeys::compute(const IndexDescriptor& index, const Chunk& rows,
                                              std::size_t row) {
     Values out;
+    // Every writer of an entry passes here first.
+    if (std::ranges::count(index.columns, IndexColumn::Form::kCollated, &IndexColumn::form) > 0 &&
+        std::ranges::count(checked_versions_, index.oid) == 0) {
+        TRY(check_collation_versions(index));
+        checked_versions_.push_back(index.oid);
+    }
     if (!has_expressions(index)) return out;
     Index* prepared = TRY(prepare(index));
     if (prepared->denial && !is_deleted_) return prepared->denial->clone();

@@ -42,6 +42,7 @@ class IndexKeys {
     RelationPtr table_;
     ExecContext& context_;
     std::vector<std::unique_ptr<Index>> indexes_;
+    std::vector<Oid> checked_versions_;  // indexes that check_collation_versions() has passed
     bool is_deleted_ = false, ignores_predicate_ = false;
 };
 

@@ -3,6 +3,7 @@
 #include <boost/container/small_vector.hpp>
 
 #include "catalog/index_cover.h"
+#include "catalog/key_forms.h"
 #include "catalog/system_columns.h"
 #include "catalog/value_bytes.h"
 #include "common/bytes.h"
@@ -93,6 +94,17 @@ void append_key_column(const KeyColumnFormat& format, Oid type, bool is_null, Da
     writer.end();
 }
 
+void append_index_column(const IndexColumn& column, Oid type, bool is_null, Datum value,
+                         std::string& out) {
+    const KeyColumnFormat format = TableFormat::key_format(column);
+    if (column.form == IndexColumn::Form::kPlain)
+        return append_key_column(format, type, is_null, value, out);
+    KeyWriter writer(out);
+    if (!writer.begin(is_null, format)) return;
+    append_formed_key(column, value, out);
+    writer.end();
+}
+
 TableFormat::TableFormat(RelationPtr table) : table_(std::move(table)) {
     std::vector<RowShape::Column> columns;
     live_position_.push_back(-1);
@@ -175,16 +187,16 @@ void TableFormat::append_columns(const IndexDescriptor& index, const Chunk& chun
         if (part.number == 0) {
             const Value& value = computed[next++];
             has_null = has_null || value.is_null();
-            append_key_column(key_format(part), part.type.oid, value.is_null(),
-                              value.is_null() ? Datum() : value.datum(), out);
+            append_index_column(part, part.type.oid, value.is_null(),
+                                value.is_null() ? Datum() : value.datum(), out);
             continue;
         }
         const Vector& column = chunk.columns[static_cast<std::size_t>(
             live_position_[static_cast<std::size_t>(part.number)])];
         bool is_null = column.is_null(row);
         has_null = has_null || is_null;
-        append_key_column(key_format(part), column.type().oid, is_null,
-                          is_null ? Datum() : column.at(row), out);
+        append_index_column(part, column.type().oid, is_null, is_null ? Datum() : column.at(row),
+                            out);
     }
 }
 

@@ -96,6 +96,9 @@ void append_key_value(Oid type, Datum value, std::string& out);
 /// Appends NULL marker and value with the column's direction.
 void append_key_column(const KeyColumnFormat& format, Oid type, bool is_null, Datum value,
                        std::string& out);
+/// The same for a column of an index, in its form.
+void append_index_column(const IndexColumn& column, Oid type, bool is_null, Datum value,
+                         std::string& out);
 /// Big-endian index id: the prefix of every key of the index.
 std::string index_prefix(IndexId index);
 /// The key of a row of the table as far as it begins before the key columns; end_row_key() fills in

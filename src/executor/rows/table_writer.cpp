@@ -3,8 +3,11 @@
 #include <deque>
 
 #include "executor/counts/transaction_counts.h"
+#include "executor/foreign_keys/foreign_keys.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/ordered_writer.h"
+#include "executor/triggers/trigger_batch.h"
+#include "planner/logical/comparisons.h"
 
 namespace aerolith {
 
@@ -282,11 +285,44 @@ Status TableWriter::note_change(std::string_view row_key) {
     return context_.transaction.put(noted_, change, PutKind::kReplace);
 }
 
+void TableWriter::lock_reserved_keys(Chunk row, std::string_view key) {
+    const RelationDescriptor& table = format_->table();
+    const TriggerBatch* batch = context_.internal ? context_.internal->trigger_batch : nullptr;
+    if (!batch || table.key_columns.size() != 1 || context_.transaction.has_locked(key)) return;
+    const std::vector<std::int16_t>& live = format_->live_columns();
+    Vector& column =
+        row.columns.begin()[std::ranges::find(live, table.key_columns[0]) - live.begin()];
+    const Type type = column.type();
+    if (type.oid != type_oid::kInt4 && type.oid != type_oid::kInt8) return;
+    const bool is_wide = type.oid == type_oid::kInt8;
+    const std::int64_t value =
+        is_wide ? column.at(0).as<std::int64_t>() : column.at(0).as<std::int32_t>();
+    for (const auto& [sequence, block] : batch->blocks) {
+        if (block.last != value) continue;
+        std::deque<std::string> keys;
+        std::vector<Transaction::RowToLock> locks;
+        for (std::int64_t i = 0; i <= block.left; ++i) {
+            const std::int64_t next = value + i * block.increment;
+            if (!is_wide && !std::in_range<std::int32_t>(next)) break;
+            column = Vector::constant(is_wide ? Value::int8(next)
+                                              : Value::int4(static_cast<std::int32_t>(next)));
+            format_->encode_key(row, 0, 0, keys.emplace_back());
+            // A key that has a row is no new one: the values are not meant for this table.
+            const Result<LatestVersion> latest = context_.transaction.latest(keys.back(), buffer_);
+            if (!latest.ok() || latest->exists()) break;
+            locks.push_back({keys.back(), RowLockMode::kUpdate});
+        }
+        context_.transaction.lock_ahead(locks);
+        return;
+    }
+}
+
 Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* inserted) {
     Transaction& transaction = context_.transaction;
     std::vector<std::string_view> keys = TRY(new_keys(rows));
     bool fresh = format_->has_hidden_key() || TRY(all_new(keys));
     lock_entries_ahead(rows, keys);
+    if (rows.size == 1 && locks_ahead(2)) lock_reserved_keys(rows, keys[0]);
     for (std::size_t row = 0; row < rows.size; ++row) {
         const IndexedRow after{rows, row, keys[row]};
         if (!fresh && TRY(claims_.row_taken(keys[row]))) return duplicate_row(after);

@@ -67,6 +67,8 @@ class TableWriter {
     Result<std::vector<std::string_view>> new_keys(const Chunk& rows);
     Result<bool> all_new(const std::vector<std::string_view>& keys);
     /// Whether it pays to ask for locks of so many rows together.
+    /// If the key of the row is from a block of the TriggerBatch, locks the keys of the whole block.
+    void lock_reserved_keys(Chunk row, std::string_view key);
     bool locks_ahead(std::size_t rows) const;
     /// Calls `inspect` while as many of the rows as are free are locked for sharing, with their count.
     void while_shared(const std::vector<std::string_view>& keys,

@@ -75,7 +75,7 @@ Status TableAlteration::finish_types() {
     const std::vector<std::int16_t> columns = std::exchange(retyped_, {});
     RelationDescriptor changed = *context_.catalog().relation(table_->oid);
     TRY(rebind_for_new_types(*before_retyping_, changed, columns, context_));
-    TRY(TableBuilder(changed, context_).retype_indexes(columns));
+    TRY(TableBuilder(changed, context_).retype_indexes(columns, writes_rows_));
     TRY(save(changed));
     for (const std::int16_t column : columns) TRY(check_references(column));
     return {};

@@ -242,6 +242,7 @@ class ConcurrentBuild {
         // Whoever has had the job before may have done it.
         if (!built.valid) return {};
         std::swap(built.storage, replaced.storage);
+        std::swap(built.columns, replaced.columns);  // they have the versions of their collations
         replaced.valid = true;
         built.valid = false;
         TRY(context_.store().put(changed));

@@ -1,4 +1,5 @@
 #include "catalog/column_type.h"
+#include "catalog/key_forms.h"
 #include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_builder.h"
 #include "planner/bind/expr/column_names.h"
@@ -62,7 +63,7 @@ Result<std::vector<std::int16_t>> TableBuilder::columns_read_by(const IndexDescr
     return std::vector<std::int16_t>(read.begin(), read.end());
 }
 
-Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns) {
+Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool rewrites_rows) {
     BindEnvironment environment = expression_environment();
     ParameterTypes parameters({}, false);
     for (IndexDescriptor& index : table_.indexes) {
@@ -82,6 +83,7 @@ Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns) {
         for (const ExprPtr& condition : bound.predicate)
             TRY(check_immutable(*condition, "predicate"));
         TRY(check_exclusion_operators(index));
+        if (rewrites_rows) choose_key_forms(index, table_, exclusion_operators(index));
     }
     return {};
 }

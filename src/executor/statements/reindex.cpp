@@ -1,3 +1,4 @@
+#include "catalog/key_forms.h"
 #include "catalog/partitions.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/drop_index.h"
@@ -200,6 +201,7 @@ class Reindexing {
     Result<IndexDescriptor> add_twin(RelationDescriptor table, IndexDescriptor twin) {
         twin.oid = TRY(context_.new_oid());
         twin.storage = TRY(context_.new_oid());
+        renew_collation_versions(twin);
         twin.name = choose_name(twin.name, "", "ccnew", table.schema, context_);
         twin.constraint = twin.parent = kInvalidOid;
         twin.valid = twin.primary = twin.clustered = false;
@@ -229,6 +231,7 @@ Status rebuild_index(Oid table, Oid index, StatementContext& context) {
     context.transaction().drop_index_on_commit(built.storage);
     built.storage = TRY(context.new_oid());
     built.valid = true;
+    renew_collation_versions(built);
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     return build_index(context.catalog().relation(table), built, context);

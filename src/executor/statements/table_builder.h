@@ -47,7 +47,7 @@ class TableBuilder {
     /// By its columns, its expressions and its predicate; in ascending order.
     Result<std::vector<std::int16_t>> columns_read_by(const IndexDescriptor& index);
     /// Validates the indexes that read the columns, which have new types, as CREATE INDEX would.
-    Status retype_indexes(std::span<const std::int16_t> columns);
+    Status retype_indexes(std::span<const std::int16_t> columns, bool rewrites_rows);
     /// OID of a sequence made for serial or identity, owned by the column.
     Result<RelationPtr> add_owned_sequence(ColumnDescriptor& column,
                                            const SequenceDescriptor& options,
@@ -71,6 +71,8 @@ class TableBuilder {
     /// Checks that the index can have the column, and stores the operator class if it is not the default.
     Status accept_column(IndexColumn& part, const IndexDescriptor& index,
                          std::string_view operator_class);
+    /// Returns the operator of each column, or nothing unless the index is of an exclusion constraint.
+    std::vector<std::string> exclusion_operators(const IndexDescriptor& index) const;
     Status check_exclusion_operators(const IndexDescriptor& index);
     Status add_predicate(IndexDescriptor& index, const ast::Expr& where);
     Result<std::vector<std::int16_t>> key_columns(const RelationDescriptor& table,

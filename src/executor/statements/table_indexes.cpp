@@ -3,7 +3,9 @@
 
 #include "catalog/index_methods.h"
 #include "catalog/index_names.h"
+#include "catalog/key_forms.h"
 #include "catalog/operator_classes/operator_class.h"
+#include "catalog/spatial/extent.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/definitions.h"
 #include "executor/statements/extension.h"
@@ -83,6 +85,7 @@ Status check_takes_type(const IndexDescriptor& index, Type type, bool has_class,
     if (index.method != "gist" && index.method != "spgist" && index.method != "bloom")
         return check_has_order(type);
     const TypeInfo& info = type_info(base_type(type).oid);
+    if (index.method != "bloom" && spatial_family(info.oid) == SpatialFamily::kShape) return {};
     if (!info.encode_key)
         return not_supported(
             fmt::format("access method \"{}\" for type {}", index.method, format_type({type.oid})));
@@ -102,7 +105,7 @@ Status check_excluding(std::string_view name, Type type, StatementContext& conte
     ParameterTypes parameters;
     const Binder binder(environment, parameters);
     TRY(resolve_operator(name, type.oid, type.oid, binder.coercer(), -1));
-    if (name == "=" || name == "<>" || name == "&&" || name == "-|-") return {};
+    if (name == "=" || name == "<>" || name == "&&" || name == "-|-" || name == "~=") return {};
     return error(SqlState::kWrongObjectType, "operator {} is not commutative", name)
         .detail("Only commutative operators can be used in exclusion constraints.");
 }
@@ -149,6 +152,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     index.stores_included = can_store_included(index);
     if (is_new() && syntax.name.empty() && !primary && find_same_key(index, syntax)) return {};
     if (is_new() && primary) TRY(remove_same_key(index, syntax));
+    choose_key_forms(index, table_);
     if (syntax.name.empty()) unnamed_keys_.push_back(index.oid);
     index.attribute_names = index_attribute_names(index, table_);
     index.name = !syntax.name.empty() ? std::string(syntax.name)
@@ -229,8 +233,11 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     }
     TRY(check_method(index));
     if (syntax.where) TRY(add_predicate(index, *syntax.where));
-    index.unique = !constraint.deferrable &&
-                   std::ranges::count(constraint.operators, "=") == std::ssize(index.columns);
+    choose_key_forms(index, table_, constraint.operators);
+    index.unique =
+        !constraint.deferrable &&
+        std::ranges::count(constraint.operators, "=") == std::ssize(index.columns) &&
+        std::ranges::count(index.columns, IndexColumn::Form::kSpatial, &IndexColumn::form) == 0;
     if (index.unique) {
         constraint.operators.clear();
     } else {
@@ -284,6 +291,12 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
     return part;
 }
 
+std::vector<std::string> TableBuilder::exclusion_operators(const IndexDescriptor& index) const {
+    const auto key = std::ranges::find(table_.constraints, index.oid, &ConstraintDescriptor::index);
+    if (!table_.excludes(index)) return {};
+    return index.unique ? std::vector<std::string>(index.columns.size(), "=") : key->operators;
+}
+
 Status TableBuilder::check_exclusion_operators(const IndexDescriptor& index) {
     for (const ConstraintDescriptor& constraint : table_.constraints)
         for (std::size_t i = 0; constraint.index == index.oid && i < constraint.operators.size();
@@ -294,11 +307,11 @@ Status TableBuilder::check_exclusion_operators(const IndexDescriptor& index) {
 
 Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& index,
                                    std::string_view name) {
-    if (kind_of(index) == IndexKind::kInverted) {
+    if (method_of(index).kind == IndexKind::kInverted || name == kGistTrigramOps.name) {
         part.operator_class = name;
         const DatabaseDescriptor& database =
             *context_.catalog().databases().at(context_.database());
-        const OperatorClass* found = TRY(operator_class_in(database, part));
+        const OperatorClass* found = TRY(operator_class_in(database, part, index.method));
         if (found->is_default) part.operator_class.clear();
         return {};
     }
@@ -320,6 +333,7 @@ Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& ind
     // Without its class, the printed definition of such an index would be rejected.
     if (index.method == "gist" && type_info(base_type(part.type).oid).category != 'R')
         part.operator_class = name;
+    if (spatial_family(part.type.oid) == SpatialFamily::kShape) part.operator_class.clear();
     return {};
 }
 
@@ -346,6 +360,7 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
         add_attribute_name(index, element.column);
     }
     TRY(check_method(index, index.unique));
+    choose_key_forms(index, table_);
     index.stores_included = can_store_included(index);
     if (kind_of(index) == IndexKind::kInverted) {
         constexpr std::size_t kMostColumns = 32;

@@ -1,6 +1,7 @@
 #include "executor/statements/table_like.h"
 
 #include "catalog/index_names.h"
+#include "catalog/key_forms.h"
 #include "executor/statements/alter_identity.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/stored_expressions.h"
@@ -105,6 +106,7 @@ Status TableLike::add_index(IndexDescriptor index, TableBuilder& builder) {
     index.storage = TRY(context_.new_oid());
     index.valid = true;
     index.clustered = false;
+    renew_collation_versions(index);
     index.parent = kInvalidOid;
     if (!includes(ast::kLikeComments)) index.comment.clear();
     const std::vector<std::string> parts = index_attribute_names(index, *model_);

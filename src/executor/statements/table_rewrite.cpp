@@ -1,5 +1,6 @@
 #include "executor/statements/table_rewrite.h"
 
+#include "catalog/key_forms.h"
 #include "executor/overflow/overflow_reader.h"
 #include "executor/rows/table_writer.h"
 #include "executor/statements/acting_as.h"
@@ -136,6 +137,7 @@ Status renew_storage(RelationDescriptor& table, StatementContext& context) {
     table.storage = TRY(context.new_oid());
     for (IndexDescriptor& index : table.indexes) {
         index.storage = index.storage == old ? table.storage : TRY(context.new_oid());
+        renew_collation_versions(index);
     }
     table.overflow = 0;
     TRY(provide_overflow(table, context));

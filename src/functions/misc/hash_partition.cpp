@@ -90,6 +90,10 @@ Result<std::uint64_t> hash_value(Oid type, Datum value) {
     return Lookup3::of(key);
 }
 
+std::uint64_t combine_key_hashes(std::uint64_t hash, std::uint64_t next) {
+    return hash ^ (next + 0x49a0f4dd15e5a8e3 + (hash << 54) + (hash >> 7));
+}
+
 Status satisfies_hash_partition(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                                 Vector& out) {
     const Vector &moduli = arguments[1], &remainders = arguments[2];
@@ -111,8 +115,8 @@ Status satisfies_hash_partition(EvalContext&, std::span<const Vector> arguments,
         std::uint64_t hash = 0;
         for (const Vector& key : arguments.subspan(3)) {
             if (key.is_null(row)) continue;
-            const std::uint64_t next = TRY(hash_value(base_type(key.type()).oid, key.at(row)));
-            hash ^= next + 0x49a0f4dd15e5a8e3 + (hash << 54) + (hash >> 7);
+            hash =
+                combine_key_hashes(hash, TRY(hash_value(base_type(key.type()).oid, key.at(row))));
         }
         out.set(row, Datum::of<bool>(
                          std::cmp_equal(hash % static_cast<std::uint64_t>(modulus), remainder)));
@@ -128,6 +132,11 @@ constexpr FunctionSpec kHashPartitionFunctions[] = {
 };
 
 }  // namespace
+
+Result<std::uint64_t> partition_hash(const Value& key) {
+    if (key.is_null()) return std::uint64_t{0};
+    return combine_key_hashes(0, TRY(hash_value(base_type(key.type()).oid, key.datum())));
+}
 
 std::span<const FunctionSpec> hash_partition_functions() {
     return kHashPartitionFunctions;

@@ -111,20 +111,29 @@ Result<bool> like(std::string_view text, std::string_view pattern) {
     }
 }
 
-template <bool negate>
+template <bool ignore_case, bool negate>
 Status like_rows(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
                  Vector& out) {
     const Vector& pattern = arguments[1];
-    const auto pieces = count > 1 && pattern.is_constant() && !pattern.is_null(0)
-                            ? LikePieces::of(pattern.view().get<std::string_view>(0))
-                            : std::nullopt;
-    if (!pieces) return vectorise<like<false, negate>>(context, arguments, count, out);
+    std::string lower_pattern, lower_row;
+    const auto folded = [](std::string_view text, std::string& lower) -> std::string_view {
+        if (!ignore_case) return text;
+        lower.clear();
+        lower_text(text, lower);
+        return lower;
+    };
+    const auto pieces =
+        count > 1 && pattern.is_constant() && !pattern.is_null(0)
+            ? LikePieces::of(folded(pattern.view().get<std::string_view>(0), lower_pattern))
+            : std::nullopt;
+    if (!pieces) return vectorise<like<ignore_case, negate>>(context, arguments, count, out);
     const bool has_nulls = detail::propagate_nulls(arguments, count, out);
     const VectorView texts = arguments[0].view();
     bool* results = out.data<bool>();
     for (std::size_t row = 0; row < count; ++row)
         if (!has_nulls || !texts.is_null(row))
-            results[row] = pieces->matches(texts.get<std::string_view>(row)) != negate;
+            results[row] =
+                pieces->matches(folded(texts.get<std::string_view>(row), lower_row)) != negate;
     return {};
 }
 
@@ -158,9 +167,10 @@ Status like_escape(std::string_view pattern, std::string_view escape, std::strin
     return {};
 }
 
-constexpr ScalarKernel kMatchesLike = like_rows<false>, kMatchesNotLike = like_rows<true>,
-                       kMatchesILike = vectorise<like<true, false>>,
-                       kMatchesNotILike = vectorise<like<true, true>>;
+constexpr ScalarKernel kMatchesLike = like_rows<false, false>,
+                       kMatchesNotLike = like_rows<false, true>,
+                       kMatchesILike = like_rows<true, false>,
+                       kMatchesNotILike = like_rows<true, true>;
 
 constexpr FunctionSpec kLikeFunctions[] = {
     internal(850, "textlike(text, text) -> boolean", kMatchesLike),

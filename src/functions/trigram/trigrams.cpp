@@ -2,13 +2,7 @@
 
 #include <unicode/uchar.h>
 
-#include <set>
-
 #include "common/stop_point.h"
-#include "functions/extensions/extensions.h"
-#include "functions/spec.h"
-#include "functions/vectorise.h"
-#include "postgresql/extension_comments.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
@@ -54,20 +48,6 @@ class TrigramWindow {
     std::size_t added_ = 0;
 };
 
-float trigram_similarity(std::string_view left, std::string_view right) {
-    std::set<std::string> ours, theirs;
-    each_trigram(left, [&](std::string_view trigram) { ours.emplace(trigram); });
-    each_trigram(right, [&](std::string_view trigram) { theirs.emplace(trigram); });
-    // What both have stays behind.
-    ours.merge(theirs);
-    return ours.empty() ? 0 : static_cast<float>(theirs.size()) / static_cast<float>(ours.size());
-}
-
-constexpr FunctionSpec kTrigramFunctions[] = {
-    function(15400, "aerolith.trigram_similarity(text, text) -> real",
-             vectorise<trigram_similarity>, "The share of two texts' trigrams that both have.", {}),
-};
-
 }  // namespace
 
 void each_trigram(std::string_view text, const TrigramVisitor& visit) {
@@ -88,19 +68,6 @@ void each_pattern_trigram(std::string_view pattern, const TrigramVisitor& visit)
             window.add(character);
     }
     window.end_word();
-}
-
-std::span<const FunctionSpec> trigram_functions() {
-    return kTrigramFunctions;
-}
-
-AvailableExtension pg_trgm_extension() {
-    using type_oid::kText;
-    return {
-        "pg_trgm",
-        "1.6",
-        extension_comment::pg_trgm,
-        {{"similarity", {kText, kText}, type_oid::kFloat4, "aerolith.trigram_similarity($1, $2)"}}};
 }
 
 }  // namespace aerolith

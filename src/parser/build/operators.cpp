@@ -146,6 +146,8 @@ const ast::Expr* TreeBuilder::negate(const ast::Expr* value, int location) {
         negative->text = was_negative ? constant->text.substr(1)
                                       : arena_.copy("-" + std::string(constant->text));
     }
+    if (!literals_.empty() && literals_.back().constant == constant)
+        literals_.back() = {negative, literals_.back().begin, !literals_.back().is_negated};
     return negative;
 }
 

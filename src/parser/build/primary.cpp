@@ -385,7 +385,21 @@ const ast::Expr* TreeBuilder::string_constant(std::uint32_t token) {
     auto* constant = make<ast::Constant>(place(token));
     constant->type = ast::Constant::Type::kString;
     constant->text = string_value(token);
+    return note_literal(constant, token);
+}
+
+const ast::Expr* TreeBuilder::note_literal(const ast::Expr* constant, std::uint32_t token) {
+    constexpr std::size_t kMaxLiterals = 4096;
+    if (literals_.size() < kMaxLiterals)
+        literals_.push_back({&constant->as<ast::Constant>(), tokens_[token].begin, false});
     return constant;
+}
+
+std::span<const ParsedLiteral> TreeBuilder::literals() {
+    if (literals_.empty()) return {};
+    auto* kept = static_cast<ParsedLiteral*>(
+        arena_.allocate(std::span(literals_).size_bytes(), alignof(ParsedLiteral)));
+    return {kept, std::uninitialized_copy(literals_.begin(), literals_.end(), kept)};
 }
 
 const ast::Expr* TreeBuilder::bit_constant(std::uint32_t token) {
@@ -405,11 +419,12 @@ const ast::Expr* TreeBuilder::bit_constant(std::uint32_t token) {
 
 const ast::Expr* TreeBuilder::number_constant(std::uint32_t token) {
     if (type(token) == sql::INTEGER)
-        return integer_constant(static_cast<int>(integer_value(token)), place(token));
+        return note_literal(integer_constant(static_cast<int>(integer_value(token)), place(token)),
+                            token);
     auto* constant = make<ast::Constant>(place(token));
     constant->type = ast::Constant::Type::kNumeric;
     constant->text = arena_.copy(raw(token));
-    return constant;
+    return note_literal(constant, token);
 }
 
 const ast::Expr* TreeBuilder::integer_constant(int value, int location) {

@@ -10,6 +10,7 @@
 #include "common/error.h"
 #include "parser/ast/all.h"
 #include "parser/build/cursor.h"
+#include "parser/query_pattern.h"
 #include "parser/stack_guard.h"
 
 namespace aerolith::build {
@@ -29,6 +30,8 @@ class TreeBuilder {
     const ast::Statement* statement(std::uint32_t node);
     const ast::Expr* expression_root(std::uint32_t node);
     const ast::TypeName* type_name_root(std::uint32_t node);
+    /// Returns the literals of the tree that was built, in its arena.
+    std::span<const ParsedLiteral> literals();
 
   private:
     // tree_builder.cpp: names, literals, lists
@@ -157,6 +160,7 @@ class TreeBuilder {
     const ast::Expr* array_literal(Cursor c, int location);
     const ast::Expr* parenthesis(Cursor c, int location);
     const ast::Expr* string_constant(std::uint32_t token);
+    const ast::Expr* note_literal(const ast::Expr* constant, std::uint32_t token);
     const ast::Expr* bit_constant(std::uint32_t token);
     const ast::Expr* number_constant(std::uint32_t token);
     const ast::Expr* integer_constant(int value, int location);
@@ -471,6 +475,7 @@ class TreeBuilder {
     std::span<const SqlToken> tokens_;
     const SyntaxNode* nodes_;
     Arena& arena_;
+    std::vector<ParsedLiteral> literals_;
     StackGuard guard_;
     bool escapes_ = false;
     std::uint32_t untyped_column_ = 0;  ///< The token where the first column's type is missing.

@@ -12,6 +12,8 @@
 namespace aerolith {
 
 class EvalContext;
+class LiteralParameters;
+struct PartitionChoice;
 
 /// Where a statement may have AS OF SYSTEM TIME.
 enum class PastReads : std::uint8_t {
@@ -61,6 +63,8 @@ struct BindEnvironment {
     /// The table that CREATE TABLE is defining. It is not in the catalog yet, but a regclass
     /// constant can name it.
     const RelationDescriptor* new_table = nullptr;
+    LiteralParameters* literals = nullptr;  ///< null: the plan is not kept for other texts
+    PartitionChoice* partitions = nullptr;  ///< null: tables have all their partitions
 };
 
 }  // namespace aerolith

@@ -55,6 +55,7 @@ struct BoundStatement {
     std::vector<RelationAccess> accesses;
     std::vector<ObjectAccess> objects;
     bool is_executable = true;  // false if it was bound for BindPurpose::kDescribe
+    bool is_for_cursor = false;
     std::vector<Oid> parameters;
     /// Of a cursor's query: the tables that WHERE CURRENT OF can change. Behind `fields` the plan has
     /// a column for each, the ctid of its row.

@@ -107,6 +107,9 @@ bool resolve_family(std::vector<Oid>& declared, Oid& result, std::span<const Oid
             continue;
         }
         if (!compatible) return false;
+        if (!is_settled) element = base_type({element}).oid;
+        seen = base_type({seen}).oid;
+        if (element == seen) continue;
         if (const CastSpec* cast = Registry::instance().find_cast(element, seen);
             !is_settled && cast && cast->context == CastContext::kImplicit) {
             element = seen;

@@ -15,7 +15,8 @@ Result<BoundStatement> bind_whole(BindContext& context, const ast::Statement& st
     if (const auto* select = statement.try_as<ast::SelectStatement>()) {
         const auto afresh = context.ctes.forget_top();
         context.ctes.offer_top(select->with);
-        if (context.environment.is_for_cursor) context.top.of_cursor = select;
+        bound.is_for_cursor = context.environment.is_for_cursor;
+        if (bound.is_for_cursor) context.top.of_cursor = select;
         if (context.environment.past_reads == PastReads::kStatement) context.top.in_past = select;
         SelectOutput output = TRY(bind_select(context, *select, nullptr, true));
         bound.plan = std::move(output.plan);

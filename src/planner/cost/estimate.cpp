@@ -153,6 +153,8 @@ void Estimator::learn(const LogicalOp& op, bool is_grouped) {
         for (const ProjectItem& item : items)
             if (item.expr->kind == ExprKind::kColumn && facts(*item.expr))
                 columns_[item.column.id] = *facts(*item.expr);
+            else if (item.expr->is_constant())
+                columns_[item.column.id] = {.table_rows = 1, .unique = true};
     };
     if (op.kind == LogicalKind::kProject) pass_on(static_cast<const LogicalProject&>(op).items);
     if (op.kind == LogicalKind::kAggregate)

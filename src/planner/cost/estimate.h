@@ -43,6 +43,11 @@ class Estimator {
     /// Returns whether distinct() of the expression is more than a guess.
     bool has_statistics(const Expr& expr) const { return facts(expr) && facts(expr)->is_known(); }
     double table_rows(const LogicalScan& scan) const;
+    /// Returns whether an estimate so far has taken the average for a parameter, although some value
+    /// of it would select far more rows.
+    bool has_ignored_skew() const { return has_ignored_skew_; }
+    /// Returns whether an estimate so far holds only for the present value of current_setting().
+    bool has_read_setting() const { return has_read_setting_; }
 
   private:
     struct ColumnFacts {
@@ -104,6 +109,7 @@ class Estimator {
     EvalContext* eval_;
     std::map<ColumnId, ColumnFacts> columns_;
     std::map<std::uint32_t, CteFacts> ctes_;
+    mutable bool has_ignored_skew_ = false, has_read_setting_ = false;
 };
 
 inline constexpr double kDefaultTableRows = 1000;

@@ -4,7 +4,11 @@
 
 #include "catalog/routine.h"
 #include "planner/cost/value_shares.h"
+#include "planner/logical/cast_value.h"
 #include "planner/logical/comparisons.h"
+#include "planner/physical/mobility.h"
+#include "types/array/array.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -35,17 +39,56 @@ double item_rows(const SetFunctionItem& item, EvalContext& eval) {
                                                               : kUnknownFunctionRows;
 }
 
+bool is_current_setting(const Expr& expr) {
+    return expr.kind == ExprKind::kFunction && !expr.call().function->routine &&
+           expr.call().function->signature.name == "current_setting";
+}
+
+std::optional<Value> estimated_cast(const Expr& cast, EvalContext& eval) {
+    std::optional<Value> value = estimated_value(*cast.children[0], eval);
+    if (!value || cast.kind == ExprKind::kTypmod) return value;
+    if (cast.kind == ExprKind::kRelabel) {
+        value->set_type(cast.type);
+        return value;
+    }
+    if (!parses_anywhere(cast.type.oid) || !prints_no_names(cast.children)) return std::nullopt;
+    Result<Value> result = cast_value(cast, *value, eval.format());
+    return result.ok() ? std::optional(std::move(*result)) : std::nullopt;
+}
+
+std::optional<Value> estimated_array(const Expr& array, EvalContext& eval) {
+    ArrayBuilder builder(type_info(array.type.oid).element);
+    for (const ExprPtr& element : array.children) {
+        const std::optional<Value> value = estimated_value(*element, eval);
+        if (!value || element->type.oid == array.type.oid) return std::nullopt;
+        builder.add_value(*value);
+    }
+    std::string bytes;
+    builder.finish(bytes);
+    return Value::of<std::string_view>(array.type, bytes);
+}
+
 }  // namespace
+
+bool reads_setting(const Expr& expr) {
+    bool reads = false;
+    walk(expr, [&](const Expr& node) { reads = reads || is_current_setting(node); });
+    return reads;
+}
 
 std::optional<Value> estimated_value(const Expr& expr, EvalContext& eval) {
     if (expr.is_constant())
         return expr.is_null_constant() ? std::nullopt : std::optional(expr.value());
-    if (expr.kind == ExprKind::kTypmod) return estimated_value(*expr.children[0], eval);
+    if (expr.kind == ExprKind::kTypmod || expr.kind == ExprKind::kRelabel ||
+        expr.kind == ExprKind::kInOut)
+        return estimated_cast(expr, eval);
+    if (expr.kind == ExprKind::kArray) return estimated_array(expr, eval);
     if (expr.kind != ExprKind::kFunction || expr.call().function->routine ||
         expr.call().variadic_array)
         return std::nullopt;
     const FunctionSpec& spec = *expr.call().function->spec;
-    if (spec.volatility != Volatility::kImmutable && !spec.by_format) return std::nullopt;
+    if (spec.volatility != Volatility::kImmutable && !spec.by_format && !is_current_setting(expr))
+        return std::nullopt;
     std::vector<Vector> arguments;
     for (const ExprPtr& child : expr.children) {
         const std::optional<Value> argument = estimated_value(*child, eval);

@@ -33,10 +33,18 @@ double like_selectivity(const ColumnStatistics* column, const Expr& call) {
         if (before && through)
             return std::max(*through - *before, 1 / std::max(1.0, column->distinct));
     }
-    if (column && name.ends_with("~~") && type_info(text.type.oid).category == 'S' &&
+    if (column && name.find("~~") != name.npos && type_info(text.type.oid).category == 'S' &&
         pattern.is_constant() && !pattern.is_null_constant())
-        share = share_like(*column, pattern.value().as<std::string_view>());
+        share = share_like(*column, pattern.value().as<std::string_view>(), name.ends_with('*'));
     return name.starts_with('!') ? 1 - share.value_or(kDefaultLike) : share.value_or(kDefaultLike);
+}
+
+/// Returns the argument of lower() or upper(), which has about as many distinct values, or null.
+const Expr* case_folded(const Expr& expr) {
+    constexpr Oid kLower = 870, kUpper = 871;
+    const Oid function =
+        expr.kind == ExprKind::kFunction ? expr.call().function->spec->oid : kInvalidOid;
+    return function == kLower || function == kUpper ? expr.children[0].get() : nullptr;
 }
 
 bool is_in_list(const Expr& condition) {
@@ -74,7 +82,18 @@ double Estimator::equal_selectivity(const ColumnFacts* column, const Expr& other
     if (!statistics) return std::max(kDefaultEqual, 1.0 / std::max(1.0, column->table_rows));
     if (other.is_constant() && is_comparable(*statistics, other.value()))
         return share_equal(*statistics, other.value());
-    return clamp((1 - statistics->null_fraction) / std::max(1.0, statistics->distinct));
+    constexpr double kSkew = 10, kNegligibleRows = 1000;
+    const double average = (1 - statistics->null_fraction) / std::max(1.0, statistics->distinct);
+    if (statistics->common_frequencies.empty()) return clamp(average);
+    const bool is_skewed = std::ranges::max(statistics->common_frequencies) >
+                           std::max(average * kSkew, kNegligibleRows / column->table_rows);
+    has_ignored_skew_ |= is_skewed && contains_kind(other, ExprKind::kParameter);
+    const bool is_setting = reads_setting(other);
+    const std::optional<Value> value =
+        is_skewed || !is_setting ? estimated_value(other, *eval_) : std::nullopt;
+    if (!value || !is_comparable(*statistics, *value)) return clamp(average);
+    has_read_setting_ |= is_setting;
+    return share_equal(*statistics, *value);
 }
 
 double Estimator::truth_selectivity(const Expr& tested, bool truth) const {
@@ -90,8 +109,12 @@ double Estimator::any_selectivity(const Expr& condition) const {
     if (!is_in_list(condition)) return 0.5;
     const Expr &left = *condition.children[0], &array = *condition.children[1];
     const ColumnFacts* column = facts(left);
+    const std::optional<Value> known =
+        estimated_length(array) <= kMostLookedUp && !reads_setting(array)
+            ? estimated_value(array, *eval_)
+            : std::nullopt;
     if (const std::optional<std::vector<Value>> values =
-            estimated_length(array) <= kMostLookedUp ? constant_elements(array) : std::nullopt) {
+            known ? constant_elements(*make_constant(*known)) : std::nullopt) {
         double share = 0;
         for (const Value& value : *values)
             share += equal_selectivity(column, *make_constant(value));
@@ -144,6 +167,7 @@ std::optional<double> Estimator::bound_selectivity(const Comparison& bound) cons
     if (!bound.column || !bound.column->statistics) return std::nullopt;
     const std::optional<Value> value = estimated_value(*bound.right, *eval_);
     if (!value) return std::nullopt;
+    has_read_setting_ |= reads_setting(*bound.right);
     const ColumnStatistics& statistics = *bound.column->statistics;
     const std::optional<double> below =
         share_below(statistics, *value,
@@ -201,6 +225,9 @@ double Estimator::call_selectivity(const Expr& call) const {
     if (left->is_constant() && right->is_constant()) return 1;  // or there are no rows to plan for
     switch (kind) {
         case OperatorKind::kEqual:
+            if (const Expr* text = case_folded(*left);
+                text && facts(*text) && reads_no_columns(*right))
+                return equal_selectivity(facts(*text), *make_column(0, text->type));
             if (right->kind != ExprKind::kColumn) return equal_selectivity(column, *right);
             return 1.0 / std::max(column ? distinct(*left, column->table_rows) : 200,
                                   other ? distinct(*right, other->table_rows) : 200);
@@ -216,6 +243,7 @@ double Estimator::call_selectivity(const Expr& call) const {
         case OperatorKind::kContains:
             return kDefaultContains;
         case OperatorKind::kOther:
+            if (subnet_side(call)) return kDefaultContains;
             break;
     }
     return kDefaultOther;
@@ -342,7 +370,9 @@ std::vector<double> Estimator::selectivities(std::span<const Expr* const> condit
     std::map<std::pair<ColumnId, ColumnId>, std::pair<std::size_t, std::vector<Comparison>>> keys;
     for (const Expr* condition : conditions) {
         const std::size_t at = shares.size();
-        shares.push_back(selectivity(*condition));
+        // A condition without columns keeps all rows or none, and a plan matters only for the former.
+        const bool is_gate = !condition->is_constant() && reads_no_columns(*condition);
+        shares.push_back(is_gate ? 1 : selectivity(*condition));
         std::optional<Comparison> found = comparison_of(*condition);
         if (!found || !found->column || conditions.size() == 1) continue;
         if (!found->other && (found->is_below() || found->is_above())) {

@@ -105,12 +105,22 @@ std::optional<double> share_below(const ColumnStatistics& column, const Value& b
            histogram_below(column.histogram, bound) * share_of_others(column);
 }
 
-std::optional<double> share_like(const ColumnStatistics& column, std::string_view pattern) {
+std::optional<double> share_like(const ColumnStatistics& column, std::string_view pattern,
+                                 bool ignores_case) {
     constexpr std::size_t kLeastEdges = 10;
     const double others = share_of_others(column);
     if (column.histogram.size() < kLeastEdges && others > 0.1) return std::nullopt;
+    const auto folded = [&](std::string_view text, std::string& lower) -> std::string_view {
+        if (!ignores_case) return text;
+        lower_text(text, lower);
+        return lower;
+    };
+    std::string lower_pattern;
+    pattern = folded(pattern, lower_pattern);
     const auto matches = [&](const Value& value) {
-        const Result<bool> is_like = matches_like(value.as<std::string_view>(), pattern, "\\");
+        std::string lower;
+        const Result<bool> is_like =
+            matches_like(folded(value.as<std::string_view>(), lower), pattern, "\\");
         return is_like.ok() && *is_like;
     };
     // What no edge matches is rare, not absent.

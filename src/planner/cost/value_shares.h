@@ -22,6 +22,7 @@ double share_equal(const ColumnStatistics& column, const Value& value);
 std::optional<double> share_below(const ColumnStatistics& column, const Value& bound,
                                   bool or_equal);
 /// Texts that match a pattern of LIKE. Nothing: too few are known.
-std::optional<double> share_like(const ColumnStatistics& column, std::string_view pattern);
+std::optional<double> share_like(const ColumnStatistics& column, std::string_view pattern,
+                                 bool ignores_case);
 
 }  // namespace aerolith

@@ -1,5 +1,6 @@
 #include "planner/logical/comparisons.h"
 
+#include "planner/logical/operators.h"
 #include "types/array/array.h"
 #include "types/own/own_types.h"
 
@@ -69,6 +70,23 @@ std::optional<RowComparisonStep> row_comparison_step(const Expr& condition) {
                          same_expr(*differs.children[1], *strict.children[1]);
     if (!matches) return std::nullopt;
     return RowComparisonStep{&strict, parts[4].get()};
+}
+
+std::optional<std::size_t> subnet_side(const Expr& condition) {
+    constexpr Oid kSubnet = 931, kSubnetOrEqual = 932, kSupernetOrEqual = 934;
+    const OperatorSpec* op = condition.kind == ExprKind::kFunction ? condition.call().op : nullptr;
+    if (!op || op->oid < kSubnet || op->oid > kSupernetOrEqual) return std::nullopt;
+    return op->oid > kSubnetOrEqual;
+}
+
+bool is_movable(const Expr& expr) {
+    bool movable = volatility_of(expr) != Volatility::kVolatile;
+    walk(expr, [&](const Expr& node) {
+        const auto* call = std::get_if<SubqueryCall>(&node.payload);
+        movable =
+            movable && (!call || (is_repeatable(*call->plan) && free_columns(*call->plan).empty()));
+    });
+    return movable;
 }
 
 }  // namespace aerolith

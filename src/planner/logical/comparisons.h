@@ -70,4 +70,11 @@ inline bool includes_unique_key(const RelationDescriptor& table,
     });
 }
 
+/// For a test that one network is within another, returns which operand is the inner one.
+std::optional<std::size_t> subnet_side(const Expr& condition);
+
+/// Returns whether the expression has the same value wherever and however often the plan computes it
+/// for a row: it is not volatile, and its subqueries read no outer column and have no effects.
+bool is_movable(const Expr& expr);
+
 }  // namespace aerolith

@@ -187,18 +187,22 @@ void split_conjunction(ExprPtr condition, std::vector<ExprPtr>& out) {
 }
 
 void collect_columns(const Expr& expr, std::set<ColumnId>& out) {
+    std::vector<const SubqueryCall*> subqueries;
     walk(expr, [&](const Expr& node) {
-        if (node.kind == ExprKind::kColumn) {
-            out.insert(node.column());
-        } else if (node.kind == ExprKind::kSubquery) {
-            out.merge(free_columns(*node.get<SubqueryCall>().plan));
-            // The comparison names the subquery's own columns too; those are not read from outside.
-        }
+        if (node.kind == ExprKind::kColumn) out.insert(node.column());
+        if (node.kind == ExprKind::kSubquery) subqueries.push_back(&node.get<SubqueryCall>());
     });
-    walk(expr, [&](const Expr& node) {
-        if (node.kind != ExprKind::kSubquery) return;
-        for (ColumnId own : node.get<SubqueryCall>().columns) out.erase(own);
-    });
+    for (const SubqueryCall* subquery : subqueries) out.merge(free_columns(*subquery->plan));
+    // A comparison names the subquery's own columns too; those are not read from outside.
+    for (const SubqueryCall* subquery : subqueries)
+        for (const ColumnId own : subquery->columns) out.erase(own);
+}
+
+bool reads_no_columns(const Expr& expr) {
+    if (!contains_kind(expr, ExprKind::kSubquery)) return !contains_kind(expr, ExprKind::kColumn);
+    std::set<ColumnId> columns;
+    collect_columns(expr, columns);
+    return columns.empty();
 }
 
 int leftmost_location(const Expr& expr) {

@@ -275,6 +275,7 @@ void rewrite(ExprPtr& expr, F&& visit) {
 
 /// Columns an expression reads, those its subqueries take from outside included.
 void collect_columns(const Expr& expr, std::set<ColumnId>& out);
+bool reads_no_columns(const Expr& expr);
 /// Where its text begins; -1: not known.
 int leftmost_location(const Expr& expr);
 bool contains_kind(const Expr& expr, ExprKind kind);

@@ -41,7 +41,7 @@ LogicalScan::LogicalScan(const LogicalScan& other)
       stored_bytes(other.stored_bytes),
       segment_bytes(other.segment_bytes),
       partition_condition(other.partition_condition),
-      gate(other.gate),
+      filter_columns(other.filter_columns),
       parts(other.parts) {
     for (const IndexExpressions& index : other.index_expressions)
         index_expressions.push_back(index.clone());
@@ -317,18 +317,21 @@ void for_each_expr(const LogicalOp& op, const std::function<void(const Expr&)>& 
 
 namespace {
 
-void add_modify_columns(const LogicalOp& op, std::set<ColumnId>& made) {
+void add_modify_columns(const LogicalOp& op, std::vector<ColumnId>& made) {
     if (!is_modify(op.kind)) return;
     for (const ScanColumn& column : static_cast<const LogicalModify&>(op).row)
-        made.insert(column.id);
+        made.push_back(column.id);
     if (op.kind != LogicalKind::kInsert) return;
     for (const ScanColumn& column : static_cast<const LogicalInsert&>(op).conflict.excluded)
-        made.insert(column.id);
+        made.push_back(column.id);
 }
 
-void collect_made_and_read(const LogicalOp& op, std::set<ColumnId>& made,
+void collect_made_and_read(const LogicalOp& op, std::vector<ColumnId>& made,
                            std::set<ColumnId>& read) {
-    for (ColumnId id : output_columns(op)) made.insert(id);
+    // These operators only pass on the columns of their children.
+    if (op.kind != LogicalKind::kFilter && op.kind != LogicalKind::kJoin &&
+        op.kind != LogicalKind::kSort && op.kind != LogicalKind::kLimit)
+        std::ranges::copy(output_columns(op), std::back_inserter(made));
     add_modify_columns(op, made);
     for_each_expr(op, [&](const Expr& expr) { collect_columns(expr, read); });
     for (const LogicalPtr& child : op.children) collect_made_and_read(*child, made, read);
@@ -350,11 +353,11 @@ void for_each_column(LogicalOp& plan, const std::function<void(ExprPtr&)>& visit
 }
 
 std::set<ColumnId> free_columns(const LogicalOp& op) {
-    std::set<ColumnId> made, read, free;
+    std::vector<ColumnId> made;
+    std::set<ColumnId> read;
     collect_made_and_read(op, made, read);
-    std::set_difference(read.begin(), read.end(), made.begin(), made.end(),
-                        std::inserter(free, free.begin()));
-    return free;
+    for (const ColumnId id : made) read.erase(id);
+    return read;
 }
 
 bool reads_cte(const LogicalOp& op, const std::set<std::uint32_t>& ctes) {

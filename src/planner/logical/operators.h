@@ -113,8 +113,8 @@ struct LogicalScan : LogicalOp {
     double segment_bytes = 0;  // that its column segments may take
     /// Of a partition that is read with its table: what holds of all its rows.
     std::shared_ptr<const Expr> partition_condition;
-    /// Without columns; unless it holds, no row meets the conditions on the scan. May be null.
-    std::shared_ptr<const Expr> gate;
+    /// The columns that only the filter right above the scan reads.
+    std::set<ColumnId> filter_columns;
     /// Of columns of jsonb of which nothing else is looked at.
     std::map<ColumnId, std::vector<DocumentPath>> parts;
 };

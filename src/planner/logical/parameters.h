@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <span>
 
 #include "planner/logical/operators.h"
 
@@ -9,5 +10,11 @@ namespace aerolith {
 /// Calls `replace` for each kParameter node of the plan and of its subqueries. The plans of
 /// subqueries are copied first, because other plans may share them.
 void replace_parameters(LogicalOp& op, const std::function<void(ExprPtr&)>& replace);
+
+/// Replaces parameter i by the constant values[i], if that has the parameter's type or is NULL.
+void substitute_parameters(LogicalOp& op, std::span<const Value> values);
+
+/// Calls `visit` for each operator of the plan and of its subqueries, parents first.
+void for_each_operator(const LogicalOp& plan, const std::function<void(const LogicalOp&)>& visit);
 
 }  // namespace aerolith

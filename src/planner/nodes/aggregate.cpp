@@ -16,7 +16,7 @@ SlotNames PhysicalAggregate::describe(Explainer& explainer, ExplainedNode& out) 
     const bool has_groups = !groups.empty();
     ExplainedNode* first = &out;
     if (presorted.empty()) {
-        name_aggregate(out, has_groups, division.any() ? "Finalize" : "");
+        name_aggregate(out, has_groups, division.any() && !is_partitioned ? "Finalize" : "");
     } else {
         name_node(out, "Aggregate", "GroupAggregate");
         identify(out, "Strategy", "Sorted");
@@ -28,13 +28,14 @@ SlotNames PhysicalAggregate::describe(Explainer& explainer, ExplainedNode& out) 
         add_division(gather, division);
         explainer.add_notes(*this, gather);
         explainer.divide(child());
-        first = &gather.children.emplace_back(estimated(*this, child().cost));
-        name_aggregate(*first, has_groups, "Partial");
+        first = is_partitioned ? &gather
+                               : &gather.children.emplace_back(estimated(*this, child().cost));
+        if (!is_partitioned) name_aggregate(*first, has_groups, "Partial");
     }
     const SlotNames below = explainer.add(child(), *first);
     SlotNames names = explainer.printed(groups, below);
     add_list(out, "Group Key", names);
-    if (first != &out) add_list(*first, "Group Key", names);
+    if (division.any() && !is_partitioned) add_list(*first, "Group Key", names);
     std::ranges::move(explainer.printed(aggregates, below), std::back_inserter(names));
     return names;
 }

@@ -13,6 +13,7 @@ struct PhysicalAggregate : PhysicalNode {
     /// as they are complete, in the order of these keys.
     std::vector<ExprPtr> presorted;
     WorkDivision division;  // as of a gather: each part is aggregated, the results are combined
+    bool is_partitioned = false;  // instead, the threads of the division aggregate hash partitions
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

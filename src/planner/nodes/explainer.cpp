@@ -37,6 +37,16 @@ void add_list(ExplainedNode& out, std::string label, const std::vector<std::stri
     for (const std::string& text : texts) list.items.push_back(JsonTree::string(text));
 }
 
+void add_sort_keys(ExplainedNode& out, const std::vector<SortKey>& keys, const SlotNames& names) {
+    std::vector<std::string> texts;
+    for (const SortKey& key : keys) {
+        texts.push_back(print_expr(*key.expr, names) + (key.descending ? " DESC" : ""));
+        if (key.nulls_first != key.descending)
+            texts.back() += key.nulls_first ? " NULLS FIRST" : " NULLS LAST";
+    }
+    add_list(out, "Sort Key", texts);
+}
+
 void add_conditions(ExplainedNode& out, std::string label,
                     const std::vector<std::string>& conditions) {
     if (conditions.empty()) return;

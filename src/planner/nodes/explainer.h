@@ -41,6 +41,7 @@ void name_target(ExplainedNode& out, std::string kind, std::string_view name,
 void name_aggregate(ExplainedNode& out, bool has_groups, std::string_view mode = {});
 void identify(ExplainedNode& out, std::string name, std::string_view value);
 void add_list(ExplainedNode& out, std::string label, const std::vector<std::string>& texts);
+void add_sort_keys(ExplainedNode& out, const std::vector<SortKey>& keys, const SlotNames& names);
 void add_conditions(ExplainedNode& out, std::string label,
                     const std::vector<std::string>& conditions);
 void add_division(ExplainedNode& out, const WorkDivision& division);

@@ -8,8 +8,6 @@ namespace aerolith {
 struct PhysicalLimit : PhysicalNode {
     PhysicalLimit() : PhysicalNode(PlanKind::kLimit) {}
     ExprPtr limit, offset;
-    /// Returns the first limit + offset rows, for another limit further up to skip the offset.
-    bool returns_offset_rows = false;
     bool with_ties = false;
     std::vector<ExprPtr> ties;
 

@@ -23,6 +23,9 @@ SlotNames PhysicalNestedLoopJoin::describe(Explainer& explainer, ExplainedNode& 
         add_list(*inner, "Cache Key", keys);
     }
     const SlotNames right = explainer.add(child(1), *inner);
+    if (const auto ran = has_fallback() ? explainer.measured(child(2)) : std::nullopt;
+        ran && ran->loops > 0)
+        explainer.add(child(2), out);
     name_node(out, "Nested Loop");
     return describe_join(std::move(left), right, explainer, out);
 }

@@ -74,10 +74,11 @@ SlotNames PhysicalScan::describe(Explainer& explainer, ExplainedNode& out) const
                    : by_place ? "TID Cond"
                               : "Index Cond",
                    explainer.printed(index_conditions, names));
-    if (search && search->ranked) {
+    if (distance || (search && search->ranked)) {
         std::vector<ExprPtr> rank;
-        rank.push_back(search->ranked->rank->clone());
-        add_conditions(out, "Highest First", explainer.printed(rank, names));
+        rank.push_back((distance ? distance : search->ranked->rank)->clone());
+        add_conditions(out, distance ? "Order By" : "Highest First",
+                       explainer.printed(rank, names));
     }
     std::vector<std::string> asked =
         explainer.printed(search ? search->other_conditions : filter, names);
@@ -92,7 +93,8 @@ SlotNames PhysicalScan::describe(Explainer& explainer, ExplainedNode& out) const
 
 const PhysicalNode* PhysicalScan::pipeline_source() const {
     const bool can_divide = !(search && search->ranked) && !unique_lookup && !reverse &&
-                            !range.skips_first && all_run_anywhere(filter) &&
+                            !range.skips_first && !distance && is_uncorrelated(gate) &&
+                            is_uncorrelated(range.shape) && all_run_anywhere(filter) &&
                             std::ranges::all_of(range.equal, is_uncorrelated) &&
                             is_uncorrelated(range.low) && is_uncorrelated(range.high) &&
                             std::ranges::all_of(range.low_rest, is_uncorrelated) &&

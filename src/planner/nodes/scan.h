@@ -1,5 +1,6 @@
 #pragma once
 
+#include "catalog/spatial/extent.h"
 #include "planner/nodes/node.h"
 
 namespace aerolith {
@@ -24,6 +25,10 @@ struct IndexRange {
     /// Inclusive bounds of the following columns, for the rows that equal `low` or `high`.
     std::vector<ExprPtr> low_rest, high_rest;
     bool next_not_null = false;  ///< the range leaves out NULL
+    /// For a spatial column, instead of `low` and `high`: the other operand, and the test that admits
+    /// at least the matching rows. Without a test, `shape` is the origin of PhysicalScan::distance.
+    ExprPtr shape;
+    std::optional<SpatialTest> spatial_test;
 
     bool is_array(std::size_t i) const { return arrays >> i & 1; }
     bool is_null(std::size_t i) const { return nulls >> i & 1; }
@@ -47,14 +52,19 @@ struct PhysicalScan : PhysicalNode {
     bool unique_lookup = false;                  // at most one row: a get, no iterator
     bool by_place = false;                       // `range.equal` is a ctid, or an array of them
     bool reverse = false;
-    bool index_only = false;                // the entries have the output. Fragments do without it
-    std::vector<std::int16_t> output;       // per slot: attnum, system columns too, kRowKeyColumn
-    std::vector<ExprPtr> filter;            // over the output slots
+    bool index_only = false;  // the entries have the output that is read. Fragments do without it
+    std::vector<std::int16_t> output;  // per slot: attnum, system columns too, kRowKeyColumn
+    std::vector<ExprPtr> filter;       // over the output slots
+    /// Copies of the conditions in `filter` that index entries can answer, which saves reading rows.
+    /// Fragments do without it.
+    std::vector<ExprPtr> entry_filter;
     std::vector<ExprPtr> index_conditions;  // for EXPLAIN: what the range stands for
     double scanned_rows = 0;                // those the filter sees
     double scanned_bytes = 0;
     double expected_rows = 0;  // that are read before the parent stops the scan; 0 if it does not
-    ExprPtr gate;              // see LogicalScan
+    ExprPtr distance;          // over the output slots: rows come in its order; may be null
+    /// Reads no slots. Unless it holds, no row meets the conditions, and the scan is skipped. May be null.
+    ExprPtr gate;
     /// By slot: all that need be read of a large document. Fragments do without it.
     std::map<std::size_t, std::vector<DocumentPath>> parts;
 

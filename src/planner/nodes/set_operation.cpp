@@ -12,7 +12,12 @@ SlotNames PhysicalSetOperation::describe(Explainer& explainer, ExplainedNode& ou
     using Op = LogicalSetOperation::Op;
     SlotNames names;
     for (const PhysicalPtr& each : children) names = explainer.add(*each, out);
-    if (op == Op::kUnion) {
+    if (!merge_keys.empty()) {
+        name_node(out, "Merge Append");
+        SlotNames own;
+        for (const std::uint32_t slot : inputs.back()) own.push_back(names[slot]);
+        add_sort_keys(out, merge_keys, own);
+    } else if (op == Op::kUnion) {
         name_node(out, "Append");
     } else {
         const std::string command =

@@ -24,15 +24,9 @@ SlotNames PhysicalSort::describe(Explainer& explainer, ExplainedNode& out) const
         sorting = &out.children.emplace_back(estimated(*this, child().cost));
     }
     SlotNames names = explainer.add(child(), *sorting);
-    std::vector<std::string> texts;
-    for (const SortKey& key : keys) {
-        texts.push_back(print_expr(*key.expr, names) + (key.descending ? " DESC" : ""));
-        if (key.nulls_first != key.descending)
-            texts.back() += key.nulls_first ? " NULLS FIRST" : " NULLS LAST";
-    }
     name_node(*sorting, presorted_keys > 0 ? "Incremental Sort" : "Sort");
-    add_list(*sorting, "Sort Key", texts);
-    texts.clear();
+    add_sort_keys(*sorting, keys, names);
+    std::vector<std::string> texts;
     for (const SortKey& key : std::span(keys).first(presorted_keys))
         texts.push_back(print_expr(*key.expr, names));
     add_list(*sorting, "Presorted Key", texts);

@@ -2,9 +2,11 @@
 
 #include "catalog/index_cover.h"
 #include "catalog/index_methods.h"
+#include "catalog/key_forms.h"
 #include "catalog/system_columns.h"
 #include "planner/logical/comparisons.h"
 #include "planner/physical/implication.h"
+#include "planner/physical/spatial_bounds.h"
 
 namespace aerolith {
 namespace {
@@ -19,6 +21,10 @@ class RangeMatcher {
     AccessPath match(std::vector<KeyColumn> key) const {
         AccessPath path;
         for (std::size_t at = 0; at < key.size() && at < IndexRange::kMaxColumns; ++at) {
+            if (key[at].is_spatial) {
+                path.spatial_key = key[at];
+                break;
+            }
             std::vector<KeyBound> bounds = key_bounds(scan_.columns, conditions_, key[at]);
             if (add_equal(bounds, key[at], path)) continue;
             add_range(bounds, std::span(key).subspan(at), path);
@@ -32,6 +38,19 @@ class RangeMatcher {
         path.selectivity = std::min(path.selectivity, max_selectivity(path.range));
         path.order = std::move(key);
         return path;
+    }
+
+    void add_spatial_bound(AccessPath& path) const {
+        const std::optional<SpatialBound> bound =
+            path.spatial_key ? spatial_bound(scan_, conditions_, *path.spatial_key) : std::nullopt;
+        if (!bound) return;
+        // Some seeks find the levels, and each level has one range or several.
+        constexpr double kSeeksPerPrefix = 6;
+        use(bound->condition, false, path);
+        path.range.shape = bound->operand->clone();
+        path.range.spatial_test = bound->test;
+        path.selectivity *= bound->selectivity;
+        path.seeks *= kSeeksPerPrefix;
     }
 
   private:
@@ -146,7 +165,8 @@ std::vector<KeyColumn> key_of(const RelationDescriptor& table, const IndexDescri
         const IndexColumn& column = index.columns[i];
         key.push_back({column.number, column.type, column.descending, column.nulls_first,
                        column.number ? nullptr : expressions->columns[i].get(),
-                       column.number > 0 && table.column(column.number).not_null});
+                       column.number > 0 && table.column(column.number).not_null,
+                       column.form == IndexColumn::Form::kSpatial, column.sort_collation});
     }
     return key;
 }
@@ -172,6 +192,11 @@ AccessPath ordered_path(const LogicalScan& scan, const RangeMatcher& matcher,
     path.index = &index;
     path.unique_lookup =
         index.unique && path.range.equal.size() == index.columns.size() && path.range.is_one_key();
+    if (const auto spatial = std::ranges::find(path.order, true, &KeyColumn::is_spatial);
+        spatial != path.order.end()) {
+        path.order.erase(spatial, path.order.end());
+        return path;
+    }
     if (index.unique || table.sharding.is_hashed()) return path;
     // Entries with the same values are sorted by the key of their row.
     for (const KeyColumn& column : key_of(table))
@@ -188,6 +213,12 @@ void apply_predicate(const IndexExpressions& expressions, const ConditionList& c
     for (std::size_t i : path.consumed) used.push_back(conditions[i]);
     for (const ExprPtr& part : expressions.predicate)
         if (!implies(used, *part)) path.selectivity *= estimator.selectivity(*part);
+    for (std::size_t i = 0; i < conditions.size(); ++i) {
+        const auto is_same = [&](const ExprPtr& part) { return same_expr(*part, *conditions[i]); };
+        if (std::ranges::count(path.consumed, i) == 0 &&
+            std::ranges::any_of(expressions.predicate, is_same))
+            path.implied.push_back(i);
+    }
 }
 
 /// Through indexes whose first column has few values, where conditions begin with the second.
@@ -200,6 +231,7 @@ void add_skip_paths(const LogicalScan& scan, const ConditionList& conditions,
             paths[i].is_table_key ? scan.table->primary_key() : paths[i].index;
         if (!index || !paths[i].consumed.empty() || index->columns.size() < 2 ||
             !is_readable_key(index->columns[0].type.oid) ||
+            index->columns[0].form != IndexColumn::Form::kPlain ||
             (paths[i].is_table_key &&
              (index->storage != scan.table->storage || scan.table->sharding.is_hashed())))
             continue;
@@ -218,6 +250,11 @@ void add_skip_paths(const LogicalScan& scan, const ConditionList& conditions,
         path.order.clear();
         paths.push_back(std::move(path));
     }
+}
+
+bool is_searchable(const IndexDescriptor& index, const RelationDescriptor& table) {
+    return index.valid && !index.too_new && index.storage != table.storage &&
+           check_collation_versions(index).ok();
 }
 
 /// A search returns the rows in the order of the table.
@@ -242,12 +279,13 @@ std::vector<AccessPath> single_paths(const LogicalScan& scan, const ConditionLis
         if (!place.range.equal.empty()) paths.push_back(std::move(place));
     }
     for (const IndexDescriptor& index : table.indexes) {
-        if (!index.valid || index.too_new || index.storage == table.storage) continue;
+        if (!is_searchable(index, table)) continue;
         const IndexExpressions* expressions = expressions_of(scan, index);
         if (!has_all_matching_rows(conditions, index, expressions)) continue;
         switch (kind_of(index)) {
             case IndexKind::kOrdered:
                 paths.push_back(ordered_path(scan, matcher, index, expressions));
+                matcher.add_spatial_bound(paths.back());
                 if (expressions) apply_predicate(*expressions, conditions, estimator, paths.back());
                 break;
             case IndexKind::kInverted:
@@ -259,6 +297,26 @@ std::vector<AccessPath> single_paths(const LogicalScan& scan, const ConditionLis
         }
     }
     return paths;
+}
+
+void add_nearest_paths(const LogicalScan& scan, const ConditionList& conditions,
+                       const OrderKey& first, const Estimator& estimator,
+                       std::vector<AccessPath>& paths) {
+    for (std::size_t i = 0, others = paths.size(); i < others; ++i) {
+        const Expr* origin =
+            paths[i].spatial_key && paths[i].range.arrays == 0 && !paths[i].range.skips_first
+                ? distance_origin(scan, first, *paths[i].spatial_key)
+                : nullptr;
+        if (!origin) continue;
+        constexpr double kSeeksToFirstRow = 20;
+        const IndexDescriptor& index = *paths[i].index;
+        AccessPath path = ordered_path(scan, RangeMatcher(scan, conditions, estimator), index,
+                                       expressions_of(scan, index));
+        path.range.shape = origin->clone();
+        path.distance = first.expr;
+        path.seeks = kSeeksToFirstRow;
+        paths.push_back(std::move(path));
+    }
 }
 
 std::vector<AccessPath> access_paths(const LogicalScan& scan, const ConditionList& conditions,

@@ -16,6 +16,7 @@ struct AccessPath {
     /// The positions of the conditions that the range or the search uses, and of those among them
     /// that the rows must still be tested for.
     std::vector<std::size_t> consumed, rechecked;
+    std::vector<std::size_t> implied;  ///< the other conditions that the index's predicate includes
     double seeks = 1;
     double selectivity = 1;  ///< the share of the table's rows that is read
     bool unique_lookup = false;
@@ -23,6 +24,10 @@ struct AccessPath {
     /// The columns by which a forward scan sorts the rows, and whether they identify a row.
     std::vector<KeyColumn> order;
     bool order_is_unique = false;
+    /// A spatial column that follows the equal ones. It gives no order.
+    std::optional<KeyColumn> spatial_key;
+    const Expr* distance =
+        nullptr;  ///< the first key of the wanted order, for a nearest-first scan
 };
 
 /// Returns every usable path. The first one reads the table by its own key.
@@ -43,6 +48,11 @@ std::optional<AccessPath> inverted_path(const LogicalScan& scan, const Condition
 /// if one index alone is as good.
 std::optional<AccessPath> bitmap_path(const LogicalScan& scan, const ConditionList& conditions,
                                       const Estimator& estimator);
+
+/// Appends the paths that return the rows by their distance from a point, if `first` is that.
+void add_nearest_paths(const LogicalScan& scan, const ConditionList& conditions,
+                       const OrderKey& first, const Estimator& estimator,
+                       std::vector<AccessPath>& paths);
 
 struct ProvidedOrder {
     std::size_t sorted_keys = 0;

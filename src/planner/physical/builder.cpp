@@ -1,5 +1,6 @@
 #include "planner/physical/builder.h"
 
+#include "common/scoped_value.h"
 #include "planner/physical/parallel.h"
 #include "types/type_info.h"
 
@@ -20,11 +21,12 @@ PhysicalCteScan* scan_run_once(PhysicalNode& node, std::uint32_t cte) {
 
 }  // namespace
 
-PhysicalPlan PhysicalBuilder::build_plan(const LogicalOp& root) {
+PhysicalPlan PhysicalBuilder::build_plan(const LogicalOp& root, double fraction) {
     PhysicalPlan plan;
     root_ = &root;
-    plan.root = build(root);
-    plan.cost = search_.cheapest(root).total_cost + subquery_cost_;
+    const PlanPath& path = *search_.paths(root, {.stops_early = fraction < 1}).cheapest(fraction);
+    plan.root = path.build(*this, fraction);
+    plan.cost = path.cost_at(fraction) + subquery_cost_;
     plan.has_risky_estimate = has_risky_estimate_;
     plan.correlation_count = next_correlation_;
     plan.read_only = read_only_;
@@ -102,6 +104,15 @@ std::vector<Correlation> PhysicalBuilder::correlate(const std::set<ColumnId>& id
     build_inner();
     std::swap(outer_parameters_, inner_parameters);
     return correlations;
+}
+
+PhysicalPtr PhysicalBuilder::as_fallback(const std::function<PhysicalPtr()>& build) {
+    if (is_in_fallback_) return nullptr;
+    const ScopedValue inside(is_in_fallback_, true);
+    // A plan that seldom runs changes no estimate.
+    const ScopedValue cost(subquery_cost_);
+    const ScopedValue risk(has_risky_estimate_);
+    return build();
 }
 
 ExprPtr PhysicalBuilder::resolve_subquery(const Expr& expr, const Slots& slots) {

@@ -19,7 +19,8 @@ class PhysicalBuilder {
         : estimator_(estimator), methods_(methods), search_(estimator, methods) {}
 
     /// Builds the cheapest path of the statement.
-    PhysicalPlan build_plan(const LogicalOp& root);
+    /// `fraction` is the share of the result that the client is expected to read.
+    PhysicalPlan build_plan(const LogicalOp& root, double fraction = 1);
 
     // The rest serves PlanPath::build.
 
@@ -49,6 +50,8 @@ class PhysicalBuilder {
     std::uint32_t new_parameter() { return kFirstCorrelation + next_correlation_++; }
     /// Returns whether the node that is being built runs once for each row of an outer plan.
     bool has_outer_parameters() const { return !outer_parameters_.empty(); }
+    /// Returns the fallback plan of a nested loop that `build` makes, or null inside another one.
+    PhysicalPtr as_fallback(const std::function<PhysicalPtr()>& build);
     /// See PhysicalPlan::has_risky_estimate.
     void note_risky_estimate() { has_risky_estimate_ = true; }
 
@@ -90,7 +93,7 @@ class PhysicalBuilder {
     std::uint32_t next_correlation_ = 0, subqueries_ = 0;
     const LogicalOp* root_ = nullptr;
     std::optional<bool> is_repeatable_;  // of the root, once it is known
-    bool read_only_ = true;
+    bool read_only_ = true, is_in_fallback_ = false;
     double subquery_cost_ = 0;  // of one run of each; the cost of a path does not include it
     bool has_risky_estimate_ = false;
 };

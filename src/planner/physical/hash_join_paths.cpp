@@ -61,7 +61,7 @@ PhysicalPtr without_unneeded(PhysicalPtr side, const LogicalJoin& op) {
 }
 
 PhysicalPtr hash_join_node(const JoinInputs& inputs, PhysicalPtr left, PhysicalPtr right,
-                           double rows, PhysicalBuilder& builder) {
+                           double rows, bool drops_unneeded, PhysicalBuilder& builder) {
     const LogicalJoin& op = inputs.op;
     auto join = std::make_unique<PhysicalHashJoin>();
     join->right_share = partner_share(inputs, left->rows, right->rows, [&](ColumnId key) {
@@ -71,8 +71,8 @@ PhysicalPtr hash_join_node(const JoinInputs& inputs, PhysicalPtr left, PhysicalP
         return source && !may_be_away(*source->scan->table);
     });
     join->left_first = join->right_share < 1;
-    right = without_unneeded(std::move(right), op);
-    if (join->left_first) left = without_unneeded(std::move(left), op);
+    if (drops_unneeded) right = without_unneeded(std::move(right), op);
+    if (drops_unneeded && join->left_first) left = without_unneeded(std::move(left), op);
     join->join = op.join;
     const std::vector<ColumnId> both = both_sides(*left, *right);
     for (const ExprPtr& condition : op.conditions) {
@@ -90,6 +90,17 @@ PhysicalPtr hash_join_node(const JoinInputs& inputs, PhysicalPtr left, PhysicalP
 }
 
 }  // namespace
+
+PhysicalPtr plain_hash_join(const LogicalJoin& op, PhysicalPtr left, PhysicalPtr right, bool swaps,
+                            PathSearch& search, PhysicalBuilder& builder) {
+    const PathGoal no_goal;
+    JoinInputs inputs(op, no_goal, search);
+    if (swaps) {
+        std::swap(left, right);
+        std::swap(inputs.columns[0], inputs.columns[1]);
+    }
+    return hash_join_node(inputs, std::move(left), std::move(right), inputs.rows, false, builder);
+}
 
 void offer_hash_join(const JoinInputs& join, PathSet& set) {
     const LogicalJoin& op = join.op;
@@ -118,7 +129,7 @@ void offer_hash_join(const JoinInputs& join, PathSet& set) {
                               PhysicalPtr table = right->build(builder, 1);
                               const PathGoal no_goal;
                               return hash_join_node({op, no_goal, search}, std::move(probe),
-                                                    std::move(table), rows, builder);
+                                                    std::move(table), rows, true, builder);
                           });
     }
 }

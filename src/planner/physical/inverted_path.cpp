@@ -28,12 +28,13 @@ class TermMatcher {
     std::optional<TermCondition> match(const Expr& condition) const {
         if (condition.kind == ExprKind::kAnd || condition.kind == ExprKind::kOr)
             return match_parts(condition);
-        if (condition.kind == ExprKind::kFunction && condition.call().op)
-            return match_operator(condition, condition.call().op->oid, false);
+        if (condition.kind == ExprKind::kFunction)
+            return match_operator(condition, condition.call().op, *condition.call().function,
+                                  false);
         if (condition.kind != ExprKind::kAnyAll) return std::nullopt;
         const auto& call = condition.get<AnyAllCall>();
-        if (!call.op || call.all) return std::nullopt;
-        return match_operator(condition, call.op->oid, true);
+        if (call.all) return std::nullopt;
+        return match_operator(condition, call.op, *call.comparison, true);
     }
 
   private:
@@ -49,12 +50,17 @@ class TermMatcher {
         return joined;
     }
 
-    std::optional<TermCondition> match_operator(const Expr& call, Oid oid, bool any) const {
+    /// `called` is null for the operator of an extension.
+    std::optional<TermCondition> match_operator(const Expr& call, const OperatorSpec* called,
+                                                const ScalarFunction& function, bool any) const {
         for (std::size_t column = 0; column < index_.columns.size(); ++column) {
             const Result<const OperatorClass*> served = operator_class_of(index_.columns[column]);
             if (!served.ok()) continue;
             for (const TermOperator& op : (*served)->operators) {
-                if (op.oid != oid || (any && op.side != 0)) continue;
+                const bool is_called = op.function != kInvalidOid
+                                           ? op.function == function.spec->oid
+                                           : called && op.oid == called->oid;
+                if (!is_called || (any && op.side != 0)) continue;
                 const Expr& operand = *call.children[1 - op.side];
                 if (is_column(*call.children[op.side], column) &&
                     usable_bound(scan_.columns, operand))
@@ -85,7 +91,9 @@ bool narrows(const TermCondition& condition) {
         return condition.any ? std::ranges::all_of(condition.parts, narrows)
                              : std::ranges::any_of(condition.parts, narrows);
     const Expr& operand = *condition.operand;
-    if (condition.any || !operand.is_constant() || operand.value().is_null()) return true;
+    if (condition.any || !condition.op->query || !operand.is_constant() ||
+        operand.value().is_null())
+        return true;
     const Result<TermQuery> query = condition.op->query(operand.value().as<std::string_view>());
     return query.ok() && !query->is_all_rows();
 }
@@ -93,7 +101,7 @@ bool narrows(const TermCondition& condition) {
 /// With the indexed value on the left, as PostgreSQL shows it.
 ExprPtr index_condition(const Expr& condition, const TermCondition& served) {
     ExprPtr shown = condition.clone();
-    if (!served.op || served.op->side == 0) return shown;
+    if (!served.op || served.op->side == 0 || !condition.call().op) return shown;
     const OperatorSpec*& op = std::get<FunctionCall>(shown->payload).op;
     if (const OperatorSpec* commutator = Registry::instance().find_operator(op->commutator)) {
         op = commutator;

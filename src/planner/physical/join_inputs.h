@@ -32,6 +32,11 @@ class JoinInputs {
     double rows = 1;
 };
 
+/// Returns a hash join of two built sides, with all of their columns. For an inner join, `swaps` puts
+/// the left side into the hash table.
+PhysicalPtr plain_hash_join(const LogicalJoin& op, PhysicalPtr left, PhysicalPtr right, bool swaps,
+                            PathSearch& search, PhysicalBuilder& builder);
+
 void offer_hash_join(const JoinInputs& join, PathSet& set);
 void offer_merge_joins(const JoinInputs& join, PathSet& set);
 /// Uses the paths in `set` as an upper bound for the cost.

@@ -1,6 +1,9 @@
 #include "planner/physical/key_bounds.h"
 
+#include "functions/registry.h"
+#include "functions/text/collation_list.h"
 #include "planner/logical/comparisons.h"
+#include "planner/logical/make.h"
 #include "planner/logical/pattern_prefix.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
@@ -60,6 +63,31 @@ bool is_high_bound(Comparator kind) {
     return kind == Comparator::kLess || kind == Comparator::kLessEqual;
 }
 
+/// Returns the text of a call that computes its sort key, or null. An empty `collation` is any.
+const Expr* collated_text(const Expr& expr, std::string_view collation) {
+    const bool is_sort_key =
+        expr.kind == ExprKind::kFunction &&
+        expr.call().function->spec->oid == collation_function::kKey &&
+        expr.children[1]->is_constant() && !expr.children[1]->is_null_constant() &&
+        (collation.empty() || expr.children[1]->value().as<std::string_view>() == collation);
+    return is_sort_key ? expr.children[0].get() : nullptr;
+}
+
+/// Returns the text whose sort key the expression is. Folding turns that of a constant into a
+/// constant, from which the executor gets the text back.
+ExprPtr text_of_sort_key(const Expr& sort_key) {
+    ExprPtr text = make_expr(ExprKind::kFunction, sort_key.type, {});
+    text->payload = FunctionCall{Registry::instance().scalar(collation_function::kOfKey)};
+    text->children.push_back(sort_key.clone());
+    return text;
+}
+
+/// Returns the value that the executor makes a key of, for a comparison of this kind.
+ExprPtr bound_value(const Expr& value, Comparator kind, const KeyColumn& key) {
+    return key.collation.empty() || kind == Comparator::kEqual ? value.clone()
+                                                               : text_of_sort_key(value);
+}
+
 /// `key <kind> value`, whichever side the key was written on.
 struct KeyComparison {
     Comparator kind = Comparator::kOther;
@@ -72,7 +100,10 @@ KeyComparison key_comparison(std::span<const ScanColumn> columns, const Expr& co
     if (kind != Comparator::kEqual && !is_low_bound(kind) && !is_high_bound(kind)) return {};
     for (std::size_t side = 0; side < 2; ++side) {
         const Expr& value = *condition.children[1 - side];
-        if (is_key(columns, *condition.children[side], key) && usable_bound(columns, value))
+        const Expr& keyed = *condition.children[side];
+        if ((kind == Comparator::kEqual ? is_key(columns, keyed, key)
+                                        : is_order_of(columns, keyed, key)) &&
+            usable_bound(columns, value))
             return {side == 0 ? kind : mirrored(kind), &value};
     }
     return {};
@@ -101,6 +132,7 @@ class BoundCollector {
             case ExprKind::kFunction:
                 add_comparison(condition);
                 add_pattern(condition);
+                add_subnet(condition);
                 [[fallthrough]];
             default:
                 return add_truth(condition, true);
@@ -146,12 +178,15 @@ class BoundCollector {
         if (kind == Comparator::kEqual && is_exact) return push(BoundKind::kEqual, value->clone());
         const bool inclusive =
             !is_exact || kind == Comparator::kGreaterEqual || kind == Comparator::kLessEqual;
-        if (!is_high_bound(kind)) push(BoundKind::kLow, value->clone(), inclusive, is_exact);
-        if (!is_low_bound(kind)) push(BoundKind::kHigh, value->clone(), inclusive, is_exact);
+        if (!is_high_bound(kind))
+            push(BoundKind::kLow, bound_value(*value, kind, key_), inclusive, is_exact);
+        if (!is_low_bound(kind))
+            push(BoundKind::kHigh, bound_value(*value, kind, key_), inclusive, is_exact);
     }
 
     void add_pattern(const Expr& condition) {
-        if (condition.children.size() != 2 || !is_plain_text(base_type(key_.type).oid) ||
+        if (condition.children.size() != 2 || !key_.collation.empty() ||
+            !is_plain_text(base_type(key_.type).oid) ||
             !is_key(columns_, *condition.children[0], key_))
             return;
         std::string prefix = pattern_prefix(condition);
@@ -159,6 +194,25 @@ class BoundCollector {
         push(BoundKind::kLow, make_constant(Value::text(prefix)), true, false);
         ++prefix.back();  // UTF-8 has no byte 0xFF
         push(BoundKind::kHigh, make_constant(Value::text(prefix)), false, false);
+    }
+
+    /// The networks within another sort from its first address to its last.
+    void add_subnet(const Expr& condition) {
+        constexpr Oid kNetwork = 683, kBroadcast = 698, kSetMasklen = 605;
+        const std::optional<std::size_t> side = subnet_side(condition);
+        if (!side || !is_key(columns_, *condition.children[*side], key_)) return;
+        const Expr& outer = *condition.children[1 - *side];
+        if (!usable_bound(columns_, outer)) return;
+        const auto call = [&](Oid function, auto... arguments) {
+            ExprPtr result = make_expr(ExprKind::kFunction, condition.children[*side]->type,
+                                       expr_list(std::move(arguments)...));
+            result->payload = FunctionCall{Registry::instance().scalar(function)};
+            return result;
+        };
+        push(BoundKind::kLow, call(kNetwork, outer.clone()), true, false);
+        push(BoundKind::kHigh,
+             call(kSetMasklen, call(kBroadcast, outer.clone()), make_constant(Value::int4(-1))),
+             true, false);
     }
 
     const std::span<const ScanColumn> columns_;
@@ -175,6 +229,11 @@ bool is_key(std::span<const ScanColumn> columns, const Expr& expr, const KeyColu
            std::ranges::any_of(columns, [&](const ScanColumn& column) {
                return column.id == inner.column() && column.number == key.number;
            });
+}
+
+bool is_order_of(std::span<const ScanColumn> columns, const Expr& expr, const KeyColumn& key) {
+    const Expr* ordered = key.collation.empty() ? &expr : collated_text(expr, key.collation);
+    return ordered && !key.is_spatial && is_key(columns, *ordered, key);
 }
 
 bool usable_bound(std::span<const ScanColumn> columns, const Expr& expr) {
@@ -210,9 +269,10 @@ std::vector<ExprPtr> row_bound_rest(std::span<const ScanColumn> columns, const E
         const std::optional<RowComparisonStep> pair = row_comparison_step(*step);
         const auto [kind, value] = key_comparison(columns, pair ? *pair->strict : *step, key[i]);
         if (!value || !(is_low ? is_low_bound(kind) : is_high_bound(kind)) ||
-            !is_comparable(key[i].type, value->type) || (i == 0 && !same_expr(*value, first_value)))
+            !is_comparable(key[i].type, value->type) || key[i].is_spatial ||
+            (i == 0 && !same_expr(*bound_value(*value, kind, key[i]), first_value)))
             break;
-        if (i > 0) rest.push_back(value->clone());
+        if (i > 0) rest.push_back(bound_value(*value, kind, key[i]));
         step = pair ? pair->rest : nullptr;
     }
     return rest;
@@ -221,6 +281,7 @@ std::vector<ExprPtr> row_bound_rest(std::span<const ScanColumn> columns, const E
 bool is_fixed_by(std::span<const ScanColumn> columns, const ConditionList& conditions,
                  const Expr& expr) {
     if (usable_bound(columns, expr)) return true;
+    if (const Expr* text = collated_text(expr, {})) return is_fixed_by(columns, conditions, *text);
     return std::ranges::any_of(key_bounds(columns, conditions, {.type = expr.type, .expr = &expr}),
                                [](const KeyBound& bound) {
                                    return bound.kind == BoundKind::kEqual ||

@@ -13,6 +13,8 @@ struct KeyColumn {
     bool nulls_first = false;
     const Expr* expr = nullptr;  ///< of an index on an expression
     bool not_null = false;
+    bool is_spatial = false;
+    std::string_view collation = {};  ///< if set, the keys are in its order and not in byte order
 };
 
 /// What one condition specifies about a key column.
@@ -40,6 +42,9 @@ std::vector<ExprPtr> row_bound_rest(std::span<const ScanColumn> columns, const E
 
 /// Returns whether the expression is the key column, and compares as the column does.
 bool is_key(std::span<const ScanColumn> columns, const Expr& expr, const KeyColumn& key);
+
+/// Returns whether the keys of the column are in the order of the expression.
+bool is_order_of(std::span<const ScanColumn> columns, const Expr& expr, const KeyColumn& key);
 
 /// Returns whether the expression can be computed once, before the scan reads its first row.
 bool usable_bound(std::span<const ScanColumn> columns, const Expr& expr);

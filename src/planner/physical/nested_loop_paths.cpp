@@ -6,6 +6,7 @@
 #include "planner/physical/goal_translation.h"
 #include "planner/physical/join_inputs.h"
 #include "planner/physical/scan_costs.h"
+#include "planner/rules/condition_order.h"
 #include "types/vector.h"
 
 namespace aerolith {
@@ -36,6 +37,13 @@ bool has_aggregate(const LogicalOp& op) {
                                [](const LogicalPtr& child) { return has_aggregate(*child); });
 }
 
+/// Users rely on a nested loop to keep the ORDER BY of a subquery, although SQL does not promise it.
+bool has_sort(const LogicalOp& op) {
+    return op.kind == LogicalKind::kSort ||
+           std::ranges::any_of(op.children,
+                               [](const LogicalPtr& child) { return has_sort(*child); });
+}
+
 bool ends_at_first_match(JoinKind kind) {
     return kind == JoinKind::kSemi || kind == JoinKind::kAnti;
 }
@@ -59,6 +67,8 @@ struct InnerSide {
     ConditionList pushed = {};
     /// The outer side of a reversed semi join must return each value of these once.
     std::vector<const Expr*> distinct_keys = {};
+    /// Computes the side once, for a hash join; null if the loop cannot switch to one.
+    const PlanPath* whole = nullptr;
 
     double fraction() const { return ends_at_first_match(kind) ? 1 / path->rows : 1; }
 };
@@ -80,8 +90,52 @@ bool should_memoize(const InnerSide& inner, const std::vector<Correlation>& corr
     return keys * kMinRowsPerKey <= outer.rows && search.methods.is_enabled("enable_memoize");
 }
 
-PhysicalPtr loop_node(const LogicalJoin& op, PhysicalPtr outer, const InnerSide& inner, double rows,
-                      const PathSearch& search, PhysicalBuilder& builder) {
+/// Two paths of one operator can differ in the columns that nothing reads. Those become NULL.
+PhysicalPtr with_columns_of(const PhysicalNode& model, PhysicalPtr input,
+                            PhysicalBuilder& builder) {
+    auto project = std::make_unique<PhysicalProject>();
+    project->columns = model.columns;
+    for (std::size_t i = 0; i < model.columns.size(); ++i)
+        project->exprs.push_back(
+            slot_of(input->columns, model.columns[i]) == kNoSlot
+                ? make_constant(Value::null(model.types[i]))
+                : builder.resolve(*make_column(model.columns[i], model.types[i]), input->columns));
+    return finish(std::move(project), std::move(input));
+}
+
+/// Lets the loop switch to a hash join when the outer side has so many more rows than estimated that
+/// the loop would cost more. The join then costs at most twice as much as the better method.
+void add_fallback(const LogicalJoin& op, const InnerSide& inner, PathSearch& search,
+                  PhysicalNestedLoopJoin& loop, PhysicalBuilder& builder) {
+    constexpr double kMinLoops = 64, kMinExcess = 2, kHashedRowCost = 0.02;
+    const PhysicalNode& outer = loop.child(0);
+    const double break_even = (inner.whole->total_cost + inner.whole->rows * kHashedRowCost) /
+                              (kLoopCost + inner.path->cost_at(inner.fraction()));
+    const double max_loops = std::max({break_even, outer.rows * kMinExcess, kMinLoops});
+    PhysicalPtr fallback = builder.as_fallback([&] {
+        auto remaining = std::make_unique<PhysicalCteScan>();
+        remaining->cte = PhysicalNestedLoopJoin::kRemainingRows;
+        remaining->alias = "remaining rows";
+        remaining->columns = outer.columns;
+        remaining->types = outer.types;
+        for (std::uint32_t i = 0; i < outer.types.size(); ++i) remaining->output.push_back(i);
+        remaining->rows = max_loops * kMinExcess;
+        PhysicalPtr left = finish(std::move(remaining)), right = inner.whole->build(builder, 1);
+        if (inner.op == &op.child(0)) std::swap(left, right);
+        const bool swaps = op.join == JoinKind::kInner && left->rows < right->rows;
+        return with_columns_of(
+            loop, plain_hash_join(op, std::move(left), std::move(right), swaps, search, builder),
+            builder);
+    });
+    if (!fallback) return;
+    loop.children.push_back(std::move(fallback));
+    loop.max_loops = static_cast<std::uint64_t>(std::min(max_loops, 1e18));
+}
+
+std::unique_ptr<PhysicalNestedLoopJoin> loop_node(const LogicalJoin& op, PhysicalPtr outer,
+                                                  const InnerSide& inner, double rows,
+                                                  const PathSearch& search,
+                                                  PhysicalBuilder& builder) {
     if (!inner.distinct_keys.empty()) {
         auto distinct = std::make_unique<PhysicalDistinct>();
         distinct->keys = builder.resolve_all(inner.distinct_keys, outer->columns);
@@ -149,7 +203,9 @@ class LoopFinder {
         for (const ExprPtr& condition : join_.op.conditions) {
             const std::set<ColumnId>& own = join_.columns[inner_side_];
             // A scan evaluates these after its own conditions, which may hide rows.
-            if (is_repeatable(*condition) && (is_scan || is_leakproof(*condition, own)))
+            if (is_repeatable(*condition) &&
+                (is_scan || (search_.methods.hides_rows ? is_harmless(*condition)
+                                                        : is_leakproof(*condition, own))))
                 inner.pushed.push_back(condition.get());
         }
         if (inner.pushed.empty()) return false;
@@ -162,6 +218,10 @@ class LoopFinder {
         if (!inner.path->is_parameterized ||
             (!is_scan && inner.path->total_cost > whole * kMaxComplexInnerShare))
             return false;
+        if (!join_.equalities.empty() && inner.distinct_keys.empty() && search_.methods.hash_join &&
+            inner.pushed.size() == join_.op.conditions.size() &&
+            !has_sort(join_.op.child(1 - inner_side_)))
+            inner.whole = &join_.cheapest(inner_side_);
         const double factor = has_aggregate(*inner.op) ? kAggregateRerunFactor : 1;
         for (const PlanPath* outer : outers_)
             offer(outer, inner, 0, rerun_cost(*outer, inner) * factor);
@@ -202,9 +262,13 @@ class LoopFinder {
             return;
         search_.offer(set_, path,
                       [&op = join_.op, &search = search_, outer, inner, rows = path.rows](
-                          PhysicalBuilder& builder, double fraction) {
-                          return loop_node(op, outer->build(builder, fraction), inner, rows, search,
-                                           builder);
+                          PhysicalBuilder& builder, double fraction) -> PhysicalPtr {
+                          auto loop = loop_node(op, outer->build(builder, fraction), inner, rows,
+                                                search, builder);
+                          if (inner.whole && fraction >= 1 && outer->sorted_keys == 0 &&
+                              !outer->is_key_lookup && !builder.has_outer_parameters())
+                              add_fallback(op, inner, search, *loop, builder);
+                          return loop;
                       });
     }
 

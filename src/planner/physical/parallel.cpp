@@ -11,12 +11,13 @@
 namespace aerolith {
 namespace {
 
-bool can_combine(const PhysicalAggregate& node) {
+/// With `by_groups`, one thread gets all rows of a group, so that DISTINCT is no obstacle.
+bool can_divide(const PhysicalAggregate& node, bool by_groups) {
     return node.presorted.empty() && all_run_anywhere(node.groups) &&
-           std::ranges::all_of(node.aggregates, [](const ExprPtr& expr) {
+           std::ranges::all_of(node.aggregates, [&](const ExprPtr& expr) {
                const auto& call = expr->get<AggregateCall>();
-               return call.function->spec->combine && !call.distinct && call.order.empty() &&
-                      all_run_anywhere(expr->children) &&
+               return call.function->spec->combine && (by_groups || !call.distinct) &&
+                      call.order.empty() && all_run_anywhere(expr->children) &&
                       (!call.filter || runs_anywhere(*call.filter));
            });
 }
@@ -42,6 +43,17 @@ WorkDivision divide(PhysicalNode& pipeline, const Exchange& exchange, const Phys
     return division;
 }
 
+/// Fewer groups would leave the partitions uneven.
+constexpr double kMinPartitionedGroups = 1000;
+
+/// Partitions are temporary files, so other nodes cannot help.
+void divide_by_groups(PhysicalAggregate& node, const ParallelSettings& settings) {
+    node.division = divide(*node.children[0], {node.child(), 0, node.child().rows}, node, settings);
+    node.division.nodes = 0;
+    node.is_partitioned = node.division.any();
+    if (!node.is_partitioned) join_partitions(*node.children[0]);
+}
+
 void add_gather(PhysicalPtr& node, const ParallelSettings& settings) {
     const Exchange exchange{*node, node->rows, node->rows};
     const WorkDivision division = divide(*node, exchange, *node, settings);
@@ -64,10 +76,11 @@ bool begins_pipeline(const PhysicalNode& node) {
 void add_parallelism(PhysicalPtr& node, const ParallelSettings& settings) {
     if (node->kind == PlanKind::kAggregate) {
         auto& aggregate = static_cast<PhysicalAggregate&>(*node);
-        if (can_combine(aggregate) && fits_hash(node->rows, node->types, settings.eval)) {
+        if (can_divide(aggregate, false) && fits_hash(node->rows, node->types, settings.eval))
             aggregate.division = divide(*node->children[0], {node->child(), node->rows, node->rows},
                                         *node, settings);
-        }
+        else if (can_divide(aggregate, true) && node->rows >= kMinPartitionedGroups)
+            divide_by_groups(aggregate, settings);
         if (aggregate.division.any()) return enter_builds(*node->children[0], settings);
     }
     if (node->kind == PlanKind::kSort) {
@@ -92,8 +105,12 @@ void add_parallelism(PhysicalPtr& node, const ParallelSettings& settings) {
     if (node->kind == PlanKind::kRecursive) return;
     bool correlated = node->kind == PlanKind::kNestedLoopJoin &&
                       !static_cast<PhysicalNestedLoopJoin&>(*node).correlations.empty();
+    const auto* merged = node->kind == PlanKind::kSetOperation
+                             ? &static_cast<PhysicalSetOperation&>(*node).first_rows
+                             : nullptr;
     for (std::size_t i = 0; i < node->children.size(); ++i) {
-        if (i == 0 || !correlated) add_parallelism(node->children[i], settings);
+        if (merged && !merged->empty() && (*merged)[i] != UINT64_MAX) continue;
+        if (i != 1 || !correlated) add_parallelism(node->children[i], settings);
     }
 }
 

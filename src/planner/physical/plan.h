@@ -59,8 +59,9 @@ struct PhysicalPlan {
     PhysicalPtr root;
     double cost = 0;  // estimated microseconds of one core
     /// Whether the true cost can be far higher for some parameter values: a filtered scan is expected
-    /// to stop early, or a costly subquery is not part of `cost`.
+    /// to stop early, a costly subquery is not part of `cost`, or a column has skewed values.
     bool has_risky_estimate = false;
+    bool suits_one_setting = false;       ///< see Estimator::has_read_setting()
     std::uint32_t correlation_count = 0;  // correlation parameters used anywhere
     bool read_only = true;
     bool in_turn = false;     // rows pass one by one, see needs_row_turns()

@@ -14,7 +14,8 @@ struct PlanMethods {
     bool hash_join = true;
     bool merge_join = true;
     bool nested_loop = true;
-    EvalContext& eval;  ///< for what only a plan over much data asks
+    EvalContext& eval;        ///< for what only a plan over much data asks
+    bool hides_rows = false;  ///< see RuleContext
 
     /// Reads a setting such as enable_memoize, which few statements need.
     bool is_enabled(std::string_view setting) const;

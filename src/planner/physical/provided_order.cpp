@@ -22,6 +22,7 @@ bool may_be_null(const LogicalScan& scan, const ConditionList& conditions,
 ProvidedOrder provided_order(const LogicalScan& scan, const ConditionList& conditions,
                              const AccessPath& path, const SortOrder& wanted) {
     if (path.unique_lookup) return {wanted.size()};
+    if (path.distance) return {1};
     ProvidedOrder provided;
     std::optional<bool> reverse;
     std::size_t next = 0;
@@ -35,14 +36,15 @@ ProvidedOrder provided_order(const LogicalScan& scan, const ConditionList& condi
             }
             const KeyColumn& column = path.order[next];
             const bool is_backward = column.descending != key.descending;
-            if (!is_key(scan.columns, *key.expr, column) ||
+            if (!is_order_of(scan.columns, *key.expr, column) ||
                 is_backward != reverse.value_or(is_backward) || (is_backward && path.search) ||
                 (column.nulls_first != (key.nulls_first != is_backward) &&
                  may_be_null(scan, conditions, column)))
                 break;
             reverse = is_backward;
             if (provided.sorted_keys == 0)
-                provided.has_open_range = !path.search && next == path.range.equal.size() &&
+                provided.has_open_range = !path.search && column.collation.empty() &&
+                                          next == path.range.equal.size() &&
                                           (!path.index || next < path.index->columns.size()) &&
                                           !path.range.low && !path.range.high;
             ++next;

@@ -160,9 +160,7 @@ const PlanPath& first_rows_path(const LogicalOp& op, const PathGoal& goal, PathS
     const PathProperties path = input.properties(rows_read_by(limit, input.path->rows));
     PathSet set(goal);
     search.offer(set, path, [&limit, input, path](PhysicalBuilder& builder, double) -> PhysicalPtr {
-        auto node = limit_node(limit, input.path->build(builder, input.fraction), path, builder);
-        node->returns_offset_rows = true;
-        return node;
+        return limit_node(limit, input.path->build(builder, input.fraction), path, builder);
     });
     return *set.cheapest();
 }

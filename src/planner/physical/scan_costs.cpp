@@ -6,8 +6,9 @@ namespace aerolith {
 namespace {
 
 constexpr double kSegmentRowCost = 0.008, kSegmentByteCost = 0.0004;
-/// Scans of fewer do not have segments built soon.
-constexpr double kRowsWithoutSegments = 16384;
+/// So many rows are priced without segments. Those are built only after scans have missed them, and
+/// again after writes, so a small table often has none.
+constexpr double kRowsWithoutSegments = 49152;
 
 double value_bytes(const LogicalScan& scan, const ScanColumn& column) {
     if (scan.statistics)

@@ -1,23 +1,44 @@
 #include <cmath>
 
 #include "catalog/index_cover.h"
+#include "planner/logical/comparisons.h"
 #include "planner/physical/access_path.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/operator_paths.h"
 #include "planner/physical/scan_costs.h"
+#include "planner/rules/condition_order.h"
+#include "planner/rules/prune_partitions.h"
 
 namespace aerolith {
 namespace {
+
+/// The selectivity of a join condition assumes that most outer values find no row if the outer column
+/// has more distinct values. But the outer rows that a query selects are typically those with
+/// partners, such as the dates on which there were sales. Returns the factor between the two.
+double partner_factor(const LogicalScan& scan, const Expr& condition, const Estimator& estimator) {
+    const OperatorSpec* op = condition.kind == ExprKind::kFunction ? condition.call().op : nullptr;
+    if (!op || op->kind != OperatorSpec::Kind::kEqual) return 1;
+    const Expr *own = condition.children[0].get(), *outer = condition.children[1].get();
+    if (!estimator.has_statistics(*own) || !estimator.has_statistics(*outer)) return 1;
+    if (usable_bound(scan.columns, *own)) std::swap(own, outer);
+    return std::max(1.0, estimator.distinct(*outer, 1) / estimator.distinct(*own, 1));
+}
 
 /// What the paths of one scan share.
 struct ScanCandidates {
     const LogicalScan& op;
     ConditionList conditions;
     PathSearch& search;
+    std::optional<OrderKey> first_key = {};  // of the wanted order, if the parent stops early
     std::vector<AccessPath> paths = {};
+    double lookup_factor = 1;  // see partner_factor(); for the last condition
 
     void find_paths() {
         paths = access_paths(op, conditions, search.estimator);
+        for (AccessPath& path : paths)
+            if (std::ranges::count(path.consumed, conditions.size() - 1) > 0)
+                path.selectivity = std::min(1.0, path.selectivity * lookup_factor);
+        if (first_key) add_nearest_paths(op, conditions, *first_key, search.estimator, paths);
         if (search.methods.index_scan) return;
         std::erase_if(paths, [](const AccessPath& path) { return !path.search; });
         std::ranges::move(access_paths(op, {}, search.estimator),
@@ -32,12 +53,31 @@ struct ScanChoice {
     bool index_only = false;
 };
 
-bool is_covered(const LogicalScan& scan, const AccessPath& path) {
+bool is_covered(const LogicalScan& scan, const ConditionList& conditions, const AccessPath& path) {
     if (!path.index) return false;
+    std::set<ColumnId> tested;
+    for (std::size_t i = 0; !path.implied.empty() && i < conditions.size(); ++i)
+        if (std::ranges::count(path.implied, i) == 0) collect_columns(*conditions[i], tested);
     std::vector<std::int16_t> numbers;
     numbers.reserve(scan.columns.size());
-    for (const ScanColumn& column : scan.columns) numbers.push_back(column.number);
+    for (const ScanColumn& column : scan.columns)
+        if (path.implied.empty() || tested.contains(column.id) ||
+            !scan.filter_columns.contains(column.id))
+            numbers.push_back(column.number);
     return covers(*scan.table, *path.index, numbers);
+}
+
+/// Returns the conjunction of what must hold for the scan to return any row; see PhysicalScan::gate.
+ExprPtr scan_gate(const LogicalScan& scan, const ConditionList& conditions, EvalContext& eval) {
+    std::vector<ExprPtr> gates;
+    if (scan.partition_condition) gates.push_back(partition_gate(scan, conditions, eval));
+    for (const Expr* condition : conditions)
+        if (usable_bound(scan.columns, *condition) && is_movable(*condition))
+            gates.push_back(condition->clone());
+    std::erase_if(gates, [](const ExprPtr& gate) {
+        return gate->is_constant() && !gate->is_null_constant() && gate->value().as<bool>();
+    });
+    return gates.empty() ? nullptr : conjunction(std::move(gates));
 }
 
 bool is_enabled(const AccessPath& path, const PlanMethods& methods) {
@@ -59,7 +99,8 @@ void add_costs(const LogicalScan& scan, const AccessPath& path, const ScanChoice
         out.total_cost = out.startup_cost + named_rows_cost(path.selectivity, table_rows);
     } else {
         // A skip scan finds its ranges before it reads them.
-        out.startup_cost = (path.range.skips_first ? path.seeks : 1) * kSeekCost * miss_factor;
+        out.startup_cost =
+            (path.range.skips_first || path.range.shape ? path.seeks : 1) * kSeekCost * miss_factor;
         out.total_cost = path.seeks * kSeekCost * miss_factor;
         if (choice.index_only)
             out.total_cost += rows * kEntryCost;
@@ -77,6 +118,7 @@ void each_bound(IndexRange& range, const auto& visit) {
         for (ExprPtr& value : *values) visit(value);
     if (range.low) visit(range.low);
     if (range.high) visit(range.high);
+    if (range.shape) visit(range.shape);
 }
 
 void each_operand(TermCondition& condition, const auto& visit) {
@@ -102,6 +144,7 @@ void add_access(AccessPath& path, const ConditionList& conditions, double table_
         const auto has = [i](const auto& positions) {
             return std::ranges::count(positions, i) > 0;
         };
+        if (has(path.implied)) continue;
         if (has(path.consumed))
             scan.index_conditions.push_back(builder.resolve(*conditions[i], scan.columns));
         if (!has(path.consumed) || has(path.rechecked))
@@ -114,6 +157,16 @@ void add_access(AccessPath& path, const ConditionList& conditions, double table_
     path.search->other_conditions =
         std::exchange(scan.filter, builder.resolve_all(conditions, scan.columns));
     scan.search = path.search;
+}
+
+/// Returns whether the condition can be tested on the entries of the scan's index, before any other.
+bool suits_entries(const Expr& condition, const PhysicalScan& scan) {
+    std::vector<std::int16_t> numbers;
+    walk(condition, [&](const Expr& node) {
+        if (node.kind == ExprKind::kSlot) numbers.push_back(scan.output[node.column()]);
+    });
+    return !numbers.empty() && covers(*scan.table, *scan.index, numbers) &&
+           !contains_kind(condition, ExprKind::kSubquery) && is_harmless(condition);
 }
 
 PhysicalPtr scan_node(ScanCandidates& candidates, const ScanChoice& choice,
@@ -137,9 +190,14 @@ PhysicalPtr scan_node(ScanCandidates& candidates, const ScanChoice& choice,
         scan->output.push_back(column.number);
     }
     add_columns(op.columns, *scan);
-    if (op.gate) scan->gate = op.gate->clone();
+    if (path.distance) scan->distance = builder.resolve(*path.distance, scan->columns);
     const double table_rows = candidates.search.estimator.table_rows(op);
     add_access(path, candidates.conditions, table_rows, *scan, builder);
+    if (scan->index && !scan->index_only && !scan->unique_lookup && !scan->distance)
+        for (const ExprPtr& condition : scan->filter)
+            if (suits_entries(*condition, *scan)) scan->entry_filter.push_back(condition->clone());
+    if (const ExprPtr gate = scan_gate(op, candidates.conditions, candidates.search.methods.eval))
+        scan->gate = builder.resolve(*gate, {});
 
     const double measured =
         op.statistics ? op.statistics->bytes / std::max(1.0, op.statistics->rows) : 0;
@@ -161,11 +219,15 @@ PathSet scan_paths(const LogicalScan& op, const ConditionList& own, const PathGo
     const auto candidates = std::make_shared<ScanCandidates>(op, own, search);
     ConditionList& conditions = candidates->conditions;
     conditions.insert(conditions.end(), goal.conditions.begin(), goal.conditions.end());
+    if (goal.stops_early && !goal.order.empty()) candidates->first_key = goal.order[0];
+    if (goal.conditions.size() == 1)
+        candidates->lookup_factor = partner_factor(op, *goal.conditions[0], search.estimator);
     candidates->find_paths();
     const std::vector<AccessPath>& paths = candidates->paths;
 
     const double table_rows = search.estimator.table_rows(op);
-    double selectivity = search.estimator.selectivity(conditions);
+    double selectivity =
+        std::min(1.0, search.estimator.selectivity(conditions) * candidates->lookup_factor);
     for (const AccessPath& path : paths)
         selectivity = std::min(selectivity, path.unique_lookup ? 0 : path.selectivity);
     // An inverted index saves testing the rows, which costs as much in a segment.
@@ -177,7 +239,7 @@ PathSet scan_paths(const LogicalScan& op, const ConditionList& own, const PathGo
         const AccessPath& path = paths[i];
         const ProvidedOrder order = provided_order(op, conditions, path, goal.order);
         const ScanChoice choice{i, order.reverse,
-                                search.methods.index_only_scan && is_covered(op, path)};
+                                search.methods.index_only_scan && is_covered(op, conditions, path)};
         PathProperties properties{
             .rows = std::max(1.0, table_rows * selectivity),
             .sorted_keys = order.sorted_keys,

@@ -1,15 +1,27 @@
+#include <cmath>
+
 #include "planner/logical/comparisons.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/goal_translation.h"
 #include "planner/physical/operator_paths.h"
+#include "planner/physical/partition_order.h"
+#include "types/vector.h"
 
 namespace aerolith {
 namespace {
 
 using Arms = std::vector<const PlanPath*>;
 
-PhysicalPtr set_operation_node(const LogicalSetOperation& op, const Arms& arms, double rows,
-                               double fraction, PhysicalBuilder& builder) {
+/// Returns the share of an input that is read. A merge needs its first row in any case.
+double arm_fraction(double fraction, double rows) {
+    constexpr double kMinRows = 2;
+    return std::min(1.0, std::max(fraction, kMinRows / rows));
+}
+
+std::unique_ptr<PhysicalSetOperation> set_operation_node(const LogicalSetOperation& op,
+                                                         const Arms& arms, double rows,
+                                                         double fraction,
+                                                         PhysicalBuilder& builder) {
     auto node = std::make_unique<PhysicalSetOperation>();
     node->op = op.op;
     node->all = op.all;
@@ -17,7 +29,8 @@ PhysicalPtr set_operation_node(const LogicalSetOperation& op, const Arms& arms, 
     add_columns(op.columns, *node);
     node->rows = rows;
     for (std::size_t i = 0; i < arms.size(); ++i) {
-        PhysicalPtr child = arms[i]->build(builder, op.is_append() ? fraction : 1);
+        PhysicalPtr child =
+            arms[i]->build(builder, op.is_append() ? arm_fraction(fraction, arms[i]->rows) : 1);
         std::vector<std::uint32_t>& slots = node->inputs.emplace_back();
         for (ColumnId id : op.inputs[i]) slots.push_back(slot_of(child->columns, id));
         node->children.push_back(std::move(child));
@@ -25,7 +38,7 @@ PhysicalPtr set_operation_node(const LogicalSetOperation& op, const Arms& arms, 
     return finish(std::move(node));
 }
 
-void offer_arms(const LogicalSetOperation& op, Arms arms, PathSet& set, PathSearch& search) {
+PathProperties combined_properties(const LogicalSetOperation& op, const Arms& arms) {
     const bool is_union = op.op == LogicalSetOperation::Op::kUnion;
     PathProperties path{.rows = is_union ? 0 : arms.front()->rows};
     for (const PlanPath* arm : arms) {
@@ -35,9 +48,7 @@ void offer_arms(const LogicalSetOperation& op, Arms arms, PathSet& set, PathSear
         path.is_parameterized |= arm->is_parameterized;
     }
     path.startup_cost = is_union ? arms.front()->startup_cost : path.total_cost;
-    search.offer(set, path, [&op, arms, rows = path.rows](PhysicalBuilder& builder, double f) {
-        return set_operation_node(op, arms, rows, f, builder);
-    });
+    return path;
 }
 
 /// Returns the order and the conditions of the goal in terms of one arm.
@@ -53,31 +64,97 @@ PathGoal goal_of_arm(const LogicalSetOperation& op, std::size_t arm, const PathG
             .conditions = sources.translate(goal.conditions, kept)};
 }
 
+PhysicalPtr merge_append_node(const LogicalSetOperation& op, const Arms& arms,
+                              const SortOrder& order, double rows, double fraction,
+                              PhysicalBuilder& builder) {
+    auto node = set_operation_node(op, arms, rows, fraction, builder);
+    for (const OrderKey& key : order)
+        node->merge_keys.push_back(
+            {builder.resolve(*key.expr, node->columns), key.descending, key.nulls_first});
+    for (const PlanPath* arm : arms) {
+        // An input that sorts has done most of its work before its first row.
+        const bool blocks = arm->startup_cost > arm->total_cost / 2;
+        node->first_rows.push_back(
+            blocks ? UINT64_MAX
+                   : static_cast<std::uint64_t>(std::clamp<double>(
+                         std::ceil(arm->rows * fraction), 1, static_cast<double>(kVectorSize))));
+    }
+    return node;
+}
+
+/// Reads sorted inputs one after the other, so that a later one may never start.
+PhysicalPtr ordered_append_node(const LogicalSetOperation& op, const Arms& arms,
+                                const std::vector<std::size_t>& sequence, double rows,
+                                double fraction, PhysicalBuilder& builder) {
+    const double of_first = fraction * rows / arms[sequence[0]]->rows;
+    auto node = set_operation_node(op, arms, rows, std::min(1.0, of_first), builder);
+    std::vector<PhysicalPtr> children = std::exchange(node->children, {});
+    std::vector<std::vector<std::uint32_t>> inputs = std::exchange(node->inputs, {});
+    for (const std::size_t arm : sequence) {
+        node->children.push_back(std::move(children[arm]));
+        node->inputs.push_back(std::move(inputs[arm]));
+    }
+    return node;
+}
+
+/// Offers a merge of sorted inputs, or their concatenation, if each of them can apply the whole goal.
+void offer_merge_append(const LogicalSetOperation& op, const PathGoal& goal, PathSet& set,
+                        PathSearch& search) {
+    constexpr double kAssumedFraction = 0.001, kMergedRowCost = 0.1;
+    const LogicalLimit* limit = goal.limit_follows_order ? goal.limit : nullptr;
+    const double rows = search.rows(op, goal.conditions);
+    const double fraction = limit ? rows_read_by(*limit, rows) / rows : kAssumedFraction;
+    const auto sequence = partition_order(op, goal.order[0], search.methods.eval);
+    Arms arms;
+    for (std::size_t i = 0; i < op.children.size(); ++i) {
+        ConditionList kept;
+        PathGoal below = goal_of_arm(op, i, goal, kept, search);
+        if (!kept.empty() || below.order.size() < goal.order.size()) return;
+        below.stops_early = true;
+        below.limit = limit;
+        const PathSet paths = sorted_paths(op.child(i), below, search);
+        const double own_rows = paths.cheapest()->rows;
+        arms.push_back(paths.cheapest(
+            arm_fraction(sequence ? fraction * rows / own_rows : fraction, own_rows)));
+    }
+    PathProperties path = combined_properties(op, arms);
+    path.sorted_keys = goal.order.size();
+    if (sequence) {
+        path.startup_cost = arms[sequence->front()]->startup_cost;
+        return search.offer(
+            set, path, [&op, arms, sequence, rows = path.rows](PhysicalBuilder& builder, double f) {
+                return ordered_append_node(op, arms, *sequence, rows, f, builder);
+            });
+    }
+    path.total_cost += path.rows * kMergedRowCost;
+    path.startup_cost = 0;
+    for (const PlanPath* arm : arms) path.startup_cost += arm->cost_at(1 / arm->rows);
+    search.offer(
+        set, path,
+        [&op, arms, order = goal.order, rows = path.rows](PhysicalBuilder& builder, double f) {
+            return merge_append_node(op, arms, order, rows, f, builder);
+        });
+}
+
 }  // namespace
 
 PathSet set_operation_paths(const LogicalSetOperation& op, const PathGoal& goal,
                             PathSearch& search) {
-    // The first rows of UNION ALL are among the first rows of its arms. The parent sorts those.
-    bool limits_arms = goal.limit_follows_order && op.is_append() && is_repeatable(op);
-    Arms whole, limited;
+    Arms arms;
     ConditionList kept;
     for (std::size_t i = 0; i < op.children.size(); ++i) {
-        PathGoal below = limits_arms || !goal.conditions.empty()
-                             ? goal_of_arm(op, i, goal, kept, search)
-                             : PathGoal();
-        whole.push_back(search.paths(op.child(i), {.conditions = below.conditions}).cheapest());
-        limits_arms &= kept.empty() && below.order.size() == goal.order.size();
-        if (!limits_arms) continue;
-        below.stops_early = true;
-        below.limit = goal.limit;
-        const PlanPath& first = first_rows_path(op.child(i), below, search);
-        limited.push_back(first.total_cost < whole.back()->total_cost ? &first : whole.back());
+        const PathGoal below =
+            goal.conditions.empty() ? PathGoal() : goal_of_arm(op, i, goal, kept, search);
+        arms.push_back(search.paths(op.child(i), {.conditions = below.conditions}).cheapest());
     }
     PathSet set(goal);
-    if (limits_arms && limited != whole)
-        offer_arms(op, std::move(limited), set, search);
-    else
-        offer_arms(op, std::move(whole), set, search);
+    const PathProperties path = combined_properties(op, arms);
+    search.offer(set, path,
+                 [&op, arms, rows = path.rows](PhysicalBuilder& builder, double f) -> PhysicalPtr {
+                     return set_operation_node(op, arms, rows, f, builder);
+                 });
+    if (op.is_append() && goal.stops_early && !goal.order.empty() && is_repeatable(op))
+        offer_merge_append(op, goal, set, search);
     return filtered_paths(std::move(set), kept, goal, search);
 }
 

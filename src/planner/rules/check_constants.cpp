@@ -1,5 +1,7 @@
 #include "planner/rules/check_constants.h"
 
+#include "planner/logical/cast_value.h"
+
 namespace aerolith {
 namespace {
 
@@ -26,6 +28,11 @@ class ConstantCheck {
                 return check_coalesce(expr);
             case ExprKind::kFunction:
                 return check_call(expr);
+            case ExprKind::kInOut:
+            case ExprKind::kTypmod:
+                if (is_constant_cast(expr))
+                    TRY(cast_value(expr, expr.children[0]->value(), eval_.format()));
+                return check_children(expr);
             case ExprKind::kSubquery: {
                 const auto& subquery = expr.get<SubqueryCall>();
                 // The columns of an EXISTS are never computed.

@@ -1,5 +1,6 @@
 #include "planner/rules/condition_order.h"
 
+#include "functions/text/collation_list.h"
 #include "planner/logical/comparisons.h"
 #include "types/type_info.h"
 
@@ -29,7 +30,7 @@ bool call_is_total(const Expr& expr) {
     const FunctionCall& call = expr.call();
     if (call.op && call.op->kind == OperatorSpec::Kind::kLike)
         return is_valid_pattern(*expr.children[1]);
-    return is_comparison(call.op) ||
+    return is_comparison(call.op) || call.function->spec->oid == collation_function::kKey ||
            std::ranges::count(kTotalFunctions, call.function->spec->oid) > 0;
 }
 
@@ -114,6 +115,12 @@ bool may_fail(const Expr& condition) {
     return fails;
 }
 
+bool may_raise(const Expr& condition) {
+    bool raises = false;
+    walk(condition, [&](const Expr& node) { raises = raises || !node_is_total(node); });
+    return raises;
+}
+
 bool is_harmless_node(const Expr& node) {
     return node_is_total(node) &&
            (node.kind != ExprKind::kFunction || !node.call().function->routine) &&
@@ -159,7 +166,7 @@ std::vector<ExprPtr> in_order(std::vector<PushedCondition> conditions) {
         innermost = std::max(innermost, condition.level);
     std::vector<Place> places;
     for (PushedCondition& condition : conditions) {
-        const bool waits = condition.level < innermost && may_fail(*condition.expr);
+        const bool waits = condition.level < innermost && may_raise(*condition.expr);
         const double cost = conditions.size() > 1 ? cost_of(*condition.expr) : 0;
         places.push_back({waits ? condition.level : innermost, cost, std::move(condition.expr)});
     }

@@ -16,6 +16,10 @@ struct PushedCondition {
 /// Whether evaluating it may raise an error for some values of the columns it reads.
 bool may_fail(const Expr& condition);
 
+/// Like may_fail(), but also counts parts that read no column. Their error depends on no row, but it
+/// reveals that some row has passed the conditions before them.
+bool may_raise(const Expr& condition);
+
 /// Whether it may be asked anywhere, and of any row, with nothing but its value to show for it.
 bool is_harmless(const Expr& condition);
 /// The same for the top node of an expression, whatever its children are.

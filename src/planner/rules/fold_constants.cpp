@@ -1,3 +1,5 @@
+#include "planner/logical/cast_value.h"
+#include "planner/logical/comparisons.h"
 #include "planner/logical/make.h"
 #include "planner/rules/rule.h"
 #include "types/array/array.h"
@@ -16,9 +18,10 @@ bool is_fixed(const ExprPtr& expr) {
 bool has_failed(const Expr& expr) {
     bool failed = false;
     walk(expr, [&](const Expr& node) {
-        failed = failed || (node.kind == ExprKind::kFunction && !node.children.empty() &&
-                            node.call().function->spec->volatility == Volatility::kImmutable &&
-                            std::ranges::all_of(node.children, is_fixed));
+        failed = failed || is_constant_cast(node) ||
+                 (node.kind == ExprKind::kFunction && !node.children.empty() &&
+                  node.call().function->spec->volatility == Volatility::kImmutable &&
+                  std::ranges::all_of(node.children, is_fixed));
     });
     return failed;
 }
@@ -63,6 +66,40 @@ void fold_array(ExprPtr& expr) {
     }
     std::string bytes;
     array.finish(bytes);
+    expr = make_constant(Value::of<std::string_view>(expr->type, bytes), expr->location);
+}
+
+void fold_cast(ExprPtr& expr, EvalContext& eval) {
+    if (!is_constant_cast(*expr)) return;
+    if (Result<Value> value = cast_value(*expr, expr->children[0]->value(), eval.format());
+        value.ok())
+        expr = make_constant(std::move(*value), expr->location);
+}
+
+/// '{1,2}'::text[]::int[], element by element.
+void fold_array_cast(ExprPtr& expr, EvalContext& eval) {
+    constexpr double kMaxElements = 10'000;
+    const Expr &array = *expr->children[0], &cast = *expr->children[1];
+    if (!array.is_constant() || array.is_null_constant() ||
+        estimated_length(array) > kMaxElements || contains_kind(cast, ExprKind::kArrayCast))
+        return;
+    const ArrayView view(array.value().as<std::string_view>());
+    const Type from{view.element_type()};
+    ArrayBuilder builder(cast.type.oid);
+    for (ArrayView::Cursor at = view.elements(); at.next();) {
+        ExprPtr element = cast.clone();
+        rewrite(element, [&](ExprPtr& node) {
+            if (node->kind != ExprKind::kElement) return;
+            node = make_constant(
+                at.is_null() ? Value::null(node->type)
+                             : Value::from(node->type, type_info(from.oid).physical, at.datum()));
+        });
+        fold_expression(element, eval);
+        if (!element->is_constant()) return;
+        builder.add_value(element->value());
+    }
+    std::string bytes;
+    builder.finish(view.dimensions(), bytes);
     expr = make_constant(Value::of<std::string_view>(expr->type, bytes), expr->location);
 }
 
@@ -137,6 +174,13 @@ void fold(ExprPtr& expr, EvalContext& eval) {
             if (expr->call().op) std::ranges::for_each(expr->children, fold_array);
             fold_call(expr, eval);
             fold_boolean_equality(expr);
+            break;
+        case ExprKind::kInOut:
+        case ExprKind::kTypmod:
+            fold_cast(expr, eval);
+            break;
+        case ExprKind::kArrayCast:
+            fold_array_cast(expr, eval);
             break;
         case ExprKind::kAnyAll:
             fold_array(expr->children[1]);

@@ -18,22 +18,32 @@ constexpr Rule kRules[] = {
     {"prune_partitions", prune_partitions},
     {"unnest_aggregates", unnest_aggregates},
     {"group_distinct", group_distinct},
+    {"move_outer_joins", move_outer_joins},
     {"order_joins", order_joins},
     {"prune_columns", prune_columns, true},
 };
 
-void apply_to_subqueries(LogicalOp& op, RuleContext& context) {
+/// The rewritten plans of uncorrelated subqueries, by their columns, which all copies have in common.
+using Rewritten = std::map<std::vector<ColumnId>, std::shared_ptr<LogicalOp>>;
+
+void apply_to_subqueries(LogicalOp& op, RuleContext& context, Rewritten& rewritten) {
     if (op.kind == LogicalKind::kCte) context.outer.learn_definition(static_cast<LogicalCte&>(op));
     for_each_expr(op, [&](ExprPtr& expr) {
         walk(*expr, [&](const Expr& node) {
             if (node.kind != ExprKind::kSubquery) return;
             auto& call = const_cast<Expr&>(node).get<SubqueryCall>();
-            LogicalPtr plan = call.plan->clone();
-            apply_rules(plan, context);
-            call.plan = std::shared_ptr<LogicalOp>(std::move(plan));
+            std::shared_ptr<LogicalOp> own;
+            const bool is_shared = !call.columns.empty() && free_columns(*call.plan).empty();
+            std::shared_ptr<LogicalOp>& done = is_shared ? rewritten[call.columns] : own;
+            if (!done) {
+                LogicalPtr plan = call.plan->clone();
+                apply_rules(plan, context);
+                done = std::move(plan);
+            }
+            call.plan = done;
         });
     });
-    for (LogicalPtr& child : op.children) apply_to_subqueries(*child, context);
+    for (LogicalPtr& child : op.children) apply_to_subqueries(*child, context, rewritten);
 }
 
 }  // namespace
@@ -70,7 +80,8 @@ void apply_rules(LogicalPtr& root, RuleContext& context) {
     // Unnesting first: what becomes a join is then optimised as part of this plan.
     for (std::size_t i = 0; i < std::size(kRules); ++i) {
         const Rule& rule = kRules[i];
-        if (rule.apply == prune_columns) apply_to_subqueries(*root, context);
+        if (Rewritten rewritten; rule.apply == prune_columns)
+            apply_to_subqueries(*root, context, rewritten);
         if ((context.disabled >> i & 1) == 0) rule.apply(root, context);
     }
 }

@@ -7,7 +7,7 @@
 /// Inner joins are put into the order that makes the smallest intermediate results: all bushy
 /// orders of connected parts up to kExhaustive relations (DPhyp, join_pairs.h), greedily above. Parts
 /// without a condition between them are joined only among up to kWithProducts relations, or greedily. Outer, semi
-/// and lateral joins stay where they are: their sides are relations of their own.
+/// and lateral joins stay where move_outer_joins has put them: their sides are relations of their own.
 namespace aerolith {
 namespace {
 

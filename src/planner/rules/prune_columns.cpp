@@ -1,11 +1,12 @@
 #include "planner/logical/comparisons.h"
+#include "planner/logical/uniqueness.h"
 #include "planner/physical/key_bounds.h"
 #include "planner/rules/rule.h"
 
 /// Columns nobody reads are not fetched or computed. Volatile select-list items stay:
 ///   SELECT a FROM (SELECT a, nextval('s') FROM t) x
 /// must advance the sequence, as PostgreSQL does for a subquery it cannot flatten.
-/// Nor are the unread parts of large documents, or a table that a LEFT JOIN adds by its unique key.
+/// Nor are the unread parts of large documents, or a relation that a LEFT JOIN adds by a unique key.
 namespace aerolith {
 namespace {
 
@@ -48,6 +49,13 @@ void prune_scan(LogicalScan& scan, const Needed& needed) {
             scan.parts[column.id] = needed.parts.at(column.id);
 }
 
+void note_filter_columns(LogicalScan& scan, const Needed& above_filter) {
+    scan.filter_columns.clear();
+    for (const ScanColumn& column : scan.columns)
+        if (!scan.index_expressions.empty() && !above_filter.contains(column.id))
+            scan.filter_columns.insert(column.id);
+}
+
 void prune(LogicalPtr& plan, Needed needed);
 
 void prune_project(LogicalProject& project, Needed& needed) {
@@ -81,19 +89,21 @@ bool is_useless_join(const LogicalOp& op, const Needed& needed) {
     if (op.kind != LogicalKind::kJoin) return false;
     const auto& join = static_cast<const LogicalJoin&>(op);
     const LogicalOp& right = join.child(1);
-    const LogicalOp& source = right.kind == LogicalKind::kFilter ? right.child() : right;
-    if (join.join != JoinKind::kLeft || join.lateral || source.kind != LogicalKind::kScan)
-        return false;
-    const auto& scan = static_cast<const LogicalScan&>(source);
-    const ConditionList conditions = condition_list(join.conditions);
-    std::set<std::int16_t> fixed;
-    for (const ScanColumn& column : scan.columns)
+    if (join.join != JoinKind::kLeft) return false;
+    std::vector<ScanColumn> columns;
+    for (const OutputColumn& column : typed_output_columns(right)) {
         if (needed.contains(column.id)) return false;
-    for (const ScanColumn& column : scan.columns)
+        columns.push_back({.id = column.id, .type = column.type});
+    }
+    const ConditionList conditions = condition_list(join.conditions);
+    std::set<ColumnId> fixed;
+    for (const ScanColumn& column : columns) {
+        const ExprPtr key = make_column(column.id, column.type);
         for (const KeyBound& bound :
-             key_bounds(scan.columns, conditions, {column.number, column.type}))
-            if (bound.kind == KeyBound::Kind::kEqual) fixed.insert(column.number);
-    return includes_unique_key(*scan.table, fixed);
+             key_bounds(columns, conditions, {.type = column.type, .expr = key.get()}))
+            if (bound.kind == KeyBound::Kind::kEqual) fixed.insert(column.id);
+    }
+    return is_unique_on(right, fixed) && is_repeatable(right);
 }
 
 void prune(LogicalPtr& plan, Needed needed) {
@@ -144,6 +154,10 @@ void prune(LogicalPtr& plan, Needed needed) {
             prune(op.children[1], std::move(needed));
             return;
         }
+        case LogicalKind::kFilter:
+            if (op.child().kind == LogicalKind::kScan)
+                note_filter_columns(static_cast<LogicalScan&>(op.child()), needed);
+            break;
         case LogicalKind::kLockRows:
             for (const RowMark& mark : static_cast<LogicalLockRows&>(op).marks)
                 need_mark(mark, needed);

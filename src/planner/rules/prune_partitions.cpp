@@ -1,3 +1,5 @@
+#include "planner/rules/prune_partitions.h"
+
 #include "functions/misc/hash_partition.h"
 #include "functions/registry.h"
 #include "planner/logical/comparisons.h"
@@ -24,11 +26,6 @@ const Expr& bare(const Expr& expr) {
     return expr.kind == ExprKind::kRelabel ? bare(*expr.children[0]) : expr;
 }
 
-bool is_fixed(const Expr& expr) {
-    return !contains_kind(expr, ExprKind::kColumn) && !contains_kind(expr, ExprKind::kSubquery) &&
-           volatility_of(expr) != Volatility::kVolatile;
-}
-
 bool is_below(Order order) {
     return order == Order::kLess || order == Order::kLessEqual;
 }
@@ -42,15 +39,16 @@ struct Comparison {
     const OperatorSpec* op = nullptr;
     const Expr* value = nullptr;
 
-    static std::optional<Comparison> of(const Expr& expr) {
+    static std::optional<Comparison> of(const Expr& expr, std::span<const ScanColumn> columns) {
         const OperatorSpec* op = expr.kind == ExprKind::kFunction ? expr.call().op : nullptr;
         if (!op || expr.children.size() != 2 ||
             !(op->kind == Order::kEqual || is_below(op->kind) || is_above(op->kind)))
             return std::nullopt;
         const Expr &left = *expr.children[0], &right = *expr.children[1];
-        if (is_fixed(right)) return Comparison{&left, op, &right};
+        if (usable_bound(columns, right)) return Comparison{&left, op, &right};
         op = Registry::instance().find_operator(op->commutator);
-        return op && is_fixed(left) ? std::optional(Comparison{&right, op, &left}) : std::nullopt;
+        return op && usable_bound(columns, left) ? std::optional(Comparison{&right, op, &left})
+                                                 : std::nullopt;
     }
     /// Whether it says something of this expression, compared as this type.
     bool is_about(const Expr& expr) const {
@@ -98,9 +96,10 @@ void expand_any(ExprPtr& expr) {
 /// Judges a bound by conditions that all hold.
 class Judge {
   public:
-    explicit Judge(std::span<const ExprPtr> conditions) {
+    Judge(std::span<const ExprPtr> conditions, std::span<const ScanColumn> columns)
+        : columns_(columns) {
         for (const ExprPtr& condition : conditions) {
-            if (const auto known = Comparison::of(*condition)) known_.push_back(*known);
+            if (const auto known = Comparison::of(*condition, columns)) known_.push_back(*known);
             if (condition->kind == ExprKind::kIsNull) null_.push_back(condition->children[0].get());
         }
     }
@@ -125,7 +124,8 @@ class Judge {
             case ExprKind::kIsNotNull:
                 return null_test(bare(*bound.children[0]), bound.kind == ExprKind::kIsNull);
             default:
-                if (const auto comparison = Comparison::of(bound)) return compare(*comparison);
+                if (const auto comparison = Comparison::of(bound, columns_))
+                    return compare(*comparison);
                 return bound.kind == ExprKind::kFunction &&
                                bound.call().function->spec->oid == kSatisfiesHashPartition
                            ? hash_test(bound)
@@ -198,51 +198,43 @@ class Judge {
         return gate;
     }
 
+    const std::span<const ScanColumn> columns_;
     std::vector<Comparison> known_;
     std::vector<const Expr*> null_;
     bool is_exact_ = true;  // what gate() has given since this was set is true only if the bound is
 };
 
-ExprPtr gate_of(const Expr& bound, std::span<const ExprPtr> conditions) {
+ExprPtr gate_of(const Expr& bound, std::span<const ExprPtr> conditions,
+                std::span<const ScanColumn> columns) {
     std::vector<ExprPtr> gates;
-    gates.push_back(Judge(conditions).gate(bound));
+    gates.push_back(Judge(conditions, columns).gate(bound));
     for (const ExprPtr& condition : conditions) {
         if (condition->kind != ExprKind::kOr) continue;
         std::vector<ExprPtr> arms;
         for (const ExprPtr& arm : condition->children)
-            arms.push_back(gate_of(bound, arm->kind == ExprKind::kAnd
-                                              ? std::span<const ExprPtr>(arm->children)
-                                              : std::span(&arm, 1)));
+            arms.push_back(gate_of(bound,
+                                   arm->kind == ExprKind::kAnd
+                                       ? std::span<const ExprPtr>(arm->children)
+                                       : std::span(&arm, 1),
+                                   columns));
         gates.push_back(make_expr(ExprKind::kOr, {type_oid::kBool}, std::move(arms)));
     }
     return conjunction(std::move(gates));
 }
 
-/// True: no row of the scan meets the filter.
-bool set_gate(const LogicalFilter& filter, LogicalScan& scan, EvalContext& eval) {
-    const auto prepared = [&](const Expr& expr) {
-        ExprPtr copy = expr.clone();
-        fold_expression(copy, eval);
-        rewrite(copy, expand_any);
-        return copy;
-    };
-    std::vector<ExprPtr> conditions;
-    conditions.reserve(filter.conditions.size());
-    for (const ExprPtr& condition : filter.conditions) conditions.push_back(prepared(*condition));
-    ExprPtr gate = gate_of(*prepared(*scan.partition_condition), conditions);
-    fold_expression(gate, eval);
-    const bool is_decided = gate->is_constant();
-    if (is_decided && !gate->value().is_null() && gate->value().as<bool>()) return false;
-    scan.gate = std::move(gate);
-    return is_decided;
-}
-
 /// True: the operator has no rows, and nothing else to do.
 bool prune(LogicalOp& op, EvalContext& eval) {
     if (op.kind == LogicalKind::kFilter && op.child().kind == LogicalKind::kScan) {
-        auto& scan = static_cast<LogicalScan&>(op.child());
-        return scan.partition_condition &&
-               set_gate(static_cast<const LogicalFilter&>(op), scan, eval);
+        const auto& scan = static_cast<const LogicalScan&>(op.child());
+        if (!scan.partition_condition) return false;
+        // The value of a subquery is known only when the scan's gate runs.
+        ConditionList conditions = condition_list(static_cast<LogicalFilter&>(op).conditions);
+        std::erase_if(conditions, [](const Expr* condition) {
+            return condition->kind != ExprKind::kOr &&
+                   contains_kind(*condition, ExprKind::kSubquery);
+        });
+        const ExprPtr gate = partition_gate(scan, conditions, eval);
+        return gate->is_constant() && (gate->is_null_constant() || !gate->value().as<bool>());
     }
     std::vector<bool> is_void;
     is_void.reserve(op.children.size());
@@ -272,6 +264,32 @@ bool prune(LogicalOp& op, EvalContext& eval) {
 }
 
 }  // namespace
+
+ExprPtr partition_gate(const LogicalScan& scan, const ConditionList& conditions,
+                       EvalContext& eval) {
+    const auto prepared = [&](const Expr& expr) {
+        ExprPtr copy = expr.clone();
+        fold_expression(copy, eval);
+        rewrite(copy, expand_any);
+        return copy;
+    };
+    std::set<ColumnId> keys;
+    collect_columns(*scan.partition_condition, keys);
+    std::vector<ExprPtr> on_keys;
+    for (const Expr* condition : conditions) {
+        std::set<ColumnId> read;
+        collect_columns(*condition, read);
+        if (std::ranges::find_first_of(read, keys) != read.end())
+            on_keys.push_back(prepared(*condition));
+    }
+    if (on_keys.empty()) return truth(true);
+    // The scan may have dropped a key column that nothing reads.
+    std::vector<ScanColumn> columns = scan.columns;
+    for (const ColumnId id : keys) columns.push_back({.id = id});
+    ExprPtr gate = gate_of(*prepared(*scan.partition_condition), on_keys, columns);
+    fold_expression(gate, eval);
+    return gate;
+}
 
 void prune_partitions(LogicalPtr& root, RuleContext& context) {
     prune(*root, context.eval);

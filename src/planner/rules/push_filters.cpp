@@ -1,4 +1,5 @@
 #include "planner/logical/comparisons.h"
+#include "planner/logical/parameters.h"
 #include "planner/rules/condition_order.h"
 #include "planner/rules/rule.h"
 
@@ -13,6 +14,18 @@ namespace aerolith {
 namespace {
 
 using Conditions = std::vector<PushedCondition>;
+
+/// Where in the statement the conditions have arrived.
+struct Depth {
+    int level = 0;  ///< see PushedCondition
+    bool has_barrier_view = false;
+
+    Depth inner() const { return {level + 1, has_barrier_view}; }
+    /// Returns whether the condition must not see the rows that a subquery leaves out.
+    bool is_unsafe(const Expr& condition) const {
+        return has_barrier_view ? may_raise(condition) : may_fail(condition);
+    }
+};
 
 std::set<ColumnId> columns_of(const LogicalOp& op) {
     std::set<ColumnId> ids;
@@ -33,9 +46,19 @@ bool is_volatile(const Expr& condition) {
     return volatility_of(condition) == Volatility::kVolatile;
 }
 
-/// Whether it may be computed elsewhere, or twice.
-bool is_free(const Expr& expr) {
-    return !is_volatile(expr) && !contains_kind(expr, ExprKind::kSubquery);
+/// Returns whether copies of a condition cost little. All copies of a subquery share one result,
+/// unless it is compared with ANY or ALL.
+bool is_worth_copying(const Expr& condition, std::size_t copies) {
+    constexpr std::size_t kMaxCopiedOperators = 20'000;
+    bool is_shared = true;
+    std::size_t operators = 0;
+    walk(condition, [&](const Expr& node) {
+        const auto* call = std::get_if<SubqueryCall>(&node.payload);
+        if (!call) return;
+        is_shared = is_shared && !call->comparison;
+        for_each_operator(*call->plan, [&](const LogicalOp&) { ++operators; });
+    });
+    return is_shared && operators * copies <= kMaxCopiedOperators && is_movable(condition);
 }
 
 void place_filter(LogicalPtr& op, Conditions conditions) {
@@ -46,9 +69,21 @@ void place_filter(LogicalPtr& op, Conditions conditions) {
     op = std::move(filter);
 }
 
-void push(LogicalPtr& op, Conditions conditions, int level);
+/// Takes back from `below` what could raise an error ahead of an inner condition that stays above.
+void keep_behind(Conditions& below, Conditions& above) {
+    int innermost = 0;
+    for (const PushedCondition& condition : above) innermost = std::max(innermost, condition.level);
+    const auto waiting =
+        std::ranges::stable_partition(below, [&](const PushedCondition& condition) {
+            return condition.level >= innermost || !may_raise(*condition.expr);
+        });
+    std::ranges::move(waiting, std::back_inserter(above));
+    below.erase(waiting.begin(), waiting.end());
+}
 
-void push_into_join(LogicalPtr& op, Conditions conditions, int level) {
+void push(LogicalPtr& op, Conditions conditions, Depth depth);
+
+void push_into_join(LogicalPtr& op, Conditions conditions, Depth depth) {
     auto& join = static_cast<LogicalJoin&>(*op);
     std::set<ColumnId> left = columns_of(join.child(0)), right = columns_of(join.child(1));
     Conditions to_left, to_right, stay, above;
@@ -58,6 +93,10 @@ void push_into_join(LogicalPtr& op, Conditions conditions, int level) {
     for (PushedCondition& condition : conditions) {
         bool l = reads_any(*condition.expr, left), r = reads_any(*condition.expr, right);
         const bool movable = !is_volatile(*condition.expr);
+        // Either side may run first, and a condition without columns can spare both.
+        if (join.join == JoinKind::kInner && !condition.expr->is_constant() &&
+            reads_no_columns(*condition.expr) && is_worth_copying(*condition.expr, 2))
+            to_right.push_back({condition.expr->clone(), condition.level});
         if (movable && !r && keeps_left)
             to_left.push_back(std::move(condition));
         else if (movable && !l && r && keeps_right)
@@ -78,11 +117,11 @@ void push_into_join(LogicalPtr& op, Conditions conditions, int level) {
         (left_side    ? to_left
          : right_side ? to_right
                       : stay)
-            .push_back({std::move(condition), level});
+            .push_back({std::move(condition), depth.level});
     }
     join.conditions = in_order(std::move(stay));
-    push(join.children[0], std::move(to_left), level);
-    push(join.children[1], std::move(to_right), level);
+    push(join.children[0], std::move(to_left), depth);
+    push(join.children[1], std::move(to_right), depth);
     place_filter(op, std::move(above));
 }
 
@@ -113,95 +152,92 @@ bool reads_one_relation(const LogicalOp& op) {
     }
 }
 
-/// Past the items of a projection or the keys of a grouping: `level` is that of the query below.
+/// Past the items of a projection or the keys of a grouping: `depth` is that of the query below.
 void push_past(LogicalPtr& op, const std::vector<ProjectItem>& items,
-               const std::set<ColumnId>& computed, Conditions conditions, int level) {
-    if (conditions.empty()) return push(op->children.front(), {}, level);
+               const std::set<ColumnId>& computed, Conditions conditions, Depth depth) {
+    if (conditions.empty()) return push(op->children.front(), {}, depth);
     Conditions below, above;
     std::set<ColumnId> fixed = computed;
     for (const ProjectItem& item : items) {
-        if (!is_free(*item.expr)) fixed.insert(item.column.id);
+        if (is_volatile(*item.expr) || contains_kind(*item.expr, ExprKind::kSubquery))
+            fixed.insert(item.column.id);
     }
     const bool in_one_place = reads_one_relation(op->child());
-    int innermost_above = 0;
     for (PushedCondition& condition : conditions) {
-        if (!is_free(*condition.expr) || reads_any(*condition.expr, fixed)) {
-            innermost_above = std::max(innermost_above, condition.level);
-            above.push_back(std::move(condition));
-        } else {
-            below.push_back(std::move(condition));
-        }
+        const Expr& expr = *condition.expr;
+        const bool moves =
+            is_movable(expr) && !reads_any(expr, fixed) && (in_one_place || !depth.is_unsafe(expr));
+        (moves ? below : above).push_back(std::move(condition));
     }
-    // What may fail overtakes no condition from further inside.
-    auto waits = [&](const PushedCondition& condition) {
-        const bool is_first = in_one_place && condition.level >= innermost_above;
-        return !is_first && may_fail(*condition.expr);
-    };
-    auto waiting = std::stable_partition(below.begin(), below.end(), std::not_fn(waits));
-    std::move(waiting, below.end(), std::back_inserter(above));
-    below.erase(waiting, below.end());
+    keep_behind(below, above);
     for (PushedCondition& condition : below) substitute(condition.expr, items);
-    push(op->children.front(), std::move(below), level);
+    push(op->children.front(), std::move(below), depth);
     place_filter(op, std::move(above));
 }
 
-void push_past_aggregate(LogicalPtr& op, Conditions conditions, int level) {
+void push_past_aggregate(LogicalPtr& op, Conditions conditions, Depth depth) {
     const auto& aggregate = static_cast<const LogicalAggregate&>(*op);
     if (aggregate.groups.empty()) {
-        push(op->children.front(), {}, level);
+        push(op->children.front(), {}, depth);
         return place_filter(op, std::move(conditions));
     }
     std::set<ColumnId> computed;
     for (const AggregateItem& item : aggregate.aggregates) computed.insert(item.column.id);
-    push_past(op, aggregate.groups, computed, std::move(conditions), level);
+    push_past(op, aggregate.groups, computed, std::move(conditions), depth);
 }
 
 /// Past what treats alike rows alike, or locks them: a locked row has to meet the conditions once
 /// more, should it have changed.
-void push_free(LogicalPtr& op, Conditions conditions, int level) {
+void push_free(LogicalPtr& op, Conditions conditions, Depth depth) {
     Conditions below, above;
     for (PushedCondition& condition : conditions)
-        (is_free(*condition.expr) ? below : above).push_back(std::move(condition));
+        (is_movable(*condition.expr) ? below : above).push_back(std::move(condition));
+    keep_behind(below, above);
     if (op->kind == LogicalKind::kLockRows) {
         auto& recheck = static_cast<LogicalLockRows&>(*op).recheck;
         for (const PushedCondition& condition : below) recheck.push_back(condition.expr->clone());
     }
-    push(op->children.front(), std::move(below), level);
+    push(op->children.front(), std::move(below), depth);
     place_filter(op, std::move(above));
 }
 
 /// Past an operator that treats each group of `keys` separately: the conditions on those keys keep
 /// or drop whole groups.
 void push_into_groups(LogicalPtr& op, const std::vector<ExprPtr>& keys, Conditions conditions,
-                      int level) {
+                      Depth depth) {
     std::set<ColumnId> others = columns_of(*op);
     for (const ExprPtr& key : keys)
         if (key->kind == ExprKind::kColumn && has_one_form(key->type)) others.erase(key->column());
     Conditions below, above;
     for (PushedCondition& condition : conditions) {
         const Expr& expr = *condition.expr;
-        const bool moves = is_free(expr) && !may_fail(expr) && !reads_any(expr, others);
+        const bool moves = is_movable(expr) && !depth.is_unsafe(expr) && !reads_any(expr, others);
         (moves ? below : above).push_back(std::move(condition));
     }
-    push(op->children.front(), std::move(below), level);
+    keep_behind(below, above);
+    push(op->children.front(), std::move(below), depth);
     place_filter(op, std::move(above));
 }
 
 /// Each arm of a set operation gets the conditions over its own columns.
-void push_into_arms(LogicalPtr& op, Conditions conditions, int level) {
+void push_into_arms(LogicalPtr& op, Conditions conditions, Depth depth) {
     const auto& append = static_cast<const LogicalSetOperation&>(*op);
-    const bool all_are_free = std::ranges::all_of(
-        conditions, [](const PushedCondition& condition) { return is_free(*condition.expr); });
+    const auto is_copied = [&](const PushedCondition& condition) {
+        return is_worth_copying(*condition.expr, op->children.size());
+    };
+    const bool all_are_copied = std::ranges::all_of(conditions, is_copied);
     std::set<ColumnId> ambiguous;
     for (const OutputColumn& column : append.columns)
         if (!append.is_append() && !has_one_form(column.type)) ambiguous.insert(column.id);
     Conditions below, above;
     for (PushedCondition& condition : conditions) {
         const Expr& expr = *condition.expr;
-        const bool moves = (append.is_append() && all_are_free) ||
-                           (is_free(expr) && !may_fail(expr) && !reads_any(expr, ambiguous));
+        const bool moves =
+            (append.is_append() && all_are_copied) ||
+            (is_copied(condition) && !depth.is_unsafe(expr) && !reads_any(expr, ambiguous));
         (moves ? below : above).push_back(std::move(condition));
     }
+    keep_behind(below, above);
     for (std::size_t arm = 0; arm < op->children.size(); ++arm) {
         std::vector<ProjectItem> items;
         items.reserve(append.columns.size());
@@ -212,57 +248,57 @@ void push_into_arms(LogicalPtr& op, Conditions conditions, int level) {
             own.push_back({condition.expr->clone(), condition.level});
             substitute(own.back().expr, items);
         }
-        push(op->children[arm], std::move(own), level);
+        push(op->children[arm], std::move(own), depth);
     }
     place_filter(op, std::move(above));
 }
 
-void push(LogicalPtr& op, Conditions conditions, int level) {
+void push(LogicalPtr& op, Conditions conditions, Depth depth) {
     switch (op->kind) {
         case LogicalKind::kFilter: {
             // What a barrier hides is hidden from the query around it.
             auto& filter = static_cast<LogicalFilter&>(*op);
-            level += filter.is_barrier;
+            depth.level += filter.is_barrier;
             for (ExprPtr& condition : filter.conditions)
-                conditions.push_back({std::move(condition), level});
+                conditions.push_back({std::move(condition), depth.level});
             LogicalPtr child = std::move(op->children.front());
             op = std::move(child);
-            return push(op, std::move(conditions), level);
+            return push(op, std::move(conditions), depth);
         }
         case LogicalKind::kJoin:
-            return push_into_join(op, std::move(conditions), level);
+            return push_into_join(op, std::move(conditions), depth);
         case LogicalKind::kProject:
             return push_past(op, static_cast<const LogicalProject&>(*op).items, {},
-                             std::move(conditions), level + 1);
+                             std::move(conditions), depth.inner());
         case LogicalKind::kAggregate:
-            return push_past_aggregate(op, std::move(conditions), level + 1);
+            return push_past_aggregate(op, std::move(conditions), depth.inner());
         case LogicalKind::kLockRows:
-            return push_free(op, std::move(conditions), level);
+            return push_free(op, std::move(conditions), depth);
         case LogicalKind::kSort:
-            return push(op->children.front(), std::move(conditions), level);
+            return push(op->children.front(), std::move(conditions), depth);
         case LogicalKind::kWindow:
             return push_into_groups(op, static_cast<LogicalWindow&>(*op).window.partition,
-                                    std::move(conditions), level);
+                                    std::move(conditions), depth);
         case LogicalKind::kDistinct:
             if (const auto& distinct = static_cast<LogicalDistinct&>(*op); distinct.first_of_sorted)
-                return push_into_groups(op, distinct.keys, std::move(conditions), level);
-            return push_free(op, std::move(conditions), level);
+                return push_into_groups(op, distinct.keys, std::move(conditions), depth);
+            return push_free(op, std::move(conditions), depth);
         case LogicalKind::kSetOperation:
-            return push_into_arms(op, std::move(conditions), level);
+            return push_into_arms(op, std::move(conditions), depth);
         case LogicalKind::kCte:
-            push(op->children[0], {}, level);
-            return push(op->children[1], std::move(conditions), level);
+            push(op->children[0], {}, depth);
+            return push(op->children[1], std::move(conditions), depth);
         default:
             break;
     }
-    for (LogicalPtr& child : op->children) push(child, {}, level);
+    for (LogicalPtr& child : op->children) push(child, {}, depth);
     place_filter(op, std::move(conditions));
 }
 
 }  // namespace
 
-void push_filters(LogicalPtr& root, RuleContext&) {
-    push(root, {}, 0);
+void push_filters(LogicalPtr& root, RuleContext& context) {
+    push(root, {}, {0, context.has_barrier_view});
 }
 
 }  // namespace aerolith

@@ -12,6 +12,9 @@ namespace aerolith {
 struct RuleContext {
     EvalContext& eval;
     std::uint32_t disabled = 0;  // by position in all_rules
+    /// Whether the statement reads a security barrier view, and whether it reads that or a table with
+    /// row security. The rules must then keep errors from revealing anything about hidden rows.
+    bool has_barrier_view = false, hides_rows = false;
     /// It knows the WITH queries around the plan at hand.
     Estimator outer{eval};
     /// Of the columns and WITH queries that rules make: beyond all that a binder does.
@@ -58,6 +61,7 @@ void push_filters(LogicalPtr& root, RuleContext& context);
 void prune_partitions(LogicalPtr& root, RuleContext& context);
 void unnest_aggregates(LogicalPtr& root, RuleContext& context);
 void group_distinct(LogicalPtr& root, RuleContext& context);
+void move_outer_joins(LogicalPtr& root, RuleContext& context);
 void order_joins(LogicalPtr& root, RuleContext& context);
 void prune_columns(LogicalPtr& root, RuleContext& context);
 

@@ -71,7 +71,7 @@ void collect_read(const LogicalOp& op, std::set<ColumnId>& read) {
 /// The conditions of filters and joins that lie on each other, in the order they are asked.
 struct JoinConditions {
     std::vector<ExprPtr*> with_subqueries;  ///< and free to be asked above them all
-    bool others_may_fail = false;
+    bool others_may_fail = false, others_may_raise = false;
     std::vector<LogicalPtr*> inputs;
 
     void collect(LogicalPtr& op) {
@@ -86,9 +86,9 @@ struct JoinConditions {
         for_each_expr(*op, [&](ExprPtr& condition) {
             if (is_inner && has_joinable_subquery(*condition) &&
                 volatility_of(*condition) != Volatility::kVolatile)
-                with_subqueries.push_back(&condition);
-            else
-                others_may_fail = others_may_fail || may_fail(*condition);
+                return with_subqueries.push_back(&condition);
+            others_may_fail |= may_fail(*condition);
+            others_may_raise |= may_raise(*condition);
         });
     }
 };
@@ -142,7 +142,7 @@ class AggregateUnnester {
     void unnest_conditions(LogicalPtr& op, const JoinConditions& tree, bool wants_all) {
         for (LogicalPtr* input : tree.inputs) unnest(*input, wants_all);
         if (!wants_all || tree.with_subqueries.empty() || tree.others_may_fail ||
-            !is_join_tree(*op))
+            (tree.others_may_raise && context_.hides_rows) || !is_join_tree(*op))
             return;
         const double rows = rows_of(*op) * 2;  // a condition with a subquery is taken to halve them
         std::vector<Join> joins;
@@ -170,7 +170,7 @@ class AggregateUnnester {
                          std::vector<Join>& joins) {
         if (rows < kLeastOuterRows) return;
         rewrite(expr, [&](ExprPtr& node) {
-            if (node->kind != ExprKind::kSubquery) return;
+            if (node->kind != ExprKind::kSubquery || reads_no_columns(*node)) return;
             ExprPtr value = as_groups(node->get<SubqueryCall>(), input, rows, joins);
             if (!value)
                 value = as_keyed(*node, is_always_asked && always_asks(*expr, *node), input, rows,

@@ -18,6 +18,8 @@ std::unique_ptr<LogicalJoin> join_for(const Expr& condition, RuleContext& contex
     bool exists = call.kind == SubqueryKind::kExists;
     bool any = call.kind == SubqueryKind::kAny && !negated;
     if (!exists && !any) return nullptr;
+    // An uncorrelated EXISTS runs once, before the scans that it guards.
+    if (exists && free_columns(*call.plan).empty()) return nullptr;
     if (any && contains_kind(*call.comparison, ExprKind::kSubquery)) return nullptr;
     auto join = std::make_unique<LogicalJoin>();
     join->join = negated ? JoinKind::kAnti : JoinKind::kSemi;

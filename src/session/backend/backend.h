@@ -12,6 +12,7 @@
 #include "session/backend/session_settings.h"
 #include "session/backend/session_statistics.h"
 #include "session/backend/session_transaction.h"
+#include "session/run/query_cache.h"
 #include "session/run/statement_frame.h"
 #include "session/session_eval.h"
 #include "session/system_view_context.h"
@@ -41,6 +42,7 @@ class Backend final : public StatementContext {
     SessionLog& log() { return log_; }
     ConstraintQueries& constraints() { return constraints_; }
     PreparedStatements& prepared_statements() { return statements_; }
+    QueryCache& query_cache() { return query_cache_; }
     Portals& portals() { return portals_; }
     RoutineCalls& routines() { return *routines_; }
     StatementFrame& frame() { return frame_; }
@@ -131,6 +133,7 @@ class Backend final : public StatementContext {
     SessionTransaction transaction_{*this};
     std::unique_ptr<RoutineCalls> routines_;
     PreparedStatements statements_;
+    QueryCache query_cache_{*this};
     Portals portals_;
     ConstraintQueries constraints_{*this};
 };

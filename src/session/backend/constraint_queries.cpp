@@ -174,6 +174,8 @@ Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timesta
                                                 std::vector<Value> parameters,
                                                 std::vector<Value>* first_row) {
     PreparedPtr prepared = TRY(cached_statement(sql, parameters, std::move(generated)));
+    if (PreparedPtr narrow = plan_for_values(*prepared, parameters, backend_))
+        prepared = std::move(narrow);
     StatementRun run = TRY(StatementRun::begin(*prepared, backend_));
     Snapshot snapshot = backend_.transaction().advance_command();
     snapshot.timestamp = timestamp.value_or(backend_.storage().transactions().visible());

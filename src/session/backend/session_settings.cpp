@@ -4,6 +4,19 @@
 
 namespace aerolith {
 
+namespace {
+
+/// Applications change the exceptions for each request. Custom settings are read only at run time.
+bool may_affect_plans(const SettingSpec& spec) {
+    constexpr std::string_view kExceptions[] = {"application_name", "role", "search_path",
+                                                "synchronous_commit"};
+    return find_setting(spec.name) && !spec.name.ends_with("_timeout") &&
+           !spec.name.starts_with("transaction_") &&
+           std::ranges::count(kExceptions, spec.name) == 0;
+}
+
+}  // namespace
+
 IsolationLevel isolation_level_named(std::string_view name) {
     if (name == "serializable") return IsolationLevel::kSerializable;
     if (name == "repeatable read") return IsolationLevel::kRepeatableRead;
@@ -80,6 +93,7 @@ void SessionSettings::refresh_hot(const SettingSpec& spec, const std::string& va
         hot_.reads_without_leader = value == "local";
     }
     if (spec.name == "session_replication_role") hot_.keeps_foreign_keys = value != "replica";
+    if (spec.name == "aerolith.query_cache") hot_.caches_queries = value == "on";
     if (spec.name == "row_security") hot_.row_security = value == "on";
     if (spec.name == "standard_conforming_strings") hot_.strings_have_escapes = value == "off";
     if (spec.name == "client_encoding") hot_.client_encoding = find_encoding(value);
@@ -104,6 +118,7 @@ Status SessionSettings::changed(const SettingSpec& spec, std::string& value) {
     if (spec.name == "deadlock_timeout")
         process_.slot->set_deadlock_timeout(std::chrono::milliseconds(std::stoll(value)));
     refresh_hot(spec, value);
+    if (may_affect_plans(spec) && value != Settings::value(spec.name)) ++planning_version_;
     static constexpr std::string_view kReported[] = {"application_name",
                                                      "client_encoding",
                                                      "DateStyle",

@@ -25,6 +25,7 @@ struct HotSettings {
     bool reads_without_leader = false;  // then too
     bool keeps_foreign_keys = true;
     bool row_security = true;
+    bool caches_queries = true;
     bool strings_have_escapes = false;
     bool counts_tables = true, counts_statements = true;
     bool logs_statements = false, logs_durations = false;  // some; all
@@ -47,6 +48,9 @@ class SessionSettings final : public Settings {
     void follow_files();
 
     const HotSettings& hot() const { return hot_; }
+    /// Returns a number that changes with every setting that binding or planning may have read,
+    /// except for the role and the search path.
+    std::uint64_t planning_version() const { return planning_version_; }
     FormatSettings& format() { return format_; }
     const FormatSettings& format() const { return format_; }
     /// ParameterStatus messages of the start-up.
@@ -72,7 +76,7 @@ class SessionSettings final : public Settings {
     void refresh_hot(const SettingSpec& spec, const std::string& value);
 
     BackendProcess& process_;
-    std::uint64_t files_generation_ = 0;
+    std::uint64_t files_generation_ = 0, planning_version_ = 0;
     HotSettings hot_;
     FormatSettings format_;
     TransactionOptions shown_options_;

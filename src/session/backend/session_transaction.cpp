@@ -37,6 +37,20 @@ Status SessionTransaction::ensure() {
     return backend_.catalog_state().load();
 }
 
+Result<Snapshot> SessionTransaction::begin_statement(std::optional<Timestamp> newest,
+                                                     bool is_nested) {
+    // A function that polls for the commit of another session sees it at most this much later.
+    constexpr std::int64_t kMaxAgeNanos = 20'000'000;
+    if (!transaction_->locks_are_remote()) return transaction_->begin_statement(newest);
+    const std::int64_t now = system_clock().monotonic_nanos();
+    if (is_nested && !newest && leader_asked_at_ && leader_asked_at_->first == count_ &&
+        now - leader_asked_at_->second < kMaxAgeNanos)
+        return transaction_->begin_statement(backend_.storage().transactions().visible());
+    const Snapshot snapshot = TRY(transaction_->begin_statement(newest));
+    leader_asked_at_ = {count_, now};
+    return snapshot;
+}
+
 Status SessionTransaction::begin_block() {
     TRY(ensure());
     state_ = TransactionState::kBlock;

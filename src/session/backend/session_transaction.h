@@ -58,6 +58,12 @@ class SessionTransaction {
     /// What `work` does to the catalog is undone, unless it succeeds and the caller `keeps` it.
     Status attempt(const std::function<Status()>& work, bool keeps);
 
+    /// Begins a statement as Transaction::begin_statement() does. A statement of a function is part of
+    /// a request that the client has not had an answer to. So in a cluster it need not ask the leader
+    /// if another statement of the request has just done so: it sees all that this node has applied.
+    Result<Snapshot> begin_statement(std::optional<Timestamp> newest, bool is_nested);
+    void begin_request() { leader_asked_at_.reset(); }
+
     /// Gives its position, from 0. Those of functions have no name.
     std::size_t add_savepoint(std::string_view name);
     /// The last one of that name; 3B001: there is none.
@@ -108,6 +114,8 @@ class SessionTransaction {
 
     Backend& backend_;
     TransactionState state_ = TransactionState::kIdle;
+    std::optional<std::pair<std::uint64_t, std::int64_t>>
+        leader_asked_at_;  // count() and monotonic time
     std::unique_ptr<Transaction> transaction_;
     std::uint64_t count_ = 0;
     SavepointId base_savepoint_ = 0;

@@ -57,14 +57,30 @@ std::vector<CommentRow> comments_in(const Catalog& catalog, Oid database, bool s
 
 namespace {
 
+/// Returns the comments sorted by object. Tools ask for those of all objects one by one, so the list
+/// is kept until the thread sees another catalog. Not inlined, because a fiber can change threads.
+[[gnu::noinline]] const std::vector<CommentRow>& sorted_comments(const Catalog& catalog,
+                                                                 Oid database, bool shared) {
+    thread_local std::pair<std::uint64_t, Oid> sources[2];
+    thread_local std::vector<CommentRow> lists[2];
+    if (const std::pair source(catalog.number(), database);
+        std::exchange(sources[shared], source) != source) {
+        lists[shared] = comments_in(catalog, database, shared);
+        std::ranges::stable_sort(lists[shared], {}, &CommentRow::object);
+    }
+    return lists[shared];
+}
+
 Value find_comment(Backend& session, const std::vector<Value>& arguments, bool shared,
                    std::int32_t column, std::string_view catalog_name) {
     const VirtualTable* table = VirtualTables::find("pg_catalog", catalog_name);
     const Oid wanted = table ? table->oid : kInvalidOid;
     auto object = static_cast<Oid>(arguments[0].as<std::int32_t>());
-    for (const CommentRow& row : comments_in(session.catalog(), session.database(), shared)) {
+    for (const CommentRow& row :
+         std::ranges::equal_range(sorted_comments(session.catalog(), session.database(), shared),
+                                  object, {}, &CommentRow::object)) {
         bool in_class = catalog_name.empty() || row.class_oid == wanted;
-        if (in_class && row.object == object && row.column == column) return Value::text(row.text);
+        if (in_class && row.column == column) return Value::text(row.text);
     }
     return Value::null({type_oid::kText});
 }

@@ -28,8 +28,20 @@ ReadyExpression::ReadyExpression(std::shared_ptr<const Expr> expr) : expr_(std::
     is_volatile_ = volatility_of(*expr_) == Volatility::kVolatile;
 }
 
+ScalarTree* ReadyExpression::scalar_tree() {
+    // The buffers of a tree pay only for an expression that runs repeatedly.
+    constexpr std::size_t kRunsBeforeTree = 3;
+    if (!tree_ && ++runs_ == kRunsBeforeTree) tree_ = ScalarTree::compile(*expr_);
+    return tree_.get();
+}
+
 Result<Value> ReadyExpression::evaluate(FunctionSql& sql, const std::vector<Value>& variables,
                                         bool reads_as_caller) {
+    if (ScalarTree* tree = scalar_tree()) {
+        Value value;
+        TRY(tree->evaluate(variables, sql.eval(), value));
+        return value;
+    }
     if (calls_routines_ || is_volatile_) TRY(sql.may_act());
     const FunctionSql::OwnSnapshot snapshot(sql, calls_routines_ && !reads_as_caller);
     Instance instance;
@@ -55,7 +67,8 @@ FunctionSql::OwnSnapshot::OwnSnapshot(FunctionSql& sql, bool is_needed) {
     if (!is_needed) return;
     session_ = &sql.session_;
     before_ = session_->frame().snapshot;
-    if (const Result<Snapshot> now = session_->transaction().begin_statement(); now.ok())
+    if (const Result<Snapshot> now = session_->transaction_state().begin_statement({}, true);
+        now.ok())
         session_->frame().snapshot = *now;
 }
 FunctionSql::OwnSnapshot::~OwnSnapshot() {

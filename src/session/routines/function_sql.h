@@ -10,6 +10,7 @@
 #include "planner/bind/variables.h"
 #include "session/client.h"
 #include "session/portal.h"
+#include "session/routines/scalar_tree.h"
 #include "types/own/own_types.h"
 
 namespace aerolith {
@@ -26,6 +27,8 @@ class ReadyExpression {
     /// has been done by now.
     Result<Value> evaluate(class FunctionSql& sql, const std::vector<Value>& variables,
                            bool reads_as_caller = true);
+    /// Returns the fast form of the expression, or null if it has none so far.
+    ScalarTree* scalar_tree();
 
   private:
     struct Instance {
@@ -37,6 +40,8 @@ class ReadyExpression {
     bool calls_routines_ = false;
     bool is_volatile_ = false;
     std::vector<Instance> idle_;
+    std::size_t runs_ = 0;
+    std::unique_ptr<ScalarTree> tree_;
 };
 
 /// What a function may do with SQL, within the statement that calls it. Belongs to the session.

@@ -48,15 +48,17 @@ Result<PreparedPtr> make_embedded(const RawStatement& raw, std::string_view sql,
     return prepared;
 }
 
-Result<std::uint64_t> run_embedded(Prepared& prepared, const std::vector<Value>& variables,
+Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>& variables,
                                    bool reads_as_caller, PushTarget& target,
                                    const std::map<std::uint32_t, WithRows*>* rows,
                                    Backend& backend) {
-    if (prepared.kind == ast::StatementKind::kCreateTableAs)
+    if (statement.kind == ast::StatementKind::kCreateTableAs)
         return Error(SqlState::kSyntaxError, "SELECT ... INTO is not allowed here");
-    ASSERT(prepared.is_query);
+    ASSERT(statement.is_query);
     // What a utility statement may name is not seen by what it calls.
     const ScopedValue names(backend.frame().embedding, Embedding{});
+    const PreparedPtr narrow = plan_for_values(statement, variables, backend);
+    Prepared& prepared = narrow ? *narrow : statement;
     StatementRun run = TRY(StatementRun::begin(prepared, backend));
     if (reads_as_caller && !prepared.plan->read_only) {
         const std::string tag = query_tag(prepared.kind, 0);

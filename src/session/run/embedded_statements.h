@@ -18,7 +18,7 @@ Result<PreparedPtr> make_embedded(const RawStatement& raw, std::string_view sql,
                                   StoredTree stored = nullptr);
 /// Gives the number of rows returned or changed. `reads_as_caller`: the function is not VOLATILE.
 /// `rows`: its transition tables.
-Result<std::uint64_t> run_embedded(Prepared& prepared, const std::vector<Value>& variables,
+Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>& variables,
                                    bool reads_as_caller, PushTarget& target,
                                    const std::map<std::uint32_t, WithRows*>* rows,
                                    Backend& backend);

@@ -6,8 +6,10 @@
 #include "parser/ast/create_table.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/explain.h"
+#include "planner/bind/literal_parameters.h"
 #include "planner/bind/stored/stored_trees.h"
-#include "planner/custom_plans.h"
+#include "planner/choose_partitions.h"
+#include "planner/logical/parameters.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
@@ -68,8 +70,11 @@ bool same_types(const std::vector<ResultField>& a, const std::vector<ResultField
 
 Result<PreparedPtr> try_prepare(const RawStatement& raw, std::string_view sql,
                                 std::vector<Oid> parameter_types, bool more_parameters,
-                                Backend& backend) {
+                                LiteralParameters* literals, Backend& backend) {
     auto prepared = std::make_shared<Prepared>();
+    if (literals)
+        prepared->parameter_origin =
+            more_parameters ? ParameterOrigin::kUnnamed : ParameterOrigin::kLiterals;
     prepared->raw = raw;
     prepared->text = sql;
     prepared->kind = raw.kind;
@@ -78,7 +83,7 @@ Result<PreparedPtr> try_prepare(const RawStatement& raw, std::string_view sql,
     prepared->more_parameters = more_parameters;
     if (prepared->is_query && !(raw.kind == ast::StatementKind::kSelect &&
                                 raw.statement->as<ast::SelectStatement>().into)) {
-        TRY(plan_prepared(*prepared, backend));
+        TRY(plan_prepared(*prepared, backend, literals));
     } else {
         prepared->is_query = false;
         if (const ast::Statement* inner = query_inside(*raw.statement, more_parameters)) {
@@ -94,20 +99,101 @@ Result<PreparedPtr> try_prepare(const RawStatement& raw, std::string_view sql,
     return prepared;
 }
 
+/// A missing object may have been created at another node a moment ago.
+Result<PreparedPtr> prepare_twice(const RawStatement& raw, std::string_view sql,
+                                  const std::vector<Oid>& types, bool more_parameters,
+                                  LiteralParameters* literals, Backend& backend) {
+    Result<PreparedPtr> prepared = try_prepare(raw, sql, types, more_parameters, literals, backend);
+    if (prepared.ok() || !backend.catalog_state().was_behind()) return prepared;
+    return try_prepare(raw, sql, types, more_parameters, literals, backend);
+}
+
+/// Replaces the syntax tree of a cached query by that of its present text, without parameters.
+Status parse_again(Prepared& prepared, Parser& parser) {
+    const std::vector<RawStatement> parsed = TRY(parser.parse(prepared.text));
+    prepared.raw =
+        *std::ranges::lower_bound(parsed, *prepared.parse_again_at, {}, &RawStatement::begin);
+    prepared.parse_again_at.reset();
+    prepared.parameters.clear();
+    return {};
+}
+
+/// Binds the statement, and binds it again if that can leave out partitions.
+Result<BoundStatement> bind_pruned(const Prepared& prepared, BindEnvironment& environment,
+                                   Backend& backend) {
+    const auto bind = [&] {
+        return prepared.stored ? bind_stored_statement(*prepared.stored, environment)
+                               : bind_statement(*prepared.raw->statement, environment,
+                                                prepared.parameters, prepared.more_parameters);
+    };
+    BoundStatement first = TRY(bind());
+    PartitionChoice& choice = *environment.partitions;
+    if (!choice.has_deferred()) return first;
+    choice.is_first_pass = false;
+    if (prepared.generated.only_inspects ||
+        check_privileges(first.accesses, first.objects, backend).ok())
+        choose_partitions(std::move(first.plan), prepared.known_values, environment.catalog,
+                          environment.eval, choice);
+    return bind();
+}
+
+/// Constant folding calls such a function, which often depends on a table or a setting after all.
+bool has_immutable_routine(const BoundStatement& bound) {
+    return std::ranges::any_of(bound.routines, [](const RoutinePtr& routine) {
+        return routine->descriptor.volatility == static_cast<char>(Volatility::kImmutable);
+    });
+}
+
 }  // namespace
 
-/// What is not there may have come into being at another node a moment ago.
 Result<PreparedPtr> make_prepared(const RawStatement& raw, std::string_view sql,
                                   std::vector<Oid> parameter_types, bool more_parameters,
                                   Backend& backend) {
-    Result<PreparedPtr> prepared = try_prepare(raw, sql, parameter_types, more_parameters, backend);
-    if (prepared.ok() || !backend.catalog_state().was_behind()) return prepared;
-    return try_prepare(raw, sql, std::move(parameter_types), more_parameters, backend);
+    return prepare_twice(raw, sql, parameter_types, more_parameters, nullptr, backend);
 }
 
-Status plan_prepared(Prepared& prepared, Backend& backend) {
+Result<PreparedPtr> make_reusable(const RawStatement& raw, std::string_view sql,
+                                  std::optional<std::vector<Oid>> client_types,
+                                  LiteralParameters& literals, Backend& backend) {
+    return prepare_twice(raw, sql, client_types.value_or(literals.types()),
+                         client_types.has_value(), &literals, backend);
+}
+
+PreparedPtr plan_for_values(Prepared& prepared, const std::vector<Value>& values,
+                            Backend& backend) {
+    if (!prepared.prunes_by_values || values.empty() ||
+        backend.settings().value("plan_cache_mode") == "force_generic_plan")
+        return nullptr;
+    auto narrow = std::make_shared<Prepared>(Prepared{.text = prepared.text,
+                                                      .raw = prepared.raw,
+                                                      .stored = prepared.stored,
+                                                      .is_query = true,
+                                                      .fixed_result = true,
+                                                      .parameters = prepared.parameters,
+                                                      .more_parameters = prepared.more_parameters,
+                                                      .fields = prepared.fields,
+                                                      .kind = prepared.kind,
+                                                      .known_values = values,
+                                                      .generated = prepared.generated,
+                                                      .past_reads = prepared.past_reads,
+                                                      .variables = prepared.variables,
+                                                      .wanted = prepared.wanted});
+    // The statement itself reports any error when it runs.
+    if (!backend.catalog_state().load().ok() || !plan_prepared(*narrow, backend).ok() ||
+        narrow->plan->constant_error)
+        return nullptr;
+    constexpr std::int64_t kTrialRuns = 5;
+    prepared.has_pruned_by_values |= narrow->tables.size() < prepared.tables.size();
+    prepared.prunes_by_values =
+        ++prepared.custom_runs < kTrialRuns || prepared.has_pruned_by_values;
+    return narrow;
+}
+
+Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* literals) {
     const SessionEval::Away away = backend.away();
+    prepared.is_reusable = false;
     BindEnvironment environment = backend.bind_environment();
+    if (prepared.parse_again_at) TRY(parse_again(prepared, environment.parser));
     environment.variables = prepared.variables;
     if (!prepared.generated.tables.empty()) {
         environment.constrained_tables = prepared.generated.tables;
@@ -116,10 +202,17 @@ Status plan_prepared(Prepared& prepared, Backend& backend) {
     }
     environment.is_for_cursor = prepared.is_for_cursor;
     environment.past_reads = prepared.past_reads;
-    BoundStatement bound =
-        TRY(prepared.stored ? bind_stored_statement(*prepared.stored, environment)
-                            : bind_statement(*prepared.raw->statement, environment,
-                                             prepared.parameters, prepared.more_parameters));
+    environment.literals = literals;
+    PartitionChoice partitions;
+    environment.partitions = &partitions;
+    BoundStatement bound = TRY(bind_pruned(prepared, environment, backend));
+    // A partition key that is a parameter would keep every partition in the plan.
+    const bool is_reusable =
+        literals && !has_immutable_routine(bound) &&
+        (literals->empty() || !partitions.has_deferred()) &&
+        !deeper_than(*bound.plan, kMaxPlanDepth) &&
+        literals->is_reusable(*bound.plan,
+                              literals->empty() ? literals->types() : bound.parameters);
     if (prepared.wanted.oid != kInvalidOid)
         TRY(convert_result(bound, prepared.wanted, environment));
     if (prepared.fixed_result && (prepared.plan || !prepared.fields.empty()) &&
@@ -141,12 +234,20 @@ Status plan_prepared(Prepared& prepared, Backend& backend) {
     Status allowed = check_privileges(prepared.accesses, prepared.objects, backend);
     const bool has_parameters =
         !prepared.parameters.empty() || prepared.variables || prepared.stored;
-    prepared.custom_plans = allowed.ok() && has_parameters ? CustomPlans::make(bound) : nullptr;
+    const bool is_generic = has_parameters && prepared.known_values.empty();
+    constexpr std::size_t kFewTables = 16;
+    prepared.prunes_by_values =
+        is_generic && partitions.has_deferred() && bound.tables.size() > kFewTables;
+    prepared.custom_plans =
+        allowed.ok() && is_generic ? CustomPlans::make(bound, prepared.parameter_origin) : nullptr;
+    if (!prepared.known_values.empty()) substitute_parameters(*bound.plan, prepared.known_values);
     // Planning evaluates immutable functions, so a statement that is denied is not planned.
     prepared.plan = allowed.ok() ? plan_statement(bound, backend.eval())
                                  : plan_query(std::make_unique<LogicalEmpty>(), {}, backend.eval());
     prepared.denial.reset();
     if (!allowed.ok()) prepared.denial = allowed.take_error();
+    prepared.is_reusable = is_reusable && !prepared.denial && !prepared.plan->constant_error &&
+                           (!prepared.plan->suits_one_setting || prepared.custom_plans);
     prepared.catalog_number = backend.catalog().number();
     prepared.catalog_version =
         backend.catalog_state().has_own_changes() ? 0 : backend.catalog().version();

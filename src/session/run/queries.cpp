@@ -5,6 +5,7 @@
 #include "planner/physical/explain_format.h"
 #include "session/backend/backend.h"
 #include "session/run/measured_plan.h"
+#include "session/run/prepare.h"
 #include "session/run/statement_run.h"
 #include "txn/recent_commits.h"
 
@@ -88,10 +89,12 @@ bool changes_rows(const Prepared& prepared) {
 }
 
 Status run_query(Portal& portal, bool describes, Client& client, Backend& backend) {
-    Prepared& prepared = *portal.statement;
+    const PreparedPtr narrow = plan_for_values(*portal.statement, portal.parameters, backend);
+    Prepared& prepared = narrow ? *narrow : *portal.statement;
     StatementRun run = TRY(StatementRun::begin(prepared, backend));
     if (describes && prepared.returns_rows) TRY(client.describe_rows(prepared.fields, {}));
     ExecContext* context = TRY(run.open(portal.parameters));
+    if (run.plan()->constant_error) return run.plan()->constant_error->clone();
     run.allow_workers();
     ClientTarget target(client, portal.formats, backend.eval());
     Status ran;

@@ -121,11 +121,11 @@ Result<Snapshot> StatementRun::take_snapshot() {
     Transaction& transaction = backend_->transaction();
     backend_->transaction_state().has_queried = true;
     const bool is_from_follower = reads_from_follower();
-    if (is_from_follower && backend_->settings().hot().reads_without_leader)
-        newest_ = backend_->storage().transactions().visible();
-    return is_from_follower && !backend_->settings().hot().reads_without_leader
-               ? transaction.begin_recent_statement()
-               : transaction.begin_statement(newest_);
+    if (!is_from_follower)
+        return backend_->transaction_state().begin_statement(newest_, is_nested_);
+    return backend_->settings().hot().reads_without_leader
+               ? transaction.begin_statement(backend_->storage().transactions().visible())
+               : transaction.begin_recent_statement();
 }
 
 Result<Timestamp> StatementRun::choose_moment(const std::vector<Value>& parameters) {
@@ -161,6 +161,7 @@ Result<ExecContext*> StatementRun::open(std::vector<Value> parameters) {
 }
 
 Result<ExecContext*> StatementRun::open_with_variables(const std::vector<Value>& variables) {
+    is_nested_ = true;
     return &open_at(TRY(prepare_snapshot({})), variables);
 }
 

@@ -67,6 +67,7 @@ class StatementRun {
     std::optional<Snapshot> follower_snapshot_;
     /// What had been committed when it had its locks.
     std::optional<Timestamp> newest_;
+    bool is_nested_ = false;                  // a statement of a function
     std::shared_ptr<PlanInstance> instance_;  // once it is open
 };
 

@@ -36,6 +36,7 @@ Result<std::string> execute_discard(const ast::Statement& syntax, std::string_vi
         case ast::DiscardTarget::kPlans:
             for (auto& [name, prepared] : session.prepared_statements().all())
                 prepared->catalog_version = prepared->catalog_number = 0;
+            session.query_cache().clear();
             return std::string("DISCARD PLANS");
         case ast::DiscardTarget::kSequences:
             session.sequence_cache().clear();

@@ -13,6 +13,7 @@ namespace {
 /// Those of gin have their OIDs from catalog/operator_classes.
 constexpr ExtensionClass kExtensionClasses[] = {
     {"pg_trgm", "gin", "gin_trgm_ops", 15401, type_oid::kText, false},
+    {"pg_trgm", "gist", "gist_trgm_ops", 15402, type_oid::kText, false},
     {"btree_gin", "gin", "text_ops", 15403, type_oid::kText},
     {"citext", "btree", "citext_ops", 15404},
     {"citext", "hash", "citext_ops", 15405},
@@ -34,7 +35,7 @@ bool is_of_extension(Oid operator_class) {
 }
 
 Oid listed_class(const IndexColumn& column, std::string_view method, const Catalog& catalog) {
-    if (method == "gin") {
+    if (method == "gin" || column.operator_class == kGistTrigramOps.name) {
         const Result<const OperatorClass*> found = operator_class_of(column);
         return found.ok() ? (*found)->oid : kInvalidOid;
     }

@@ -12,11 +12,16 @@ namespace {
 constexpr std::uint32_t kNullSize = 0xFFFFFFFF;
 constexpr std::size_t kHeaderSize = 8;
 
-std::size_t element_count(const std::vector<ArrayDimension>& dimensions) {
-    std::size_t count = dimensions.empty() ? 0 : 1;
-    for (const ArrayDimension& dimension : dimensions)
-        count *= static_cast<std::size_t>(dimension.size);
-    return count;
+void append_stored_element(Physical physical, Datum value, std::string& out) {
+    dispatch_physical(physical, [&]<class T>() {
+        if constexpr (std::is_same_v<T, std::string_view>) {
+            append_little(out, static_cast<std::uint32_t>(value.as<T>().size()));
+            out.append(value.as<T>());
+        } else {
+            append_little(out, static_cast<std::uint32_t>(sizeof(T)));
+            append_little(out, value.as<T>());
+        }
+    });
 }
 
 /// Steps of one subscript in each dimension, in elements.
@@ -45,7 +50,9 @@ ArrayView::ArrayView(std::string_view bytes) : bytes_(bytes) {
     dimensions_ = static_cast<unsigned char>(bytes[4]);
     info_ = &type_info(element_);
     elements_ = bytes.substr(kHeaderSize + dimensions_ * 8);
-    count_ = element_count(dimensions());
+    count_ = dimensions_ > 0;
+    for (std::size_t at = 0; at < dimensions_; ++at)
+        count_ *= static_cast<std::size_t>(dimension(at).size);
 }
 
 ArrayDimension ArrayView::dimension(std::size_t at) const {
@@ -87,15 +94,7 @@ ArrayBuilder::ArrayBuilder(Oid element) : element_(element), physical_(physical_
 void ArrayBuilder::add(Datum value) {
     ++count_;
     const std::size_t before = elements_.size();
-    dispatch_physical(physical_, [&]<class T>() {
-        if constexpr (std::is_same_v<T, std::string_view>) {
-            append_little(elements_, static_cast<std::uint32_t>(value.as<T>().size()));
-            elements_.append(value.as<T>());
-        } else {
-            append_little(elements_, static_cast<std::uint32_t>(sizeof(T)));
-            append_little(elements_, value.as<T>());
-        }
-    });
+    append_stored_element(physical_, value, elements_);
     pass_bytes(before, elements_.size());
 }
 
@@ -135,18 +134,9 @@ void append_array_header(Oid element, bool has_nulls, const std::vector<ArrayDim
     }
 }
 
-Value array_element(std::string_view bytes, const std::vector<std::int32_t>& subscripts) {
-    ArrayView array(bytes);
-    Type type{array.element_type(), -1};
-    std::vector<ArrayDimension> dimensions = array.dimensions();
-    if (subscripts.size() != dimensions.size() || dimensions.empty()) return Value::null(type);
-    std::vector<std::size_t> steps = strides(dimensions);
-    std::size_t place = 0;
-    for (std::size_t at = 0; at < dimensions.size(); ++at) {
-        std::int64_t offset = std::int64_t{subscripts[at]} - dimensions[at].lower;
-        if (offset < 0 || offset >= dimensions[at].size) return Value::null(type);
-        place += static_cast<std::size_t>(offset) * steps[at];
-    }
+/// `place` counts the elements from 0.
+static Value element_at(const ArrayView& array, std::string_view bytes, std::size_t place) {
+    const Type type{array.element_type(), -1};
     if (const std::optional<std::size_t> offset = fixed_offset(array, bytes, place))
         return dispatch_physical(array.element_info().physical, [&]<class T>() {
             if constexpr (std::is_same_v<T, std::string_view>)
@@ -159,6 +149,30 @@ Value array_element(std::string_view bytes, const std::vector<std::int32_t>& sub
     while (place--);
     if (cursor.is_null()) return Value::null(type);
     return Value::from(type, array.element_info().physical, cursor.datum());
+}
+
+Value array_element_of_list(std::string_view bytes, std::int32_t subscript) {
+    const ArrayView array(bytes);
+    const std::int64_t place =
+        array.dimension_count() == 1 ? std::int64_t{subscript} - array.dimension(0).lower : -1;
+    if (place < 0 || std::cmp_greater_equal(place, array.size()))
+        return Value::null({array.element_type()});
+    return element_at(array, bytes, static_cast<std::size_t>(place));
+}
+
+Value array_element(std::string_view bytes, const std::vector<std::int32_t>& subscripts) {
+    ArrayView array(bytes);
+    Type type{array.element_type(), -1};
+    std::vector<ArrayDimension> dimensions = array.dimensions();
+    if (subscripts.size() != dimensions.size() || dimensions.empty()) return Value::null(type);
+    std::vector<std::size_t> steps = strides(dimensions);
+    std::size_t place = 0;
+    for (std::size_t at = 0; at < dimensions.size(); ++at) {
+        std::int64_t offset = std::int64_t{subscripts[at]} - dimensions[at].lower;
+        if (offset < 0 || offset >= dimensions[at].size) return Value::null(type);
+        place += static_cast<std::size_t>(offset) * steps[at];
+    }
+    return element_at(array, bytes, place);
 }
 
 void array_slice(std::string_view bytes, const std::vector<ArrayBounds>& bounds, std::string& out) {
@@ -259,11 +273,8 @@ bool array_assign_in_place(Value& target, std::int32_t subscript, const Value& v
     const ArrayDimension dimension = array.dimension(0);
     const std::int64_t position = std::int64_t{subscript} - dimension.lower;
     if (position < 0 || position > dimension.size || subscript == INT32_MAX) return false;
-    ArrayBuilder builder(array.element_type());
-    builder.add_value(value);
-    std::string single;
-    builder.finish({}, single);
-    const std::string_view element = std::string_view(single).substr(kHeaderSize);
+    std::string element;
+    append_stored_element(array.element_info().physical, value.datum(), element);
     if (position < dimension.size) {
         const auto offset = fixed_offset(array, bytes, static_cast<std::size_t>(position));
         if (offset) target.overwrite(*offset, element);

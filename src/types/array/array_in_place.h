@@ -11,4 +11,7 @@ namespace aerolith {
 /// element or replaces one of a fixed size.
 bool array_assign_in_place(Value& array, std::int32_t subscript, const Value& value);
 
+/// Does what array_element() does for one subscript, without allocating.
+Value array_element_of_list(std::string_view array, std::int32_t subscript);
+
 }  // namespace aerolith

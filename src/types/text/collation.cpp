@@ -4,6 +4,7 @@
 
 #include <map>
 #include <mutex>
+#include <unordered_map>
 
 namespace aerolith {
 namespace {
@@ -51,11 +52,17 @@ std::span<const Collation> all_collations() {
 
 const Collation* find_collation(std::string_view name) {
     if (name.empty()) return nullptr;
-    const auto found = std::ranges::find(all_collations(), name, &Collation::name);
-    return found == all_collations().end() ? nullptr : &*found;
+    static const auto* by_name = [] {
+        auto* all = new std::unordered_map<std::string_view, const Collation*>;
+        for (const Collation& collation : all_collations())
+            all->emplace(collation.name, &collation);
+        return all;
+    }();
+    const auto found = by_name->find(name);
+    return found == by_name->end() ? nullptr : found->second;
 }
 
-Status append_sort_key(const Collation& collation, std::string_view text, std::string& out) {
+Status append_binary_sort_key(const Collation& collation, std::string_view text, std::string& out) {
     const icu::Collator* collator = collator_of(collation);
     if (!collator)
         return error(SqlState::kInvalidParameterValue, "could not open collator for locale \"{}\"",
@@ -71,9 +78,24 @@ Status append_sort_key(const Collation& collation, std::string_view text, std::s
     if (size == 0) return Error(SqlState::kProgramLimitExceeded, "text is too long to be collated");
     key.resize(size);
     if (size > room) fill();
-    for (std::uint8_t byte : key)
+    out.append(key.begin(), key.end());
+    return {};
+}
+
+Status append_sort_key(const Collation& collation, std::string_view text, std::string& out) {
+    std::string key;
+    TRY(append_binary_sort_key(collation, text, key));
+    for (const unsigned char byte : key)
         out += {static_cast<char>('a' + (byte >> 4)), static_cast<char>('a' + (byte & 15))};
     return {};
+}
+
+std::string collation_version(const Collation& collation) {
+    const icu::Collator* collator = collator_of(collation);
+    if (!collator) return {};
+    UVersionInfo version;
+    collator->getVersion(version);
+    return fmt::format("{}.{}.{}.{}", version[0], version[1], version[2], version[3]);
 }
 
 }  // namespace aerolith

@@ -27,4 +27,11 @@ const Collation* find_collation(std::string_view name);
 /// REQUIRES: it has a locale.
 Status append_sort_key(const Collation& collation, std::string_view text, std::string& out);
 
+/// The same with ICU's own bytes, of which only the last is zero.
+Status append_binary_sort_key(const Collation& collation, std::string_view text, std::string& out);
+
+/// Returns a text that changes when ICU computes other sort keys; empty if ICU has no such collator.
+/// REQUIRES: the collation has a locale.
+std::string collation_version(const Collation& collation);
+
 }  // namespace aerolith

@@ -10,6 +10,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/from/relations.h"
+#include "planner/bind/partition_choice.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/rule_binder.h"
 #include "planner/bind/stored/partition_conditions.h"
@@ -29,8 +30,9 @@ LogicalScan& scan_of(LogicalOp& change) {
     return static_cast<LogicalScan&>(*op);
 }
 
-/// Whether an UPDATE of a partitioned table may give a row another partition.
-bool may_move_rows(const LogicalModify& change, const Catalog& catalog) {
+/// Whether an UPDATE of a partitioned table may give a row of `members` another partition.
+bool may_move_rows(const LogicalModify& change, const std::vector<RelationPtr>& members,
+                   const Catalog& catalog) {
     const auto is_given = [&](const IndexColumn& key, const RelationDescriptor& of) {
         return key.number == 0 ||
                std::ranges::count(
@@ -43,8 +45,13 @@ bool may_move_rows(const LogicalModify& change, const Catalog& catalog) {
                                     [&](const IndexColumn& key) { return is_given(key, *table); }));
     };
     return change.kind == LogicalKind::kUpdate && change.table->partition_key &&
-           (decides(change.table) ||
-            std::ranges::any_of(descendants_of(change.table->oid, catalog), decides));
+           std::ranges::any_of(members, [&](const RelationPtr& member) {
+               for (const RelationPtr& table : partition_ancestors(member, catalog)) {
+                   if (decides(table)) return true;
+                   if (table->oid == change.table->oid) break;
+               }
+               return false;
+           });
 }
 
 bool follows_statements(const TriggerDescriptor& trigger) {
@@ -97,6 +104,37 @@ std::vector<RelationPtr> FamilyBinder::descendants(const RelationDescriptor& par
                 context_.names.schema_name(*table) != context_.environment.temporary_schema);
     });
     return all;
+}
+
+bool FamilyBinder::defers(const RelationDescriptor& table) const {
+    const PartitionChoice* choice = context_.environment.partitions;
+    if (!choice || !choice->is_first_pass || !table.partition_key) return false;
+    const Catalog& catalog = context_.environment.catalog;
+    const std::span<const Oid> children = catalog.children(table.oid);
+    return children.size() > 1 || std::ranges::any_of(children, [&](Oid child) {
+               return !catalog.children(child).empty();
+           });
+}
+
+std::vector<RelationPtr> FamilyBinder::scanned_members(const RelationDescriptor& parent) const {
+    const PartitionChoice* choice = context_.environment.partitions;
+    if (defers(parent)) return {};
+    if (!choice || !choice->scanned.contains(parent.oid)) return descendants(parent);
+    // The order is that of descendants(): by generation, and then by OID.
+    const std::set<Oid>& chosen = choice->scanned.at(parent.oid);
+    std::vector<RelationPtr> tables;
+    const auto add_children = [&](Oid table) {
+        for (const Oid oid : chosen)
+            if (RelationPtr child = context_.environment.catalog.relation(oid);
+                child->parents[0] == table && is_included(*child, context_.environment.detaching))
+                tables.push_back(std::move(child));
+    };
+    add_children(parent.oid);
+    for (std::size_t i = 0; i < tables.size(); ++i)
+        if (tables[i]->partition_key) add_children(tables[i]->oid);
+    std::erase_if(tables,
+                  [](const RelationPtr& table) { return table->partition_key.has_value(); });
+    return tables;
 }
 
 void FamilyBinder::move_columns(std::vector<ScanColumn>& columns, const RelationDescriptor& child) {
@@ -164,7 +202,7 @@ Status FamilyBinder::add_arm(const RelationPtr& member, const ScopeTable& parent
 
 Result<LogicalPtr> FamilyBinder::scan(const RelationPtr& parent, std::string_view alias,
                                       Scope& scope, bool is_target) {
-    std::vector<RelationPtr> members = descendants(*parent);
+    std::vector<RelationPtr> members = is_target ? descendants(*parent) : scanned_members(*parent);
     if (!parent->partition_key || members.empty() || is_target)
         members.insert(members.begin(), parent);
     const bool locks = is_target || !locks_on(alias, scope).empty();
@@ -190,6 +228,9 @@ Result<LogicalPtr> FamilyBinder::scan(const RelationPtr& parent, std::string_vie
         entry.family->marks.push_back({members[i], entry.alias, all->columns.back().id});
     }
     for (const RelationPtr& member : members) TRY(add_arm(member, entry, *all));
+    if (!is_target && defers(*parent))
+        context_.environment.partitions->deferred_scans.emplace(scan_of(*all).columns[0].id,
+                                                                parent->oid);
     return LogicalPtr(std::move(all));
 }
 
@@ -237,9 +278,11 @@ Result<BoundStatement> FamilyBinder::bind_change(const ast::Statement& statement
     BoundStatement bound = TRY(bind_for_target(statement));
     auto& first = static_cast<LogicalModify&>(*bound.plan);
     const RelationPtr parent = first.table;
-    const std::vector<RelationPtr> children = first.only || context_.rules->is_replaced()
-                                                  ? std::vector<RelationPtr>()
-                                                  : descendants(*parent);
+    if (first.only || context_.rules->is_replaced()) return bound;
+    if (defers(*parent))
+        context_.environment.partitions->deferred_scans.emplace(scan_of(first).columns[0].id,
+                                                                parent->oid);
+    const std::vector<RelationPtr> children = scanned_members(*parent);
     if (children.empty()) return bound;
     SharedSubqueries subqueries(context_);
     subqueries.share(first);
@@ -247,7 +290,7 @@ Result<BoundStatement> FamilyBinder::bind_change(const ast::Statement& statement
     context_.rules->keep_actions();
     const RelationPtr root = root_of(first);
     std::shared_ptr<const Route> route;
-    if (may_move_rows(first, context_.environment.catalog))
+    if (may_move_rows(first, children, context_.environment.catalog))
         route = TRY(route_from(parent, row_columns(context_, *parent), {}));
     auto all = std::make_unique<LogicalSetOperation>();
     all->all = true;

@@ -26,6 +26,10 @@ class FamilyBinder {
   private:
     /// Those that have rows, without the temporary tables of other sessions.
     std::vector<RelationPtr> descendants(const RelationDescriptor& parent) const;
+    /// Returns whether this is the first pass of a PartitionChoice, and the table is worth pruning.
+    bool defers(const RelationDescriptor& table) const;
+    /// Returns the descendants that a scan needs; none if the choice is deferred.
+    std::vector<RelationPtr> scanned_members(const RelationDescriptor& parent) const;
     /// Adds the member's rows as the next arm of `all`.
     Status add_arm(const RelationPtr& member, const ScopeTable& parent, LogicalSetOperation& all);
     Result<BoundStatement> bind_for_target(const ast::Statement& statement);
@@ -47,6 +51,7 @@ class FamilyBinder {
     Status move_change(LogicalModify& change, const RelationPtr& child);
 
     BindContext& context_;
+    const std::set<Oid>* routed_ = nullptr;  // the partitions of the route that is built; null: all
 };
 
 }  // namespace aerolith

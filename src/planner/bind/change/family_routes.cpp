@@ -4,6 +4,7 @@
 #include "planner/bind/change/row_checks.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/from/relations.h"
+#include "planner/bind/partition_choice.h"
 #include "planner/bind/stored/partition_conditions.h"
 
 namespace aerolith {
@@ -43,6 +44,7 @@ Status FamilyBinder::extend(Route& route, const std::vector<ScanColumn>& row,
     for (const IndexColumn& column : table.partition_key->columns)
         route.key.push_back(TRY(bind_partition_key(context_, column, table, row)));
     for (Oid oid : catalog.children(table.oid)) {
+        if (routed_ && !routed_->contains(oid)) continue;
         if (!is_included(*catalog.relation(oid), context_.environment.detaching)) continue;
         Route& next = route.partitions.emplace_back(Route{catalog.relation(oid)});
         if (const PartitionBound& bound = *next.table->partition_bound; !bound.is_default)
@@ -76,6 +78,16 @@ Status FamilyBinder::route_rows(LogicalModify& change) {
     if (!change.table->partition_key) return {};
     const ConflictClause none;
     change.root = root_of(change);
+    if (PartitionChoice* choice = context_.environment.partitions;
+        choice && change.kind == LogicalKind::kInsert) {
+        if (defers(*change.table)) {
+            choice->deferred_routes.emplace(change.row[0].id, change.table->oid);
+            return {};
+        }
+        if (const auto chosen = choice->routed.find(change.table->oid);
+            chosen != choice->routed.end())
+            routed_ = &chosen->second;
+    }
     change.route = TRY(route_from(change.table, change.row,
                                   change.kind == LogicalKind::kInsert
                                       ? static_cast<const LogicalInsert&>(change).conflict

@@ -12,6 +12,7 @@
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/expr/sub_links.h"
 #include "planner/bind/json/json_binder.h"
+#include "planner/bind/literal_parameters.h"
 #include "planner/bind/query/current_of.h"
 #include "planner/bind/resolve.h"
 #include "runtime/stack_depth.h"
@@ -22,47 +23,10 @@ namespace aerolith {
 namespace {
 
 Result<ExprPtr> bind_constant(BindContext& context, const ast::Constant& constant) {
-    switch (constant.type) {
-        case ast::Constant::Type::kNull:
-            return make_constant(Value::null({type_oid::kUnknown}), constant.location);
-        case ast::Constant::Type::kBoolean:
-            return make_constant(Value::boolean(constant.integer != 0), constant.location);
-        case ast::Constant::Type::kInteger:
-            return make_constant(Value::int4(constant.integer), constant.location);
-        case ast::Constant::Type::kString:
-            return make_constant(Value::of<std::string_view>({type_oid::kUnknown}, constant.text),
-                                 constant.location);
-        case ast::Constant::Type::kNumeric: {
-            const TypeInfo& int8 = type_info(type_oid::kInt8);
-            std::string bytes;
-            auto wide = int8.parse(constant.text, -1, context.environment.eval.format(), bytes);
-            bool integral =
-                constant.text.find_first_not_of("-0123456789") == std::string_view::npos;
-            if (integral && wide.ok()) {
-                // Digits beyond the integers may be one with their sign: -2147483648
-                const auto number = wide->as<std::int64_t>();
-                const bool is_small = number == static_cast<std::int32_t>(number);
-                return make_constant(
-                    is_small ? Value::int4(static_cast<std::int32_t>(number)) : Value::int8(number),
-                    constant.location);
-            }
-            bytes.clear();
-            auto parsed = type_info(type_oid::kNumeric)
-                              .parse(constant.text, -1, context.environment.eval.format(), bytes);
-            if (!parsed.ok()) return parsed.take_error().at(constant.location);
-            return make_constant(Value::of<std::string_view>({type_oid::kNumeric}, bytes),
-                                 constant.location);
-        }
-        case ast::Constant::Type::kBitString: {
-            std::string bytes;
-            auto parsed = type_info(type_oid::kBit)
-                              .parse(constant.text, -1, context.environment.eval.format(), bytes);
-            if (!parsed.ok()) return parsed.take_error().at(constant.location);
-            return make_constant(Value::of<std::string_view>({type_oid::kBit}, bytes),
-                                 constant.location);
-        }
-    }
-    UNREACHABLE();
+    if (LiteralParameters* literals = context.environment.literals)
+        if (ExprPtr parameter = literals->bind(constant)) return parameter;
+    return make_constant(TRY(constant_value(constant, context.environment.eval.format())),
+                         constant.location);
 }
 
 Result<ExprPtr> bind_parameter(BindContext& context, const ast::Param& expr) {

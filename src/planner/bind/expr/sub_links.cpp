@@ -5,6 +5,7 @@
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/expr/let.h"
 #include "planner/bind/expr/rows.h"
+#include "planner/bind/literal_parameters.h"
 #include "planner/bind/query/query.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
@@ -21,6 +22,7 @@ Result<SelectOutput> bind_inner_select(BindContext& context, const ast::SelectSt
         const bool may_repeat = groups || place == ExprPlace::kOrderBy ||
                                 (place == ExprPlace::kHaving && known.is_grouped);
         if (known.text_hash != query.text_hash || !may_repeat) continue;
+        if (context.environment.literals) context.environment.literals->note_text_match();
         return SelectOutput{known.plan->clone(), known.columns, known.record};
     }
     const auto recursion = context.ctes.restrict_recursion(RecursionContext::kSubquery);

@@ -178,6 +178,19 @@ Status Place::assign(Activation& function, Value value) const {
     return {};
 }
 
+Result<bool> Place::assign_element(Activation& function, EmbeddedSql& value) const {
+    const Variable& target = function.program.variables[variable];
+    if (subscripts.size() != 1 || !field.empty() || target.is_constant || target.is_record ||
+        target.type.oid >= kFirstCatalogType)
+        return false;
+    const TypeInfo& array = type_info(target.type.oid);
+    Value element, at;
+    return array.is_array() &&
+           TRY(value.evaluate_into(function, {array.element, target.type.typmod}, element)) &&
+           TRY(subscripts[0]->evaluate_into(function, {type_oid::kInt4}, at)) && !at.is_null() &&
+           array_assign_in_place(function.values[target.slot], at.as<std::int32_t>(), element);
+}
+
 Status Place::assign_part(Activation& function, Value value) const {
     const Type type = fields_of(*TRY(part->prepare(function)))[0].type;
     value = TRY(function.sql.convert(std::move(value), type));

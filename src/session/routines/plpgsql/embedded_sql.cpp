@@ -171,6 +171,20 @@ Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
     return prepared_;
 }
 
+Result<bool> EmbeddedSql::evaluate_into(Activation& function, Type type, Value& into) {
+    if (const ScalarCode* code = code_into(function, type)) {
+        TRY(code->evaluate(function.values, function.sql, into));
+        return true;
+    }
+    ScalarTree* tree = lone_ ? lone_->scalar_tree() : nullptr;
+    if (!tree || prepared_->fields[0].type != type || !fits(function) ||
+        !function.sql.is_current(*prepared_))
+        return false;
+    TRY(tree->evaluate(function.values, function.sql.eval(), into));
+    into.set_type(type);
+    return true;
+}
+
 Result<Value> EmbeddedSql::evaluate(Activation& function) {
     Value value;
     if (has_plain_code(function)) {
@@ -225,10 +239,7 @@ Result<bool> EmbeddedSql::append(Activation& function) {
 
 Result<bool> EmbeddedSql::is_true(Activation& function) {
     Value value;
-    if (const ScalarCode* code = code_into(function, {type_oid::kBool}))
-        TRY(code->evaluate(function.values, function.sql, value));
-    else
-        value = TRY(evaluate(function));
+    if (!TRY(evaluate_into(function, {type_oid::kBool}, value))) value = TRY(evaluate(function));
     return !value.is_null() && value.as<bool>();
 }
 

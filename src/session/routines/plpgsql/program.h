@@ -183,6 +183,9 @@ class EmbeddedSql {
     std::shared_ptr<const ScalarCode> lasting_code() const {
         return records_.empty() ? code_ : nullptr;
     }
+    /// Computes an expression of exactly this type into `into`, if it has a compiled form that calls
+    /// no routine. Returns false, with nothing done, otherwise.
+    Result<bool> evaluate_into(Activation& function, Type type, Value& into);
     /// Whether it was `variable || more`, and is done.
     Result<bool> append_to(Activation& function, const Variable& variable) {
         return appends_to_ == variable.slot && !variable.not_null && TRY(append(function));
@@ -252,6 +255,9 @@ struct Place {
     std::uint32_t given = 0;
 
     Status assign(Activation& function, Value value) const;
+    /// Assigns `value` to an element of an array variable in place, if all of it can be done by
+    /// EmbeddedSql::evaluate_into(). Returns false, with no effect, otherwise.
+    Result<bool> assign_element(Activation& function, EmbeddedSql& value) const;
 
   private:
     Status assign_part(Activation& function, Value value) const;

@@ -15,8 +15,12 @@ class AssignStep final : public Step {
         const std::optional<Target> target = plain_target(function);
         const ScalarCode* code = target ? value->code_into(function, target->type) : nullptr;
         if (!code) {
-            if (!whole || !TRY(value->append_to(function, *whole)))
-                TRY(place.assign(function, TRY(value->evaluate(function))));
+            const bool is_done =
+                whole ? TRY(value->append_to(function, *whole)) ||
+                            (target && TRY(value->evaluate_into(function, target->type,
+                                                                function.values[target->slot])))
+                      : TRY(place.assign_element(function, *value));
+            if (!is_done) TRY(place.assign(function, TRY(value->evaluate(function))));
             return Flow::kNext;
         }
         TRY(code->evaluate(function.values, function.sql, function.values[target->slot]));

@@ -1,0 +1,49 @@
+#pragma once
+
+#include <map>
+#include <memory>
+#include <span>
+
+#include "catalog/catalog.h"
+
+namespace aerolith {
+
+/// Finds the partitions of one table by the first column of its partition key, in logarithmic time.
+/// Every result is a superset: it lacks no partition that can have such a row. Immutable.
+class PartitionIndex {
+  public:
+    /// Returns the index of a partitioned table; each thread caches it for the catalog.
+    static std::shared_ptr<const PartitionIndex> of(const RelationDescriptor& table,
+                                                    const Catalog& catalog);
+    PartitionIndex(const RelationDescriptor& table, const Catalog& catalog);
+
+    /// Returns whether values of the type can be looked up.
+    bool takes(Oid type) const;
+    /// Appends the partitions for keys equal to `value`, which may be NULL. REQUIRES: takes().
+    void find_equal(const Value& value, std::vector<Oid>& out) const;
+    /// Appends the partitions for keys from `low` to `high`, both included; null is unbounded.
+    /// REQUIRES: takes(), and neither is NULL.
+    void find_between(const Value* low, const Value* high, std::vector<Oid>& out) const;
+
+  private:
+    /// A range partition, or one value of a list partition. A missing end is unbounded.
+    struct Interval {
+        std::optional<Value> low, high;
+        bool includes_high = true;
+        Oid partition = kInvalidOid;
+    };
+    void add(const RelationDescriptor& partition);
+    int compare(const Value& left, const Value& right) const;
+    /// Returns the intervals that overlap the given one.
+    std::span<const Interval> overlapping(const Value* low, const Value* high) const;
+
+    Oid type_;
+    char strategy_;
+    bool has_one_column_;
+    std::vector<Interval> intervals_;  // ascending
+    std::map<std::int32_t, std::map<std::int32_t, Oid>> by_modulus_;
+    std::vector<Oid> all_;
+    Oid default_ = kInvalidOid, null_ = kInvalidOid;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,127 @@
+#include "catalog/spatial/spatial_key.h"
+
+#include <cmath>
+
+#include "common/bytes.h"
+
+namespace aerolith {
+namespace {
+
+/// Each level that has entries costs a search some seeks, so only every second one is used.
+constexpr int kLevelStep = 2;
+constexpr Coordinate kMaxCells = 16;
+
+int width_of(Coordinate number) {
+    const auto high = static_cast<std::uint64_t>(number >> 64);
+    return static_cast<int>(high ? 64 + std::bit_width(high)
+                                 : std::bit_width(static_cast<std::uint64_t>(number)));
+}
+
+Coordinate low_bits(int count) {
+    return count >= 128 ? ~Coordinate{0} : (Coordinate{1} << count) - 1;
+}
+
+/// Moves bit i of a 32-bit number to bit 2i.
+std::uint64_t spread_bits(std::uint64_t bits) {
+    bits &= UINT32_MAX;
+    bits = (bits | bits << 16) & 0x0000ffff0000ffff;
+    bits = (bits | bits << 8) & 0x00ff00ff00ff00ff;
+    bits = (bits | bits << 4) & 0x0f0f0f0f0f0f0f0f;
+    bits = (bits | bits << 2) & 0x3333333333333333;
+    return (bits | bits << 1) & 0x5555555555555555;
+}
+
+Coordinate z_order(Coordinate x, Coordinate y) {
+    const auto half = [&](int shift) {
+        return spread_bits(static_cast<std::uint64_t>(x >> shift)) << 1 |
+               spread_bits(static_cast<std::uint64_t>(y >> shift));
+    };
+    return Coordinate{half(32)} << 64 | half(0);
+}
+
+/// The inverse of z_order() for one axis.
+Coordinate axis_of(Coordinate position, std::size_t axis) {
+    Coordinate number = 0;
+    for (int bit = 63; bit >= 0; --bit)
+        number = number << 1 | (position >> (2 * bit + 1 - static_cast<int>(axis)) & 1);
+    return number;
+}
+
+/// Covers a rectangle with the finest grid of which it meets at most kMaxCells cells.
+std::vector<PositionRange> covering_cells(const Extent& corners) {
+    const auto count = [&](std::size_t axis, int shift) {
+        return std::min((corners.high[axis] >> shift) - (corners.low[axis] >> shift), kMaxCells) +
+               1;
+    };
+    int shift = 0;
+    while (count(0, shift) * count(1, shift) > kMaxCells) ++shift;
+    std::vector<PositionRange> cells;
+    for (Coordinate x = corners.low[0] >> shift; x <= corners.high[0] >> shift; ++x)
+        for (Coordinate y = corners.low[1] >> shift; y <= corners.high[1] >> shift; ++y) {
+            const Coordinate first = z_order(x << shift, y << shift);
+            cells.push_back({first, first | low_bits(2 * shift)});
+        }
+    std::ranges::sort(cells, {}, &PositionRange::first);
+    std::vector<PositionRange> merged;
+    for (const PositionRange& cell : cells) {
+        if (!merged.empty() && merged.back().last + 1 == cell.first)
+            merged.back().last = cell.last;
+        else
+            merged.push_back(cell);
+    }
+    return merged;
+}
+
+}  // namespace
+
+SpatialKey SpatialKey::of(const Extent& extent) {
+    if (extent.is_empty) return {kEmptyLevel};
+    const int width =
+        width_of(std::max(extent.high[0] - extent.low[0], extent.high[1] - extent.low[1]));
+    return {static_cast<std::uint8_t>((width + kLevelStep - 1) / kLevelStep * kLevelStep),
+            extent.axes == 1 ? extent.low[0] : z_order(extent.low[0], extent.low[1])};
+}
+
+SpatialKey SpatialKey::read(std::string_view bytes) {
+    ASSERT(bytes.size() >= kBytes);
+    return {
+        static_cast<std::uint8_t>(bytes[0]),
+        Coordinate{load_big<std::uint64_t>(&bytes[1])} << 64 | load_big<std::uint64_t>(&bytes[9])};
+}
+
+void SpatialKey::append_to(std::string& out) const {
+    out += static_cast<char>(level);
+    append_big(out, static_cast<std::uint64_t>(position >> 64));
+    append_big(out, static_cast<std::uint64_t>(position));
+}
+
+std::vector<PositionRange> covering_ranges(const SpatialQuery& query, std::uint8_t level) {
+    if (level == SpatialKey::kEmptyLevel ? !query.includes_empty : !query.window) return {};
+    if (level == SpatialKey::kEmptyLevel) return {{0, 0}};
+    Extent corners = *query.window;
+    for (Coordinate& low : corners.low) low -= std::min(low, low_bits(level));
+    if (corners.axes == 2) return covering_cells(corners);
+    return {{corners.low[0], corners.high[0]}};
+}
+
+PositionRange common_block(Coordinate one, Coordinate other) {
+    const Coordinate mask = low_bits(width_of(one ^ other));
+    return {one & ~mask, one | mask};
+}
+
+double min_distance(double x, double y, std::uint8_t level, const PositionRange& block) {
+    std::array<double, 2> gaps{};
+    for (std::size_t axis = 0; axis < 2; ++axis) {
+        const double at = axis == 0 ? x : y;
+        const Coordinate end = axis_of(block.last, axis) + low_bits(level) + 1;
+        const double low = plane_position(axis_of(block.first, axis)),
+                     high = end >= UINT64_MAX ? HUGE_VAL : plane_position(end);
+        // The margin covers the rounding here, and the tolerance of the distance operators.
+        const double gap =
+            std::max(low - at, at - high) * (1 - 1e-12) - 1e-5 - std::fabs(at) * 1e-15;
+        gaps[axis] = gap > 0 ? gap : 0;
+    }
+    return std::hypot(gaps[0], gaps[1]);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,14 @@
+#pragma once
+
+#include "executor/operators/operator.h"
+#include "planner/nodes/aggregate.h"
+
+namespace aerolith {
+
+/// Runs an aggregation whose groups do not fit one hash table on the threads of its division. They
+/// first divide the input by the hash of the group keys, and then each aggregates whole partitions,
+/// so no states are combined. Returns false, with nothing pushed, if the input cannot be divided.
+Result<bool> run_partitioned_aggregate(const PhysicalAggregate& node, ExecContext& context,
+                                       PushTarget& target);
+
+}  // namespace aerolith

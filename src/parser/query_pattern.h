@@ -1,0 +1,33 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace aerolith {
+
+namespace ast {
+struct Constant;
+}
+
+/// The tokens of one query with its literals set apart. Two texts with the same key have the same
+/// syntax tree, except for the values of their literals. Literals are numbers and plain strings.
+struct QueryPattern {
+    struct Literal {
+        enum class Kind : char { kInteger = 'i', kNumeric = 'n', kString = 's' };
+        Kind kind;
+        std::string_view token;  ///< points into the scanned text; a string has its quotes
+    };
+    std::string key;
+    std::vector<Literal> literals;
+};
+
+/// The node that the parser made of a literal.
+struct ParsedLiteral {
+    const ast::Constant* constant;
+    std::uint32_t begin;  ///< the byte offset of the token in the parsed text
+    bool is_negated;      ///< the node includes a minus sign that precedes the token
+};
+
+}  // namespace aerolith
