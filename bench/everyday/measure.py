@@ -1,44 +1,27 @@
 """Measures the server CPU time of each workload on both servers. everyday.sh starts them."""
-import ctypes
 import math
 import re
 import sys
 import time
 
+from server import Server
+
 SECONDS_PER_WORKLOAD = 0.1
 MAX_RUNS = 300
 
-libpq = ctypes.CDLL("libpq.so.5")
-libpq.PQconnectdb.restype = libpq.PQexec.restype = ctypes.c_void_p
-libpq.PQresultErrorMessage.restype = ctypes.c_char_p
+
+def instance(sql, run):
+    return sql.replace("{n}", str(run * 377 % 1000 + 1))
 
 
-class Server:
-    def __init__(self, conninfo, pid=None):
-        self.connection = ctypes.c_void_p(libpq.PQconnectdb(f"{conninfo} user=postgres".encode()))
-        self.clock = ctypes.c_int()
-        ctypes.CDLL(None).clock_getcpuclockid(int(pid or libpq.PQbackendPID(self.connection)), ctypes.byref(self.clock))
-
-    def run(self, sql):
-        """Returns the number of rows of the last statement."""
-        result = ctypes.c_void_p(libpq.PQexec(self.connection, sql.encode()))
-        if message := libpq.PQresultErrorMessage(result):
-            sys.exit(f"{sql}\n{message.decode()}")
-        rows = libpq.PQntuples(result)
-        libpq.PQclear(result)
-        return rows
-
-    def cpu_micros(self):
-        return time.clock_gettime_ns(self.clock.value) / 1000
-
-    def measure(self, sql):
-        """Returns the rows and the CPU microseconds of one run, after a run that warms the caches."""
-        rows = self.run(sql)
-        before, deadline, runs = self.cpu_micros(), time.monotonic() + SECONDS_PER_WORKLOAD, 0
-        while runs < 2 or (runs < MAX_RUNS and time.monotonic() < deadline):
-            self.run(sql)
-            runs += 1
-        return rows, (self.cpu_micros() - before) / runs
+def measure(server, sql):
+    """Returns the rows and the CPU microseconds of one run, after a run that warms the caches."""
+    rows = server.run(instance(sql, 0))
+    before, deadline, runs = server.cpu_micros(), time.monotonic() + SECONDS_PER_WORKLOAD, 0
+    while runs < 2 or (runs < MAX_RUNS and time.monotonic() < deadline):
+        runs += 1
+        server.run(instance(sql, runs))
+    return rows, (server.cpu_micros() - before) / runs
 
 
 def main(workloads, pattern, our_pid, our_conninfo, their_conninfo):
@@ -54,14 +37,15 @@ def main(workloads, pattern, our_pid, our_conninfo, their_conninfo):
         elif re.search(pattern, name):
             if name.startswith("write"):
                 sql = f"BEGIN; {sql}; ROLLBACK"
-            (our_rows, ours), (their_rows, theirs) = (server.measure(sql) for server in servers)
+            (our_rows, ours), (their_rows, theirs) = (measure(server, sql) for server in servers)
             if our_rows != their_rows:
                 sys.exit(f"{name}: {our_rows} rows, but PostgreSQL returns {their_rows}")
             ratios.append(ours / theirs)
             print(f"{name:32}{ours:12.0f}{theirs:12.0f}{ratios[-1]:8.2f}", flush=True)
-    mean = math.exp(sum(map(math.log, ratios)) / len(ratios))
-    print(f"{len(ratios)} workloads: {mean:.2f} times PostgreSQL's CPU time in the geometric mean; "
-          f"{sum(r > 3 for r in ratios)} above 3 times, {sum(r > 10 for r in ratios)} above 10 times")
+    if ratios:
+        mean = math.exp(sum(map(math.log, ratios)) / len(ratios))
+        print(f"{len(ratios)} workloads: {mean:.2f} times PostgreSQL's CPU time in the geometric mean; "
+              f"{sum(r > 3 for r in ratios)} above 3 times, {sum(r > 10 for r in ratios)} above 10 times")
 
 
 main(*sys.argv[1:])

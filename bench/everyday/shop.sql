@@ -10,7 +10,7 @@ CREATE TABLE events (day int, id int, user_id bigint) PARTITION BY RANGE (day);
 SELECT format('CREATE TABLE events_%s PARTITION OF events FOR VALUES FROM (%1$s) TO (%s)', d, d + 1)
   FROM generate_series(0, 99) d \gexec
 SELECT format('CREATE TABLE model_%s (id int PRIMARY KEY, name text NOT NULL, n int DEFAULT 0, at date)', m)
-  FROM generate_series(1, 500) m \gexec
+  FROM generate_series(1, 1000) m \gexec
 
 INSERT INTO users SELECT g, g || '@example.org', 'User ' || g, g % 1000, g % 20 = 0,
   jsonb_build_object('plan', g % 5, 'code', g) FROM generate_series(1, 20000) g;
