@@ -22,7 +22,8 @@ Result<Value> cast_value(const Expr& cast, const Value& value, const FormatSetti
 
 bool is_constant_cast(const Expr& node) {
     if (node.kind != ExprKind::kTypmod && node.kind != ExprKind::kInOut) return false;
-    // The text of a floating-point number or of a bytea depends on a setting after all.
+    // Only casts from strings: the text of a float or a bytea depends on a setting, although
+    // PostgreSQL marks their output functions immutable.
     return node.children[0]->is_constant() &&
            (node.kind == ExprKind::kTypmod ||
             (type_info(node.children[0]->type.oid).category == 'S' &&

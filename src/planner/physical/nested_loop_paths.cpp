@@ -104,7 +104,7 @@ PhysicalPtr with_columns_of(const PhysicalNode& model, PhysicalPtr input,
 }
 
 /// Lets the loop switch to a hash join when the outer side has so many more rows than estimated that
-/// the loop would cost more. The join then costs at most twice as much as the better method.
+/// the loop would cost more.
 void add_fallback(const LogicalJoin& op, const InnerSide& inner, PathSearch& search,
                   PhysicalNestedLoopJoin& loop, PhysicalBuilder& builder) {
     constexpr double kMinLoops = 64, kMinExcess = 2, kHashedRowCost = 0.02;
