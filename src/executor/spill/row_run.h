@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "executor/operators/operator.h"
-#include "executor/spill/temp_space.h"
+#include "runtime/temp_space.h"
 
 namespace aerolith {
 

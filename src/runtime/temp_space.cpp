@@ -1,4 +1,4 @@
-#include "executor/spill/temp_space.h"
+#include "runtime/temp_space.h"
 #include "runtime/io_counts.h"
 
 namespace aerolith {
