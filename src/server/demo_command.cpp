@@ -17,10 +17,12 @@ of them, a second one at once. Given the same --data-dir again, the cluster goes
 
 Examples:
   aerolith demo
-  aerolith demo --nodes 3 --data-dir /srv/demo --port 6000)";
+  aerolith demo --nodes 3 --data-dir /srv/demo --port 6000
+  aerolith demo -- --memory-limit 512MB)";
 
 Status run_demo(const DemoOptions& options) {
     DemoCluster cluster = TRY(prepare_demo(options));
+    cluster.node_options = options.node_options;
     fmt::print("data in {}{}\n", cluster.directory,
                options.directory.empty() ? " (kept; give it again with --data-dir)" : "");
     return run_demo_processes(cluster);
@@ -44,6 +46,8 @@ void add_demo_command(CLI::App& app, int& exit_code) {
                      "speak to each other 100 higher, and HTTP 4000 higher")
         ->check(CLI::Range(1, 61000))
         ->capture_default_str();
+    command->add_option("node-options", options->node_options,
+ "Options of `aerolith start` for every node, after --");
     add_replication_option(*command, options->replication);
     command->callback([options, &exit_code] {
         if (!options->directory.empty())

@@ -14,6 +14,8 @@ struct DemoOptions {
     int port = 5433;
     /// Nothing: as it was, or crash.
     std::optional<ReplicationMode> replication;
+    /// More options of `aerolith start`, for every node.
+    std::vector<std::string> node_options;
 };
 
 struct DemoNode {
@@ -28,6 +30,7 @@ struct DemoCluster {
     std::string directory;
     std::string socket_directory;
     std::vector<DemoNode> nodes;
+    std::vector<std::string> node_options;  ///< as in DemoOptions
 };
 
 /// Makes certificates and configurations where they are missing. Fails when a port is taken.

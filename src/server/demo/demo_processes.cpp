@@ -15,11 +15,13 @@ namespace aerolith {
 namespace {
 
 std::vector<std::string> start_arguments(const DemoCluster& cluster, const DemoNode& node) {
-    return {"aerolith",     "start",
+    std::vector<std::string> arguments{"aerolith",     "start",
             "--data-dir",   node.data_directory,
             "--port",       std::to_string(node.port),
             "--http-port",  std::to_string(node.http_port),
             "--socket-dir", cluster.socket_directory};
+    arguments.insert(arguments.end(), cluster.node_options.begin(), cluster.node_options.end());
+    return arguments;
 }
 
 std::string command_line(const std::vector<std::string>& arguments) {
