@@ -28,8 +28,9 @@ Error not_pristine() {
 class PartRows final : public SortedRun {
   public:
     explicit PartRows(LayeredRows rows) : rows_(std::move(rows)) {}
-    void for_each(const Visitor& visit) const override {
-        for (const auto& [key, row] : rows_.entries()) visit(key, row);
+    Status read(const Reader& visit) const override {
+        for (const auto& [key, row] : rows_.entries()) TRY(visit(key, row));
+        return {};
     }
     std::size_t count() const override { return rows_.entries().size(); }
     std::size_t bytes() const override { return rows_.bytes(); }

@@ -4,7 +4,6 @@
 #include "cluster/origin_registry.h"
 #include "cluster/shard_map.h"
 #include "storage/memory_store.h"
-#include "storage/packed_rows.h"
 
 namespace aerolith {
 namespace {
@@ -155,29 +154,8 @@ TEST_CASE("damaged and unknown entries are refused") {
     }
     CHECK(apply_entry(std::string("\xFF\x00", 2), context).error().message() ==
           "log entry holds unknown command 255");
-    entry[WriteTransactionBuilder::kEmptyBytes] = 6;
+    entry[WriteTransactionBuilder::kEmptyBytes] = 5;
     CHECK(apply_entry(entry, context).error().message() == "log entry has an unknown effect");
-}
-
-TEST_CASE("a transaction with packed rows is applied") {
-    const RowPacking packing("key.row", std::string("\0\0\0\x0F\0\0\0", 7), 4);
-    WriteTransactionBuilder builder({});
-    builder.add(WriteEffect::kInsertNew, "before", "row");
-    builder.add(WriteEffect::kInsertPacked, packing.encode(), std::string("\x01\0\0\0\0\0\0\0", 8));
-    std::string inner = builder.take();
-    WriteTransactionBuilder::set_timestamp(inner, {9});
-    CHECK(*ByteReader(inner).get<CommandKind>() == WriteTransaction::kId);
-    for (const std::string& entry : {inner, encode_entry(Notify{"hi", inner})}) {
-        MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
-        ApplyBatch batch(store, false);
-        ApplyContext context(1, batch);
-        REQUIRE(apply_entry(entry, context).ok());
-        REQUIRE(batch.commit().ok());
-        std::string version;
-        CHECK(*store.engine().get(Family::kRows, "key!", version));
-        CHECK(version.ends_with("row"));
-        CHECK(writes_of(entry).ok());
-    }
 }
 
 TEST_CASE("the shard map says which shards a span touches") {

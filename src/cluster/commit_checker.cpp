@@ -65,6 +65,7 @@ Result<CommitChecker::Content> CommitChecker::content_of(std::string_view inner)
         content.parts = TRY(CommitParts::decode(outer));
     // The key ranges are the leader's claim. A node that believed it could skip rows that it needs.
     content.parts.keys.clear();
+    content.parts.sorted = 0;  // so is their order
     content.writes = TRY(writes_of(content.parts.inner));
     ByteReader reader(TRY(Notify::transaction_of(content.parts.inner)).substr(sizeof(CommandKind)));
     content.commit = TRY(WriteTransaction::decode(reader)).commit;

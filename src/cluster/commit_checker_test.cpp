@@ -19,7 +19,7 @@ struct CheckedLog {
     void add(CommitVerdict expected, std::uint64_t commit, WriteEffect effect, std::string_view key,
              std::uint64_t replaces, CommitConditions conditions = {}) {
         WriteTransactionBuilder builder({});
-        builder.add(effect, key, "row", {replaces});
+        builder.add(effect, key, "row", Timestamp{replaces});
         std::string inner = builder.take();
         WriteTransactionBuilder::set_timestamp(inner, {commit});
         if (conditions.ticket.slot == 0)
@@ -109,7 +109,7 @@ TEST_CASE("checked commits: the digest covers all but the timestamp and the orde
                            const std::vector<std::uint32_t>& dropped = {}) {
         WriteTransactionBuilder builder(dropped);
         for (const auto& [key, version] : writes)
-            builder.add(WriteEffect::kReplace, key, "row", {version});
+            builder.add(WriteEffect::kReplace, key, "row", Timestamp{version});
         std::string entry = builder.take();
         WriteTransactionBuilder::set_timestamp(entry, {commit});
         CommitDigest made = CommitDigest::begin(origin, conditions, entry).value();

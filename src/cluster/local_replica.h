@@ -28,8 +28,8 @@ class LocalReplica final : public StoredReplica, public LogGroup {
         machine_.when_visible(timestamp, std::move(then));
     }
     void set_notified(OnNotified notified) { machine_.set_notified(std::move(notified)); }
+    void set_catalog_hooks(CatalogHooks hooks) { machine_.set_catalog_hooks(std::move(hooks)); }
     void set_digest_hooks(DigestHooks hooks) { machine_.set_digest_hooks(std::move(hooks)); }
-    void load_from(std::size_t bytes) { machine_.load_from(bytes); }
     void set_origins(OriginRegistry* origins) override { machine_.set_origins(origins); }
 
     std::uint64_t replayed_entries() const override { return replayed_; }

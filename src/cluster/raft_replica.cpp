@@ -21,7 +21,7 @@ RaftReplica::RaftReplica(RaftReplicaOptions options, MvccStore& store, LogStore&
       store_(store),
       runtime_(runtime),
       send_(std::move(send)),
-      machine_(options_.raft.group, store, options_.signing.guards),
+      machine_(options_.raft.group, store, options_.signing.guards, &runtime.scheduler),
       storage_(options_.raft.group, log),
       gate_(options_.signing, options_.raft.group, options_.raft.self),
       kept_limit_(options_.kept_bytes),
@@ -53,6 +53,7 @@ void RaftReplica::look_again() {
 
 void RaftReplica::stop() {
     detach();
+    machine_.stop();
     const Error error(SqlState::kAdminShutdown, "the node is stopping");
     proposals_.give_up(UINT64_MAX, error);
     for (Proposal& proposal : std::exchange(waiting_, {})) proposal.done(Status(error.clone()));

@@ -209,6 +209,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void when_visible(Timestamp timestamp, std::function<void()> then) override {
         machine_.when_visible(timestamp, std::move(then));
     }
+    bool is_preparing(const PartName& first) override { return machine_.is_preparing(first); }
     void set_notified(OnNotified notified) { machine_.set_notified(std::move(notified)); }
     void set_catalog_hooks(CatalogHooks hooks) { machine_.set_catalog_hooks(std::move(hooks)); }
     void set_on_shard_map(std::function<void()> told) {

@@ -9,6 +9,7 @@
 namespace aerolith {
 
 class OriginRegistry;
+struct PartName;
 
 struct ProposeOptions {
     /// false: may be applied and acknowledged before it is durable.
@@ -40,6 +41,8 @@ class Replica {
     virtual Timestamp visible() const = 0;
     /// Calls back when visible() has reached the timestamp: at once, or on a thread of the log.
     virtual void when_visible(Timestamp timestamp, std::function<void()> then) = 0;
+    /// Returns whether this replica is still writing table files for the transaction with that first part.
+    virtual bool is_preparing(const PartName& /*first*/) { return false; }
     /// Hears of every entry that names its origin (OriginatedCommand) once it is visible here.
     /// REQUIRES: the replica has not been started.
     virtual void set_origins(OriginRegistry* origins) = 0;

@@ -47,6 +47,7 @@ Result<AppliedState> StateMachine::durable() const {
 
 Status StateMachine::load() {
     applied_ = TRY(read(false));
+    ingester_.discard_all();
     if (placement_) TRY(placement_->load(store_));
     if (origins_) origins_->missed();
     show(applied_.commit, nullptr);
@@ -78,6 +79,7 @@ void StateMachine::show(Timestamp timestamp, const std::vector<std::string>* cat
 
 bool StateMachine::is_large(const LogRecord& entry) const {
     if (entry.kind != LogRecordKind::kEntry) return false;
+    if (ingests_files(entry.data)) return true;
     const Result<std::vector<PartName>> parts = named_parts(entry.data);
     return parts.ok() && total_bytes(*parts) >= large_bytes_;
 }
@@ -101,11 +103,9 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     DEBUG_ASSERT(entries.back().index == entries.front().index + entries.size() - 1);
     has_applied_ = true;
     ApplyBatch batch(store_, entries.size() > 1);
-    constexpr std::size_t kUnpackedPerByte = 8;  // at most, about, of kInsertPacked
-    if (entries.size() == 1 && entries[0].data.size() * kUnpackedPerByte >= least_loaded_)
-        batch.load_from(least_loaded_);
     ApplyContext context(group_, batch, placement_);
     context.set_commit_before(applied_.commit);
+    context.set_ingester(ingester_);
     DEBUG_ASSERT(entries.size() == 1 || !is_large(entries[0]));
     if (is_large(entries[0])) context.set_large(on_progress_);
     AppliedState next = applied_;
@@ -117,6 +117,8 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     if (is_checked(entries[0])) checker.emplace(store_, context, origins_, guards_);
     for (const LogRecord& entry : entries) {
         context.set_index(entry.index);
+        // A new leader stages everything again.
+        if (std::exchange(next.term, entry.term) != entry.term) ingester_.discard_all();
         if (checker) {
             decisions.push_back(TRY(checker->apply(entry.data, entry.term)));
             if (origins_ && decisions.back().verdict == CommitVerdict::kCommitted)
@@ -138,11 +140,15 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
         originated = context.origins().size();
     }
     next.index = entries.back().index;
-    next.term = entries.back().term;
     next.head = head;
     next.commit = std::max(applied_.commit, context.last_commit());
     batch.put_state(state_names::applied(group_), encode_applied(next));
-    if (placement_) placement_->follow(context.take_placed(), next.commit, next.index, batch);
+    std::vector<PlacedRange> placed = context.take_placed();
+    if (!placed.empty()) {
+        ingester_.discard_all();  // its files have the rows that the node had to keep
+        store_.note_new_placement();
+    }
+    if (placement_) placement_->follow(std::move(placed), next.commit, next.index, batch);
     TRY(batch.commit());
     applied_ = std::move(next);
     const bool somebody_waits = origins_ && !context.origins().empty();

@@ -10,6 +10,7 @@
 #include "cluster/applied_state.h"
 #include "cluster/apply_hooks.h"
 #include "cluster/commit_decision.h"
+#include "cluster/part_ingester.h"
 #include "cluster/signing/signing_guards.h"
 #include "common/assert.h"
 #include "storage/log_store.h"
@@ -35,8 +36,10 @@ inline constexpr std::uint64_t kLargeTransaction = 16u << 20;
 /// what is const comes from any.
 class StateMachine {
   public:
-    StateMachine(std::uint64_t group, MvccStore& store, SigningGuards guards = {})
-        : group_(group), store_(store), guards_(guards) {}
+    /// `scheduler`: see PartIngester.
+    StateMachine(std::uint64_t group, MvccStore& store, SigningGuards guards = {},
+                 Scheduler* scheduler = nullptr)
+        : group_(group), store_(store), guards_(guards), ingester_(store, scheduler) {}
 
     /// What the store holds already. REQUIRES: first, and whenever it was replaced.
     Status load();
@@ -92,11 +95,6 @@ class StateMachine {
         large_bytes_ = large_bytes;
         on_progress_ = std::move(told);
     }
-    /// See ApplyBatch::load_from(). REQUIRES: before the first entry is applied.
-    void load_from(std::size_t bytes) {
-        DEBUG_ASSERT(!has_applied_);
-        least_loaded_ = bytes;
-    }
     /// `taken`: told where an entry is that asks for digests, and of the newest commit up to it,
     /// before anything else is applied. `changed`: digests have been put into the state. Both on
     /// the thread that applies. REQUIRES: before the first entry is applied.
@@ -109,6 +107,10 @@ class StateMachine {
         DEBUG_ASSERT(applied_.index == 0);
         placement_ = placement;
     }
+    /// See Replica::is_preparing(). Thread-safe.
+    bool is_preparing(const PartName& first) { return ingester_.is_busy(first); }
+    /// Ends the background work. REQUIRES: nothing is applied afterwards.
+    void stop() { ingester_.stop(); }
     /// See Replica::set_origins.
     void set_origins(OriginRegistry* origins) { origins_ = origins; }
 
@@ -127,6 +129,7 @@ class StateMachine {
     std::uint64_t group_;
     MvccStore& store_;
     SigningGuards guards_;
+    PartIngester ingester_;
     AppliedState applied_;
     std::vector<CommitDecision> rejections_;
     bool has_applied_ = false;  // any entry since construction
@@ -138,7 +141,6 @@ class StateMachine {
     std::function<void()> on_shard_map_;
     std::uint64_t large_bytes_ = kLargeTransaction;
     std::function<void()> on_progress_;
-    std::size_t least_loaded_ = 0;
     std::atomic<std::uint64_t> visible_{0};
     std::atomic<std::uint64_t> told_{0};  // of what is visible
     std::atomic<std::uint64_t> waiting_{0};

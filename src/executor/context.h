@@ -97,7 +97,7 @@ struct ExecContext {
     StatementUse* use = nullptr;     // where `workers` are
     bool keeps_foreign_keys = true;  // false: rows come from where they were checked
     /// What foreign keys have to be told at the end of the statement; look-ups it already holds.
-    std::vector<ForeignKeyEvent> foreign_key_events;
+    EventQueue foreign_key_events;
     std::set<std::string> foreign_key_keys;
     /// Shared with the statement's foreign key actions. Null until a trigger needs it.
     std::shared_ptr<StatementChanges> trigger_state;

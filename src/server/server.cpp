@@ -102,6 +102,13 @@ InstanceOptions instance_options(const ServerOptions& options) {
     instance.max_connections = options.max_connections;
     instance.storage.block_cache_bytes =
         options.cache_bytes > 0 ? options.cache_bytes : memory_limit(options) / 4;
+    instance.storage.write_memory_bytes =
+        options.write_memory_bytes > 0
+            ? options.write_memory_bytes
+            : std::min<std::uint64_t>(memory_limit(options) / 16, 256u << 20);
+    instance.storage.write_buffer_bytes =
+        std::min<std::uint64_t>(instance.storage.write_buffer_bytes,
+                                std::max<std::uint64_t>(memory_limit(options) / 8, 32u << 20));
     instance.storage.segment_bytes = options.segment_bytes.value_or(memory_limit(options) / 4);
     instance.storage.segment_disk_bytes = options.segment_disk_bytes;
     instance.storage.tiny_segments = options.tiny_segments;

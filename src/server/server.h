@@ -26,6 +26,7 @@ struct ServerOptions {
     std::string client_authority_file;
     std::string log_level = "info";
     std::uint64_t work_mem_bytes = 0;               // 0: the default of the setting
+    std::uint64_t write_memory_bytes = 0;           // 0: derived from the memory limit
     std::uint64_t cache_bytes = 0;                  // 0: a quarter of the machine's memory
     std::uint64_t memory_bytes = 0;                 // 0: four fifths of the machine's memory
     std::optional<std::uint64_t> segment_bytes;     // nothing: a quarter of that

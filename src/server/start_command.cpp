@@ -92,6 +92,13 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
                     "its control group has)")
         ->transform(CLI::AsSizeValue(false));
     command
+        .add_option(
+            "--write-memory", options.write_memory_bytes,
+            "Memory for the uncommitted writes of one transaction, for example 64MB; larger "
+            "transactions spill to disk (default: a sixteenth of the memory limit, at most 256MB)")
+        ->transform(CLI::AsSizeValue(false))
+        ->check(CLI::Range(std::uint64_t{8} << 10, std::uint64_t{1} << 30));
+    command
         .add_option("--segment-memory", options.segment_bytes,
                     "Memory for the column segments of tables that are scanned, for example 2GB; "
                     "0: none (default: a quarter of the memory limit)")

@@ -4,45 +4,100 @@
 
 namespace aerolith {
 
+/// The memory for deferred events; older ones are on disk.
+static constexpr std::size_t kDeferredEventBytes = 4u << 20;
+
 bool DeferredChecks::is_deferred(Oid constraint, bool initially) const {
     const auto said = modes_.deferred.find(constraint);
     return said != modes_.deferred.end() ? said->second : modes_.all.value_or(initially);
 }
 
-Status DeferredChecks::settle_due(const std::function<bool(const ForeignKeyEvent&)>& is_due,
-                                  const std::function<Status(const ForeignKeyEvent&)>& settle) {
-    const ScopedValue settling(settling_, settling_ + 1);
-    for (std::size_t at = 0; at < events_.size(); ++at) {
-        if (events_[at].is_settled || !is_due(events_[at].event)) continue;
-        settled_.push_back(at);
-        events_[at].is_settled = true;
-        TRY(settle(events_[at].event));
+Status DeferredChecks::add(ForeignKeyEvent event) {
+    events_.add(std::move(event));
+    return events_.bound_memory(temp_, kDeferredEventBytes);
+}
+
+Status DeferredChecks::add(EventQueue events) {
+    return events_.append(std::move(events), temp_, kDeferredEventBytes);
+}
+
+Status DeferredChecks::for_each_unsettled(
+    const std::function<Status(std::size_t, const ForeignKeyEvent&)>& visit) const {
+    const auto is_settled = [&](std::size_t at) {
+        return at < is_settled_.size() && is_settled_[at];
+    };
+    for (std::size_t at = 0; at < events_.size();) {
+        if (is_settled(at)) {
+            ++at;
+            continue;
+        }
+        for (const ForeignKeyEvent& event : TRY(events_.read_batch(at))) {
+            if (!is_settled(at)) TRY(visit(at, event));
+            ++at;
+        }
     }
     return {};
 }
 
-bool DeferredChecks::has_unsettled(
-    const std::function<bool(const ForeignKeyEvent&)>& matches) const {
-    return std::ranges::any_of(
-        events_, [&](const Entry& entry) { return !entry.is_settled && matches(entry.event); });
+void DeferredChecks::mark_settled(std::size_t position) {
+    if (is_settled_.size() <= position) is_settled_.resize(events_.size());
+    is_settled_[position] = true;
+    if (settled_.empty() || settled_.back().first + settled_.back().count != position)
+        settled_.push_back({position, 0});
+    ++settled_.back().count;
+    ++settled_count_;
 }
 
-void DeferredChecks::forget_settled() {
-    if (settled_.empty() || settling_ > 0) return;
-    std::erase_if(events_, [](const Entry& entry) { return entry.is_settled; });
+Status DeferredChecks::settle_due(const std::function<bool(const ForeignKeyEvent&)>& is_due,
+                                  const std::function<Status(const ForeignKeyEvent&)>& settle) {
+    if (events_.empty()) return {};
+    const ScopedValue settling(settling_, settling_ + 1);
+    return for_each_unsettled([&](std::size_t position, const ForeignKeyEvent& event) -> Status {
+        if (!is_due(event)) return {};
+        mark_settled(position);
+        return settle(event);
+    });
+}
+
+bool DeferredChecks::has_unsettled(
+    const std::function<bool(const ForeignKeyEvent&)>& matches) const {
+    bool found = false;
+    const Status read = for_each_unsettled([&](std::size_t, const ForeignKeyEvent& event) {
+        found = found || matches(event);
+        return Status();
+    });
+    return found || !read.ok();
+}
+
+Status DeferredChecks::forget_settled() {
+    if (settled_count_ == 0 || settling_ > 0) return {};
+    EventQueue left;
+    TRY(for_each_unsettled([&](std::size_t, const ForeignKeyEvent& event) {
+        left.add(event);
+        return left.bound_memory(temp_, kDeferredEventBytes);
+    }));
+    events_ = std::move(left);
+    is_settled_.clear();
     settled_.clear();
+    settled_count_ = 0;
+    return {};
 }
 
 void DeferredChecks::roll_back_to(const Mark& mark) {
-    for (; settled_.size() > mark.settled; settled_.pop_back())
-        events_[settled_.back()].is_settled = false;
-    while (events_.size() > mark.events) events_.pop_back();
+    for (; settled_count_ > mark.settled; --settled_count_) {
+        SettledRun& last = settled_.back();
+        is_settled_[last.first + --last.count] = false;
+        if (last.count == 0) settled_.pop_back();
+    }
+    events_.truncate(mark.events);
     modes_ = mark.modes;
 }
 
 void DeferredChecks::clear() {
-    events_.clear();
+    events_ = {};
+    is_settled_.clear();
     settled_.clear();
+    settled_count_ = 0;
     modes_ = {};
 }
 

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
@@ -23,28 +22,41 @@ class DeferredChecks {
         Modes modes;
     };
 
+    /// `temp` takes the events that do not fit in memory, and must outlive this object.
+    explicit DeferredChecks(TempSpace& temp) : temp_(temp) {}
+
     bool is_deferred(Oid constraint, bool initially) const;
     Modes& modes() { return modes_; }
 
-    void add(ForeignKeyEvent event) { events_.push_back({std::move(event)}); }
+    Status add(ForeignKeyEvent event);
+    Status add(EventQueue events);
     /// Calls `settle` for those that are due, in their order; also for those that it adds itself.
     Status settle_due(const std::function<bool(const ForeignKeyEvent&)>& is_due,
                       const std::function<Status(const ForeignKeyEvent&)>& settle);
+    /// Also returns true if the events cannot be read.
     bool has_unsettled(const std::function<bool(const ForeignKeyEvent&)>& matches) const;
     /// REQUIRES: no mark will be gone back to.
-    void forget_settled();
+    Status forget_settled();
 
-    Mark mark() const { return {events_.size(), settled_.size(), modes_}; }
+    Mark mark() const { return {events_.size(), settled_count_, modes_}; }
     void roll_back_to(const Mark& mark);
     void clear();
 
   private:
-    struct Entry {
-        ForeignKeyEvent event;
-        bool is_settled = false;
+    /// Consecutive events that were settled one after the other.
+    struct SettledRun {
+        std::size_t first, count;
     };
-    std::deque<Entry> events_;
-    std::vector<std::size_t> settled_;  // places among them, in the order of settling
+    /// Calls `visit` with the position of each unsettled event and with the event, up to the first error.
+    Status for_each_unsettled(
+        const std::function<Status(std::size_t position, const ForeignKeyEvent&)>& visit) const;
+    void mark_settled(std::size_t position);
+
+    TempSpace& temp_;
+    EventQueue events_;
+    std::vector<bool> is_settled_;     // by position; may be shorter than events_
+    std::vector<SettledRun> settled_;  // in the order of settling
+    std::size_t settled_count_ = 0;
     Modes modes_;
     int settling_ = 0;  // one within the other
 };

@@ -171,9 +171,7 @@ Status Instance::Parts::drop_left_copies() {
         if (!TRY(aerolith::drop_left_copies(*known, JobTable(storage->transactions()), store,
                                             *transaction)))
             continue;
-        catalogs.begin_change();
-        const Status dropped = transaction->commit();
-        catalogs.end_change();
+        (void)transaction->commit();  // the next start tries again
     }
     return {};
 }

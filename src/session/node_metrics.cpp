@@ -131,6 +131,10 @@ void add_storage(Instance::Parts& parts, MetricList& list) {
     list.count("commits_ordered", statistics.commits, "",
                "commits that this node has ordered: as the leader, or on its own");
     list.add("store_table_bytes", statistics.table_file_bytes, "B", "of RocksDB's files");
+    list.add("spill_file_bytes", statistics.spill_file_bytes, "B",
+             "Size of the files with the uncommitted writes and row locks of large transactions.");
+    list.count("tombstones_read", statistics.tombstones_read, "",
+               "Deleted rows and index entries that scans have had to step over.");
     list.add("store_memtable_bytes", statistics.memtable_bytes, "B", "of rows not in files yet");
     list.add("store_cache_bytes", statistics.block_cache_bytes, "B", "of RocksDB's block cache");
 }

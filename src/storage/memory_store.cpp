@@ -54,19 +54,17 @@ void carry_out(FamilyMap& map, const MemoryBatch::Change& change) {
 
 class MemoryLoad final : public StoreLoad {
   public:
-    explicit MemoryLoad(MemoryStore& store) : store_(store) {}
-    Status put(Family family, std::string_view key, std::string_view value) override {
+    explicit MemoryLoad(std::function<Status(MemoryBatch&)> finish) : finish_(std::move(finish)) {}
+    Status put(Family family, std::string_view key, std::string_view value,
+               std::string_view more) override {
         DEBUG_ASSERT(order_.ascends(family, key));
-        batch_.put(family, key, value, {});
+        batch_.put(family, key, value, more);
         return {};
     }
-    Status finish() override {
-        TRY(store_.write(batch_));
-        return store_.flush();
-    }
+    Status finish() override { return finish_(batch_); }
 
   private:
-    MemoryStore& store_;
+    const std::function<Status(MemoryBatch&)> finish_;
     MemoryBatch batch_;
     LoadOrder order_;
 };
@@ -119,7 +117,47 @@ Status MemoryStore::write(StoreBatch& batch) {
 }
 
 std::unique_ptr<StoreLoad> MemoryStore::new_load() {
-    return std::make_unique<MemoryLoad>(*this);
+    return std::make_unique<MemoryLoad>([this](MemoryBatch& batch) -> Status {
+        TRY(write(batch));
+        return flush();
+    });
+}
+
+StoreStaging MemoryStore::new_staging() {
+    const std::lock_guard lock(mutex_);
+    const StagingId id = ++image_->last_staging;
+    return {id, 0, std::make_unique<MemoryLoad>([this, id](const MemoryBatch& batch) {
+                const std::lock_guard finishing(mutex_);
+                FamilyMaps& staged = image_->stagings[id];
+                for (const MemoryBatch::Change& change : batch.changes)
+                    carry_out(staged[static_cast<std::size_t>(change.family)], change);
+                return Status();
+            })};
+}
+
+Status MemoryStore::ingest(StagingId id, std::uint64_t stamp) {
+    if (hooks_.before_flush) hooks_.before_flush();
+    const std::lock_guard lock(mutex_);
+    if (auto staged = image_->stagings.extract(id)) {
+        for (std::size_t family = 0; family < kFamilyCount; ++family) {
+            for (auto& [key, value] : staged.mapped()[family]) {
+                store_little(value.data(), stamp);
+                families_[family][key] = std::move(value);
+            }
+        }
+    }
+    image_->families = families_;
+    return {};
+}
+
+void MemoryStore::discard_staging(StagingId id) {
+    const std::lock_guard lock(mutex_);
+    image_->stagings.erase(id);
+}
+
+void MemoryStore::discard_all_stagings() {
+    const std::lock_guard lock(mutex_);
+    image_->stagings.clear();
 }
 
 Result<bool> MemoryStore::get(Family family, std::string_view key, std::string& value) {

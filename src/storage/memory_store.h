@@ -15,6 +15,8 @@ using FamilyMaps = std::array<std::map<std::string, std::string, std::less<>>, k
 /// What of a MemoryStore a crash leaves: the content at its last flush.
 struct MemoryStoreImage {
     FamilyMaps families;
+    std::map<StagingId, FamilyMaps> stagings;  ///< finished, and neither ingested nor discarded
+    StagingId last_staging = 0;
 };
 
 /// An OrderedStore of ordered maps, for the simulator and for tests. Opened again over the same
@@ -28,6 +30,10 @@ class MemoryStore final : public OrderedStore {
     std::unique_ptr<StoreBatch> new_batch() override;
     Status write(StoreBatch& batch) override;
     std::unique_ptr<StoreLoad> new_load() override;
+    StoreStaging new_staging() override;
+    Status ingest(StagingId id, std::uint64_t stamp) override;
+    void discard_staging(StagingId id) override;
+    void discard_all_stagings() override;
     Result<bool> get(Family family, std::string_view key, std::string& value) override;
     Result<bool> get_durable(Family family, std::string_view key, std::string& value) override;
     std::unique_ptr<StoreIterator> iterate(Family family, std::string_view lower,

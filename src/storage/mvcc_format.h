@@ -33,6 +33,13 @@ inline Result<VersionHead> read_version_head(std::string_view value) {
                        (flags & VersionHead::kKeepsKeys) != 0};
 }
 
+/// The same for a value from StoreIterator::stamped_value(), whose timestamp comes separately.
+inline Result<VersionHead> read_version_head(std::string_view value, Timestamp timestamp) {
+    VersionHead head = TRY(read_version_head(value));
+    head.timestamp = timestamp;
+    return head;
+}
+
 inline void append_history_suffix(std::string& key, Timestamp timestamp) {
     append_big(key, ~timestamp.value);
 }

@@ -5,6 +5,7 @@
 #include "storage/mvcc_format.h"
 #include "storage/mvcc_store.h"
 #include "storage/row_cache.h"
+#include "storage/tombstone_skipper.h"
 
 namespace aerolith {
 
@@ -30,7 +31,8 @@ class MvccCursor final : public ScanCursor {
           regions_(regions),
           span_(std::move(span)),
           at_(at),
-          direction_(direction) {}
+          direction_(direction),
+          tombstones_(store.deleted_ranges(), span_, direction, at) {}
 
     Status next(KeyValueBatch& batch, std::size_t max_rows) override {
         batch.clear();
@@ -47,7 +49,9 @@ class MvccCursor final : public ScanCursor {
             if (max_rows == 0) break;
         }
         batch.finish();
-        return iterator_->status();
+        if (iterator_->valid()) return {};
+        TRY(iterator_->status());
+        return tombstones_.end_run();
     }
 
   private:
@@ -62,7 +66,18 @@ class MvccCursor final : public ScanCursor {
     Status fill(KeyValueBatch& batch, std::size_t max_rows) {
         while (!batch.full(max_rows) && iterator_->valid() &&
                !(loan_ && loan_->bytes >= kMostLent)) {
-            TRY(add_current(batch));
+            const auto [stamp, value] = iterator_->stamped_value();
+            const VersionHead head = TRY(read_version_head(value, {stamp}));
+            if (loan_) {
+                loan_->bytes += value.size();
+                prefetch_rows_behind(value);
+            }
+            if (head.deleted && head.timestamp <= at_) {
+                TRY(tombstones_.skip(*iterator_));
+                continue;
+            }
+            TRY(tombstones_.end_run());
+            TRY(add_current(head, value.substr(VersionHead::kBytes), batch));
             if (direction_ == Direction::kForward) {
                 iterator_->next();
             } else {
@@ -89,21 +104,10 @@ class MvccCursor final : public ScanCursor {
         iterator_ = regions_.iterate(span_, batch.reads_once() ? Caching::kSpare
                                             : lends            ? Caching::kLend
                                                                : Caching::kKeep);
-        if (direction_ == Direction::kForward) {
-            iterator_->seek(span_.start);
-        } else {
-            iterator_->seek_before(span_.end);
-        }
+        tombstones_.start(*iterator_);
     }
 
-    Status add_current(KeyValueBatch& batch) {
-        std::string_view value = iterator_->value();
-        VersionHead head = TRY(read_version_head(value));
-        if (loan_) {
-            loan_->bytes += value.size();
-            prefetch_rows_behind(value);
-        }
-        std::string_view row = value.substr(VersionHead::kBytes);
+    Status add_current(const VersionHead& head, std::string_view row, KeyValueBatch& batch) {
         if (head.timestamp > at_) [[unlikely]] {
             if (!history_) history_.emplace(engine_);
             if (!TRY(history_->get(iterator_->key(), at_, row))) return {};
@@ -111,8 +115,6 @@ class MvccCursor final : public ScanCursor {
                 row = loan_->older.copy(row);
                 loan_->bytes += row.size();
             }
-        } else if (head.deleted) {
-            return {};
         }
         if (loan_)
             batch.add_lent(iterator_->key(), row);
@@ -127,6 +129,7 @@ class MvccCursor final : public ScanCursor {
     KeySpan span_;
     Timestamp at_;
     Direction direction_;
+    TombstoneSkipper tombstones_;
     std::unique_ptr<StoreIterator> iterator_;
     std::optional<HistoryReader> history_;
     std::shared_ptr<Loan> loan_;

@@ -4,11 +4,14 @@
 
 #include "common/assert.h"
 #include "storage/change_watch.h"
+#include "storage/deleted_ranges.h"
+#include "storage/garbage_collector.h"
 #include "storage/history_reader.h"
+#include "storage/newest_writes.h"
 #include "storage/row_cache.h"
-#include "storage/row_load.h"
 #include "storage/segments/segment_store.h"
 #include "storage/segments/watched_store.h"
+#include "storage/staged_commit.h"
 
 namespace aerolith {
 namespace {
@@ -35,9 +38,14 @@ MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()>
       engine_(std::move(engine)),
       rows_(std::make_unique<RowCache>(*engine_, row_cache_bytes)),
       segments_(std::make_unique<SegmentStore>(*engine_)),
+      deleted_(std::make_unique<DeletedRanges>(*engine_)),
+      newest_writes_(std::make_unique<NewestWrites>()),
+      garbage_(std::make_unique<GarbageCollector>(
+          *engine_, [this](std::uint32_t index) { return horizon_of(index); })),
       watched_(watch_store(*engine_,
                            [this](const KeySpan& span) {
                                ++rewrites_;
+                               newest_writes_->invalidate();
                                forget(span);
                            })),
       watch_(std::make_unique<ChangeWatch>()) {
@@ -83,6 +91,7 @@ Result<bool> MvccStore::scan_written(const KeySpan& span, Timestamp since, Times
 void MvccStore::forget(const KeySpan& span) {
     rows_->forget(span);
     segments_->forget(span);
+    deleted_->invalidate(span);
 }
 
 std::size_t MvccStore::row_cache_bytes() const {
@@ -109,6 +118,14 @@ Result<MvccStore::Version> MvccStore::latest(std::string_view key, RowBuffer& ou
     if (head.timestamp.value > ahead_above_.load()) sync_log_();
     out.set_from_bytes(VersionHead::kBytes);
     return Version{true, head.deleted, head.timestamp};
+}
+
+bool MvccStore::may_have_changed(std::string_view key, Timestamp snapshot) const {
+    return newest_writes_->may_have_changed(key, snapshot);
+}
+
+void MvccStore::note_new_placement() {
+    newest_writes_->invalidate();
 }
 
 void MvccStore::await_log() {
@@ -169,15 +186,9 @@ Timestamp MvccStore::horizon_of(std::string_view key) const {
                                               : horizon_of(load_big<std::uint32_t>(key.data()));
 }
 
-Status MvccStore::collect_history() {
-    garbage_.store(0, std::memory_order_relaxed);
-    return engine_->compact(Family::kHistory, {}, {}, nullptr);
-}
-
 Status MvccStore::collect_garbage(std::string_view prefix, std::atomic<bool>* cancelled) {
     std::string end = prefix_end(prefix);
     TRY(engine_->compact(Family::kHistory, prefix, end, cancelled));
-    if (prefix.empty()) garbage_.store(0, std::memory_order_relaxed);
     return engine_->compact(Family::kRows, prefix, end, cancelled);
 }
 
@@ -186,43 +197,37 @@ ApplyBatch::ApplyBatch(MvccStore& store, bool several)
 
 ApplyBatch::~ApplyBatch() = default;
 
-void ApplyBatch::load_from(std::size_t bytes) {
+// The log must be durable first, because the rows are. So must all earlier writes, which ingest() flushes:
+// a replay would otherwise write them over the new rows.
+Status ApplyBatch::ingest(const StagedCommit& staged, Timestamp commit) {
     DEBUG_ASSERT(!several_);
-    if (bytes > 0) new_rows_ = std::make_unique<RowLoad>(*store_.engine_, bytes);
+    if (store_.sync_log_) store_.sync_log_();
+    for (const KeySpan& span : staged.spans) store_.newest_writes_->note(span.start, commit);
+    TRY(store_.engine_->ingest(staged.id, commit.value));
+    for (const KeySpan& span : staged.spans) {
+        store_.forget(span);
+        const auto differs = std::ranges::mismatch(span.start, span.end).in1;
+        store_.watch_->note_row({span.start.begin(), differs}, commit);
+    }
+    return {};
 }
 
 Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_view row,
                          Timestamp commit) {
-    if (effect == WriteEffect::kInsertPacked) [[unlikely]]
-        return write_packed({TRY(RowPacking::decode(key)), row}, commit);
     store_.watch_->note_row(key, commit);
+    store_.newest_writes_->note(key, commit);
     if (effect != WriteEffect::kInsertNew) {
         TRY(supersede(key, commit));
-    } else if (new_rows_ && new_rows_->add(key, row, commit)) {
-        return {};
+        garbage_expiry_ = std::min(garbage_expiry_, commit);
     }
     VersionHead head{commit, effect == WriteEffect::kDelete || effect == WriteEffect::kMove,
                      effect == WriteEffect::kReplaceKeepingKeys};
-    moved_ += head.deleted;
     changes_.push_back({key, row, commit, head.deleted, head.keeps_keys});
     if (several_)
         pending_[key] = {head, row};
     else
         put(Family::kRows, key, {head, row});
     return {};
-}
-
-Status ApplyBatch::write_packed(const PackedRows& rows, Timestamp commit) {
-    if (new_rows_ && new_rows_->add(rows, commit)) {
-        store_.watch_->note_row(rows.packing.encode().substr(0, sizeof(std::uint32_t)), commit);
-        return {};
-    }
-    Status status;
-    rows.packing.read(rows.numbers, [&](std::string_view key, std::string_view row) {
-        return (status = write(WriteEffect::kInsertNew, arena_.copy(key), arena_.copy(row), commit))
-            .ok();
-    });
-    return status;
 }
 
 Status ApplyBatch::supersede(std::string_view key, Timestamp commit) {
@@ -245,7 +250,6 @@ Status ApplyBatch::supersede(std::string_view key, Timestamp commit) {
 }
 
 void ApplyBatch::move_to_history(std::string_view key, const Version& old, Timestamp superseded) {
-    ++moved_;
     history_key_.assign(key);
     append_history_suffix(history_key_, old.head.timestamp);
     const Version version{{superseded, false, old.head.keeps_keys}, old.row};
@@ -261,34 +265,7 @@ void ApplyBatch::put(Family family, std::string_view key, const Version& version
     batch_->put(family, key, {head, sizeof head}, version.row);
 }
 
-/// All that came before is durable first: replayed, it would be laid over these.
-Status ApplyBatch::load_new_rows() {
-    if (store_.sync_log_) store_.sync_log_();
-    TRY(store_.engine_->flush());
-    const std::vector<RowLoad::Piece> loaded = TRY(new_rows_->load());
-    // To tell the cache of a row costs about as much as to read so much of it again.
-    constexpr std::size_t kBytesPerTelling = 128;
-    const bool keeps_cache = new_rows_->count() * kBytesPerTelling < store_.rows_->bytes();
-    for (const RowLoad::Piece& piece : loaded) {
-        const KeySpan span = piece.span();
-        if (keeps_cache && store_.rows_->may_have_index_of(span.start))
-            piece.for_each(arena_, [&](auto rows) { tell_cache(*store_.rows_, rows); });
-        else
-            store_.rows_->forget(span);
-        if (store_.segments_->watches(span))
-            piece.for_each(arena_, [&](auto rows) { store_.segments_->note(rows); });
-    }
-    return {};
-}
-
 void ApplyBatch::put_gathered() {
-    if (const auto not_loaded = std::move(new_rows_))
-        for (const RowLoad::Piece& piece : not_loaded->pieces())
-            piece.for_each(arena_, [&](std::span<const RowChange> rows) {
-                for (const RowChange& change : rows)
-                    put(Family::kRows, change.key, {{change.commit, false, false}, change.row});
-                changes_.insert(changes_.end(), rows.begin(), rows.end());
-            });
     std::vector<std::pair<std::string_view, Version>> rows(pending_.begin(), pending_.end());
     auto by_key = [](const auto& entry) { return entry.first; };
     std::ranges::sort(rows, {}, by_key);
@@ -309,7 +286,7 @@ Result<bool> ApplyBatch::get_state(std::string_view name, std::string& value) co
 }
 
 void ApplyBatch::drop_prefix(std::string_view prefix) {
-    erase_span(KeySpan::of_prefix(prefix));
+    erase_span(dropped_for_good_.emplace_back(KeySpan::of_prefix(prefix)));
 }
 
 void ApplyBatch::drop_span(const KeySpan& span) {
@@ -323,28 +300,30 @@ void ApplyBatch::erase_span(const KeySpan& span) {
         const auto is_erased = [&](const auto& entry) { return span.contains(entry.first); };
         boost::unordered::erase_if(pending_, is_erased);
         std::erase_if(superseded_, is_erased);
-    } else {
-        put_gathered();
     }
     batch_->erase_range(Family::kRows, span.start, span.end);
     batch_->erase_range(Family::kHistory, span.start, span.end);
     dropped_.push_back(span);
+    garbage_expiry_ = {};
 }
 
 Status ApplyBatch::commit() {
-    // Where that fails they are written as all others are, which tells what is wrong with the disk.
-    if (new_rows_ && new_rows_->close()) (void)load_new_rows();
     put_gathered();
     TRY(store_.engine_->write(*batch_));
     store_.segments_->note(changes_);
+    store_.deleted_->written(changes_);
     // Until then snapshots want the versions that the cache still has.
     store_.await_log();
     tell_cache(*store_.rows_, changes_);
     for (const KeySpan& span : dropped_) store_.forget(span);
+    // If this fails, a compaction frees the space later.
+    for (const KeySpan& span : std::exchange(dropped_for_good_, {}))
+        for (const Family family : {Family::kRows, Family::kHistory})
+            (void)store_.engine_->drop_files(family, span.start, span.end);
     changes_.clear();
     dropped_.clear();
     batch_ = store_.engine_->new_batch();
-    store_.garbage_.fetch_add(std::exchange(moved_, 0), std::memory_order_relaxed);
+    store_.garbage_->note_unflushed(std::exchange(garbage_expiry_, {UINT64_MAX}));
     return {};
 }
 

@@ -37,23 +37,22 @@ namespace aerolith {
 /// kInsertNew: the key has no live row (the entry says so, so that applying needs no read).
 /// kMove: a deletion that leaves the row's new key behind, for those who waited for the row.
 /// kReplaceKeepingKeys: by who held no lock against those that share the row's keys.
-/// kInsertPacked: kInsertNew of many rows (packed_rows.h); the key is their packing, the row their numbers.
-/// Only on a node on its own: the log of a cluster is cut and proven key by key.
 enum class WriteEffect : std::uint8_t {
     kInsertNew = 0,
     kReplace = 1,
     kDelete = 2,
     kMove = 3,
-    kReplaceKeepingKeys = 4,
-    kInsertPacked = 5
+    kReplaceKeepingKeys = 4
 };
 
 class ChangeWatch;
+class DeletedRanges;
+class GarbageCollector;
 class MvccStore;
+class NewestWrites;
 class RowCache;
-class RowLoad;
-struct PackedRows;
 class SegmentStore;
+struct StagedCommit;
 
 /// Effects of log entries, gathered into one atomic write. Keys and rows given to it must stay
 /// until commit.
@@ -63,11 +62,10 @@ class ApplyBatch {
     /// wrote.
     ApplyBatch(MvccStore& store, bool several);
     ~ApplyBatch();
-    /// New rows go straight into the store's files if they have so many bytes (0: never), and are durable ahead
-    /// of the rest. REQUIRES: of one transaction, which is applied again after a crash; nobody else
-    /// loads anything into the store.
-    void load_from(std::size_t bytes);
 
+    /// Adds the writes of a large transaction to the store at once. They are durable before the rest of the
+    /// batch. REQUIRES: the batch is of this one transaction, which is applied again after a crash.
+    Status ingest(const StagedCommit& staged, Timestamp commit);
     Status write(WriteEffect effect, std::string_view key, std::string_view row, Timestamp commit);
     void put_state(std::string_view name, std::string_view value) {
         batch_->put(Family::kState, name, value);
@@ -75,12 +73,14 @@ class ApplyBatch {
     /// The same, of one that an archive needs: see ChangeWatch.
     void put_watched_state(std::string_view name, std::string_view value, Timestamp after);
     void erase_state(std::string_view name) { batch_->erase(Family::kState, name); }
+    /// Has the disk space of the erased states freed soon, also if the node is idle afterwards.
+    void reclaim_erased_states() { garbage_expiry_ = {}; }
     void erase_states(std::string_view prefix) {
         batch_->erase_range(Family::kState, prefix, prefix_end(prefix));
     }
     /// As it is without the batch.
     Result<bool> get_state(std::string_view name, std::string& value) const;
-    /// Every version of every row whose key begins with the prefix.
+    /// Removes every version of every row whose key begins with the prefix, which is never used again.
     void drop_prefix(std::string_view prefix);
     /// The same of rows that live on at other nodes.
     void drop_span(const KeySpan& span);
@@ -93,13 +93,11 @@ class ApplyBatch {
         std::string_view row;
     };
 
-    Status write_packed(const PackedRows& rows, Timestamp commit);
     Status supersede(std::string_view key, Timestamp commit);
     void move_to_history(std::string_view key, const Version& old, Timestamp superseded);
     void put(Family family, std::string_view key, const Version& version);
     void erase_span(const KeySpan& span);
     void put_gathered();
-    Status load_new_rows();
 
     MvccStore& store_;
     std::unique_ptr<StoreBatch> batch_;
@@ -110,11 +108,11 @@ class ApplyBatch {
     std::vector<std::pair<std::string_view, Version>> superseded_;
     std::vector<RowChange> changes_;  // these and the next: for cache and segments
     std::vector<KeySpan> dropped_;
-    std::unique_ptr<RowLoad> new_rows_;
+    std::vector<KeySpan> dropped_for_good_;
     Arena arena_;
     std::string old_value_;
     std::string history_key_;
-    std::uint64_t moved_ = 0;
+    Timestamp garbage_expiry_{UINT64_MAX};  // of the oldest garbage that the batch makes
 };
 
 /// Versions of rows by commit timestamp. Thread-safe; a row is written by one thread at a time.
@@ -146,6 +144,10 @@ class MvccStore {
     /// `each` wanted no more. REQUIRES: this store has once been read at `since`, and has had no rewrites() since.
     Result<bool> scan_written(const KeySpan& span, Timestamp since, Timestamp at,
                               const ChangeVisitor& each);
+    /// See NewestWrites::may_have_changed().
+    bool may_have_changed(std::string_view key, Timestamp snapshot) const;
+    /// Must be called when the node starts to keep rows whose writes it has skipped so far.
+    void note_new_placement();
     /// Whether the row of the key has lived on since then, without a change of any unique key.
     /// REQUIRES: it has a version visible at `at`.
     Result<bool> keys_kept_since(std::string_view key, Timestamp at);
@@ -182,13 +184,12 @@ class MvccStore {
     void set_index_horizons(std::map<std::uint32_t, Timestamp> horizons);
     Timestamp horizon_of(std::uint32_t index) const;
     Timestamp horizon_of(std::string_view key) const;
-    /// Drops what the horizon allows of the keys with a prefix ("": all), now. The flag ends it
-    /// early.
+    /// Compacts all keys with the prefix ("": all keys), however little garbage they have. Setting
+    /// `cancelled` ends it early.
     Status collect_garbage(std::string_view prefix, std::atomic<bool>* cancelled = nullptr);
-    /// Only superseded rows: deletions go as compaction meets them.
-    Status collect_history();
-    /// Rows superseded or deleted since the last collection.
-    std::uint64_t garbage_estimate() const { return garbage_.load(std::memory_order_relaxed); }
+    /// Returns the collector that compacts only the ranges with much garbage.
+    GarbageCollector& garbage() { return *garbage_; }
+    DeletedRanges& deleted_ranges() { return *deleted_; }
 
     OrderedStore& engine() { return *watched_; }
     SegmentStore& segments() { return *segments_; }
@@ -210,7 +211,6 @@ class MvccStore {
     std::map<std::uint32_t, Timestamp> index_horizons_;
     std::atomic<bool> has_index_horizons_{false};
     std::array<std::atomic<std::uint64_t>, 1024> collected_{};
-    std::atomic<std::uint64_t> garbage_{0};
     std::atomic<std::uint64_t> replacements_{0}, rewrites_{0};
     static constexpr std::uint64_t kNotAhead = UINT64_MAX;
     std::atomic<std::uint64_t> ahead_above_{kNotAhead};
@@ -218,6 +218,9 @@ class MvccStore {
     std::unique_ptr<OrderedStore> engine_;  // behind the horizon, at which its threads look
     std::unique_ptr<RowCache> rows_;
     std::unique_ptr<SegmentStore> segments_;
+    std::unique_ptr<DeletedRanges> deleted_;
+    std::unique_ptr<NewestWrites> newest_writes_;
+    std::unique_ptr<GarbageCollector> garbage_;
     std::unique_ptr<OrderedStore> watched_;
     std::unique_ptr<ChangeWatch> watch_;
 };

@@ -7,10 +7,10 @@
 #include <map>
 
 #include "runtime/random.h"
-#include "storage/change_watch.h"
+#include "storage/deleted_ranges.h"
 #include "storage/memory_store.h"
-#include "storage/packed_rows.h"
 #include "storage/rocks_store.h"
+#include "storage/staged_commit.h"
 
 namespace aerolith {
 namespace {
@@ -134,130 +134,98 @@ void run_model(std::unique_ptr<OrderedStore> engine, std::uint64_t seed) {
     }
 }
 
-TEST_CASE(
-    "a load has files for its large indexes, and loses no row of the small ones between them") {
-    const auto path = std::filesystem::temp_directory_path() / fmt::format("pieces_{}", getpid());
-    {
-        MvccStore store(open_rocks_store(path, {}).value(), {}, 1 << 20);
-        const std::string row(4000, 'x');
-        std::vector<std::string> keys;
-        for (const auto& [index, rows] :
-             {std::pair("aaaa", 1), {"bbbb", 1000}, {"cccc", 2}, {"dddd", 100}})
-            for (int i = 0; i < rows; ++i) keys.push_back(fmt::format("{}{:04}", index, i));
-        const auto is_there = [&](const std::string& key) {
-            RowBuffer found;
-            return store.get(key, {1}, found).value() && found.view() == row;
-        };
-        CHECK(std::ranges::none_of(keys, is_there));
-        ApplyBatch batch(store, false);
-        batch.load_from(1 << 20);
-        for (const std::string& key : keys)
-            batch.write(WriteEffect::kInsertNew, key, row, {1}).value();
-        REQUIRE(batch.commit().ok());
-        CHECK(std::ranges::all_of(keys, is_there));
-        CHECK(store.engine().files().size() == 3);
-    }
-    std::filesystem::remove_all(path);
-}
-
-TEST_CASE("a packing has its bytes for good") {
-    using namespace std::literals;
-    const std::string_view stored =
-        "ix\x10\x40"
-        "\0\0\x0F\x03"
-        "\3\0\0\0"sv;
-    CHECK(RowPacking("ix\x1A\x43", "\0\0\x09\x02"sv, 3).encode() == stored);
-    std::string read;
-    RowPacking::decode(stored).value().read("\x06\0\0\0\0\0\0\0"sv, [&](auto key, auto row) {
-        read = fmt::format("{}={}", key, row);
-        return true;
-    });
-    CHECK(read == "ix\x11=B");
-    for (std::size_t size = 0; size < stored.size(); ++size)
-        CHECK_FALSE(RowPacking::decode(stored.substr(0, size)).ok());
-}
-
-TEST_CASE("packed rows are all there, by files or not, also when they are applied again") {
-    constexpr std::uint64_t kRows = 150'000;
-    const std::string row(40, 'x');
+/// Commits runs of inserts and deletes, half of them through table files, so that scans meet long runs of tombstones.
+void run_range_model(std::unique_ptr<OrderedStore> engine, std::uint64_t seed) {
+    INFO("seed ", seed);
+    MvccStore store(std::move(engine), {}, 1 << 20);
+    Model model;
+    SeededRandom random(seed);
     const auto key_of = [](std::uint64_t number) {
-        std::string key = "bbbb";
-        append_big(key, number);
-        return key;
+        return fmt::format("idx{}{:03}", number / 400, number);
     };
-    const RowPacking packing(key_of(0) + row,
-                             key_of(0xFFFFFF).replace(0, 4, 4, '\0').append(row.size(), '\0'), 12);
-    std::string numbers;
-    for (std::uint64_t i = 0; i < kRows; ++i) append_little(numbers, 3 * i);
-    const auto path = std::filesystem::temp_directory_path() / fmt::format("packed_{}", getpid());
-    // Never loaded, loaded, too few for that; and behind a greater key.
-    for (const auto& [least, before] :
-         {std::pair(0, "aaaa"), {1 << 20, "aaaa"}, {1 << 30, "aaaa"}, {1 << 20, "cccc"}}) {
-        std::filesystem::remove_all(path);
-        MvccStore store(open_rocks_store(path, {}).value(), {}, 1 << 20);
-        store.watch().turn(true);
-        const std::string behind = key_of(3 * kRows);
-        for (int again = 0; again < 2; ++again) {
-            ApplyBatch batch(store, false);
-            batch.load_from(least);
-            batch.write(WriteEffect::kInsertNew, before, row, {1}).value();
-            batch.write(WriteEffect::kInsertPacked, packing.encode(), numbers, {1}).value();
-            batch.write(WriteEffect::kInsertNew, behind, row, {1}).value();
-            REQUIRE(batch.commit().ok());
+    std::uint64_t horizon = 1;
+    for (std::uint64_t now = 1; now <= 150; ++now) {
+        const bool deletes = now > 1 && random.below(3) > 0, is_staged = random.below(4) == 0;
+        const std::uint64_t first = now == 1 ? 0 : random.below(600);
+        const std::uint64_t count = now == 1 ? 600 : random.below(2) ? 1 : random.below(90);
+        std::deque<std::string> keys;
+        const std::string row = deletes ? "" : std::to_string(now);
+        StagedCommitWriter files(store);
+        ApplyBatch batch(store, false);
+        for (std::uint64_t number = first; number < first + count; ++number) {
+            const std::string& key = keys.emplace_back(key_of(number));
+            const bool exists = model_get(model, key, now).has_value();
+            if (deletes && !exists) continue;
+            const WriteEffect effect = deletes  ? WriteEffect::kDelete
+                                       : exists ? WriteEffect::kReplace
+                                                : WriteEffect::kInsertNew;
+            model[key][now] = deletes ? std::nullopt : std::optional(row);
+            REQUIRE((is_staged ? files.add(effect, key, row) : batch.write(effect, key, row, {now}))
+                        .ok());
         }
-        if (least == 1 << 20 && before[0] == 'a') CHECK(store.engine().files().size() > 1);
-        std::uint64_t right = 0, seen = 0;
-        KeyValueBatch rows;
-        const auto cursor = store.scan(KeySpan::of_prefix("bbbb"), {1}, Direction::kForward);
-        while (cursor->next(rows, 1000).ok() && !rows.empty())
-            for (std::size_t i = 0; i < rows.size(); ++i, ++seen)
-                right += rows.keys()[i] == key_of(3 * seen) && rows.values()[i] == row;
-        CHECK(seen == kRows + 1);
-        CHECK(right == seen);
-        CHECK(std::ranges::any_of(store.watch().spans({"a", "z"}, {0}, {1}),
-                                  [&](const KeySpan& span) { return span.contains(key_of(300)); }));
+        if (is_staged) REQUIRE(batch.ingest(files.finish().value(), {now}).ok());
+        REQUIRE(batch.commit().ok());
+        for (int read = 0; read < 4; ++read) {
+            const std::uint64_t at = read % 2 ? now : horizon + random.below(now - horizon + 1);
+            const KeySpan span{key_of(random.below(300)), key_of(300 + random.below(400))};
+            const Direction direction = random.below(2) ? Direction::kForward : Direction::kReverse;
+            std::map<std::string, std::string> got;
+            const auto cursor = store.scan(span, {at}, direction);
+            for (KeyValueBatch rows;
+                 cursor->next(rows, 1 + random.below(50)).ok() && !rows.empty();)
+                for (std::size_t i = 0; i < rows.size(); ++i)
+                    REQUIRE(got.emplace(rows.key(i), rows.value(i)).second);
+            REQUIRE(got == model_scan(model, span, at));
+            const std::string key = key_of(first);
+            RowBuffer found;
+            REQUIRE((store.get(key, {at}, found).value()
+                         ? std::optional(std::string(found.view()))
+                         : std::nullopt) == model_get(model, key, at));
+        }
+        if (random.below(40) == 0) {
+            store.set_horizon({horizon += random.below(now - horizon + 1)});
+            REQUIRE(store.collect_garbage({}).ok());
+        }
     }
+    CHECK(store.deleted_ranges().size() > 0);
+}
+
+TEST_CASE("scans that skip deleted ranges, and commits through files, agree with a naive model") {
+    for (std::uint64_t seed = 1; seed <= 6; ++seed)
+        run_range_model(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()), seed);
+    const auto path = std::filesystem::temp_directory_path() / fmt::format("ranges_{}", getpid());
+    std::filesystem::remove_all(path);
+    run_range_model(open_rocks_store(path, {}).value(), 7);
     std::filesystem::remove_all(path);
 }
 
-TEST_CASE("rows that are loaded are durable behind the log and all that came before") {
-    const auto path = std::filesystem::temp_directory_path() / fmt::format("loaded_{}", getpid());
-    std::filesystem::remove_all(path);
-    {
-        std::atomic<int> log_syncs = 0;
-        MvccStore store(
-            open_rocks_store(path, {}).value(), [&] { ++log_syncs; }, 1 << 20);
-        const std::string long_row(100, 'x');
-        auto apply = [&](std::uint64_t commit, std::string_view key, WriteEffect effect,
-                         std::string_view row) {
+TEST_CASE("a queue reads a bounded number of tombstones for each job, in whatever order jobs end") {
+    const auto path = std::filesystem::temp_directory_path() / fmt::format("queue_{}", getpid());
+    for (const Direction direction : {Direction::kForward, Direction::kReverse}) {
+        std::filesystem::remove_all(path);
+        MvccStore store(open_rocks_store(path, {}).value());
+        constexpr std::uint64_t kJobs = 6000, kWorkers = 40;
+        SeededRandom random(1);
+        std::uint64_t now = 0;
+        const auto commit = [&](WriteEffect effect, std::string_view key) {
             ApplyBatch batch(store, false);
-            batch.load_from(long_row.size());
-            REQUIRE(batch.write(effect, key, row, {commit}).ok());
-            batch.put_state("applied", std::to_string(commit));
+            REQUIRE(batch.write(effect, key, "", {++now << Timestamp::kCounterBits}).ok());
             REQUIRE(batch.commit().ok());
         };
-        auto durable = [&] {
-            std::string commit;
-            return store.get_durable_state("applied", commit).value() ? commit : "nothing";
-        };
-        auto row_at = [&](std::string_view key, std::uint64_t at) {
-            RowBuffer row;
-            return store.get(key, {at}, row).value() ? std::string(row.view()) : "none";
-        };
-        apply(1, "a", WriteEffect::kInsertNew, long_row);
-        CHECK(log_syncs > 0);  // though there was nothing to flush
-        apply(2, "b", WriteEffect::kInsertNew, "short");
-        apply(3, "b", WriteEffect::kDelete, "");
-        CHECK(durable() == "nothing");
-        CHECK(row_at("a", 3) == long_row);
-        CHECK(row_at("b", 3) == "none");  // the cache has the deletion now
-        apply(4, "b", WriteEffect::kInsertNew, long_row);
-        CHECK(durable() == "3");
-        apply(4, "b", WriteEffect::kInsertNew, long_row);  // as after a crash
-        CHECK(row_at("a", 0) == "none");
-        CHECK(row_at("b", 2) == "short");
-        CHECK(row_at("b", 3) == "none");
-        CHECK(row_at("b", 4) == long_row);
+        for (std::uint64_t job = 0; job < kJobs; ++job)
+            commit(WriteEffect::kInsertNew, fmt::format("jobs{:05}", job));
+        KeyValueBatch first;
+        for (std::uint64_t left = kJobs; left > 0; --left) {
+            REQUIRE(
+                store.scan(KeySpan::of_prefix("jobs"), {now << Timestamp::kCounterBits}, direction)
+                    ->next(first, kWorkers)
+                    .ok());
+            REQUIRE(first.size() == std::min(left, kWorkers));
+            commit(WriteEffect::kDelete, first.key(random.below(first.size())));
+        }
+        // Without the ranges it would be 3,000 for each job.
+        CHECK(store.deleted_ranges().tombstones_read() < 120 * kJobs);
+        CHECK(store.deleted_ranges().size() < 60);
     }
     std::filesystem::remove_all(path);
 }

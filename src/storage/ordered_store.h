@@ -8,7 +8,9 @@
 #include <string_view>
 #include <vector>
 
+#include "common/bytes.h"
 #include "common/result.h"
+#include "storage/file_summary.h"
 #include "storage/key_value.h"
 
 namespace aerolith {
@@ -34,23 +36,21 @@ class StoreBatch {
 class StoreLoad {
   public:
     virtual ~StoreLoad() = default;
-    /// REQUIRES: the keys of a family ascend.
-    virtual Status put(Family family, std::string_view key, std::string_view value) = 0;
-    /// They are there, durably; without it none ever is.
+    /// The value is the concatenation of the two parts. REQUIRES: the keys of a family ascend.
+    virtual Status put(Family family, std::string_view key, std::string_view value,
+                       std::string_view more = {}) = 0;
+    /// Makes the entries durable. Without this call none of them ever is.
     virtual Status finish() = 0;
+};
 
-    /// Gives keys and values to `put` while that returns true.
-    using Put = std::function<bool(std::string_view key, std::string_view value)>;
-    using Source = std::function<void(const Put& put)>;
-    /// As put() for each, of some megabytes and at least one. Another thread may read the source, also twice, up to the end of the load.
-    // NOLINTNEXTLINE(performance-unnecessary-value-param): overrides take ownership
-    virtual Status put_all(Family family, Source source) {
-        Status status;
-        source([&](std::string_view key, std::string_view value) {
-            return (status = put(family, key, value)).ok();
-        });
-        return status;
-    }
+using StagingId = std::uint64_t;
+
+/// A load whose entries become part of the store only with OrderedStore::ingest().
+struct StoreStaging {
+    StagingId id = 0;
+    /// Every value must begin with this number (u64 LE), in place of the stamp that ingest() assigns.
+    std::uint64_t placeholder = 0;
+    std::unique_ptr<StoreLoad> load;
 };
 
 /// Whether what is read stays in memory for the next reader.
@@ -74,7 +74,17 @@ class StoreIterator {
     virtual void previous() = 0;
     virtual std::string_view key() const = 0;
     virtual std::string_view value() const = 0;
-    /// This value and those that next() comes to, up to the next call, stay where they are for as
+    struct Stamped {
+        std::uint64_t stamp;     ///< the first eight bytes of value() (u64 LE); 0 if it is shorter
+        std::string_view value;  ///< as value(), but its first eight bytes are unspecified
+    };
+    /// Returns value() without the copy that a value from a staged load needs.
+    virtual Stamped stamped_value() const {
+        const std::string_view bytes = value();
+        return {bytes.size() < sizeof(std::uint64_t) ? 0 : load_little<std::uint64_t>(bytes.data()),
+                bytes};
+    }
+    /// The stamped_value() of this entry and of those that next() comes to, up to the next call, stay where they are for as
     /// long as the result is held. Null: they do not. REQUIRES: valid().
     virtual std::shared_ptr<const void> lend() { return nullptr; }
     /// Why valid() is false, when that is not the end.
@@ -90,6 +100,7 @@ struct StoreStatistics {
     std::uint64_t memtable_bytes = 0;
     std::uint64_t block_cache_bytes = 0;
     std::uint64_t table_file_bytes = 0;
+    std::uint64_t blob_file_bytes = 0;  ///< of large values of the state
 };
 
 struct StoreHooks {
@@ -112,6 +123,17 @@ class OrderedStore {
     virtual Status write(StoreBatch& batch) = 0;
     /// Several at a time have other keys each.
     virtual std::unique_ptr<StoreLoad> new_load() = 0;
+
+    // --- Staged loads, for rows and history
+    virtual StoreStaging new_staging() = 0;
+    /// Flushes, and then adds the entries of a finished staging with the stamp: atomically, durably, and
+    /// in a time that depends on the number of files only. Repeating the call, also after a crash, changes
+    /// nothing as long as nothing else has been flushed since.
+    virtual Status ingest(StagingId id, std::uint64_t stamp) = 0;
+    virtual void discard_staging(StagingId id) = 0;
+    /// Removes the stagings that an earlier process has left. REQUIRES: none is in progress.
+    virtual void discard_all_stagings() = 0;
+
     virtual Result<bool> get(Family family, std::string_view key, std::string& value) = 0;
     /// As a crash now would leave it.
     virtual Result<bool> get_durable(Family family, std::string_view key, std::string& value) = 0;
@@ -137,6 +159,15 @@ class OrderedStore {
     /// meanwhile by another thread, ends it early.
     virtual Status compact(Family family, std::string_view lower, std::string_view upper,
                            std::atomic<bool>* cancelled) = 0;
+    /// Removes the files that have only keys between the two, without reading them.
+    /// REQUIRES: the range has been erased, and is never written again.
+    virtual Status drop_files(Family, std::string_view /*lower*/, std::string_view /*upper*/) {
+        return {};
+    }
+    /// Returns a summary of each file of the family. Reads nothing from disk.
+    virtual Result<std::vector<FileSummary>> summarize_files(Family) {
+        return std::vector<FileSummary>();
+    }
     /// An error while the engine cannot take writes (its disk is full).
     virtual Status health() = 0;
     virtual StoreStatistics statistics() = 0;

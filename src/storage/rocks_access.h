@@ -52,11 +52,13 @@ class RocksBatch final : public StoreBatch {
 
 class RocksIterator final : public StoreIterator {
   public:
-    RocksIterator(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family, std::string_view lower,
-                  std::string_view upper, Caching caching = Caching::kKeep,
+    /// `stamps`: null for a family whose values have none.
+    RocksIterator(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family, const StagedStamps* stamps,
+                  std::string_view lower, std::string_view upper, Caching caching = Caching::kKeep,
                   std::function<bool(const rocksdb::TableProperties&)> reads_file = {})
         : db_(db),
           family_(family),
+          stamps_(stamps),
           lower_(lower),
           upper_(upper),
           lower_slice_(lower_),
@@ -89,12 +91,25 @@ class RocksIterator final : public StoreIterator {
     void next() override { iterator_->Next(); }
     void previous() override { iterator_->Prev(); }
     std::string_view key() const override { return view(iterator_->key()); }
-    std::string_view value() const override { return view(iterator_->value()); }
+    std::string_view value() const override {
+        const std::string_view stored = view(iterator_->value());
+        if (!stamps_ || !StagedStamps::has_placeholder(stored)) return stored;
+        stamps_->resolve(resolved_.assign(stored));
+        return resolved_;
+    }
+    Stamped stamped_value() const override {
+        const std::string_view stored = view(iterator_->value());
+        if (stored.size() < sizeof(std::uint64_t)) return {0, stored};
+        const auto stamp = load_little<std::uint64_t>(stored.data());
+        return {stamps_ ? stamps_->resolve(stamp) : stamp, stored};
+    }
     Status status() const override { return from_rocks(iterator_->status()); }
 
   private:
     rocksdb::DB& db_;
     rocksdb::ColumnFamilyHandle* family_;
+    const StagedStamps* stamps_;
+    mutable std::string resolved_;
     std::string lower_, upper_;
     rocksdb::Slice lower_slice_, upper_slice_;
     std::optional<rocksdb::ManagedSnapshot> snapshot_;

@@ -7,28 +7,32 @@
 
 #include "common/assert.h"
 #include "common/bytes.h"
-#include "common/huge_pages.h"
+#include "runtime/disk.h"
+#include "storage/index_summary.h"
 
 namespace aerolith {
 namespace {
 
-/// Being made, and with those that only wait for the disk: behind a large log entry that takes long.
-constexpr std::size_t kFilesAtOnce = 3, kUnfinishedFiles = 12;
+constexpr std::size_t kLoadChunkBytes = 2u << 20, kMaxLoadTasks = 8;
 constexpr std::size_t kLoadedSizesBytes = 2 * sizeof(std::uint32_t);
 
-/// Small at first, so that a small load has work for several threads too; and never so large that the
-/// memory of one could not serve the next.
-std::size_t next_file_bytes(std::size_t loaded) {
-    return std::clamp<std::size_t>(loaded / 4, 4u << 20, 16u << 20);
+/// Calls `visit(key, value)` for as long as it returns true.
+void read_chunk(std::string_view chunk, const auto& visit) {
+    for (const char* at = chunk.begin(); at < chunk.end();) {
+        const std::string_view key(at + kLoadedSizesBytes, load_little<std::uint32_t>(at));
+        const std::string_view value(key.end(), load_little<std::uint32_t>(at + 4));
+        if (!visit(key, value)) return;
+        at = value.end();
+    }
 }
 
-/// Values so short are of an index, which is scanned, and needs no hash table in its blocks. Where they are
-/// also alike it is not unique: nobody asks it for a key that it does not have.
-rocksdb::Options options_for(const StoreLoad::Source& source, rocksdb::Options options) {
+/// Short values belong to an index, which is scanned and needs no hash table in its blocks. If they are
+/// also equal, the index is not unique and is never asked for a missing key, so it needs no filter.
+rocksdb::Options options_for(std::string_view chunk, rocksdb::Options options) {
     constexpr std::size_t kShortValue = 16, kSampled = 64;
     std::string first;
     std::size_t alike = 0;
-    source([&](std::string_view, std::string_view value) {
+    read_chunk(chunk, [&](std::string_view, std::string_view value) {
         if (alike == 0) first = value.substr(0, kShortValue + 1);
         return value == first && ++alike < kSampled;
     });
@@ -41,119 +45,154 @@ rocksdb::Options options_for(const StoreLoad::Source& source, rocksdb::Options o
     return options;
 }
 
-/// `made`: only the disk is waited for from there on. A failure breaks the promise.
-// NOLINTBEGIN(performance-unnecessary-value-param): returning must release `made`
-rocksdb::Status write_table_file(rocksdb::DB* db, rocksdb::ColumnFamilyHandle* family,
-                                 const std::string& path, StoreLoad::Source source,
-                                 std::shared_ptr<std::promise<void>> made) {
-    rocksdb::SstFileWriter writer(rocksdb::EnvOptions(),
-                                  options_for(source, db->GetOptions(family)), family,
-                                  /*invalidate_page_cache=*/false);
-    if (rocksdb::Status opened = writer.Open(path); !opened.ok()) return opened;
-    rocksdb::Status status;
-    source([&](std::string_view key, std::string_view value) {
-        rocksdb::Status put = writer.Put(slice(key), slice(value));
-        if (put.ok()) return true;
-        status = std::move(put);
-        return false;
-    });
-    source = nullptr;
-    made->set_value();
-    return status.ok() ? writer.Finish() : status;
-}
-// NOLINTEND(performance-unnecessary-value-param)
-
-void read_gathered(std::string_view entries, const StoreLoad::Put& put) {
-    for (const char* at = entries.begin(); at < entries.end();) {
-        const std::string_view key(at + kLoadedSizesBytes, load_little<std::uint32_t>(at));
-        const std::string_view value(key.end(), load_little<std::uint32_t>(at + 4));
-        if (!put(key, value)) return;
-        at = value.end();
-    }
-}
-
 }  // namespace
 
-RocksLoad::RocksLoad(rocksdb::DB& db, const Handles& families, std::string directory)
-    : db_(db), families_(families), directory_(std::move(directory)) {
-    std::error_code ignored;  // whatever is wrong with the directory the first file says, too
+/// Used by one task at a time.
+class RocksLoad::TableFile {
+  public:
+    TableFile(rocksdb::DB& db, rocksdb::ColumnFamilyHandle* family, std::string path)
+        : db_(db), family_(family), path_(std::move(path)) {}
+
+    rocksdb::Status append(std::string_view chunk, bool is_last) {
+        rocksdb::Status status;
+        if (!writer_) {
+            rocksdb::EnvOptions file_options;
+            file_options.bytes_per_sync = 8u << 20;  // keeps the syncs of the log short
+            writer_.emplace(file_options, options_for(chunk, db_.GetOptions(family_)), family_,
+                            /*invalidate_page_cache=*/false);
+            status = writer_->Open(path_);
+            if (!status.ok()) return status;
+        }
+        read_chunk(chunk, [&](std::string_view key, std::string_view value) {
+            rocksdb::Status put = writer_->Put(slice(key), slice(value));
+            if (put.ok()) return true;
+            status = std::move(put);
+            return false;
+        });
+        if (!is_last || !status.ok()) return status;
+        status = writer_->Finish();
+        writer_.reset();
+        return status;
+    }
+
+  private:
+    rocksdb::DB& db_;
+    rocksdb::ColumnFamilyHandle* const family_;
+    const std::string path_;
+    std::optional<rocksdb::SstFileWriter> writer_;
+};
+
+RocksLoad::RocksLoad(rocksdb::DB& db, const FamilyHandles& families, std::string directory,
+                     Ending ending)
+    : db_(db), families_(families), directory_(std::move(directory)), ending_(ending) {
+    std::error_code ignored;  // opening the first file reports the same problem
     std::filesystem::create_directories(directory_, ignored);
 }
 
 RocksLoad::~RocksLoad() {
-    being_written_.clear();
+    for (const Task& task : tasks_) task.wait();
     std::error_code ignored;
-    std::filesystem::remove_all(directory_, ignored);
+    if (!is_kept_) std::filesystem::remove_all(directory_, ignored);
 }
 
-Status RocksLoad::await_files(std::size_t left) {
-    while (being_written_.size() > left) {
-        const rocksdb::Status written = being_written_.front().written.get();
-        being_written_.pop_front();
-        TRY(from_rocks(written));
+Status RocksLoad::await_tasks(std::size_t remaining) {
+    for (; tasks_.size() > remaining; tasks_.pop_front()) TRY(from_rocks(tasks_.front().get()));
+    return {};
+}
+
+Status RocksLoad::write_chunk(Family family, bool ends_file) {
+    TRY(await_tasks(kMaxLoadTasks - 1));
+    Output& output = outputs_[number(family)];
+    if (!output.file)
+        output.file = std::make_shared<TableFile>(
+            db_, families_[number(family)],
+            fmt::format("{}/{}-{}.sst", directory_, number(family), ++files_));
+    struct Input {
+        std::shared_ptr<TableFile> file;
+        Task previous;
+        std::string chunk;
+    };
+    // Shared and not moved in, because a failed start would consume it
+    // (findings/libstdcxx-async-moves-twice.sh).
+    const auto input = std::make_shared<Input>(
+        Input{output.file, std::exchange(output.last_task, {}), std::exchange(output.chunk, {})});
+    const auto work = [input, ends_file] {
+        const Input taken = std::move(*input);
+        if (taken.previous.valid() && !taken.previous.get().ok()) return taken.previous.get();
+        return taken.file->append(taken.chunk, ends_file);
+    };
+    tasks_.push_back(std::async(std::launch::async | std::launch::deferred, work).share());
+    if (ends_file) {
+        output.file.reset();
+        output.file_bytes = output.file_entries = 0;
+    } else {
+        output.last_task = tasks_.back();
     }
     return {};
 }
 
-Status RocksLoad::begin_file(std::size_t family, Source source) {
-    TRY(await_files(kUnfinishedFiles - 1));
-    if (being_written_.size() >= kFilesAtOnce) {
-        const Writing& earlier = being_written_[being_written_.size() - kFilesAtOnce];
-        // Where no thread was to be had, who waits for the file writes it.
-        if (earlier.written.wait_for(std::chrono::seconds(0)) == std::future_status::deferred)
-            earlier.written.wait();
-        earlier.made.wait();
-    }
-    const std::string& path =
-        files_[family].paths.emplace_back(fmt::format("{}/{}.sst", directory_, ++count_));
-    const auto made = std::make_shared<std::promise<void>>();
-    // Nothing is moved in: a failed start would use it up (findings/libstdcxx-async-moves-twice.sh).
-    being_written_.push_back(
-        {made->get_future(),
-         std::async(std::launch::async | std::launch::deferred, write_table_file, &db_,
-                    families_[family], path, source, made)});
-    return {};
+/// Files start small, so that a small load has work for several threads. They grow with the load,
+/// because files that overlap existing rows go to level 0, where every scan has to look at each one.
+bool RocksLoad::ends_file(const Output& output, std::uint32_t next_index) {
+    // The writer of a Bloom filter keeps eight bytes for each entry.
+    constexpr std::size_t kMaxEntries = 8'000'000;
+    // A file within one index overlaps no other index, and can often go to the last level.
+    constexpr std::size_t kMinBytesOfIndex = 256u << 10;
+    if (next_index != output.index && output.file_bytes >= kMinBytesOfIndex) return true;
+    return output.file_entries >= kMaxEntries ||
+           output.file_bytes >=
+               std::clamp<std::size_t>(output.total_bytes / 4, 4u << 20, 512u << 20);
 }
 
-Status RocksLoad::write_gathered(std::size_t family) {
-    if (files_[family].gathered.empty()) return {};
-    const auto entries =
-        std::make_shared<const std::string>(std::exchange(files_[family].gathered, {}));
-    bytes_ += entries->size();
-    return begin_file(family, [entries](const Put& put) { read_gathered(*entries, put); });
-}
-
-Status RocksLoad::put_all(Family family, Source source) {
-    TRY(write_gathered(number(family)));
-    return begin_file(number(family), std::move(source));
-}
-
-[[gnu::flatten]] Status RocksLoad::put(Family family, std::string_view key,
-                                       std::string_view value) {
+[[gnu::flatten]] Status RocksLoad::put(Family family, std::string_view key, std::string_view value,
+                                       std::string_view more) {
     DEBUG_ASSERT(order_.ascends(family, key));
-    std::string& gathered = files_[number(family)].gathered;
-    if (gathered.empty()) {
-        gathered.reserve(next_file_bytes(bytes_) * 17 / 16);
-        prefer_huge_pages(gathered.data(), gathered.capacity());
-    }
-    append_little(gathered, std::uint64_t{value.size()} << 32 | key.size());
-    (gathered += key) += value;
-    return gathered.size() < next_file_bytes(bytes_) ? Status() : write_gathered(number(family));
+    Output& output = outputs_[number(family)];
+    const std::uint32_t index = index_of_key(key);
+    if (const bool ends = ends_file(output, index); ends || output.chunk.size() >= kLoadChunkBytes)
+        TRY(write_chunk(family, ends));
+    if (output.chunk.empty()) output.chunk.reserve(kLoadChunkBytes * 17 / 16);
+    const std::size_t value_bytes = value.size() + more.size();
+    append_little(output.chunk, std::uint64_t{value_bytes} << 32 | key.size());
+    ((output.chunk += key) += value) += more;
+    output.index = index;
+    output.file_bytes += key.size() + value_bytes;
+    output.total_bytes += key.size() + value_bytes;
+    ++output.file_entries;
+    return {};
 }
 
 Status RocksLoad::finish() {
+    for (std::size_t family = 0; family < kFamilyCount; ++family)
+        if (!outputs_[family].chunk.empty()) TRY(write_chunk(static_cast<Family>(family), true));
+    TRY(await_tasks(0));
+    if (ending_ == Ending::kIngest) return ingest_table_files(db_, families_, directory_);
+    const std::filesystem::path parent = std::filesystem::path(directory_).parent_path();
+    for (const std::string& directory : {directory_, parent.string(), db_.GetName()})
+        TRY(system_disk().sync_directory(directory));
+    is_kept_ = true;
+    return {};
+}
+
+Status ingest_table_files(rocksdb::DB& db, const FamilyHandles& families,
+                          const std::string& directory) {
+    if (!TRY(system_disk().exists(directory))) return {};
+    const std::vector<std::string> names = TRY(system_disk().list(directory));
     std::vector<rocksdb::IngestExternalFileArg> all;
-    for (std::size_t family = 0; family < kFamilyCount; ++family) {
-        TRY(write_gathered(family));
-        if (files_[family].paths.empty()) continue;
-        rocksdb::IngestExternalFileArg& files = all.emplace_back();
-        files.column_family = families_[family];
-        files.external_files = std::exchange(files_[family].paths, {});
+    // RocksDB installs the families one by one. A reader that finds a new row must find the version
+    // that it replaces, so the history goes first.
+    for (const Family family :
+         {Family::kHistory, Family::kRows, Family::kIntents, Family::kState}) {
+        rocksdb::IngestExternalFileArg files;
+        files.column_family = families[number(family)];
         files.options.move_files = true;
         files.options.write_global_seqno = false;
+        for (const std::string& name : names)
+            if (name.starts_with(fmt::format("{}-", number(family))))
+                files.external_files.push_back(directory + "/" + name);
+        if (!files.external_files.empty()) all.push_back(std::move(files));
     }
-    TRY(await_files(0));
-    return all.empty() ? Status() : from_rocks(db_.IngestExternalFiles(all));
+    return all.empty() ? Status() : from_rocks(db.IngestExternalFiles(all));
 }
 
 }  // namespace aerolith

@@ -11,40 +11,58 @@
 
 namespace aerolith {
 
-/// Writes what is loaded into table files, several at a time, which then become part of the
-/// database as they are. That a file could not be written a later call says.
+using FamilyHandles = std::vector<rocksdb::ColumnFamilyHandle*>;
+
+/// Writes sorted entries into table files on background threads. An error in writing a file is returned
+/// by a later call.
 class RocksLoad final : public StoreLoad {
   public:
-    using Handles = std::vector<rocksdb::ColumnFamilyHandle*>;
-    /// `directory`: for the files until then, on the database's disk.
-    RocksLoad(rocksdb::DB& db, const Handles& families, std::string directory);
+    enum class Ending : std::uint8_t {
+        kIngest,  ///< finish() adds the files to the database
+        kKeep,    ///< finish() leaves them, durably, for ingest_table_files()
+    };
+    /// `directory` is created, and must be on the database's file system.
+    RocksLoad(rocksdb::DB& db, const FamilyHandles& families, std::string directory, Ending ending);
+    /// Removes the directory, unless finish() has kept it.
     ~RocksLoad() override;
 
-    Status put(Family family, std::string_view key, std::string_view value) override;
-    Status put_all(Family family, Source source) override;
+    Status put(Family family, std::string_view key, std::string_view value,
+               std::string_view more) override;
     Status finish() override;
 
   private:
-    struct Files {
-        std::string gathered;  // for the next one: sizes of key and value (u32), key, value
-        std::vector<std::string> paths;
+    class TableFile;
+    using Task = std::shared_future<rocksdb::Status>;
+
+    /// The file that is being written for one family.
+    struct Output {
+        std::shared_ptr<TableFile> file;
+        Task last_task;
+        std::string
+            chunk;  // entries that no task has yet: sizes of key and value (u32), key, value
+        std::uint32_t index = 0;  // of the last key
+        std::size_t file_bytes = 0, file_entries = 0, total_bytes = 0;
     };
-    struct Writing {
-        std::future<void> made;
-        std::future<rocksdb::Status> written;
-    };
-    Status write_gathered(std::size_t family);
-    Status begin_file(std::size_t family, Source source);
-    Status await_files(std::size_t left);
+
+    static bool ends_file(const Output& output, std::uint32_t next_index);
+    /// Passes the chunk to a background thread.
+    Status write_chunk(Family family, bool ends_file);
+    Status await_tasks(std::size_t remaining);
 
     rocksdb::DB& db_;
-    const Handles& families_;
+    const FamilyHandles& families_;
     const std::string directory_;
-    std::array<Files, kFamilyCount> files_;
+    const Ending ending_;
+    bool is_kept_ = false;
+    std::array<Output, kFamilyCount> outputs_;
     LoadOrder order_;
-    std::deque<Writing> being_written_;
-    std::size_t count_ = 0;
-    std::size_t bytes_ = 0;  // of all files, uncompressed
+    std::deque<Task> tasks_;
+    std::size_t files_ = 0;
 };
+
+/// Moves the files that a RocksLoad has written into the database, atomically and durably. Does nothing
+/// if the directory is missing or empty.
+Status ingest_table_files(rocksdb::DB& db, const FamilyHandles& families,
+                          const std::string& directory);
 
 }  // namespace aerolith

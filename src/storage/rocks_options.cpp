@@ -8,10 +8,12 @@
 
 #include "common/machine.h"
 #include "storage/block_cuts.h"
-#include "storage/newest_stamp.h"
 #include "storage/rocks_memtable.h"
 
 namespace aerolith {
+
+/// The indexes and filters of some 400 million keys fit in a cache of this size.
+static constexpr std::size_t kMinCacheForPinning = 1u << 30;
 
 std::size_t block_cache_bytes(std::size_t asked) {
     return asked > 0 ? asked : machine_memory_bytes() / 4;
@@ -28,7 +30,8 @@ rocksdb::DBOptions rocks_database_options(const RocksStoreOptions& options,
     result.create_missing_column_families = true;
     result.atomic_flush =
         true;  // all families or none: rows and applied index never disagree after a crash
-    result.max_background_jobs = 2;
+    // One flush and two compactions: a long compaction after a large commit must not hold up the others.
+    result.max_background_jobs = 3;
     result.allow_concurrent_memtable_write = false;
     result.max_open_files = -1;
     result.write_buffer_manager =
@@ -56,6 +59,12 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
         table.filter_policy.reset(rocksdb::NewBloomFilterPolicy(10));
         table.whole_key_filtering = true;
     }
+    if (block_cache_bytes(options.block_cache_bytes) < kMinCacheForPinning) {
+        // Indexes and filters grow with the data. Partitioned, only their top level has to stay in memory.
+        table.metadata_cache_options.unpartitioned_pinning = rocksdb::PinningTier::kFallback;
+        table.index_type = rocksdb::BlockBasedTableOptions::kTwoLevelIndexSearch;
+        table.partition_filters = table.filter_policy != nullptr;
+    }
     rocksdb::ColumnFamilyOptions result;
     result.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
     result.memtable_factory = btree_memtables();
@@ -64,7 +73,6 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
         // Most keys that are asked for are not in the memtable.
         result.memtable_prefix_bloom_size_ratio = 0.01;
         result.memtable_whole_key_filtering = true;
-        result.table_properties_collector_factories.push_back(note_newest_stamp());
     }
     result.level_compaction_dynamic_level_bytes = true;
     // Flushes come every few megabytes of log and span all tables. The level that they are merged
@@ -74,6 +82,15 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
     result.target_file_size_multiplier = 2;
     // Each merge of history rewrites what is soon to go anyway, and few read it.
     if (family == Family::kHistory) result.level0_file_num_compaction_trigger = 10;
+    // A large commit adds a few dozen files to level 0 at once. That must not stall other writers.
+    result.level0_slowdown_writes_trigger = 120;
+    result.level0_stop_writes_trigger = 200;
+    if (family == Family::kState) {
+        // The parts of large commits are written once and read once. Compactions do not rewrite blobs.
+        result.enable_blob_files = true;
+        result.min_blob_size = 64u << 10;
+        result.blob_compression_type = rocksdb::kLZ4Compression;
+    }
     result.compression = rocksdb::kLZ4Compression;
     return result;
 }

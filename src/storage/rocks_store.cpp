@@ -1,17 +1,19 @@
 #include "storage/rocks_store.h"
 
+#include <rocksdb/convenience.h>
 #include <rocksdb/db.h>
 
 #include <array>
 #include <filesystem>
 
-#include "storage/newest_stamp.h"
 #include "storage/rocks_access.h"
 #include "storage/rocks_files.h"
 #include "storage/rocks_info_log.h"
 #include "storage/rocks_io_listener.h"
 #include "storage/rocks_load.h"
 #include "storage/rocks_options.h"
+#include "storage/rocks_properties.h"
+#include "storage/rocks_staging.h"
 #include "storage/span_divider.h"
 
 namespace aerolith {
@@ -23,7 +25,8 @@ class RocksStore final : public OrderedStore {
     explicit RocksStore(RocksStoreOptions options)
         : watcher_(std::make_shared<Watcher>()), options_(options) {
         for (std::size_t i = 0; i < kFamilyCount; ++i) {
-            filters_[i] = std::make_unique<GarbageFilter>(static_cast<Family>(i), watcher_->hooks);
+            filters_[i] = std::make_unique<GarbageFilter>(static_cast<Family>(i), watcher_->hooks,
+                                                          watcher_->stamps);
         }
         no_log_.disableWAL = true;
     }
@@ -49,9 +52,10 @@ class RocksStore final : public OrderedStore {
             Family family = static_cast<Family>(i);
             rocksdb::ColumnFamilyOptions family_options =
                 rocks_family_options(family, options_, cache);
-            if (family == Family::kRows || family == Family::kHistory) {
-                family_options.compaction_filter = filters_[i].get();
-            }
+            if (stamps_of(family)) family_options.compaction_filter = filters_[i].get();
+            family_options.table_properties_collector_factories.push_back(
+                collect_file_properties(family, watcher_->stamps));
+            family_options.disable_auto_compactions = true;
             descriptors.emplace_back(kFamilyNames[i], family_options);
         }
         rocksdb::DB* db = nullptr;
@@ -62,7 +66,9 @@ class RocksStore final : public OrderedStore {
         std::filesystem::remove_all(directory + "/load", ignored);
         default_family_ = handles.front();
         families_.assign(handles.begin() + 1, handles.end());
-        return {};
+        TRY(staging_.emplace(*db_, families_, watcher_->stamps).open());
+        // Not earlier: a compaction needs the stamps of the staged loads.
+        return from_rocks(db_->EnableAutoCompaction(families_));
     }
 
     void set_hooks(StoreHooks hooks) override {
@@ -85,8 +91,16 @@ class RocksStore final : public OrderedStore {
 
     std::unique_ptr<StoreLoad> new_load() override {
         return std::make_unique<RocksLoad>(*db_, families_,
-                                           fmt::format("{}/load/{}", db_->GetName(), ++loads_));
+                                           fmt::format("{}/load/{}", db_->GetName(), ++loads_),
+                                           RocksLoad::Ending::kIngest);
     }
+    StoreStaging new_staging() override { return staging_->begin(); }
+    Status ingest(StagingId id, std::uint64_t stamp) override {
+        TRY(resume_if_failed());
+        return staging_->ingest(id, stamp);
+    }
+    void discard_staging(StagingId id) override { staging_->discard(id); }
+    void discard_all_stagings() override { staging_->discard_all(); }
 
     Result<bool> get(Family family, std::string_view key, std::string& value) override {
         return get_with(rocksdb::ReadOptions(), family, key, value);
@@ -99,14 +113,16 @@ class RocksStore final : public OrderedStore {
 
     std::unique_ptr<StoreIterator> iterate(Family family, std::string_view lower,
                                            std::string_view upper, Caching caching) override {
-        return std::make_unique<RocksIterator>(*db_, families_[number(family)], lower, upper,
-                                               caching);
+        return std::make_unique<RocksIterator>(*db_, families_[number(family)], stamps_of(family),
+                                               lower, upper, caching);
     }
     std::unique_ptr<StoreIterator> iterate_newer(std::string_view lower, std::string_view upper,
                                                  std::uint64_t stamp) override {
         return std::make_unique<RocksIterator>(
-            *db_, families_[number(Family::kRows)], lower, upper, Caching::kSpare,
-            [stamp](const rocksdb::TableProperties& file) { return may_have_newer(file, stamp); });
+            *db_, families_[number(Family::kRows)], &watcher_->stamps, lower, upper,
+            Caching::kSpare, [this, stamp](const rocksdb::TableProperties& file) {
+                return may_have_newer(file, stamp, watcher_->stamps);
+            });
     }
     std::vector<StoreFile> files() override { return rocks_files(*db_); }
     Status verify(const StoreFile& file) override { return verify_rocks_file(file); }
@@ -136,6 +152,19 @@ class RocksStore final : public OrderedStore {
         if (status.IsManualCompactionPaused()) return {};
         return from_rocks(status);
     }
+    Status drop_files(Family family, std::string_view lower, std::string_view upper) override {
+        const rocksdb::Slice begin = slice(lower), end = slice(upper);
+        return from_rocks(rocksdb::DeleteFilesInRange(db_.get(), families_[number(family)], &begin,
+                                                      &end, /*include_end=*/false));
+    }
+    Result<std::vector<FileSummary>> summarize_files(Family family) override {
+        rocksdb::TablePropertiesCollection files;
+        TRY(from_rocks(db_->GetPropertiesOfAllTables(families_[number(family)], &files)));
+        std::vector<FileSummary> summaries;
+        for (const auto& [name, properties] : files)
+            summaries.push_back(summarize_file(*properties, watcher_->stamps));
+        return summaries;
+    }
     Status health() override { return watcher_->health(); }
 
     std::uint64_t approximate_bytes(Family family, std::string_view lower,
@@ -145,7 +174,7 @@ class RocksStore final : public OrderedStore {
     Result<std::vector<std::string>> split_keys(Family family, std::string_view lower,
                                                 std::string_view upper,
                                                 std::size_t parts) override {
-        RocksIterator keys(*db_, families_[number(family)], lower, upper);
+        RocksIterator keys(*db_, families_[number(family)], nullptr, lower, upper);
         auto measure = [&](std::string_view from, std::string_view to) {
             std::uint64_t in_files = bytes_in_files(family, from, to);
             return family == Family::kRows ? in_files + watcher_->sample.bytes(from, to) : in_files;
@@ -162,6 +191,8 @@ class RocksStore final : public OrderedStore {
             result.table_file_bytes +=
                 property(family, rocksdb::DB::Properties::kTotalSstFilesSize);
         }
+        result.blob_file_bytes =
+            property(families_[number(Family::kState)], rocksdb::DB::Properties::kLiveBlobFileSize);
         result.block_cache_bytes =
             property(families_[0], rocksdb::DB::Properties::kBlockCacheUsage);
         return result;
@@ -175,8 +206,15 @@ class RocksStore final : public OrderedStore {
         rocksdb::TablePropertiesCollection files;
         TRY(from_rocks(upper.empty() ? db_->GetPropertiesOfAllTables(rows, &files)
                                      : db_->GetPropertiesOfTablesInRange(rows, &range, 1, &files)));
-        return std::ranges::any_of(
-            files, [](const auto& file) { return may_have_deletions(*file.second); });
+        return std::ranges::any_of(files, [this](const auto& file) {
+            const FileSummary summary = summarize_file(*file.second, watcher_->stamps);
+            return !summary.erased.empty() ||
+                   std::ranges::any_of(summary.indexes, &FileSummary::Index::garbage);
+        });
+    }
+    /// Returns null for a family whose values do not begin with a stamp.
+    const StagedStamps* stamps_of(Family family) const {
+        return family == Family::kRows || family == Family::kHistory ? &watcher_->stamps : nullptr;
     }
     /// Few are counted, many are sampled.
     std::uint64_t bytes_in_memory(Family family, std::string_view lower, std::string_view upper) {
@@ -218,6 +256,7 @@ class RocksStore final : public OrderedStore {
     Result<bool> get_with(const rocksdb::ReadOptions& options, Family family, std::string_view key,
                           std::string& value) {
         rocksdb::Status status = db_->Get(options, families_[number(family)], slice(key), &value);
+        if (status.ok() && stamps_of(family)) watcher_->stamps.resolve(value);
         if (status.ok()) return true;
         if (status.IsNotFound()) return false;
         return from_rocks(status).take_error();
@@ -236,7 +275,8 @@ class RocksStore final : public OrderedStore {
     std::atomic<std::uint64_t> loads_{0};
     std::unique_ptr<rocksdb::DB> db_;
     rocksdb::ColumnFamilyHandle* default_family_ = nullptr;
-    std::vector<rocksdb::ColumnFamilyHandle*> families_;
+    FamilyHandles families_;
+    std::optional<RocksStaging> staging_;
 };
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "storage/memtable_sample.h"
 #include "storage/met_damage.h"
 #include "storage/ordered_store.h"
+#include "storage/rocks_stamps.h"
 
 namespace aerolith {
 
@@ -40,19 +41,27 @@ inline Status from_rocks(const rocksdb::Status& status) {
 
 class GarbageFilter final : public rocksdb::CompactionFilter {
   public:
-    GarbageFilter(Family family, const std::atomic<const StoreHooks*>& hooks)
-        : family_(family), hooks_(hooks) {}
-    bool Filter(int, const rocksdb::Slice& key, const rocksdb::Slice& value, std::string*,
-                bool*) const override {
+    GarbageFilter(Family family, const std::atomic<const StoreHooks*>& hooks,
+                  const StagedStamps& stamps)
+        : family_(family), hooks_(hooks), stamps_(stamps) {}
+    bool Filter(int, const rocksdb::Slice& key, const rocksdb::Slice& stored,
+                std::string* new_value, bool* value_changed) const override {
         BackgroundWork::give_way();
         const StoreHooks* hooks = hooks_.load(std::memory_order_acquire);
-        return hooks && hooks->is_garbage && hooks->is_garbage(family_, view(key), view(value));
+        std::string_view value = view(stored);
+        if (StagedStamps::has_placeholder(value)) {
+            stamps_.resolve(new_value->assign(value));
+            value = *new_value;
+            *value_changed = true;
+        }
+        return hooks && hooks->is_garbage && hooks->is_garbage(family_, view(key), value);
     }
     const char* Name() const override { return "aerolith.garbage"; }
 
   private:
     Family family_;
     const std::atomic<const StoreHooks*>& hooks_;
+    const StagedStamps& stamps_;
 };
 
 /// Hooks and health, alive as long as RocksDB may call them.
@@ -86,6 +95,7 @@ class Watcher final : public rocksdb::EventListener {
     /// RocksDB's threads run from its opening on, the hooks come later.
     std::atomic<const StoreHooks*> hooks{nullptr};
     MemtableSample sample;  // of the rows
+    StagedStamps stamps;
 
   private:
     std::mutex mutex_;

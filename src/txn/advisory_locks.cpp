@@ -17,15 +17,16 @@ Result<LockOutcome> LockTable::acquire_advisory(LockOwner& owner, const LockTag&
                                                 WaitPolicy policy, CancelToken& cancel) {
     ASSERT(tag.lock_class == LockClass::kAdvisory);
     const std::size_t position = owner.position();
-    LockOutcome outcome = TRY(acquire_shared(owner, tag, mode, policy, cancel));
+    LockOutcome outcome = *TRY(acquire_shared(owner, tag, mode, policy, cancel));
     if (outcome == LockOutcome::kNotAvailable) return outcome;
     if (duration == LockDuration::kTransaction) {
         // What the session holds already is remembered all the same: it may let go of its part.
         if (owner.position() == position && !held_in_transaction(owner, tag, mode))
-            owner.held_.push_back({tag, 0, lock_bit(mode), LockOwner::Place::kTable});
+            owner.push_held(tag, lock_bit(mode), LockOwner::Place::kTable);
         return outcome;
     }
-    if (owner.position() != position) owner.held_.pop_back();
+    while (owner.pop_held(position)) {
+    }
     auto found = std::ranges::find_if(owner.session_held_, same_lock(tag, mode));
     if (found == owner.session_held_.end())
         owner.session_held_.push_back({tag, mode, 1});
@@ -53,7 +54,7 @@ void LockTable::release_all_advisory(LockOwner& owner) {
 
 bool LockTable::held_in_transaction(const LockOwner& owner, const LockTag& tag, std::uint8_t mode) {
     return std::ranges::any_of(owner.held_, [&](const LockOwner::Held& held) {
-        return held.tag == tag && (held.mask_after & ~held.mask_before & lock_bit(mode));
+        return held.tag == tag && (held.added & lock_bit(mode));
     });
 }
 

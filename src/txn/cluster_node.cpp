@@ -260,6 +260,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
         transactions.part_sizes.record = *options_.commit_record_bytes;
     transactions.placement_members = [this] { return placement_members(); };
     transactions.shard_writes = options_.shard_writes;
+    transactions.spill = options_.spill;
     if (configuration_.replication.mode == ReplicationMode::kByzantine)
         transactions.byzantine = &replica();
     transactions.members = [this] {

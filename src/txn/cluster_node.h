@@ -25,6 +25,8 @@ struct ClusterNodeOptions {
     std::uint64_t shard_bytes = 0;
     /// The same, in writes per second.
     std::uint64_t shard_writes = 0;
+    /// For the state of large transactions; outlives the node.
+    SpillSpace* spill = nullptr;
     /// See PartSizes::record; nothing: its default.
     std::optional<std::size_t> commit_record_bytes;
     CatalogHooks catalog;

@@ -27,11 +27,25 @@ Result<std::uint64_t> count_rows(CommittedRows& rows, const KeySpan& span, Times
 }  // namespace
 
 void CommitBasis::note_row(std::string_view key, Timestamp version) {
-    const auto [row, is_new] = rows_.emplace(key, version);
-    if (!is_new) return;
-    row_order_.push_back(row);
-    notes_.push_back(Note::kRow);
-    bytes_ += kBytesPerRow + key.size();
+    std::string value;
+    append_little(value, version.value);
+    rows_.add(key, value, WriteKind::kReplace, 0);
+    ++position_;
+}
+
+Result<std::optional<Timestamp>> CommitBasis::version_of(std::string_view key) const {
+    RowBuffer value;
+    if (!TRY(rows_.find(key, 1, value))) return std::optional<Timestamp>();
+    return std::optional(Timestamp{load_little<std::uint64_t>(value.view().data())});
+}
+
+Status CommitBasis::spill(SpillSpace& space, const Pause& pause) {
+    TRY(rows_.spill(space, pause));
+    return rows_.merge_if_due(pause);
+}
+
+void CommitBasis::add_note(bool is_table) {
+    notes_.push_back({position_++, is_table});
 }
 
 void CommitBasis::note_table(Oid table, RelationLockMode mode, Timestamp since) {
@@ -41,12 +55,12 @@ void CommitBasis::note_table(Oid table, RelationLockMode mode, Timestamp since) 
     };
     if (std::ranges::any_of(tables_, is_same)) return;
     tables_.push_back({table, number, lock_conflicts(LockClass::kRelation, number), since});
-    notes_.push_back(Note::kTable);
+    add_note(true);
 }
 
 void CommitBasis::note_new_span(KeySpan span) {
     new_spans_.push_back(std::move(span));
-    notes_.push_back(Note::kNewSpan);
+    add_note(false);
 }
 
 Status CommitBasis::check_tables(MvccStore& store) const {
@@ -88,30 +102,24 @@ void CommitBasis::note_prepared(const std::vector<TableLockCondition>& locks,
 }
 
 void CommitBasis::undo_after(std::size_t position) {
-    for (; notes_.size() > position; notes_.pop_back()) {
-        switch (notes_.back()) {
-            case Note::kRow:
-                bytes_ -= kBytesPerRow + row_order_.back()->first.size();
-                rows_.erase(row_order_.back());
-                row_order_.pop_back();
-                break;
-            case Note::kTable:
-                tables_.pop_back();
-                break;
-            case Note::kNewSpan:
-                new_spans_.pop_back();
-                break;
-        }
+    for (; !notes_.empty() && notes_.back().position >= position; notes_.pop_back()) {
+        if (notes_.back().is_table)
+            tables_.pop_back();
+        else
+            new_spans_.pop_back();
     }
+    // Every other position is a row.
+    rows_.undo_after(position - notes_.size());
+    position_ = position;
 }
 
-std::optional<Timestamp> CommitBasis::replaced_by(WriteEffect effect, std::string_view key) const {
+Result<std::optional<Timestamp>> CommitBasis::replaced_by(WriteEffect effect,
+                                                          std::string_view key) const {
     if (effect == WriteEffect::kInsertNew) {
         const auto has_key = [key](const KeySpan& span) { return span.contains(key); };
         return std::ranges::any_of(new_spans_, has_key) ? std::nullopt : std::optional(Timestamp());
     }
-    const auto row = rows_.find(key);
-    return row == rows_.end() ? std::nullopt : std::optional(row->second);
+    return version_of(key);
 }
 
 Result<CommitConditions> CommitBasis::conditions(const ReadSpans* reads, Timestamp snapshot,

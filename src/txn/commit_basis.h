@@ -1,13 +1,13 @@
 #pragma once
 
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "cluster/commands/checked_commit.h"
 #include "txn/lock_modes.h"
+#include "txn/write_set.h"
 
 namespace aerolith {
 
@@ -24,8 +24,8 @@ class CommitBasis {
     /// Ranges beyond this many rows in total are validated by the leader alone.
     static constexpr std::uint64_t kMaxCheckedRows = 100'000;
 
-    bool has_row(std::string_view key) const { return rows_.contains(key); }
-    /// `version`: 0 if the key has no row. The first version that is noted for a key counts.
+    Result<bool> has_row(std::string_view key) const { return TRY(version_of(key)).has_value(); }
+    /// `version`: 0 if the key has no row. REQUIRES: !has_row(key)
     void note_row(std::string_view key, Timestamp version);
     /// The first `since` that is noted for a table and mode counts.
     void note_table(Oid table, RelationLockMode mode, Timestamp since);
@@ -48,32 +48,35 @@ class CommitBasis {
     /// Takes over the table locks of a transaction that was prepared at the timestamp.
     void note_prepared(const std::vector<TableLockCondition>& locks, Timestamp prepared_at);
 
-    std::size_t position() const { return notes_.size(); }
+    std::size_t position() const { return position_; }
     /// Drops what was noted since position() returned this value.
     void undo_after(std::size_t position);
-    /// Returns the approximate memory use.
-    std::size_t bytes() const { return bytes_; }
+    /// Moves the noted rows to disk; see WriteSet.
+    Status spill(SpillSpace& space, const Pause& pause);
+    std::size_t spillable_bytes() const { return rows_.spillable_bytes(); }
 
     /// Returns the version that the write replaces; 0 for an insert. Returns nullopt for a change to a
     /// key without a lock of its own, such as an index entry: the check of its row covers it.
-    std::optional<Timestamp> replaced_by(WriteEffect effect, std::string_view key) const;
+    Result<std::optional<Timestamp>> replaced_by(WriteEffect effect, std::string_view key) const;
     /// Returns the conditions for the commit, without a ticket. `reads`: of a serializable
     /// transaction, settled; otherwise nullptr. Fails as a scan of `rows` does.
     Result<CommitConditions> conditions(const ReadSpans* reads, Timestamp snapshot,
                                         CommittedRows& rows, CancelToken& cancel) const;
 
   private:
-    using Rows = std::map<std::string, Timestamp, std::less<>>;
-    static constexpr std::size_t kBytesPerRow = 96;
+    /// A table lock or a new span.
+    struct Note {
+        std::size_t position;
+        bool is_table;
+    };
+    Result<std::optional<Timestamp>> version_of(std::string_view key) const;
+    void add_note(bool is_table);
 
-    enum class Note : std::uint8_t { kRow, kTable, kNewSpan };
-
+    std::size_t position_ = 0;
     std::vector<Note> notes_;
-    Rows rows_;
-    std::vector<Rows::iterator> row_order_;
+    WriteSet rows_;  // the value of each is its version (u64 LE)
     std::vector<TableLockCondition> tables_;
     std::vector<KeySpan> new_spans_;
-    std::size_t bytes_ = 0;
 };
 
 }  // namespace aerolith

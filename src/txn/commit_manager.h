@@ -17,10 +17,16 @@ class ReadSpans;
 struct CommitConditions;
 struct PreparedHold;
 class WrittenKeys;
+struct EncodedWrite;
+
+using WriteVisitor = std::function<Status(const EncodedWrite&)>;
 
 /// A transaction's end, to be put in order.
 struct CommitRequest {
     std::string entry;  ///< a WriteTransaction with an empty timestamp, or a Notify
+    /// Set for a large transaction, whose `entry` has only the writes to the catalog. Visits the other writes
+    /// in the order of their keys, up to the first error, and may be called repeatedly.
+    std::function<Status(const WriteVisitor&)> large_writes;
     /// All that is written, as such an entry or as its keys, where `entry` only names parts of it.
     std::string_view effects;
     std::shared_ptr<const WrittenKeys> written;
@@ -68,6 +74,9 @@ class CommitManager {
     /// Waits until the effects are visible here. 40001 when a serializable transaction's reads have
     /// changed, or its locks were lost.
     virtual Status commit(LockOwner& session, CommitRequest request) = 0;
+
+    /// Returns the size of the writes above which a request should have large_writes.
+    virtual std::size_t large_commit_bytes() const = 0;
 
     /// At or above every commit that anybody has been told of; visible here.
     virtual Result<Timestamp> snapshot(CancelToken& cancel) = 0;

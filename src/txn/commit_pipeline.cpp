@@ -1,11 +1,13 @@
 #include "txn/commit_pipeline.h"
 
 #include "cluster/commands/checked_commit.h"
+#include "cluster/commands/commit_staged.h"
 #include "cluster/commands/notify.h"
 #include "cluster/commands/parts.h"
 #include "cluster/commands/timestamp_advance.h"
 #include "cluster/commands/write_transaction.h"
 #include "runtime/wait.h"
+#include "txn/large_commit.h"
 #include "txn/read_spans.h"
 
 namespace aerolith {
@@ -24,6 +26,9 @@ Result<std::size_t> inner_at(std::string_view entry) {
     if (load_little<CommandKind>(inner.data()) == CommandKind::kCommitParts) {
         ByteReader body(inner.substr(sizeof(CommandKind)));
         inner = TRY(CommitParts::decode(body)).inner;
+    } else if (load_little<CommandKind>(inner.data()) == CommandKind::kCommitStaged) {
+        ByteReader body(inner.substr(sizeof(CommandKind)));
+        inner = TRY(CommitStaged::decode(body)).inner;
     }
     inner = TRY(Notify::transaction_of(inner));
     return static_cast<std::size_t>(inner.data() - entry.data());
@@ -36,9 +41,8 @@ std::shared_ptr<const WrittenKeys> written_by(const CommitRequest& request, std:
     const Result<std::string_view> writes = writes_of(
         request.effects.empty() ? std::string_view(request.entry).substr(inner) : request.effects);
     if (!writes.ok()) return keys;
-    // Packed rows are of a new index, which nobody has read.
-    (void)for_each_write(*writes, [&](WriteEffect effect, std::string_view key, std::string_view) {
-        if (effect != WriteEffect::kInsertPacked) keys->add(key);
+    (void)for_each_write(*writes, [&](WriteEffect, std::string_view key, std::string_view) {
+        keys->add(key);
         return Status();
     });
     return keys;
@@ -47,6 +51,7 @@ std::shared_ptr<const WrittenKeys> written_by(const CommitRequest& request, std:
 }  // namespace
 
 Status CommitPipeline::commit(LockOwner&, CommitRequest request) {
+    if (request.large_writes) return commit_through_files(std::move(request), *store_, *this);
     Result<Timestamp> committed = commit(std::move(request));
     return committed.ok() ? Status() : Status(committed.take_error());
 }

@@ -24,6 +24,13 @@ class CommitPipeline final : public CommitManager, ReadJudge {
         : replica_(replica), clock_(clock), oracle_(clock, recovered), prepared_(prepared) {}
 
     Status commit(LockOwner&, CommitRequest request) override;
+    std::size_t large_commit_bytes() const override { return large_commit_bytes_; }
+    /// Has commits of more than `bytes` go through table files (large_commit.h). Only for single-node mode,
+    /// and before the first transaction.
+    void stage_large_commits(MvccStore& store, std::size_t bytes) {
+        store_ = &store;
+        large_commit_bytes_ = bytes;
+    }
     /// The entry may also be an OriginatedCommand or a CheckedCommit with such an entry in it.
     Result<Timestamp> commit(CommitRequest request);
 
@@ -78,6 +85,8 @@ class CommitPipeline final : public CommitManager, ReadJudge {
     Timestamp recorded_from_;  // what was committed up to here is not remembered
     RecentCommits recent_;
     bool judges_reads_ = false;
+    MvccStore* store_ = nullptr;
+    std::size_t large_commit_bytes_ = SIZE_MAX;
     std::atomic<std::uint64_t> commits_{0};
 };
 

@@ -13,6 +13,7 @@ namespace aerolith {
 ///   lock       locked while a server runs
 ///   store/     the ordered store      log/   the log
 ///   segments/  column segments, of no use to the next process
+///   spill/     uncommitted writes and locks of large transactions; emptied at the start
 class DataDirectory {
   public:
     /// Returns 55000 if `path` is a data directory whose format this binary does not support. Only
@@ -29,6 +30,7 @@ class DataDirectory {
     bool was_created() const { return was_created_; }
     std::string store_path() const { return path_ + "/store"; }
     std::string segments_path() const { return path_ + "/segments"; }
+    std::string spill_path() const { return path_ + "/spill"; }
     std::string log_path() const { return path_ + "/log"; }
 
   private:

@@ -8,6 +8,7 @@
 
 #include "common/result.h"
 #include "runtime/wait.h"
+#include "storage/index_summary.h"
 #include "storage/timestamp.h"
 #include "txn/lock_name.h"
 
@@ -43,11 +44,14 @@ class LockManager {
     /// to the first that is not; how many.
     virtual std::size_t lock_ahead(LockOwner&, std::span<const Wanted>, CancelToken&) { return 0; }
     /// Locks for update, of many rows that are to be inserted, those that nobody holds; whether
-    /// these are all.
+    /// these are all. REQUIRES: the rows are of one index.
     virtual bool claim_rows(LockOwner& owner, std::span<const LockTag> rows) = 0;
+    /// Moves the owner's row locks out of memory if they are too many. They stay in force.
+    virtual Status bound_memory(LockOwner& owner, const StopRequest* cancel) = 0;
+    /// May return false for a row lock that is older than the last bound_memory().
     virtual bool holds(const LockOwner& owner, const LockTag& tag, std::uint8_t mode) = 0;
-    /// What its transaction holds.
-    virtual std::vector<LockName> held(LockOwner& owner) = 0;
+    /// Returns all locks of the owner's transaction. 54000: this node no longer knows all of them.
+    virtual Result<std::vector<LockName>> held(LockOwner& owner) = 0;
     /// Gives back what was acquired since the owner's position(), as far as it was not held before.
     virtual void release_after(LockOwner& owner, std::size_t position) = 0;
 
@@ -72,7 +76,7 @@ class LockManager {
     virtual std::vector<std::int32_t> blockers(std::int32_t process_id) = 0;
 
     static LockTag row_tag(std::string_view key) {
-        return {LockClass::kRow, 0, std::hash<std::string_view>{}(key)};
+        return {LockClass::kRow, index_of_key(key), std::hash<std::string_view>{}(key)};
     }
 };
 

@@ -27,7 +27,7 @@ struct LockName {
     void fields(auto& archive) { archive(lock_class, high, low, mode); }
 };
 
-/// What the owner's transaction holds, by acquisition, in their order.
+/// Returns the locks that the owner's transaction has in memory, by acquisition, in their order.
 /// REQUIRES: nobody changes its lists meanwhile.
 std::vector<std::vector<LockName>> acquired_locks(const LockOwner& owner);
 /// The same without saying what was acquired together.

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <vector>
 
 #include "common/oid.h"
@@ -18,9 +19,16 @@ namespace aerolith {
 /// Names a lockable thing. Rows are found by a seeded 64-bit hash of their key.
 struct LockTag {
     LockClass lock_class = LockClass::kRow;
-    std::uint32_t high = 0;  ///< rows: 0
+    std::uint32_t high = 0;  ///< rows: the id of the index
     std::uint64_t low = 0;   ///< rows: hash of the key; relations: the oid
     bool operator==(const LockTag&) const = default;
+};
+
+struct LockTagHash {
+    std::size_t operator()(const LockTag& tag) const {
+        return (tag.low ^ tag.high * std::size_t{0x9E3779B97F4A7C15u}) +
+               static_cast<std::size_t>(tag.lock_class);
+    }
 };
 
 struct LockName;
@@ -48,11 +56,14 @@ class LockOwner {
     void set_transaction_id(std::uint32_t id) {
         transaction_id_.store(id, std::memory_order_relaxed);
     }
-    /// Position to hand to LockTable::release_after().
-    std::size_t position() const { return held_.size(); }
-    /// What its locks take of the memory, about, here and in the lock table.
-    std::size_t bytes() const {
-        return held_.size() * kLockBytes + claimed_.in_order.size() * kClaimBytes;
+    /// Returns the number of acquisitions so far, to be passed to LockManager::release_after().
+    std::size_t position() const { return position_; }
+    /// Makes everything that was acquired since `position`, also nothing, count as one acquisition.
+    /// REQUIRES: no lock has spilled since then.
+    void join_since(std::size_t position);
+    /// Returns the approximate memory of its row locks, here and in the lock table.
+    std::size_t row_lock_bytes() const {
+        return row_entries_ * kLockBytes + claimed_.in_order.size() * kClaimBytes;
     }
 
     /// Named in the detail of a deadlock.
@@ -69,16 +80,16 @@ class LockOwner {
     friend std::vector<std::vector<LockName>> acquired_locks(const LockOwner& owner);
 
     static constexpr std::size_t kLockBytes = 144;
-    static constexpr std::size_t kClaimBytes = 24;
+    static constexpr std::size_t kClaimBytes = 64;
 
     enum class Place : std::uint8_t { kTable, kFastPath, kClaims };
     /// One acquisition, so that a rollback to a savepoint restores what was held before it.
-    /// A batch of claims is one; its `tag.low` is how many there were before.
+    /// A batch of claims is one; its `tag.low` is their number.
     struct Held {
         LockTag tag;
-        std::uint16_t mask_before;
-        std::uint16_t mask_after;
+        std::uint16_t added;  ///< the modes that were not held before
         Place place;
+        std::uint64_t position;
     };
     /// What outlives the transaction, and how often it was asked for.
     struct SessionHeld {
@@ -91,6 +102,23 @@ class LockOwner {
         std::uint16_t mask = 0;  // 0: free
     };
 
+    void push_held(const LockTag& tag, std::uint16_t added, Place place) {
+        held_.push_back({tag, added, place, position_++});
+        row_entries_ += tag.lock_class == LockClass::kRow;
+    }
+    /// Removes and returns the last entry, if that was acquired at or after the position.
+    std::optional<Held> pop_held(std::uint64_t position) {
+        if (held_.empty() || held_.back().position < position) {
+            position_ = std::min(position_, position);
+            return std::nullopt;
+        }
+        const Held last = held_.back();
+        held_.pop_back();
+        row_entries_ -= last.tag.lock_class == LockClass::kRow;
+        return last;
+    }
+    void remove_row_locks();
+
     std::int32_t process_id_;
     std::atomic<std::uint32_t> transaction_id_{0};
     std::mutex fast_mutex_;
@@ -98,7 +126,11 @@ class LockOwner {
     /// Relations of which the lock table holds something for this owner: no fast path for them
     /// until the end of the transaction, so that every mode is in one place only.
     std::vector<std::uint64_t> in_table_;
-    std::vector<Held> held_;
+    std::vector<Held> held_;  // by position
+    std::uint64_t position_ = 0;
+    std::size_t row_entries_ = 0;  // of held_
+    /// Row locks before this position may be missing from held_; see LockManager::bound_memory().
+    std::uint64_t spilled_below_ = 0;
     ClaimedRows claimed_;
     std::vector<SessionHeld> session_held_;
     /// Where another node may decide about the locks: what it is told.

@@ -24,18 +24,19 @@ void LockTable::detach(LockOwner& owner) {
 Result<LockOutcome> LockTable::acquire(LockOwner& owner, const LockTag& tag, std::uint8_t mode,
                                        WaitPolicy policy, CancelToken& cancel) {
     if (policy == WaitPolicy::kOutwait) return outwait(owner, tag, mode, cancel);
+    if (tag.lock_class == LockClass::kRow) return acquire_row(owner, tag, mode, policy, cancel);
     const bool relation = tag.lock_class == LockClass::kRelation;
     if (relation && (lock_bit(mode) & kWeakModes) && acquire_fast(owner, tag, mode))
         return LockOutcome::kAcquired;
     if (!relation || !(lock_bit(mode) & kStrongModes))
-        return acquire_shared(owner, tag, mode, policy, cancel);
+        return *TRY(acquire_shared(owner, tag, mode, policy, cancel));
     strong_counter(tag).fetch_add(1);
     move_weak_locks_here(tag);
     std::size_t position = owner.position();
-    Result<LockOutcome> outcome = acquire_shared(owner, tag, mode, policy, cancel);
+    Result<std::optional<LockOutcome>> outcome = acquire_shared(owner, tag, mode, policy, cancel);
     // The count goes with the acquisition that is remembered, if there is one.
     if (owner.position() == position) strong_counter(tag).fetch_sub(1);
-    return outcome;
+    return *TRY(std::move(outcome));
 }
 
 bool LockTable::acquire_fast(LockOwner& owner, const LockTag& tag, std::uint8_t mode) {
@@ -55,10 +56,9 @@ bool LockTable::acquire_fast(LockOwner& owner, const LockTag& tag, std::uint8_t 
         std::find(owner.in_table_.begin(), owner.in_table_.end(), tag.low) != owner.in_table_.end();
     if (!slot) slot = free;
     if (in_table || !slot || strong_counter(tag).load() != 0) return false;
-    LockMask before = slot->mask;
     slot->relation = tag.low;
     slot->mask |= lock_bit(mode);
-    owner.held_.push_back({tag, before, slot->mask, LockOwner::Place::kFastPath});
+    owner.push_held(tag, lock_bit(mode), LockOwner::Place::kFastPath);
     return true;
 }
 
@@ -89,6 +89,11 @@ void LockTable::move_weak_locks_here(const LockTag& tag) {
 LockMask LockTable::add_grant(const LockTag& tag, LockOwner& owner, LockMask mask) {
     Partition& partition = partition_of(tag);
     std::lock_guard lock(partition.mutex);
+    return add_grant(partition, tag, owner, mask);
+}
+
+LockMask LockTable::add_grant(Partition& partition, const LockTag& tag, LockOwner& owner,
+                              LockMask mask) {
     if (tag.lock_class == LockClass::kRow) move_claim_here(partition, tag);
     Entry& entry = partition.entries[tag];
     if (Grant* grant = find_grant(entry, owner))
@@ -115,7 +120,7 @@ void LockTable::grant_beside(LockOwner& heir, std::span<const LockName> locks) {
         const LockMask before = add_grant(tag, heir, mask);
         join_outwaited(tag, heir, mask);
         if (!(before & mask))
-            remember(heir, tag, before, before | mask);
+            remember(heir, tag, mask);
         else if (is_strong)
             strong_counter(tag).fetch_sub(1);
     }
@@ -141,24 +146,26 @@ bool LockTable::conflicts_with_waiters(const Entry& entry, LockMask conflicts) {
     });
 }
 
-Result<LockOutcome> LockTable::acquire_shared(LockOwner& owner, const LockTag& tag,
-                                              std::uint8_t mode, WaitPolicy policy,
-                                              CancelToken& cancel) {
+Result<std::optional<LockOutcome>> LockTable::acquire_shared(LockOwner& owner, const LockTag& tag,
+                                                             std::uint8_t mode, WaitPolicy policy,
+                                                             CancelToken& cancel,
+                                                             std::uint64_t epoch) {
+    using Outcome = std::optional<LockOutcome>;
     const LockMask conflicts = lock_conflicts(tag.lock_class, mode);
     LockWaiter waiter{&owner, tag, mode};
-    LockMask before = 0;
     bool granted = false;
     {
         Partition& partition = partition_of(tag);
         std::lock_guard lock(partition.mutex);
         if (tag.lock_class == LockClass::kRow && claims_.any()) {
-            if (claims_.has(owner, tag)) return LockOutcome::kAcquired;
+            if (claims_.has(owner, tag)) return Outcome(LockOutcome::kAcquired);
             move_claim_here(partition, tag);
         }
+        // After the claims: a spill changes the epoch before it ends them.
+        if (tag.lock_class == LockClass::kRow && spilled_.epoch() != epoch) return Outcome();
         Entry& entry = partition.entries[tag];
         Grant* own = find_grant(entry, owner);
-        if (own) before = own->mask;
-        if (before & lock_bit(mode)) return LockOutcome::kAcquired;
+        if (own && (own->mask & lock_bit(mode))) return Outcome(LockOutcome::kAcquired);
         bool blocked = conflicts_with_holders(entry, owner, conflicts);
         if (!blocked && tag.lock_class != LockClass::kRow && !own)
             blocked = conflicts_with_waiters(entry, conflicts);
@@ -170,7 +177,7 @@ Result<LockOutcome> LockTable::acquire_shared(LockOwner& owner, const LockTag& t
             }
             granted = true;
         } else if (policy != WaitPolicy::kBlock) {
-            return LockOutcome::kNotAvailable;
+            return Outcome(LockOutcome::kNotAvailable);
         } else if (closed_.load()) {
             return closed_error();
         } else {
@@ -190,8 +197,8 @@ Result<LockOutcome> LockTable::acquire_shared(LockOwner& owner, const LockTag& t
         }
     }
     LockOutcome outcome = granted ? LockOutcome::kAcquired : TRY(await(waiter, cancel));
-    remember(owner, tag, before, before | lock_bit(mode));
-    return outcome;
+    remember(owner, tag, lock_bit(mode));
+    return Outcome(outcome);
 }
 
 bool LockTable::holds(const LockOwner& owner, const LockTag& tag, std::uint8_t mode) {
@@ -206,10 +213,18 @@ bool LockTable::holds(const LockOwner& owner, const LockTag& tag, std::uint8_t m
 
 bool LockTable::claim_rows(LockOwner& owner, std::span<const LockTag> rows) {
     std::array<std::vector<const LockTag*>, kPartitions> groups;
-    for (const LockTag& tag : rows) groups[partition_number(tag)].push_back(&tag);
+    const std::uint64_t epoch = spilled_.epoch();
+    const bool has_spilled = spilled_.any();
+    bool all = true;
+    for (const LockTag& tag : rows) {
+        DEBUG_ASSERT(tag.high == rows.front().high);
+        if (has_spilled && is_spilled_by_another(owner, tag))
+            all = false;
+        else
+            groups[partition_number(tag)].push_back(&tag);
+    }
     const std::size_t before = owner.claimed_.in_order.size();
     if (before == 0) claims_.enter(owner);
-    bool all = true;
     for (std::size_t number = 0; number < kPartitions; ++number) {
         std::lock_guard lock(partitions_[number].mutex);
         const auto& entries = partitions_[number].entries;
@@ -217,19 +232,21 @@ bool LockTable::claim_rows(LockOwner& owner, std::span<const LockTag> rows) {
                 return entries.contains(*tag);
             }))
             all = false;
-        all &= claims_.add(owner, groups[number]);
+        all &= claims_.add(owner, groups[number], [&] { return spilled_.epoch() == epoch; });
     }
-    if (owner.claimed_.in_order.empty()) {
-        release_claims(owner, 0);
-    } else {
-        owner.held_.push_back({{LockClass::kRow, 0, before}, 0, 0, LockOwner::Place::kClaims});
-    }
+    if (const std::size_t count = owner.claimed_.in_order.size() - before; count > 0)
+        owner.push_held({LockClass::kRow, rows.front().high, count}, 0, LockOwner::Place::kClaims);
+    else if (before == 0)
+        claims_.forget(owner, 0);
     return all;
 }
 
-void LockTable::release_claims(LockOwner& owner, std::size_t kept) {
-    for (const LockTag& tag : claims_.forget(owner, kept))
-        release_shared(tag, owner, RowClaims::kMask);
+void LockTable::release_claims(LockOwner& owner, const LockOwner::Held& batch) {
+    const std::vector<std::uint64_t>& claimed = owner.claimed_.in_order;
+    const std::vector<std::uint64_t> rows(
+        claimed.end() - static_cast<std::ptrdiff_t>(batch.tag.low), claimed.end());
+    for (const std::size_t taken : claims_.forget(owner, rows.size()))
+        release_shared({LockClass::kRow, batch.tag.high, rows[taken]}, owner, RowClaims::kMask);
 }
 
 Result<LockOutcome> LockTable::await(LockWaiter& waiter, CancelToken& cancel) {
@@ -315,8 +332,8 @@ void LockTable::grant_waiters(Entry& entry) {
     }
 }
 
-void LockTable::remember(LockOwner& owner, const LockTag& tag, LockMask before, LockMask after) {
-    owner.held_.push_back({tag, before, after, LockOwner::Place::kTable});
+void LockTable::remember(LockOwner& owner, const LockTag& tag, LockMask added) {
+    owner.push_held(tag, added, LockOwner::Place::kTable);
     if (tag.lock_class != LockClass::kRelation) return;
     std::lock_guard lock(owner.fast_mutex_);
     owner.in_table_.push_back(tag.low);
@@ -325,6 +342,15 @@ void LockTable::remember(LockOwner& owner, const LockTag& tag, LockMask before, 
 void LockTable::release_shared(const LockTag& tag, LockOwner& owner, LockMask taken) {
     Partition& partition = partition_of(tag);
     std::lock_guard lock(partition.mutex);
+    // An older acquisition of the same mode may be on disk, with a request waiting for it.
+    if (tag.lock_class == LockClass::kRow && owner.spilled_below_ > 0)
+        taken &= static_cast<LockMask>(~spilled_.promoted(owner, tag));
+    remove_grant(partition, tag, owner, taken);
+}
+
+void LockTable::remove_grant(Partition& partition, const LockTag& tag, LockOwner& owner,
+                             LockMask taken) {
+    if (taken == 0) return;
     auto found = partition.entries.find(tag);
     ASSERT(found != partition.entries.end());
     Entry& entry = found->second;
@@ -344,17 +370,15 @@ void LockTable::release_shared(const LockTag& tag, LockOwner& owner, LockMask ta
 }
 
 void LockTable::release_after(LockOwner& owner, std::size_t position) {
-    if (position == 0 && !owner.claimed_.in_order.empty()) release_claims(owner, 0);
-    while (owner.held_.size() > position) {
-        LockOwner::Held held = owner.held_.back();
-        owner.held_.pop_back();
-        LockMask taken = held.mask_after & static_cast<LockMask>(~held.mask_before);
+    while (const std::optional<LockOwner::Held> last = owner.pop_held(position)) {
+        const LockOwner::Held& held = *last;
+        LockMask taken = held.added;
         if (held.tag.lock_class == LockClass::kAdvisory) {
             taken &= static_cast<LockMask>(~held_by_session(owner, held.tag));
             if (taken == 0) continue;
         }
         if (held.place == LockOwner::Place::kClaims) {
-            if (owner.claimed_.in_order.size() > held.tag.low) release_claims(owner, held.tag.low);
+            release_claims(owner, held);
             continue;
         }
         if (held.place == LockOwner::Place::kFastPath && release_fast(owner, held.tag, taken))
@@ -363,6 +387,11 @@ void LockTable::release_after(LockOwner& owner, std::size_t position) {
         if (held.tag.lock_class == LockClass::kRelation && (taken & kStrongModes)) {
             strong_counter(held.tag).fetch_sub(1);
         }
+    }
+    if (position < owner.spilled_below_) {
+        owner.spilled_below_ = position;
+        for (const SpilledLocks::Lock& lock : spilled_.release_from(owner, position))
+            release_shared(lock.tag, owner, lock.mask);
     }
     if (position == 0) {
         std::lock_guard lock(owner.fast_mutex_);

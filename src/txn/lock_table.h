@@ -15,6 +15,7 @@
 #include "txn/lock_conflicts.h"
 #include "txn/lock_manager.h"
 #include "txn/row_claims.h"
+#include "txn/spilled_locks.h"
 
 namespace aerolith {
 
@@ -49,7 +50,8 @@ struct LockOutwaiter {
 /// it moves the weak ones of all owners here.
 class LockTable final : public LockManager {
   public:
-    LockTable() = default;
+    /// `spill` takes the row locks of large transactions, and must outlive the table; nullptr: none spill.
+    explicit LockTable(SpillSpace* spill = nullptr) : spill_(spill) {}
     LockTable(const LockTable&) = delete;
 
     void attach(LockOwner& owner) override;
@@ -59,7 +61,8 @@ class LockTable final : public LockManager {
                                 WaitPolicy policy, CancelToken& cancel) override;
     bool claim_rows(LockOwner& owner, std::span<const LockTag> rows) override;
     bool holds(const LockOwner& owner, const LockTag& tag, std::uint8_t mode) override;
-    std::vector<LockName> held(LockOwner& owner) override { return held_locks(owner); }
+    Status bound_memory(LockOwner& owner, const StopRequest* cancel) override;
+    Result<std::vector<LockName>> held(LockOwner& owner) override;
     void release_after(LockOwner& owner, std::size_t position) override;
 
     Result<LockOutcome> acquire_advisory(LockOwner& owner, const LockTag& tag, std::uint8_t mode,
@@ -93,15 +96,9 @@ class LockTable final : public LockManager {
             return queue ? std::span<LockWaiter* const>(*queue) : std::span<LockWaiter* const>();
         }
     };
-    struct TagHash {
-        std::size_t operator()(const LockTag& tag) const {
-            return (tag.low ^ tag.high * std::size_t{0x9E3779B97F4A7C15u}) +
-                   static_cast<std::size_t>(tag.lock_class);
-        }
-    };
     struct alignas(64) Partition {
         std::mutex mutex;
-        boost::unordered_flat_map<LockTag, Entry, TagHash> entries;
+        boost::unordered_flat_map<LockTag, Entry, LockTagHash> entries;
         std::vector<LockOutwaiter*> outwaiters;
     };
     using AllLocks = std::vector<std::unique_lock<std::mutex>>;
@@ -111,7 +108,7 @@ class LockTable final : public LockManager {
     static constexpr std::size_t kStrongCounters = 1024;
 
     static std::size_t partition_number(const LockTag& tag) {
-        return TagHash{}(tag)*0x9E3779B97F4A7C15u >> 59;
+        return LockTagHash{}(tag)*0x9E3779B97F4A7C15u >> 59;
     }
     Partition& partition_of(const LockTag& tag) { return partitions_[partition_number(tag)]; }
     std::atomic<std::uint32_t>& strong_counter(const LockTag& tag) {
@@ -123,16 +120,26 @@ class LockTable final : public LockManager {
     void move_weak_locks_here(const LockTag& tag);
     /// What the owner held of it before.
     LockMask add_grant(const LockTag& tag, LockOwner& owner, LockMask mask);
-    /// REQUIRES: the partition's lock.
+    /// REQUIRES: the partition's lock, as for the next two.
+    LockMask add_grant(Partition& partition, const LockTag& tag, LockOwner& owner, LockMask mask);
+    static void remove_grant(Partition& partition, const LockTag& tag, LockOwner& owner,
+                             LockMask taken);
     void move_claim_here(Partition& partition, const LockTag& row);
-    Result<LockOutcome> acquire_shared(LockOwner& owner, const LockTag& tag, std::uint8_t mode,
-                                       WaitPolicy policy, CancelToken& cancel);
+    /// Returns nullopt, for a row only, if the spilled locks have changed since `epoch`.
+    Result<std::optional<LockOutcome>> acquire_shared(LockOwner& owner, const LockTag& tag,
+                                                      std::uint8_t mode, WaitPolicy policy,
+                                                      CancelToken& cancel, std::uint64_t epoch = 0);
     Result<LockOutcome> await(LockWaiter& waiter, CancelToken& cancel);
     bool abandon(LockWaiter& waiter);
     void leave_queue(LockWaiter& waiter);
     void release_shared(const LockTag& tag, LockOwner& owner, LockMask taken);
-    void remember(LockOwner& owner, const LockTag& tag, LockMask before, LockMask after);
-    void release_claims(LockOwner& owner, std::size_t kept);
+    void remember(LockOwner& owner, const LockTag& tag, LockMask added);
+    void release_claims(LockOwner& owner, const LockOwner::Held& batch);
+    // lock_spill.cpp
+    Result<LockOutcome> acquire_row(LockOwner& owner, const LockTag& tag, std::uint8_t mode,
+                                    WaitPolicy policy, CancelToken& cancel);
+    bool is_spilled_by_another(const LockOwner& owner, const LockTag& row);
+    void evict(LockOwner& owner, const SpilledLocks::Lock& lock);
     // lock_outwait.cpp
     Result<LockOutcome> outwait(LockOwner& owner, const LockTag& tag, std::uint8_t mode,
                                 CancelToken& cancel);
@@ -154,6 +161,8 @@ class LockTable final : public LockManager {
     std::array<Partition, kPartitions> partitions_;
     std::atomic<bool> closed_{false};
     RowClaims claims_;
+    SpillSpace* const spill_;
+    SpilledLocks spilled_;
     std::array<std::atomic<std::uint32_t>, kStrongCounters> strong_{};
     std::mutex owners_mutex_;
     std::vector<LockOwner*> owners_;

@@ -6,6 +6,7 @@
 
 #include "common/timing_for_test.h"
 #include "runtime/random.h"
+#include "txn/spill_space_for_test.h"
 
 namespace aerolith {
 namespace {
@@ -81,6 +82,83 @@ TEST_CASE("row locks block, skip, upgrade and go back with savepoints") {
     while (table.list().size() < 3) std::this_thread::yield();
     a.release();
     waiter.join();
+    CHECK(table.list().empty());
+}
+
+TEST_CASE("row locks on disk conflict as those in memory do, and go back with savepoints") {
+    TestSpillSpace spill(2 << 10);
+    for (std::uint64_t seed = 1; seed <= 30; ++seed) {
+        INFO("seed ", seed);
+        SeededRandom random(seed);
+        LockTable table(&spill.space);
+        struct Holder {
+            Party party;
+            std::vector<std::pair<std::string, RowLockMode>> locks = {};
+            std::vector<std::pair<std::size_t, std::size_t>> savepoints = {};
+        } holders[] = {{{table, 1}}, {{table, 2}}, {{table, 3}}};
+        for (int step = 0; step < 600; ++step) {
+            Holder& own = holders[random.below(3)];
+            LockOwner& owner = own.party.owner;
+            REQUIRE(table.bound_memory(owner, nullptr).ok());
+            const std::string key = fmt::format("idx{}{}", random.below(2), random.below(40));
+            const std::uint64_t what = random.below(20);
+            const auto mode =
+                what == 2 ? RowLockMode::kUpdate : static_cast<RowLockMode>(1 + random.below(4));
+            const bool is_free = std::ranges::none_of(holders, [&](const Holder& other) {
+                return &other != &own && std::ranges::any_of(other.locks, [&](const auto& lock) {
+                    return lock.first == key && row_locks_conflict(lock.second, mode);
+                });
+            });
+            if (what == 0) {
+                own.savepoints.emplace_back(owner.position(), own.locks.size());
+            } else if (what == 1) {
+                if (own.savepoints.empty()) own.savepoints.emplace_back(0, 0);
+                table.release_after(owner, own.savepoints.back().first);
+                own.locks.resize(own.savepoints.back().second);
+                own.savepoints.pop_back();
+            } else if (what == 2 && own.party.claim({key})) {
+                REQUIRE(is_free);
+                own.locks.emplace_back(key, mode);
+            } else {
+                // A request that waits promotes the locks in its way, even if it is cancelled at once.
+                own.party.cancel.cancel(CancelReason::kUserRequest);
+                const Result<LockOutcome> outcome =
+                    own.party.row(key, mode, what < 8 ? WaitPolicy::kBlock : WaitPolicy::kNoWait);
+                REQUIRE((outcome.ok() && *outcome == LockOutcome::kAcquired) == is_free);
+                if (is_free) own.locks.emplace_back(key, mode);
+            }
+        }
+        for (Holder& holder : holders) holder.party.release();
+        CHECK(table.list().empty());
+        CHECK(std::filesystem::is_empty(spill.path));
+    }
+}
+
+TEST_CASE("threads whose locks keep spilling exclude each other and wake each other") {
+    TestSpillSpace spill(1 << 10);
+    LockTable table(&spill.space);
+    std::array<std::atomic<int>, 24> holder_of{};
+    std::vector<std::jthread> threads;
+    for (int id = 1; id <= 4; ++id) {
+        threads.emplace_back([&, id] {
+            Party party(table, id);
+            SeededRandom random(id);
+            for (int round = 0; round < 150; ++round) {
+                std::vector<std::size_t> rows;
+                for (std::size_t row = random.below(4); row < holder_of.size();
+                     row += 1 + random.below(3)) {
+                    const std::string key = fmt::format("rows{}", row);
+                    CHECK(table.bound_memory(party.owner, nullptr).ok());
+                    if (random.below(2) || !party.claim({key}))
+                        CHECK(party.row(key, RowLockMode::kUpdate).ok());
+                    CHECK(holder_of[rows.emplace_back(row)].exchange(id) == 0);
+                }
+                for (const std::size_t row : rows) holder_of[row] = 0;
+                party.release();
+            }
+        });
+    }
+    threads.clear();
     CHECK(table.list().empty());
 }
 

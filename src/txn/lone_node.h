@@ -13,10 +13,11 @@ namespace aerolith {
 /// A node that is in no cluster decides about everything itself.
 class LoneNode {
   public:
-    /// `least_loaded`: see ApplyBatch::load_from().
+    /// `large_commit_bytes`: see CommitPipeline::stage_large_commits().
     static Result<std::unique_ptr<LoneNode>> open(MvccStore& store, LogStore& log, Runtime& runtime,
                                                   std::chrono::microseconds log_poll,
-                                                  std::size_t least_loaded, OnNotified notified,
+                                                  SpillSpace& spill, std::size_t large_commit_bytes,
+                                                  OnNotified notified, CatalogHooks catalog,
                                                   DigestOptions digests);
     /// Nothing is decided or applied from here on.
     void stop();
@@ -28,7 +29,8 @@ class LoneNode {
     DigestService& digests() { return digests_; }
 
   private:
-    LoneNode(MvccStore& store, LogStore& log, Runtime& runtime, DigestOptions digests);
+    LoneNode(MvccStore& store, LogStore& log, Runtime& runtime, SpillSpace& spill,
+             DigestOptions digests);
 
     DigestService digests_;
     LocalReplica replica_;

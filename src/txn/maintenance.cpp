@@ -1,6 +1,7 @@
 #include "txn/maintenance.h"
 
 #include "cluster/commands/drop_index.h"
+#include "storage/garbage_collector.h"
 #include "storage/row_cache.h"
 #include "txn/dropped_indexes.h"
 #include "txn/retention.h"
@@ -14,7 +15,6 @@ void Maintenance::run() {
     (void)log_.prepare();
     (void)remove_dropped_indexes();
     store_.row_cache().sweep();
-    (void)collect_if_due();
 }
 
 Status Maintenance::flush_if_due() {
@@ -63,18 +63,14 @@ Status Maintenance::forget_retention(std::uint32_t index) {
     return {};
 }
 
-Status Maintenance::collect_if_due() {
-    if (clock_.monotonic_nanos() - collected_at_ < kGarbageNanos) return {};
-    if (!garbage_.is_due(store_.garbage_estimate(), transactions_.visible(), store_.horizon()))
-        return {};
-    collected_at_ = clock_.monotonic_nanos();
-    return store_.collect_history();
-}
-
 Status Maintenance::vacuum(bool keep_history, std::span<const std::string> prefixes,
-                           std::atomic<bool>* cancelled) {
+                           std::atomic<bool>* cancelled, bool is_full) {
     (void)transactions_.advance_horizon(keep_history);
     TRY(remove_dropped_indexes());
+    if (!is_full) {
+        TRY(store_.garbage().collect(prefixes, SIZE_MAX, cancelled));
+        return {};
+    }
     if (prefixes.empty()) return store_.collect_garbage({}, cancelled);
     for (const std::string& prefix : prefixes) {
         if (!cancelled || !*cancelled) TRY(store_.collect_garbage(prefix, cancelled));

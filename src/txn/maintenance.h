@@ -9,13 +9,12 @@
 #include "storage/log_store.h"
 #include "storage/mvcc_store.h"
 #include "txn/flush_schedule.h"
-#include "txn/garbage_schedule.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
 
-/// The node's upkeep: bounds the replay after a crash, recycles the log, collects old versions and
-/// dropped indexes.
+/// The node's upkeep: bounds the replay after a crash, recycles the log, advances the horizon and
+/// removes dropped indexes.
 class Maintenance {
   public:
     /// By group, up to where its log is needed no more; `appended`: how much the node's log has
@@ -24,13 +23,12 @@ class Maintenance {
         std::function<Result<std::map<std::uint64_t, std::uint64_t>>(std::uint64_t appended)>;
 
     Maintenance(MvccStore& store, LogStore& log, StoredReplica& replica, Droppable droppable,
-                TransactionManager& transactions, Clock& clock, FlushSchedule::Limits limits)
+                TransactionManager& transactions, FlushSchedule::Limits limits)
         : store_(store),
           log_(log),
           replica_(replica),
           droppable_(std::move(droppable)),
           transactions_(transactions),
-          clock_(clock),
           schedule_(limits) {}
 
     /// A round of what is due. Failures wait for the next round: nothing here is needed for
@@ -38,27 +36,21 @@ class Maintenance {
     void run();
     Status checkpoint();
     Status vacuum(bool keep_history, std::span<const std::string> prefixes,
-                  std::atomic<bool>* cancelled);
+                  std::atomic<bool>* cancelled, bool is_full);
 
   private:
-    static constexpr std::int64_t kGarbageNanos = 60'000'000'000;
-
     Status flush_if_due();
     Status recycle_log();
     Status remove_dropped_indexes();
     Status forget_retention(std::uint32_t index);
-    Status collect_if_due();
 
     MvccStore& store_;
     LogStore& log_;
     StoredReplica& replica_;
     Droppable droppable_;
     TransactionManager& transactions_;
-    Clock& clock_;
     std::mutex flush_mutex_;
     FlushSchedule schedule_;
-    GarbageSchedule garbage_;
-    std::int64_t collected_at_ = 0;
 };
 
 }  // namespace aerolith

@@ -17,13 +17,8 @@ class MergedCursor final : public ScanCursor {
     Status next(KeyValueBatch& batch, std::size_t max_rows) override;
 
   private:
-    struct OwnRow {
-        std::string_view key;
-        const WriteSet::Version* version;
-    };
-
-    /// The next ones that it sees; none: there are no more.
-    void fetch_own(std::size_t most);
+    /// Copies the next own writes, because a spill may free them while the cursor is open.
+    Status fetch_own(std::size_t max_rows);
     bool before(std::string_view a, std::string_view b) const {
         return direction_ == Direction::kForward ? a < b : a > b;
     }
@@ -33,8 +28,9 @@ class MergedCursor final : public ScanCursor {
     KeySpan span_;  // of own rows that are not fetched yet
     Direction direction_;
     CommandId visible_before_;
-    std::vector<OwnRow> own_rows_;
-    std::size_t own_at_ = 0;
+    KeyValueBatch own_rows_;
+    std::vector<bool> own_deleted_;
+    std::size_t own_at_ = 0, fetch_rows_ = 0;
     bool own_done_ = false;
     KeyValueBatch base_rows_;
     std::size_t base_at_ = 0;

@@ -8,15 +8,18 @@
 #include "cluster/digests/scrub.h"
 #include "cluster/shard_map.h"
 #include "cluster/state_names.h"
+#include "storage/deleted_ranges.h"
 #include "storage/mvcc_store.h"
 #include "storage/rocks_store.h"
 #include "storage/row_cache.h"
 #include "storage/segments/segment_store.h"
+#include "storage/spill/spill_space.h"
 #include "txn/cluster_node.h"
 #include "txn/data_directory.h"
 #include "txn/lone_node.h"
 #include "txn/maintenance.h"
 #include "txn/sequence_manager.h"
+#include "txn/space_reclaimer.h"
 
 namespace aerolith {
 
@@ -26,6 +29,11 @@ std::size_t row_cache_bytes(const NodeStorageOptions& options) {
     constexpr std::size_t kMost = 1u << 30;
     return std::min(kMost, block_cache_bytes(options.block_cache_bytes) / 8);
 }
+
+std::size_t large_commit_bytes(const NodeStorageOptions& options) {
+    return std::min(options.memtable_bytes / 4, options.write_memory_bytes);
+}
+
 /// What groups keep for members that are behind, and what they move up the log only now and then.
 constexpr std::size_t kKeptLogBytes = 192u << 20;
 }  // namespace
@@ -35,6 +43,7 @@ struct NodeStorage::Parts {
     explicit Parts(Runtime& runtime) : runtime(runtime) {}
     ~Parts() {
         is_closing = true;
+        reclaimer.reset();
         upkeep.reset();
         if (cluster) cluster->stop();
         if (alone) alone->stop();
@@ -46,6 +55,7 @@ struct NodeStorage::Parts {
     bool ready = false;
     std::atomic<bool> is_closing = false;
     std::optional<DataDirectory> directory;
+    std::unique_ptr<SpillSpace> spill;
     std::unique_ptr<LogStore> log;
     std::unique_ptr<MvccStore> store;
     std::unique_ptr<Service> segment_builder, row_reader;
@@ -58,6 +68,7 @@ struct NodeStorage::Parts {
     std::unique_ptr<Maintenance> maintenance;
     std::unique_ptr<Scrub> scrub;
     std::unique_ptr<Service> upkeep;
+    std::unique_ptr<SpaceReclaimer> reclaimer;
 
     StoredReplica& replica() { return cluster ? cluster->replica() : alone->replica(); }
     Result<std::map<std::uint64_t, std::uint64_t>> droppable(std::uint64_t appended);
@@ -81,6 +92,9 @@ Result<std::map<std::uint64_t, std::uint64_t>> NodeStorage::Parts::droppable(
 Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
                                 const std::string& data_directory,
                                 const NodeStorageOptions& options) {
+    spill = std::make_unique<SpillSpace>(runtime.disk, directory->spill_path(),
+                                         options.write_memory_bytes);
+    TRY(spill->prepare());
     log = TRY(open_segment_log(directory->log_path(), {options.log_segment_bytes, {}}, runtime));
     store = std::make_unique<MvccStore>(
         std::move(engine), [this] { (void)log->sync(); }, row_cache_bytes(options));
@@ -93,9 +107,9 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
         TRY(join_cluster(data_directory, options));
     } else {
         TRY(DataDirectory::raise_format(runtime.disk, data_directory, newest_cluster_version()));
-        alone =
-            TRY(LoneNode::open(*store, *log, runtime, options.log_poll, options.memtable_bytes / 4,
-                               options.notified, digest_options(options)));
+        alone = TRY(LoneNode::open(*store, *log, runtime, options.log_poll, *spill,
+                                   large_commit_bytes(options), options.notified, options.catalog,
+                                   digest_options(options)));
     }
     TRY(store->segments().resume_builds());
     make_transactions(options);
@@ -103,7 +117,7 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
     (void)transactions->advance_horizon();
     maintenance = std::make_unique<Maintenance>(
         *store, *log, replica(), [this](std::uint64_t appended) { return droppable(appended); },
-        *transactions, runtime.clock,
+        *transactions,
         FlushSchedule::Limits{options.flush_after_log_bytes, options.log_segment_bytes,
                               cluster ? kKeptLogBytes : 0});
     ScrubOptions scrubbing{options.scrub_interval, digest_options(options).report};
@@ -113,13 +127,16 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
         maintenance->run();
         return false;
     });
+    reclaimer = std::make_unique<SpaceReclaimer>(store->garbage(), runtime, options.reclaim_every);
     ready = true;
     return {};
 }
 
 Status NodeStorage::Parts::join_cluster(const std::string& data_directory,
                                         const NodeStorageOptions& options) {
+    store->engine().discard_all_stagings();
     ClusterNodeOptions node;
+    node.spill = spill.get();
     node.data_directory = data_directory;
     node.give_up_store = [this] {
         return mark_store_unsound(runtime.disk, directory->store_path());
@@ -151,6 +168,7 @@ DigestOptions NodeStorage::Parts::digest_options(const NodeStorageOptions& optio
 
 void NodeStorage::Parts::make_transactions(const NodeStorageOptions& options) {
     TransactionManagerOptions manager;
+    manager.spill = spill.get();
     manager.history_retention = options.history_retention;
     if (cluster) {
         manager.node = cluster->configuration().node;
@@ -258,8 +276,8 @@ Scrub& NodeStorage::scrub() {
     return *parts_->scrub;
 }
 Status NodeStorage::vacuum(bool keep_history, std::span<const std::string> prefixes,
-                           std::atomic<bool>* cancelled) {
-    return parts_->maintenance->vacuum(keep_history, prefixes, cancelled);
+                           std::atomic<bool>* cancelled, bool is_full) {
+    return parts_->maintenance->vacuum(keep_history, prefixes, cancelled, is_full);
 }
 Status NodeStorage::checkpoint() {
     return parts_->maintenance->checkpoint();
@@ -297,7 +315,9 @@ NodeStorage::Statistics NodeStorage::statistics() {
     result.commits = parts_->transactions->commits().commits();
     result.memtable_bytes = store.memtable_bytes;
     result.block_cache_bytes = store.block_cache_bytes;
-    result.table_file_bytes = store.table_file_bytes;
+    result.table_file_bytes = store.table_file_bytes + store.blob_file_bytes;
+    result.tombstones_read = parts_->store->deleted_ranges().tombstones_read();
+    result.spill_file_bytes = parts_->spill->file_bytes();
     result.replayed_entries = parts_->replica().replayed_entries();
     return result;
 }

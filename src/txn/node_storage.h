@@ -31,6 +31,8 @@ struct NodeStorageOptions {
     std::size_t write_buffer_bytes = 128u << 20;
     /// 0: a quarter of the machine's memory.
     std::size_t block_cache_bytes = 0;
+    /// The memory that one transaction may use for its writes before they spill to disk.
+    std::size_t write_memory_bytes = 256u << 20;
     /// Memory of all column segments; 0: there are none.
     std::size_t segment_bytes = 0;
     /// Of the files of those beyond; nothing: four times as much, at most a tenth of what is free.
@@ -42,6 +44,8 @@ struct NodeStorageOptions {
     std::chrono::microseconds log_poll{50};
     std::chrono::milliseconds history_retention{10 * 60 * 1000};
     std::chrono::milliseconds maintenance_every{250};
+    /// How often the node looks for disk space to reclaim.
+    std::chrono::milliseconds reclaim_every{5000};
 
     /// How often all nodes take digests of their rows, and a node looks whether it still has what
     /// it had (cluster/digests); 0: when somebody asks for it.
@@ -50,6 +54,7 @@ struct NodeStorageOptions {
 
     /// What CommitOptions::notifications says, of every node's commits, as this node applies them.
     OnNotified notified;
+    CatalogHooks catalog;
 
     /// What an operator wants to know: of the network between nodes, of damaged data.
     std::function<void(Severity, const std::string&)> report;
@@ -67,7 +72,6 @@ struct NodeStorageOptions {
     PeerHandler* sessions = nullptr;
     /// Runs parts of other nodes' plans; outlives the node.
     PeerHandler* fragments = nullptr;
-    CatalogHooks catalog;
     /// Before everything the node has is replaced by another node's state: nobody may read when it
     /// returns.
     std::function<void()> before_install;
@@ -108,10 +112,11 @@ class NodeStorage {
     /// 57P03 when `keep_waiting` says no more.
     Status await_leader(const std::function<bool()>& keep_waiting);
 
-    /// VACUUM: collects every version no snapshot needs, now, of the keys with the prefixes (none:
-    /// of all). `keep_history` spares history_retention; the flag ends it early. Blocks its thread.
+    /// Removes the versions that no snapshot needs of the keys with the prefixes (none: of all keys).
+    /// `keep_history` spares history_retention. `is_full` compacts all these keys, and not only the ranges
+    /// with much garbage. Setting `cancelled` ends it early. Blocks its thread.
     Status vacuum(bool keep_history = false, std::span<const std::string> prefixes = {},
-                  std::atomic<bool>* cancelled = nullptr);
+                  std::atomic<bool>* cancelled = nullptr, bool is_full = true);
     /// CHECKPOINT: flushes the store and drops the log it no longer needs.
     Status checkpoint();
     /// Whether the directory was new at open().
@@ -125,6 +130,8 @@ class NodeStorage {
         std::uint64_t memtable_bytes = 0;
         std::uint64_t block_cache_bytes = 0;
         std::uint64_t table_file_bytes = 0;
+        std::uint64_t tombstones_read = 0;   ///< see DeletedRanges
+        std::uint64_t spill_file_bytes = 0;  ///< of running transactions
         std::uint64_t replayed_entries = 0;  ///< at the last start
     };
     Statistics statistics();

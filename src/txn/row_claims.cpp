@@ -10,8 +10,10 @@ void RowClaims::enter(LockOwner& owner) {
     count_.store(owners_.size(), std::memory_order_release);
 }
 
-bool RowClaims::add(LockOwner& owner, std::span<const LockTag* const> rows) {
+bool RowClaims::add(LockOwner& owner, std::span<const LockTag* const> rows,
+                    const std::function<bool()>& may_claim) {
     std::lock_guard lock(mutex_);
+    if (!may_claim()) return false;
     bool all = true;
     for (const LockTag* row : rows) {
         bool taken = std::ranges::any_of(owners_, [&](const LockOwner* other) {
@@ -39,17 +41,15 @@ LockOwner* RowClaims::take(const LockTag& row) {
     return nullptr;
 }
 
-std::vector<LockTag> RowClaims::forget(LockOwner& owner, std::size_t kept) {
+std::vector<std::size_t> RowClaims::forget(LockOwner& owner, std::size_t count) {
     std::lock_guard lock(mutex_);
     ClaimedRows& claimed = owner.claimed_;
-    std::vector<LockTag> taken;
-    if (kept == 0 && claimed.rows.size() == claimed.in_order.size()) {
+    std::vector<std::size_t> taken;
+    if (count == claimed.in_order.size() && count == claimed.rows.size()) {
         claimed = {};
     } else {
-        for (; claimed.in_order.size() > kept; claimed.in_order.pop_back()) {
-            std::uint64_t row = claimed.in_order.back();
-            if (!claimed.rows.erase(row)) taken.push_back({LockClass::kRow, 0, row});
-        }
+        for (; count-- > 0; claimed.in_order.pop_back())
+            if (!claimed.rows.erase(claimed.in_order.back())) taken.push_back(count);
     }
     if (claimed.in_order.empty()) {
         std::erase(owners_, &owner);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <span>
@@ -19,18 +20,20 @@ class RowClaims {
     /// What a claim stands for in the lock table.
     static constexpr LockMask kMask = lock_bit(static_cast<std::uint8_t>(RowLockMode::kUpdate));
 
-    /// Before the owner's first claim; forget_all() ends it.
+    /// Before the owner's first claim; forget() of all its claims ends it.
     void enter(LockOwner& owner);
     /// Whether there may be claims at all: the cheap question of everyone else.
     bool any() const { return count_.load(std::memory_order_acquire) != 0; }
 
-    /// Claims the rows that no other owner has claimed; whether these are all.
-    bool add(LockOwner& owner, std::span<const LockTag* const> rows);
+    /// Claims the rows that no other owner has claimed, and returns whether these are all. Claims none
+    /// if `may_claim`, which is called while no claim can end, returns false.
+    bool add(LockOwner& owner, std::span<const LockTag* const> rows,
+             const std::function<bool()>& may_claim);
     bool has(const LockOwner& owner, const LockTag& row);
     /// Takes the claim on a row from its owner, who is told to give it back to the lock table.
     LockOwner* take(const LockTag& row);
-    /// Ends the owner's last claims down to `kept`; the result are those that were taken.
-    std::vector<LockTag> forget(LockOwner& owner, std::size_t kept);
+    /// Ends the owner's last `count` claims. Returns the positions among these of the claims that were taken.
+    std::vector<std::size_t> forget(LockOwner& owner, std::size_t count);
 
     struct Listed {
         const LockOwner* owner;

@@ -1,10 +1,9 @@
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string_view>
 
-#include "storage/packed_rows.h"
+#include "common/result.h"
 
 namespace aerolith {
 
@@ -12,14 +11,13 @@ namespace aerolith {
 class SortedRun {
   public:
     virtual ~SortedRun() = default;
-    /// In the order of the keys, none twice.
-    using Visitor = std::function<void(std::string_view key, std::string_view row)>;
-    virtual void for_each(const Visitor& visit) const = 0;
+    /// Key and row last for the call.
+    using Reader = std::function<Status(std::string_view key, std::string_view row)>;
+    /// Visits the rows in the order of their keys, up to the first error of `visit`.
+    virtual Status read(const Reader& visit) const = 0;
     virtual std::size_t count() const = 0;
-    /// Of memory: more than its keys and rows.
+    /// Returns an upper bound for its memory, and for the bytes of its keys and rows.
     virtual std::size_t bytes() const = 0;
-    /// The same rows, if it has them so.
-    virtual std::optional<PackedRows> packed() const { return std::nullopt; }
 };
 
 }  // namespace aerolith

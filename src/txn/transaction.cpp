@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "cluster/commands/notify.h"
-#include "cluster/commands/write_transaction.h"
 #include "cluster/shard_map.h"
 #include "common/assert.h"
 #include "storage/mvcc_store.h"
@@ -15,28 +13,8 @@
 #include "txn/read_spans.h"
 #include "txn/transaction_manager.h"
 #include "txn/write_set.h"
-#include "txn/written_keys.h"
 
 namespace aerolith {
-
-namespace {
-/// Above it a transaction no longer fits one log entry.
-constexpr std::size_t kMaxWriteBytes = std::size_t{2} << 30;
-
-std::string entry_of(const std::vector<std::uint32_t>& dropped_indexes, WriteSet* writes,
-                     const CommitBasis* basis, auto visit) {
-    WriteTransactionBuilder builder(dropped_indexes);
-    if (!writes) return builder.take();
-    builder.reserve(writes->count(), writes->content_bytes());
-    (writes->*visit)([&](WriteEffect effect, std::string_view key, std::string_view row) {
-        if (const auto replaces = basis ? basis->replaced_by(effect, key) : std::nullopt)
-            builder.add(effect, key, row, *replaces);
-        else
-            builder.add(effect, key, row);
-    });
-    return builder.take();
-}
-}  // namespace
 
 Transaction::Transaction(TransactionManager& manager, SessionSlot& session,
                          TransactionOptions options)
@@ -71,6 +49,8 @@ Result<Snapshot> Transaction::start_statement(bool recent, std::optional<Timesta
     ++command_;
     if (!snapshot_fixed_) TRY(take_snapshot(recent, newest));
     if (basis_ && write_set_ && !snapshot_fixed_) TRY(basis_->check_tables(manager_.store_));
+    if (write_set_ && write_set_->has_spilled())
+        TRY(write_set_->merge_if_due(yielding_pause(&session_.cancel_)));
     snapshot_.visible_before = command_;
     return snapshot_;
 }
@@ -194,11 +174,8 @@ Result<bool> Transaction::get(const Snapshot& snapshot, std::string_view key, Ro
     TRY(check_kept(snapshot, key));
     if (read_spans_) read_spans_->add_key(key);
     if (write_set_) {
-        if (const WriteSet::Version* own = write_set_->find(key, snapshot.visible_before)) {
-            if (own->deleted()) return false;
-            out.assign(own->row());
-            return true;
-        }
+        if (const auto own = TRY(write_set_->find(key, snapshot.visible_before, out)))
+            return !own->deleted;
     }
     if (const auto* known = ahead ? ahead->find(key, snapshot.timestamp) : nullptr) {
         if (known->has_value()) out.assign(**known);
@@ -257,11 +234,10 @@ void Transaction::end_guarded_reads(bool guarded) {
 Result<LatestVersion> Transaction::latest(std::string_view key, RowBuffer& out) {
     LatestVersion version;
     if (write_set_) {
-        if (const WriteSet::Version* own = write_set_->find(key, UINT32_MAX)) {
+        if (const auto own = TRY(write_set_->find(key, UINT32_MAX, out))) {
             version.source = LatestVersion::Source::kOwn;
-            version.deleted = own->deleted();
+            version.deleted = own->deleted;
             version.command = own->command;
-            out.assign(own->row());
             return version;
         }
     }
@@ -292,7 +268,9 @@ Result<bool> Transaction::untouched(std::string_view first, std::string_view las
 }
 
 Result<bool> Transaction::changed_since(const Snapshot& snapshot, std::string_view key) {
-    if (manager_.visible() <= snapshot.timestamp) return false;
+    if (manager_.visible() <= snapshot.timestamp ||
+        !manager_.rows_.may_have_changed(key, snapshot.timestamp))
+        return false;
     RowBuffer row;
     MvccStore::Version committed =
         TRY(manager_.rows_.latest(key, snapshot.timestamp, row, session_.cancel_));
@@ -312,30 +290,32 @@ Status Transaction::ensure_writable() {
         write_set_ = std::make_unique<WriteSet>();
         (void)transaction_id();
     }
-    TRY(check_room(0));
-    session_.write_bytes_.store(write_set_->bytes(), std::memory_order_relaxed);
-    return check_memory();
+    session_.write_bytes_.store(write_bytes(), std::memory_order_relaxed);
+    return bound_memory();
 }
 
-Status Transaction::check_room(std::size_t bytes) const {
-    if (write_bytes() + bytes <= kMaxWriteBytes) return {};
-    return Error(SqlState::kProgramLimitExceeded, "transaction has written too much")
-        .hint("Split it into several transactions.");
+Status Transaction::bound_memory() {
+    const std::size_t bytes =
+        (write_set_ ? write_set_->spillable_bytes() : 0) + (basis_ ? basis_->spillable_bytes() : 0);
+    return memory_.grow_to(bytes) ? Status() : spill();
 }
 
-Status Transaction::check_memory() {
-    return memory_.grow_to(write_bytes() + session_.locks_.bytes() +
-                           (basis_ ? basis_->bytes() : 0));
+Status Transaction::spill() {
+    const Pause pause = yielding_pause(&session_.cancel_);
+    SpillSpace& space = *spill_space();
+    if (basis_) TRY(basis_->spill(space, pause));
+    if (write_set_) TRY(write_set_->spill(space, pause));
+    memory_.release();
+    return write_set_ ? write_set_->merge_if_due(pause) : Status();
 }
 
 Status Transaction::put(std::string_view key, std::string_view row, PutKind kind) {
     TRY(ensure_writable());
-    if (row.size() > WriteSet::kMaxRowBytes) {
+    if (row.size() > WriteBuffer::kMaxRowBytes) {
         return error(SqlState::kProgramLimitExceeded, "row is too big: size {}, maximum size {}",
-                     row.size(), WriteSet::kMaxRowBytes);
+                     row.size(), WriteBuffer::kMaxRowBytes);
     }
-    using WriteKind = WriteSet::WriteKind;
-    write_set_->put(key, row,
+    write_set_->add(key, row,
                     kind == PutKind::kInsertNew ? WriteKind::kInsertNew
                     : locked_for_update(key)    ? WriteKind::kReplace
                                                 : WriteKind::kReplaceKeepingKeys,
@@ -344,19 +324,15 @@ Status Transaction::put(std::string_view key, std::string_view row, PutKind kind
 }
 
 Status Transaction::put_run(KeySpan span, std::unique_ptr<SortedRun> rows) {
-    DEBUG_ASSERT(!span.end.empty());
-    DEBUG_ASSERT(!has_written_in(span));
-    TRY(check_room(rows->bytes()));
     TRY(ensure_writable());
     if (basis_) basis_->note_new_span(span);
-    const bool is_on_its_own = manager_.options_.node == 0;
-    write_set_->put_run(std::move(span), std::move(rows), command_, is_on_its_own);
-    return check_memory();
+    write_set_->add_run(std::move(span), std::move(rows), command_);
+    return {};
 }
 
 Status Transaction::erase(std::string_view key, std::string_view moved_to) {
     TRY(ensure_writable());
-    write_set_->erase(key, moved_to, command_);
+    write_set_->add(key, moved_to, WriteKind::kErase, command_);
     return {};
 }
 
@@ -365,7 +341,15 @@ void Transaction::drop_index_on_commit(std::uint32_t index_id) {
 }
 
 std::size_t Transaction::write_bytes() const {
+    return write_set_ ? write_set_->bytes() + write_set_->spilled_bytes() : 0;
+}
+
+std::size_t Transaction::write_memory_bytes() const {
     return write_set_ ? write_set_->bytes() : 0;
+}
+
+SpillSpace* Transaction::spill_space() const {
+    return manager_.options_.spill;
 }
 
 bool Transaction::has_written_in(const KeySpan& span) const {
@@ -379,15 +363,7 @@ bool Transaction::changes_catalog() const {
 }
 
 std::vector<std::string> Transaction::catalog_keys() const {
-    std::vector<std::string> keys;
-    if (!write_set_) return keys;
-    KeySpan catalog;
-    append_big(catalog.end, kPreparedIndexId);
-    write_set_->scan(catalog, Direction::kForward, 0, [&](std::string_view key, const auto*) {
-        keys.emplace_back(key);
-        return true;
-    });
-    return keys;
+    return write_set_ ? write_set_->catalog_keys() : std::vector<std::string>();
 }
 
 SavepointId Transaction::savepoint() {
@@ -431,73 +407,6 @@ std::optional<TransactionId> Transaction::transaction_id_if_assigned() const {
     return id == 0 ? std::optional<TransactionId>() : id;
 }
 
-Status Transaction::commit(const CommitOptions& options) {
-    ASSERT(active_);
-    const bool to_say = write_set_ || !dropped_indexes_.empty() || !options.notifications.empty();
-    Status result = to_say ? propose_writes(options) : commit_reads();
-    finish();
-    return result;
-}
-
-Status Transaction::commit_reads() {
-    ReadJudge* judge = manager_.commits_.read_judge();
-    // What was read AS OF SYSTEM TIME is nobody's concern.
-    if (!judge || !read_spans_ || snapshot_.timestamp != serializable_since_) return {};
-    read_spans_->settle();
-    return judge->commit_reads(snapshot_.timestamp, *read_spans_);
-}
-
-Result<bool> Transaction::foresee_commit() {
-    constexpr std::size_t kMostWrites = 256;
-    ReadJudge* judge = read_spans_ ? manager_.commits_.read_judge() : nullptr;
-    if (!judge || snapshot_.timestamp != serializable_since_ ||
-        manager_.commits_.visible() == snapshot_.timestamp ||
-        (write_set_ && write_set_->count() > kMostWrites))
-        return false;
-    std::optional<WrittenKeys> writes;
-    if (write_set_)
-        write_set_->for_each_final([&](WriteEffect, std::string_view key, std::string_view) {
-            (writes ? *writes : writes.emplace()).add(key);
-        });
-    read_spans_->settle();
-    return judge->foresee(snapshot_.timestamp, *read_spans_, writes ? &*writes : nullptr);
-}
-
-/// As a WriteTransaction.
-std::string Transaction::effects() const {
-    return entry_of(dropped_indexes_, write_set_.get(), basis_.get(), &WriteSet::for_each_final);
-}
-
-Status Transaction::propose_writes(const CommitOptions& options) {
-    CommitRequest request;
-    request.entry = entry_of(dropped_indexes_, std::exchange(write_set_, {}).get(), basis_.get(),
-                             &WriteSet::drain);
-    if (request.entry.size() == WriteTransactionBuilder::kEmptyBytes &&
-        options.notifications.empty())
-        return commit_reads();
-    TRY(manager_.store_.engine().health());
-    if (!options.notifications.empty())
-        request.entry = encode_entry(Notify{options.notifications, request.entry});
-    request.sync = options.synchronous;
-    request.lends_thread = options.lends_thread;
-    request.snapshot = snapshot_.timestamp;
-    request.cancel = &session_.cancel_;
-    request.log_index = &log_index_;
-    request.prepares = prepares_;
-    request.ends_prepared = ends_prepared_;
-    if (read_spans_) {
-        read_spans_->settle();
-        request.read_spans = read_spans_.get();
-    }
-    std::optional<CommitConditions> conditions;
-    if (basis_) {
-        conditions = TRY(basis_->conditions(request.read_spans, snapshot_.timestamp, manager_.rows_,
-                                            session_.cancel_));
-        request.conditions = &*conditions;
-    }
-    return manager_.commits_.commit(session_.locks_, std::move(request));
-}
-
 void Transaction::rollback() {
     if (active_) finish();
 }
@@ -515,7 +424,7 @@ void Transaction::finish() {
     write_set_.reset();
     read_spans_.reset();
     reads_before_.reset();
-    if (basis_) *basis_ = {};
+    if (basis_) basis_ = std::make_unique<CommitBasis>();
     memory_.release();
 }
 

@@ -69,6 +69,7 @@ struct LockName;
 struct PreparedHold;
 struct PreparedTransaction;
 class SessionSlot;
+class SpillSpace;
 class TransactionManager;
 class WriteSet;
 class ReadSpans;
@@ -170,7 +171,7 @@ class Transaction {
     /// whether what was read is known to have changed.
     Result<bool> foresee_commit();
 
-    // --- Writes: buffered until commit. REQUIRES: the row's lock is held. A row replaced under a
+    // --- Writes: buffered until commit, on disk if they are many. REQUIRES: the row's lock is held. A row replaced under a
     // weaker one than FOR UPDATE keeps its unique keys.
     Status put(std::string_view key, std::string_view row, PutKind kind);
     /// As put() with kInsertNew for each. The first who reads or writes in the span pays for those, and
@@ -182,10 +183,13 @@ class Transaction {
     /// All rows of the index go away some time after commit, when no snapshot can see them any
     /// more.
     void drop_index_on_commit(std::uint32_t index_id);
+    /// Returns the approximate size of the writes so far, and the part of that which is in memory.
     std::size_t write_bytes() const;
-    /// Fails as put() would once so many more bytes were written. Parallel readers may ask.
-    Status check_room(std::size_t bytes) const;
+    std::size_t write_memory_bytes() const;
+    /// Returns where other large state of the transaction may spill, or nullptr if nothing may.
+    SpillSpace* spill_space() const;
     bool has_writes() const { return write_set_ != nullptr; }
+    /// Returns false only if no key of the span has been written.
     bool has_written_in(const KeySpan& span) const;
     bool changes_catalog() const;
     /// Those of the catalog that it has written, undone ones included.
@@ -201,8 +205,9 @@ class Transaction {
     /// See LockManager, for rows that lock_row() is about to be called for.
     bool locks_are_remote() const;
     std::size_t lock_ahead(std::span<const RowToLock> rows);
-    std::vector<LockName> held_locks();
-    /// In whatever mode.
+    /// See LockManager::held().
+    Result<std::vector<LockName>> held_locks();
+    /// Returns whether the row is locked in any mode. May be false for old locks of a large transaction.
     bool has_locked(std::string_view key) const;
     /// Locks for update, of many keys to insert, those that nobody holds; false: some are left to
     /// lock_row().
@@ -274,8 +279,11 @@ class Transaction {
     Status take_snapshot(bool recent, std::optional<Timestamp> newest);
     Result<Snapshot> start_statement(bool recent, std::optional<Timestamp> newest);
     Result<Timestamp> newest_snapshot(bool recent);
-    /// Fails when the node has no memory for what the transaction holds.
-    Status check_memory();
+    /// Spills the writes if they take too much memory.
+    Status bound_memory();
+    Status spill();
+    /// Must precede every request for row locks.
+    Status before_row_locks();
     Status ensure_writable();
     bool locked_for_update(std::string_view key) const;
     /// Adds the newest version of a row that was just locked to basis_.
@@ -287,8 +295,10 @@ class Transaction {
     void finish();
     bool is_deferrable() const { return options_.read_only && options_.deferrable; }
     Status commit_reads();
-    std::string effects() const;
+    /// Returns the writes as a WriteTransaction: those of the catalog, or all.
+    Result<std::string> effects(bool with_rows);
     Status propose_writes(const CommitOptions& options);
+    Result<std::string> effects_to_prepare(PreparedHold& hold);
     Result<bool> claim_prepared(std::string_view id);
     Status repeat_effects(std::string_view entry);
     std::vector<SavepointMark>::iterator find_savepoint(SavepointId id);

@@ -29,11 +29,17 @@ Status commit_barrier(CommitConditions conditions, LockManager& locks, CommitMan
 
 }  // namespace
 
+// Locks spill only here, so the lock that a writer has just taken is still in memory when put() looks for it.
+Status Transaction::before_row_locks() {
+    ASSERT(active_);
+    (void)transaction_id();
+    if (basis_) TRY(bound_memory());
+    return manager_.locks_.bound_memory(session_.locks_, &session_.cancel_);
+}
+
 Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode,
                                           WaitPolicy policy) {
-    ASSERT(active_);
-    TRY(check_memory());
-    (void)transaction_id();
+    TRY(before_row_locks());
     const LockOutcome outcome =
         TRY(manager_.locks_.acquire(session_.locks_, LockManager::row_tag(key),
                                     static_cast<std::uint8_t>(mode), policy, session_.cancel_));
@@ -45,7 +51,8 @@ Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode
 // The caller looks at the row after this, so it sees the noted version or a later one. With a later
 // one the commit fails.
 Status Transaction::note_locked_row(std::string_view key) {
-    if (basis_->has_row(key) || !manager_.rows_.is_on_all_nodes(KeySpan::of_key(key))) return {};
+    if (TRY(basis_->has_row(key)) || !manager_.rows_.is_on_all_nodes(KeySpan::of_key(key)))
+        return {};
     RowBuffer row;
     const MvccStore::Version newest =
         TRY(manager_.rows_.latest(key, Timestamp{UINT64_MAX}, row, session_.cancel_));
@@ -55,7 +62,7 @@ Status Transaction::note_locked_row(std::string_view key) {
     return {};
 }
 
-std::vector<LockName> Transaction::held_locks() {
+Result<std::vector<LockName>> Transaction::held_locks() {
     return manager_.locks_.held(session_.locks_);
 }
 
@@ -64,9 +71,7 @@ bool Transaction::locks_are_remote() const {
 }
 
 std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
-    ASSERT(active_);
-    if (!check_memory().ok()) return 0;
-    (void)transaction_id();
+    if (!before_row_locks().ok()) return 0;
     std::vector<LockManager::Wanted> locks;
     locks.reserve(rows.size());
     for (const RowToLock& row : rows)
@@ -75,9 +80,7 @@ std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
 }
 
 bool Transaction::claim_rows(std::span<const std::string_view> keys) {
-    ASSERT(active_);
-    if (!check_memory().ok()) return false;
-    (void)transaction_id();
+    if (!before_row_locks().ok()) return false;
     std::vector<LockTag> tags;
     tags.reserve(keys.size());
     for (std::string_view key : keys) tags.push_back(LockManager::row_tag(key));

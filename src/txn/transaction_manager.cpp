@@ -28,7 +28,7 @@ TransactionManager::TransactionManager(MvccStore& store, LockManager& locks, Com
       commits_(commits),
       clock_(clock),
       options_(std::move(options)),
-      write_memory_(options_.write_memory_bytes),
+      write_memory_(options_.spill ? options_.spill->transaction_bytes() : SIZE_MAX),
       next_transaction_id_(static_cast<std::uint32_t>(options_.node % 64) << 26 | 3) {}
 
 TransactionManager::~TransactionManager() = default;

@@ -22,8 +22,8 @@ class MvccStore;
 struct TransactionManagerOptions {
     /// Old versions stay readable (AS OF SYSTEM TIME) at least this long.
     std::chrono::milliseconds history_retention{10 * 60 * 1000};
-    /// For the uncommitted writes and row locks of all transactions; 0: a quarter of the machine's.
-    std::size_t write_memory_bytes = 0;
+    /// Takes the writes that exceed its memory limit; nullptr: they all stay in memory. Outlives the manager.
+    SpillSpace* spill = nullptr;
     /// Of this node in a cluster, so that ids differ between nodes; 0: on its own.
     std::uint64_t node = 0;
     /// Where rows are that this node does not have; nullptr: it has all, for good. Outlives the

@@ -3,24 +3,21 @@
 #include <doctest/doctest.h>
 
 namespace aerolith {
+namespace {
 
-TEST_CASE("transactions share the memory for their writes") {
-    WriteMemory memory(1 << 20);
-    WriteMemory::Share one(memory), two(memory);
-    CHECK(one.grow_to(1000).ok());
-    CHECK(memory.used() == 0);  // a small one is not counted
-    CHECK(one.grow_to(600 << 10).ok());
-    CHECK(memory.used() == 600 << 10);
-    Status refused = two.grow_to(500 << 10);
-    REQUIRE(!refused.ok());
-    CHECK(refused.error().state() == SqlState::kOutOfMemory);
-    CHECK(refused.error().message() == "out of memory");
-    one.release();
-    CHECK(two.grow_to(500 << 10).ok());
+TEST_CASE("a transaction spills at the limit, and earlier when the node's buffers are full") {
+    constexpr std::size_t kMegabyte = 1 << 20;
+    WriteMemory memory(16 * kMegabyte);
+    WriteMemory::Share first(memory), second(memory), third(memory);
+    CHECK(first.grow_to(16 * kMegabyte));
+    CHECK_FALSE(first.grow_to(16 * kMegabyte + 1));
+    CHECK(second.grow_to(16 * kMegabyte));
+    CHECK(third.grow_to(kMegabyte));
+    CHECK_FALSE(third.grow_to(2 * kMegabyte));
+    first.release();
+    CHECK(third.grow_to(3 * kMegabyte));
+    CHECK(memory.used() == 19 * kMegabyte);
 }
 
-TEST_CASE("there is always some memory for writes") {
-    CHECK(WriteMemory(0).limit() > (16 << 20));
-}
-
+}  // namespace
 }  // namespace aerolith

@@ -1,300 +1,280 @@
 #include "txn/write_set.h"
 
-#include <absl/container/btree_set.h>
-#include <mutex>
-
+#include "cluster/shard_map.h"
 #include "common/assert.h"
-#include "common/short_bytes.h"
-#include "common/spent_pages.h"
 
 namespace aerolith {
 namespace {
 
-/// Gives memory from an arena and never takes it back.
-template <class T>
-struct ArenaAllocator {
-    using value_type = T;
-    explicit ArenaAllocator(Arena& arena) : arena(&arena) {}
-    template <class U>
-    ArenaAllocator(const ArenaAllocator<U>& other) : arena(other.arena) {}
-    T* allocate(std::size_t n) {
-        return static_cast<T*>(arena->allocate(n * sizeof(T), alignof(T)));
-    }
-    void deallocate(T*, std::size_t) {}
-    bool operator==(const ArenaAllocator&) const = default;
-    Arena* arena;
-};
+/// All keys of the catalog are before this one.
+constexpr char kCatalogEndBytes[] = {0, 0, 0, static_cast<char>(kPreparedIndexId)};
+constexpr std::string_view kCatalogEnd(kCatalogEndBytes, sizeof kCatalogEndBytes);
 
-/// Its key lies behind it.
-struct Chain {
-    WriteSet::Version* newest;
-    std::size_t key_size;
-};
+//   value of a spilled version = command(u32) kind(u8) row
+constexpr std::size_t kSpilledHeadBytes = sizeof(CommandId) + 1;
 
-/// Most keys are told apart by their first 16 bytes, without a look at memory outside the tree.
-struct KeyHead {
-    explicit KeyHead(std::string_view key) {
-        char bytes[16] = {};
-        copy_short(bytes, key.substr(0, sizeof bytes));
-        high = load_big<std::uint64_t>(bytes);
-        low = load_big<std::uint64_t>(bytes + 8);
-    }
-    std::uint64_t high, low;
-};
-
-struct KeptKey : KeyHead {
-    std::string_view key() const { return {reinterpret_cast<char*>(chain + 1), chain->key_size}; }
-    Chain* chain;
-};
-
-struct SoughtKey : KeyHead {
-    explicit SoughtKey(std::string_view key) : KeyHead(key), bytes(key) {}
-    std::string_view key() const { return bytes; }
-    std::string_view bytes;
-};
-
-struct IsBefore {
-    using is_transparent = void;
-    bool operator()(const auto& left, const auto& right) const {
-        if (left.high != right.high) return left.high < right.high;
-        if (left.low != right.low) return left.low < right.low;
-        return compare_short(left.key(), right.key()) < 0;
-    }
-};
-
-bool is_within(const KeptKey& kept, const KeySpan& span) {
-    return kept.key() >= span.start && (span.end.empty() || kept.key() < span.end);
+WriteBuffer::Write spilled_write(const SpillEntry& entry) {
+    return {entry.key,
+            entry.value.substr(kSpilledHeadBytes),
+            static_cast<WriteKind>(entry.value[sizeof(CommandId)]),
+            {entry.sequence, load_little<CommandId>(entry.value.data())}};
 }
 
-/// REQUIRES: the first has an end.
-bool overlap(const KeySpan& run, const KeySpan& span) {
-    DEBUG_ASSERT(!run.end.empty());
-    return span.start < run.end && (span.end.empty() || run.start < span.end);
-}
-
-const WriteSet::Version* visible_version(const KeptKey& kept, CommandId visible_before) {
-    const WriteSet::Version* version = kept.chain->newest;
+const WriteBuffer::Version* visible_version(const WriteBuffer::Version* version,
+                                            CommandId visible_before) {
     while (version && version->command >= visible_before) version = version->older;
     return version;
 }
 
-void visit_final(const KeptKey& kept_key, const WriteSet::Final& each) {
-    using enum WriteSet::WriteKind;
-    const WriteSet::Version *newest = kept_key.chain->newest, *first = newest;
-    if (!newest) return;
-    bool kept = true;
-    for (;; first = first->older) {
-        kept = kept && first->is(kReplaceKeepingKeys);
-        if (!first->older) break;
-    }
-    const bool was_absent = first->is(kInsertNew);
-    if (!newest->deleted())
-        each(was_absent ? WriteEffect::kInsertNew
-             : kept     ? WriteEffect::kReplaceKeepingKeys
-                        : WriteEffect::kReplace,
-             kept_key.key(), newest->row());
-    else if (!was_absent)
-        each(newest->row().empty() ? WriteEffect::kDelete : WriteEffect::kMove, kept_key.key(),
-             newest->row());
+std::optional<std::string_view> row_unless_erased(WriteKind kind, std::string_view row) {
+    return kind == WriteKind::kErase ? std::nullopt : std::optional(row);
 }
 
-/// Chains and versions lie behind each other without gaps.
-std::size_t padded_bytes(std::size_t bytes) {
-    return (bytes + alignof(Chain) - 1) / alignof(Chain) * alignof(Chain);
+/// Turns the versions of each key, given newest first, into one write.
+class NetEffects {
+  public:
+    /// `copies`: whether the bytes of a write last only for the call of add().
+    NetEffects(const WriteSet::Final& each, bool copies) : each_(each), copies_(copies) {}
+
+    Status add(const WriteBuffer::Write& write) {
+        if (!has_key_ || write.key != key_) {
+            TRY(finish());
+            has_key_ = keeps_keys_ = true;
+            key_ = copies_ ? std::string_view(key_copy_.assign(write.key)) : write.key;
+            row_ = copies_ ? std::string_view(row_copy_.assign(write.row)) : write.row;
+            is_deleted_ = write.kind == WriteKind::kErase;
+        }
+        keeps_keys_ = keeps_keys_ && write.kind == WriteKind::kReplaceKeepingKeys;
+        was_absent_ = write.kind == WriteKind::kInsertNew;
+        return {};
+    }
+    Status finish() {
+        if (!std::exchange(has_key_, false) || (is_deleted_ && was_absent_)) return {};
+        using enum WriteEffect;
+        if (is_deleted_) return each_(row_.empty() ? kDelete : kMove, key_, row_);
+        return each_(was_absent_   ? kInsertNew
+                     : keeps_keys_ ? kReplaceKeepingKeys
+                                   : kReplace,
+                     key_, row_);
+    }
+
+  private:
+    const WriteSet::Final& each_;
+    const bool copies_;
+    std::string_view key_, row_;
+    std::string key_copy_, row_copy_;
+    bool has_key_ = false, is_deleted_ = false, keeps_keys_ = false, was_absent_ = false;
+};
+
+/// Yields the newest spilled version of each key that a command may see.
+class VisibleSpilledWrites {
+  public:
+    VisibleSpilledWrites(std::unique_ptr<SpillCursor> entries, CommandId visible_before)
+        : entries_(std::move(entries)), visible_before_(visible_before) {}
+
+    /// Moves to the next key, at first to the first one.
+    Status advance() {
+        if (!std::exchange(has_started_, true)) ahead_ = TRY(entries_->next());
+        is_valid_ = false;
+        for (; ahead_ && (!is_valid_ || ahead_->key == key_); ahead_ = TRY(entries_->next())) {
+            const WriteBuffer::Write write = spilled_write(*ahead_);
+            if (write.moment.command >= visible_before_) continue;
+            if (is_valid_ && write.moment.position < position_) continue;
+            is_valid_ = true;
+            key_ = write.key;
+            row_ = write.row;
+            kind_ = write.kind;
+            position_ = write.moment.position;
+        }
+        return {};
+    }
+    bool is_valid() const { return is_valid_; }
+    std::string_view key() const { return key_; }
+    std::optional<std::string_view> row() const { return row_unless_erased(kind_, row_); }
+
+  private:
+    const std::unique_ptr<SpillCursor> entries_;
+    const CommandId visible_before_;
+    const SpillEntry* ahead_ = nullptr;
+    bool has_started_ = false, is_valid_ = false;
+    std::string key_, row_;
+    WriteKind kind_ = WriteKind::kErase;
+    std::uint64_t position_ = 0;
+};
+
+/// Returns false if `visit` did.
+bool scan_buffer(const WriteBuffer& buffer, const KeySpan& span, Direction direction,
+                 CommandId visible_before, const WriteSet::Visitor& visit) {
+    bool wants_more = true;
+    buffer.scan(span, direction, [&](std::string_view key, const WriteBuffer::Version* newest) {
+        if (const WriteBuffer::Version* version = visible_version(newest, visible_before))
+            wants_more = visit(key, row_unless_erased(version->kind(), version->row()));
+        return wants_more;
+    });
+    return wants_more;
 }
 
 }  // namespace
 
-struct WriteSet::Keys {
-    explicit Keys(Arena& arena) : tree(IsBefore(), ArenaAllocator<KeptKey>(arena)) {}
-
-    Chain& chain_of(std::string_view key, Arena& arena) {
-        const SoughtKey sought(key);
-        const bool is_last = tree.empty() || IsBefore()(*tree.rbegin(), sought);
-        const auto place = is_last ? tree.end() : tree.lower_bound(sought);
-        if (!is_last && !IsBefore()(sought, *place)) return *place->chain;
-        void* room = arena.allocate(padded_bytes(sizeof(Chain) + key.size()), alignof(Chain));
-        Chain* chain = new (room) Chain{nullptr, key.size()};
-        copy_short(reinterpret_cast<char*>(chain + 1), key);
-        tree.insert(place, KeptKey{sought, chain});
-        return *chain;
-    }
-
-    absl::btree_set<KeptKey, IsBefore, ArenaAllocator<KeptKey>> tree;
-};
-
-/// Becomes a write set of its own when somebody looks into it, which several readers may do at once.
-class WriteSet::Run {
-  public:
-    Run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command, std::size_t position,
-        bool may_pack)
-        : span(std::move(span)),
-          position(position),
-          count(rows->count()),
-          rows_(std::move(rows)),
-          command_(command),
-          may_pack_(may_pack) {}
-
-    WriteSet& open() {
-        std::call_once(is_opened_, [&] {
-            std::exchange(rows_, {})->for_each([&](std::string_view key, std::string_view row) {
-                opened_.put(key, row, WriteKind::kInsertNew, command_);
-                opened_.undo_.pop_back();
-            });
-        });
-        return opened_;
-    }
-    void for_each_final(const Final& each) const {
-        if (!rows_) return opened_.for_each_final(each);
-        rows_->for_each([&](std::string_view key, std::string_view row) {
-            each(WriteEffect::kInsertNew, key, row);
-        });
-    }
-    void drain(const Final& each) const {
-        const std::optional<PackedRows> packed =
-            rows_ && may_pack_ ? rows_->packed() : std::nullopt;
-        if (!packed) return for_each_final(each);
-        each(WriteEffect::kInsertPacked, packed->packing.encode(), packed->numbers);
-    }
-
-    const KeySpan span;
-    const std::size_t position, count;
-
-  private:
-    std::unique_ptr<SortedRun> rows_;  // until it is opened
-    const CommandId command_;
-    const bool may_pack_;
-    std::once_flag is_opened_;
-    WriteSet opened_;
-};
-
-WriteSet::WriteSet() : keys_(*new (nodes_.allocate(sizeof(Keys), alignof(Keys))) Keys(nodes_)) {}
-
-WriteSet::~WriteSet() = default;
-
-void WriteSet::put_run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command,
-                       bool may_pack) {
-    content_bytes_ += rows->bytes();
-    run_bytes_ += rows->bytes();
-    const auto place =
-        std::ranges::find_if(runs_, [&](const auto& run) { return run->span.start > span.start; });
-    runs_.insert(place, std::make_unique<Run>(std::move(span), std::move(rows), command, position(),
-                                              may_pack));
-    undo_.push_back(nullptr);
-}
-
-WriteSet::Run* WriteSet::run_of(std::string_view key) const {
-    for (const std::unique_ptr<Run>& run : runs_)
-        if (key >= run->span.start && key < run->span.end) return run.get();
-    return nullptr;
-}
-
-std::size_t WriteSet::count() const {
-    std::size_t writes = undo_.size();
-    for (const std::unique_ptr<Run>& run : runs_) writes += run->count;
-    return writes;
-}
-
 void WriteSet::add(std::string_view key, std::string_view row, WriteKind kind, CommandId command) {
-    content_bytes_ += key.size() + row.size();
-    if (Run* run = run_of(key)) {
-        WriteSet& opened = run->open();
-        const std::size_t before = opened.bytes();
-        opened.add(key, row, kind, command);
-        undo_.push_back(opened.undo_.back());
-        opened.undo_.pop_back();
-        run_bytes_ += opened.bytes() - before;
+    const WriteBuffer::Moment moment{position_++, command};
+    if (key < kCatalogEnd) [[unlikely]] {
+        if (!catalog_) catalog_ = std::make_unique<WriteBuffer>();
+        return catalog_->add(key, row, kind, moment);
+    }
+    if (!buffer_start_) buffer_start_ = moment;
+    rows_->add(key, row, kind, moment);
+}
+
+void WriteSet::add_run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command) {
+    if (span.start < kCatalogEnd) {
+        (void)rows->read([&](std::string_view key, std::string_view row) {
+            add(key, row, WriteKind::kInsertNew, command);
+            return Status();
+        });
         return;
     }
-    Version*& newest = keys_.chain_of(key, arena_).newest;
-    Version version{newest, command, static_cast<std::uint32_t>(row.size()),
-                    static_cast<std::uint32_t>(kind)};
-    void* place = arena_.allocate(padded_bytes(sizeof(Version) + row.size()), alignof(Version));
-    newest = new (place) Version(version);
-    copy_short(reinterpret_cast<char*>(newest + 1), row);
-    undo_.push_back(&newest);
+    const WriteBuffer::Moment moment{position_++, command};
+    if (!buffer_start_) buffer_start_ = moment;
+    rows_->add_run(std::move(span), std::move(rows), moment);
 }
 
-const WriteSet::Version* WriteSet::find(std::string_view key, CommandId visible_before) const {
-    if (Run* run = run_of(key)) return run->open().find(key, visible_before);
-    const auto found = keys_.tree.find(SoughtKey(key));
-    return found == keys_.tree.end() ? nullptr : visible_version(*found, visible_before);
+void WriteSet::undo_after(std::uint64_t position) {
+    if (position >= position_) return;
+    position_ = position;
+    rows_->undo_from(position);
+    if (catalog_) catalog_->undo_from(position);
+    if (buffer_start_ && buffer_start_->position >= position) buffer_start_.reset();
+    if (position >= spilled_below_) return;
+    spilled_->truncate(position);
+    spilled_below_ = position;
+    std::erase_if(spill_starts_, [&](const auto& start) { return start.position >= position; });
 }
 
-bool WriteSet::scan_tree(const KeySpan& span, Direction direction, CommandId visible_before,
-                         const Visitor& visit) const {
-    const auto& tree = keys_.tree;
-    bool wants_more = true;
-    auto goes_on = [&](const KeptKey& kept) {
-        return is_within(kept, span) &&
-               (wants_more = visit(kept.key(), visible_version(kept, visible_before)));
+Status WriteSet::spill(SpillSpace& space, const Pause& pause) {
+    if (!spilled_) spilled_ = std::make_unique<SpillSet>(space);
+    if (buffer_start_) {
+        std::string value;
+        const auto produce = [&](const SpillSet::Add& add) {
+            return rows_->for_each([&](const WriteBuffer::Write& write) {
+                value.clear();
+                append_little(value, write.moment.command);
+                (value += static_cast<char>(write.kind)) += write.row;
+                return add({write.key, value, write.moment.position});
+            });
+        };
+        TRY(spilled_->add(produce, pause));
+        spill_starts_.push_back(*std::exchange(buffer_start_, std::nullopt));
+        spilled_below_ = position_;
+        spilled_count_ += rows_->count();
+        spilled_bytes_ += rows_->content_bytes();
+    }
+    rows_.emplace();
+    return {};
+}
+
+std::uint64_t WriteSet::spilled_bound(CommandId visible_before) const {
+    const auto hidden =
+        std::ranges::lower_bound(spill_starts_, visible_before, {}, &WriteBuffer::Moment::command);
+    return hidden == spill_starts_.end() ? spilled_below_ : hidden->position;
+}
+
+Result<std::optional<WriteSet::Found>> WriteSet::find(std::string_view key,
+                                                      CommandId visible_before,
+                                                      RowBuffer& out) const {
+    std::optional<Found> found;
+    const WriteBuffer* buffer = key < kCatalogEnd ? catalog_.get() : &*rows_;
+    if (const auto* version =
+            buffer ? visible_version(buffer->find(key), visible_before) : nullptr) {
+        out.assign(version->row());
+        found = {version->command, version->kind() == WriteKind::kErase};
+    } else if (spilled_) {
+        TRY(spilled_->find(key, spilled_bound(visible_before), [&](const SpillEntry& entry) {
+            const WriteBuffer::Write write = spilled_write(entry);
+            if (write.moment.command >= visible_before) return true;
+            out.assign(write.row);
+            found = {write.moment.command, write.kind == WriteKind::kErase};
+            return false;
+        }));
+    }
+    return found;
+}
+
+Result<bool> WriteSet::scan_rows(const KeySpan& span, Direction direction, CommandId visible_before,
+                                 const Visitor& visit) const {
+    const std::uint64_t bound = spilled_bound(visible_before);
+    if (bound == 0 || !spilled_->may_have_key_in(span))
+        return scan_buffer(*rows_, span, direction, visible_before, visit);
+    VisibleSpilledWrites older(spilled_->scan(span, direction, bound), visible_before);
+    TRY(older.advance());
+    // Visits the spilled keys before this one, or all. Returns false if `visit` did.
+    const auto catch_up = [&](const std::string_view* key) -> Result<bool> {
+        while (older.is_valid()) {
+            const int order = key ? older.key().compare(*key) : 0;
+            if (key && order == 0) TRY(older.advance());
+            if (key && (direction == Direction::kForward ? order >= 0 : order <= 0)) break;
+            if (!visit(older.key(), older.row())) return false;
+            TRY(older.advance());
+        }
+        return true;
     };
-    if (direction == Direction::kForward) {
-        std::find_if_not(tree.lower_bound(SoughtKey(span.start)), tree.end(), goes_on);
-    } else {
-        const auto end = span.end.empty() ? tree.end() : tree.lower_bound(SoughtKey(span.end));
-        std::find_if_not(std::make_reverse_iterator(end), tree.rend(), goes_on);
-    }
-    return wants_more;
+    Result<bool> goes_on = true;
+    const bool is_complete = scan_buffer(*rows_, span, direction, visible_before,
+                                         [&](std::string_view key, const auto& row) {
+                                             goes_on = catch_up(&key);
+                                             return goes_on.ok() && *goes_on && visit(key, row);
+                                         });
+    TRY(std::move(goes_on));
+    return is_complete && TRY(catch_up(nullptr));
 }
 
-void WriteSet::scan(const KeySpan& span, Direction direction, CommandId visible_before,
-                    const Visitor& visit) const {
-    if (runs_.empty()) return (void)scan_tree(span, direction, visible_before, visit);
-    std::vector<std::pair<const WriteSet*, KeySpan>> pieces;
-    std::string start = span.start;
-    for (const std::unique_ptr<Run>& run : runs_) {
-        if (!overlap(run->span, span)) continue;
-        if (start < run->span.start) pieces.push_back({this, {start, run->span.start}});
-        pieces.emplace_back(&run->open(), span);
-        start = run->span.end;
-    }
-    pieces.push_back({this, {start, span.end}});
-    if (direction == Direction::kReverse) std::ranges::reverse(pieces);
-    for (const auto& [writes, piece] : pieces)
-        if (!writes->scan_tree(piece, direction, visible_before, visit)) return;
+Status WriteSet::scan(const KeySpan& span, Direction direction, CommandId visible_before,
+                      const Visitor& visit) const {
+    const auto scan_catalog = [&] {
+        return !catalog_ || span.start >= kCatalogEnd ||
+               scan_buffer(*catalog_, span, direction, visible_before, visit);
+    };
+    if (direction == Direction::kForward && !scan_catalog()) return {};
+    if (TRY(scan_rows(span, direction, visible_before, visit)) && direction == Direction::kReverse)
+        scan_catalog();
+    return {};
 }
 
 bool WriteSet::has_key_in(const KeySpan& span) const {
-    const auto first = keys_.tree.lower_bound(SoughtKey(span.start));
-    return (first != keys_.tree.end() && is_within(*first, span)) ||
-           std::ranges::any_of(runs_, [&](const auto& run) { return overlap(run->span, span); });
+    return rows_->has_key_in(span) || (catalog_ && catalog_->has_key_in(span)) ||
+           (spilled_ && spilled_->may_have_key_in(span));
 }
 
-void WriteSet::undo_after(std::size_t position) {
-    for (; undo_.size() > position; undo_.pop_back())
-        if (Version** newest = undo_.back()) *newest = (*newest)->older;
-    for (std::unique_ptr<Run>& run : runs_)
-        if (run->position >= position) undone_runs_.push_back(std::move(run));
-    std::erase(runs_, nullptr);
-}
-
-void WriteSet::for_each_in_order(const auto& visit_run, const auto& visit) const {
-    auto run = runs_.begin();
-    for (const KeptKey& kept : keys_.tree) {
-        for (; run != runs_.end() && (*run)->span.start < kept.key(); ++run) visit_run(**run);
-        visit(kept);
-    }
-    for (; run != runs_.end(); ++run) visit_run(**run);
-}
-
-void WriteSet::for_each_final(const Final& each) const {
-    for_each_in_order([&](const Run& run) { run.for_each_final(each); },
-                      [&](const KeptKey& kept) { visit_final(kept, each); });
-}
-
-void WriteSet::drain(const Final& each) {
-    if (content_bytes_ < 4 * SpentPages::kPageBytes) return for_each_final(each);
-    SpentPages spent;
-    const auto drain_run = [&](const Run& run) { run.drain(each); };
-    for_each_in_order(drain_run, [&](const KeptKey& kept) {
-        visit_final(kept, each);
-        for (Version* version = kept.chain->newest; version;) {
-            Version* passed = std::exchange(version, version->older);
-            spent.add(passed, padded_bytes(sizeof(Version) + passed->row_size));
-        }
-        spent.add(kept.chain, padded_bytes(sizeof(Chain) + kept.chain->key_size));
+std::vector<std::string> WriteSet::catalog_keys() const {
+    std::vector<std::string> keys;
+    if (!catalog_) return keys;
+    catalog_->scan({}, Direction::kForward, [&](std::string_view key, const auto*) {
+        keys.emplace_back(key);
+        return true;
     });
+    return keys;
+}
+
+Status WriteSet::for_each_final(Part part, const Final& each) const {
+    NetEffects effects(each, spilled_ || rows_->has_runs());
+    const auto add = [&](const WriteBuffer::Write& write) { return effects.add(write); };
+    if (catalog_ && part != Part::kRows) TRY(catalog_->for_each(add));
+    if (part != Part::kCatalog && !spilled_) TRY(rows_->for_each(add));
+    if (part != Part::kCatalog && spilled_) {
+        ASSERT(!buffer_start_);
+        const std::unique_ptr<SpillCursor> entries = spilled_->scan({}, Direction::kForward);
+        while (const SpillEntry* entry = TRY(entries->next())) TRY(add(spilled_write(*entry)));
+    }
+    return effects.finish();
+}
+
+std::uint64_t WriteSet::count() const {
+    return spilled_count_ + rows_->count() + (catalog_ ? catalog_->count() : 0);
+}
+
+std::uint64_t WriteSet::content_bytes(Part part) const {
+    return (part != Part::kCatalog ? spilled_bytes_ + rows_->content_bytes() : 0) +
+           (part != Part::kRows && catalog_ ? catalog_->content_bytes() : 0);
 }
 
 }  // namespace aerolith

@@ -1,100 +1,87 @@
 #pragma once
 
-#include <deque>
-#include <functional>
-#include <memory>
-#include <string_view>
-#include <vector>
+#include <optional>
 
-#include "common/arena.h"
-#include "common/assert.h"
 #include "storage/mvcc_store.h"
+#include "storage/spill/spill_set.h"
 #include "txn/transaction.h"
+#include "txn/write_buffer.h"
 
 namespace aerolith {
 
-/// A transaction's uncommitted writes: per key a chain of versions, newest first. Keys and
-/// versions stay where they are, also when they are undone. Not thread-safe for writing.
+/// The uncommitted writes of a transaction, with all their versions. Recent writes are in memory; spill()
+/// moves them to temporary files. Writes to the catalog always stay in memory.
+///
+/// One fiber at a time may call the non-const methods. Several threads may call the const ones while
+/// nothing is written. A method that returns a status fails if a spill file cannot be read or written.
 class WriteSet {
   public:
-    static constexpr std::size_t kMaxRowBytes = (std::size_t{1} << 30) - 1;
-    /// kInsertNew is what the writer promised; kReplaceKeepingKeys: see WriteEffect.
-    enum class WriteKind : std::uint8_t { kErase, kInsertNew, kReplace, kReplaceKeepingKeys };
-    /// Its row lies behind it.
-    struct Version {
-        Version* older;
+    /// The writes of the catalog, which the replicas handle one by one, or the others, or both.
+    enum class Part : std::uint8_t { kCatalog, kRows, kAll };
+    struct Found {
         CommandId command;
-        std::uint32_t row_size : 30;
-        std::uint32_t kind : 2;
-
-        bool is(WriteKind asked) const { return kind == static_cast<std::uint32_t>(asked); }
-        bool deleted() const { return is(WriteKind::kErase); }
-
-        /// Of a deletion: the key the row moved to, or nothing.
-        std::string_view row() const { return {reinterpret_cast<const char*>(this + 1), row_size}; }
+        bool deleted;
     };
 
-    WriteSet();
-    ~WriteSet();
+    /// For a deletion, `row` is the key that the row has moved to, or empty.
+    void add(std::string_view key, std::string_view row, WriteKind kind, CommandId command);
+    /// See Transaction::put_run().
+    void add_run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command);
 
-    /// REQUIRES: kind is not kErase.
-    void put(std::string_view key, std::string_view row, WriteKind kind, CommandId command) {
-        DEBUG_ASSERT(kind != WriteKind::kErase);
-        add(key, row, kind, command);
-    }
-    void erase(std::string_view key, std::string_view moved_to, CommandId command) {
-        add(key, moved_to, WriteKind::kErase, command);
-    }
+    /// Returns the value to pass to undo_after() in order to undo all later writes.
+    std::uint64_t position() const { return position_; }
+    void undo_after(std::uint64_t position);
 
-    /// See Transaction::put_run(). `may_pack`: drain() may give the rows as one kInsertPacked.
-    void put_run(KeySpan span, std::unique_ptr<SortedRun> rows, CommandId command,
-                 bool may_pack = false);
+    /// Moves the writes that are in memory to disk. After an error nothing has changed.
+    Status spill(SpillSpace& space, const Pause& pause);
+    bool has_spilled() const { return spilled_ != nullptr; }
+    /// See SpillSet::merge_if_due(). REQUIRES: has_spilled()
+    Status merge_if_due(const Pause& pause) { return spilled_->merge_if_due(pause); }
 
-    /// The newest version by a command below the bound; nullptr when there is none.
-    const Version* find(std::string_view key, CommandId visible_before) const;
-    /// Calls `visit` with the keys of the span in that direction, while it returns true, and with that
-    /// version of each. Those that have none are among them. An empty end is none.
-    using Visitor = std::function<bool(std::string_view key, const Version* version)>;
-    void scan(const KeySpan& span, Direction direction, CommandId visible_before,
-              const Visitor& visit) const;
-    /// Whether any key of the span was written, undone or not, or may be in a run.
+    /// Finds the newest version by a command before `visible_before`, and copies its row to `out`.
+    Result<std::optional<Found>> find(std::string_view key, CommandId visible_before,
+                                      RowBuffer& out) const;
+    /// Gets a key and its row, which is nullopt for a deletion; both last for the call. Returns whether
+    /// to go on.
+    using Visitor = std::function<bool(std::string_view key, std::optional<std::string_view> row)>;
+    /// Visits the keys of the span that a command before `visible_before` has written. An empty end is
+    /// no bound.
+    Status scan(const KeySpan& span, Direction direction, CommandId visible_before,
+                const Visitor& visit) const;
+    /// Returns false only if no key of the span has a version.
     bool has_key_in(const KeySpan& span) const;
+    /// Returns the keys of the catalog that were written, including undone ones.
+    std::vector<std::string> catalog_keys() const;
 
-    std::size_t position() const { return undo_.size(); }
-    void undo_after(std::size_t position);
+    using Final = std::function<Status(WriteEffect, std::string_view key, std::string_view row)>;
+    /// Visits what a commit writes, in the order of the keys: the net effect of all versions of each key.
+    /// REQUIRES: has_spilled() is false, or nothing was added since the last spill().
+    Status for_each_final(Part part, const Final& each) const;
 
-    /// What commits: per key the last write, seen against what was there before the transaction.
-    using Final = std::function<void(WriteEffect, std::string_view key, std::string_view row)>;
-    void for_each_final(const Final& each) const;
-    /// The same, while the memory of what has been passed goes back to the system: a large commit
-    /// would else be there twice. Afterwards it may only be destroyed.
-    void drain(const Final& each);
-    /// At least the number of the writes that commit, and the bytes of their keys and rows.
-    std::size_t count() const;
-    std::size_t content_bytes() const { return content_bytes_; }
-    std::size_t bytes() const {
-        return arena_.bytes_reserved() + nodes_.bytes_reserved() +
-               undo_.size() * sizeof(Version**) + run_bytes_;
-    }
+    /// Returns an upper bound for the number of keys.
+    std::uint64_t count() const;
+    /// Returns an upper bound for the bytes of the keys and rows, in memory and on disk.
+    std::uint64_t content_bytes(Part part) const;
+    /// Returns the memory in use, and the part of it that spill() frees.
+    std::size_t bytes() const { return spillable_bytes() + (catalog_ ? catalog_->bytes() : 0); }
+    std::size_t spillable_bytes() const { return rows_->bytes(); }
+    std::uint64_t spilled_bytes() const { return spilled_bytes_; }
 
   private:
-    struct Keys;
-    class Run;
+    /// Returns a position at or after every spilled write by a command before `visible_before`.
+    std::uint64_t spilled_bound(CommandId visible_before) const;
+    Result<bool> scan_rows(const KeySpan& span, Direction direction, CommandId visible_before,
+                           const Visitor& visit) const;
 
-    void add(std::string_view key, std::string_view row, WriteKind kind, CommandId command);
-    /// Null: the key is in none.
-    Run* run_of(std::string_view key) const;
-    /// Leaves the runs out. false: `visit` has said so.
-    bool scan_tree(const KeySpan& span, Direction direction, CommandId visible_before,
-                   const Visitor& visit) const;
-    /// Calls `visit_run(run)` with the runs, and `visit(kept key)` with the other writes, all in their order.
-    void for_each_in_order(const auto& visit_run, const auto& visit) const;
-
-    Arena arena_{2048}, nodes_{2048};
-    Keys& keys_;  // goes with the nodes: nothing in it needs a visit to its end
-    std::size_t content_bytes_ = 0, run_bytes_ = 0;
-    std::deque<Version**> undo_;                            // grows without copies; null: a run
-    std::vector<std::unique_ptr<Run>> runs_, undone_runs_;  // the former by their spans
+    std::uint64_t position_ = 0;
+    std::optional<WriteBuffer> rows_{std::in_place};
+    std::unique_ptr<WriteBuffer> catalog_;
+    std::unique_ptr<SpillSet> spilled_;
+    std::uint64_t spilled_count_ = 0, spilled_bytes_ = 0;
+    /// The first write of each spill(), and of rows_ if it has any. Both members ascend.
+    std::vector<WriteBuffer::Moment> spill_starts_;
+    std::optional<WriteBuffer::Moment> buffer_start_;
+    std::uint64_t spilled_below_ = 0;  // position
 };
 
 }  // namespace aerolith

@@ -2,20 +2,29 @@
 
 #include <algorithm>
 
+#include "storage/key_value.h"
 #include "txn/read_spans.h"
 
 namespace aerolith {
 
 void WrittenKeys::add(std::string_view key) {
+    // Among many keys, a long one stands for all that share its prefix. That bounds the memory.
+    constexpr std::size_t kExactKeys = 1024, kPrefixBytes = 48;
+    std::string_view first = key, last = key;
+    std::string after_prefix;
+    if (key.size() > kPrefixBytes && spans_.size() >= kExactKeys) {
+        first = key.substr(0, kPrefixBytes);
+        last = after_prefix = prefix_end(first);
+    }
     if (keys_in_last_ < keys_per_span_ && !spans_.empty()) {
         ++keys_in_last_;
         Span& span = spans_.back();
-        if (key < span.first) span.first = key;
-        if (key > span.last) span.last = key;
+        if (first < span.first) span.first = first;
+        if (last > span.last) span.last = last;
         return;
     }
     if (spans_.size() == kMaxSpans) join_neighbours();
-    spans_.push_back({std::string(key), std::string(key)});
+    spans_.push_back({std::string(first), std::string(last)});
     keys_in_last_ = 1;
 }
 

@@ -36,7 +36,7 @@ std::unique_ptr<Connection> begin(Cluster& cluster, int node, const std::string&
 
 /// Sends COMMIT and pauses it after some of the transaction has reached the logs.
 std::unique_ptr<Failpoint> begin_commit(Cluster& cluster, int node, Connection& connection) {
-    auto pause = std::make_unique<Failpoint>(cluster.data(node), "commit.half_staged");
+    auto pause = std::make_unique<Failpoint>(cluster.data(node), "commit.partly_staged");
     const std::string query =
         "SELECT last_index FROM aerolith.raft_groups WHERE consensus_group = 1";
     const long before = std::stol(scalar(cluster, node, query));

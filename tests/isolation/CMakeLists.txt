@@ -12,3 +12,8 @@ set(byzantine_specs lost_update new_indexes unique_key_reuse upserts waited_ddl 
 list(TRANSFORM byzantine_specs REPLACE ".+" "${CMAKE_CURRENT_SOURCE_DIR}/\\0.spec")
 aerolith_suite(cluster.isolation.byzantine isolation_runner --server byzantine --binary ${server} ${byzantine_specs}
   ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
+# Row locks that are on disk.
+foreach(kind aerolith cluster)
+  aerolith_suite(isolation.spilling.${kind} isolation_runner --server ${kind} --binary ${server} ${CMAKE_CURRENT_SOURCE_DIR}/many_row_locks.spec
+    --option=--write-memory=16KB LABELS sanitize ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
+endforeach()

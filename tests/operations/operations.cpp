@@ -97,6 +97,8 @@ int main(int argc, char** argv) {
         {"formats", formats},
         {"jobs", jobs},
         {"retention", retention},
+        {"large_transactions", large_transactions},
+        {"disk_space", disk_space},
         {"monitoring", monitoring},
         {"server_log", server_log},
         {"traces", traces},

@@ -56,6 +56,8 @@ class Story {
         options.history_retention = std::chrono::milliseconds(random_.below(2) ? 0 : 100);
         options.segment_bytes = options.segment_disk_bytes.emplace(1u << 30);
         options.tiny_segments = true;
+        // With so little, transactions spill, and commit through table files.
+        if (random_.below(3) == 0) options.write_memory_bytes = 32;
         std::unique_ptr<NodeStorage> node;
         on_fiber([&] {
             auto opened = NodeStorage::open_over(std::make_unique<MemoryStore>(image_), "/data",

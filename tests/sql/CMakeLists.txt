@@ -33,6 +33,12 @@ list(FILTER replicated EXCLUDE REGEX "/(administration|alter_system|cluster_func
 aerolith_suite(cluster.sql sql_runner --server cluster --binary ${server} ${replicated} COST 300 LABELS package
   ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 
+# Writes, locks and queued events on disk, in each way of committing.
+foreach(kind aerolith cluster byzantine)
+  aerolith_suite(sql.spilling.${kind} sql_runner --server ${kind} --binary ${server} ${CMAKE_CURRENT_SOURCE_DIR}/pg/large_transactions.slt
+    --option=--write-memory=16KB --option=--work-mem=65536 LABELS sanitize ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
+endforeach()
+
 # Further configurations, each in three suites. `./dev test` runs one third, chosen by the commit; `--full` runs all.
 # The thirds differ in cost, so each configuration starts its rotation at another one.
 set(offset 0)
@@ -45,8 +51,9 @@ function(configuration name)
   return(PROPAGATE offset)
 endfunction()
 set(corpus ${CMAKE_CURRENT_SOURCE_DIR}/pg)
-# Every sort and hash spills to disk. With --tiny-segments every scan builds and reads column segments of 100 rows.
-configuration(sql.small_memory ${corpus} --option=--work-mem=65536 --option=--tiny-segments)
+# Every sort and hash spills to disk, and so do the writes and locks of all but small transactions.
+# With --tiny-segments every scan builds and reads column segments of 100 rows.
+configuration(sql.small_memory ${corpus} --option=--work-mem=65536 --option=--write-memory=16KB --option=--tiny-segments)
 # Parallel plans wherever they are possible.
 configuration(sql.parallel ${corpus} --option=--tiny-segments ENVIRONMENT
   "PGOPTIONS=-c aerolith.min_online_alter_size=0 -c min_parallel_table_scan_size=0 -c parallel_setup_cost=0 -c parallel_tuple_cost=0")

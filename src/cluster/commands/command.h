@@ -46,7 +46,11 @@ enum class CommandKind : std::uint16_t {
     kSetVersion = 22,
     kSetReplication = 23,
     kCheckedCommit = 24,
+    kCommitStaged = 25,
+    kPrepareParts = 26,
 };
+
+class PartIngester;
 
 /// All that applying a command may touch. It has no clock, no random and no files: the same entry
 /// over the same state has the same effects everywhere.
@@ -69,6 +73,15 @@ class ApplyContext {
         if (index >= kFirstUserIndexId && placement_ && !placement_->applies_to(key)) return {};
         return batch_.write(effect, key, row, commit);
     }
+    /// See ApplyBatch::ingest(). REQUIRES: the entry is the only one of its batch.
+    Status ingest(const StagedCommit& staged, Timestamp commit) {
+        return batch_.ingest(staged, commit);
+    }
+    /// Returns nullptr if parts are to be applied write by write.
+    PartIngester* ingester() const { return ingester_; }
+    void set_ingester(PartIngester& ingester) { ingester_ = &ingester; }
+    /// To be called now and then while a large entry is applied; may be empty.
+    const std::function<void()>& on_progress() const { return on_progress_; }
     /// Of the catalog's rows among what was written.
     const std::vector<std::string>& catalog_keys() const { return catalog_keys_; }
     void put_state(std::string_view name, std::string_view value) { batch_.put_state(name, value); }
@@ -76,6 +89,7 @@ class ApplyContext {
         batch_.put_watched_state(name, value, newest_commit());
     }
     void erase_state(std::string_view name) { batch_.erase_state(name); }
+    void reclaim_erased_states() { batch_.reclaim_erased_states(); }
     /// As it was before the batch; nothing: there is none. Stays until the batch is written.
     Result<std::optional<std::string_view>> read_state(std::string_view name) {
         std::string value;
@@ -149,6 +163,7 @@ class ApplyContext {
     const std::uint64_t group_;
     ApplyBatch& batch_;
     Placement* const placement_;
+    PartIngester* ingester_ = nullptr;
     std::vector<PlacedRange> placed_;
     Timestamp commit_before_;
     std::deque<std::string> states_;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/commands/commit_staged.h"
 #include "cluster/commands/digests.h"
 #include "cluster/commands/drop_index.h"
 #include "cluster/commands/drop_locks.h"
@@ -29,7 +30,7 @@ using AllCommands =
     CommandList<WriteTransaction, TimestampAdvance, SequenceAdvance, SequenceForget, DropIndex,
                 SetShardMap, SetMember, OriginatedCommand, Notify, DropLocks, SetEvidence,
                 StagePart, CommitParts, DropParts, SetStanding, TakeDigests, SetDigests, PlaceRows,
-                SetLabels, SetVersion, SetReplication>;
+                SetLabels, SetVersion, SetReplication, CommitStaged, PrepareParts>;
 
 /// Decodes an entry and carries it out.
 Status apply_entry(std::string_view entry, ApplyContext& context);

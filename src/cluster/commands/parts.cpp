@@ -3,6 +3,7 @@
 #include "cluster/commands/checked_commit.h"
 #include "cluster/commands/list.h"
 #include "cluster/commands/write_transaction.h"
+#include "cluster/part_ingester.h"
 #include "cluster/state_names.h"
 
 namespace aerolith {
@@ -11,7 +12,7 @@ namespace {
 
 constexpr std::size_t kNameBytes = 8 + 8 + 4 + sizeof(Digest);
 
-constexpr std::uint32_t kWithKeys = std::uint32_t{1} << 31;
+constexpr std::uint32_t kWithKeys = std::uint32_t{1} << 31, kWithSorted = std::uint32_t{1} << 30;
 
 void encode_names(const std::vector<PartName>& parts, ByteWriter& writer, std::uint32_t flag = 0) {
     writer.put(static_cast<std::uint32_t>(parts.size()) | flag);
@@ -58,10 +59,10 @@ Result<std::vector<PartKeys>> decode_keys(ByteReader& reader) {
 }
 
 /// Whether a node needs the parts of the group.
-bool needs(const CommitParts& command, std::uint64_t group, const Placement* placement) {
+bool needs(const std::vector<PartKeys>& all, std::uint64_t group, const Placement* placement) {
     if (!placement) return true;
-    const auto keys = std::ranges::find(command.keys, group, &PartKeys::group);
-    return keys == command.keys.end() || std::ranges::any_of(keys->spans, [&](const KeySpan& span) {
+    const auto keys = std::ranges::find(all, group, &PartKeys::group);
+    return keys == all.end() || std::ranges::any_of(keys->spans, [&](const KeySpan& span) {
                return placement->keeps_any(span);
            });
 }
@@ -72,14 +73,29 @@ Result<std::string_view> writes_of(const PartName& part, ApplyContext& context) 
     if (!body)
         return error(SqlState::kDataCorrupted, "part {} of consensus group {} is missing",
                      part.index, part.group);
-    ByteReader reader(*body);
-    const StagePart stored = TRY(StagePart::decode(reader));
-    if (digest_of(stored.writes) != part.digest)
-        return error(SqlState::kDataCorrupted,
-                     "part {} of consensus group {} is not what was "
-                     "committed",
-                     part.index, part.group);
-    return stored.writes;
+    return verified_writes(part, *body);
+}
+
+std::vector<PartName> needed_among(std::span<const PartName> parts,
+                                   const std::vector<PartKeys>& keys, const Placement* placement) {
+    std::vector<PartName> needed;
+    for (const PartName& part : parts)
+        if (needs(keys, part.group, placement)) needed.push_back(part);
+    return needed;
+}
+
+/// Returns false if the sorted parts have to be applied write by write after all.
+Result<bool> ingest_sorted(const CommitParts& command, Timestamp commit, ApplyContext& context) {
+    if (command.sorted == 0 || !context.ingester()) return false;
+    const Result<StagedCommit> staged =
+        context.ingester()->finish(command.parts.front(),
+                                   needed_among(std::span(command.parts).first(command.sorted),
+                                                command.keys, context.placement()),
+                                   commit, context.placement(), context.on_progress());
+    // The other way reports what is wrong with the parts or the disk, if it still is.
+    if (!staged.ok()) return false;
+    TRY(context.ingest(*staged, commit));
+    return true;
 }
 
 /// Those that end in this part. `rest`: the beginning of one that goes on in the next.
@@ -98,6 +114,16 @@ Result<std::string_view> next_writes(std::string_view part, std::string& rest,
 
 }  // namespace
 
+Result<std::string_view> verified_writes(const PartName& part, std::string_view body) {
+    ByteReader reader(body);
+    const StagePart stored = TRY(StagePart::decode(reader));
+    if (digest_of(stored.writes) != part.digest)
+        return error(SqlState::kDataCorrupted,
+                     "part {} of consensus group {} is not what was committed", part.index,
+                     part.group);
+    return stored.writes;
+}
+
 Status StagePart::apply(ApplyContext& context) const {
     ByteWriter body;
     encode(body);
@@ -106,25 +132,30 @@ Status StagePart::apply(ApplyContext& context) const {
 }
 
 void CommitParts::encode(ByteWriter& writer) const {
-    encode_names(parts, writer, keys.empty() ? 0 : kWithKeys);
+    encode_names(parts, writer, (keys.empty() ? 0 : kWithKeys) | (sorted == 0 ? 0 : kWithSorted));
     if (!keys.empty()) encode_keys(keys, writer);
+    if (sorted > 0) writer.put(sorted);
     writer.bytes().append(inner);
 }
 
 Result<CommitParts> CommitParts::decode(ByteReader& reader) {
     CommitParts command;
     const auto count = TRY(reader.get<std::uint32_t>());
-    command.parts = TRY(decode_names(reader, count & ~kWithKeys));
+    command.parts = TRY(decode_names(reader, count & ~(kWithKeys | kWithSorted)));
     if (count & kWithKeys) command.keys = TRY(decode_keys(reader));
+    if (count & kWithSorted) command.sorted = TRY(reader.get<std::uint32_t>());
+    if (command.sorted > command.parts.size())
+        return Error(SqlState::kDataCorrupted, "a commit has more sorted parts than parts");
     command.inner = reader.rest();
     return command;
 }
 
 Status CommitParts::for_each_part(ApplyContext& context,
-                                  const std::function<Status(std::string_view)>& then) const {
+                                  const std::function<Status(std::string_view)>& then,
+                                  std::size_t first) const {
     std::map<std::uint64_t, std::string> begun;  // by group: the beginning of a write
-    for (const PartName& name : parts) {
-        if (!needs(*this, name.group, context.placement())) continue;
+    for (const PartName& name : std::span(parts).subspan(first)) {
+        if (!needs(keys, name.group, context.placement())) continue;
         TRY(then(TRY(next_writes(TRY(writes_of(name, context)), begun[name.group], context))));
         TRY(context.write_so_far());
     }
@@ -137,14 +168,13 @@ Status CommitParts::for_each_part(ApplyContext& context,
 }
 
 Status CommitParts::apply(ApplyContext& context) const {
-    ByteReader reader(TRY(Notify::transaction_of(inner)));
-    TRY(reader.get<CommandKind>());
-    WriteTransaction part = TRY(WriteTransaction::decode(reader));
-    part.dropped_indexes = {};
-    TRY(for_each_part(context, [&](std::string_view writes) {
-        part.writes = writes;
-        return part.apply(context);
-    }));
+    const Timestamp commit = TRY(commit_timestamp_of(inner));
+    const auto apply_writes = [&](std::string_view writes) {
+        return WriteTransaction{commit, {}, writes}.apply(context);
+    };
+    TRY(for_each_part(context, apply_writes,
+                      TRY(ingest_sorted(*this, commit, context)) ? sorted : 0));
+    context.reclaim_erased_states();
     for (const PartName& name : parts)
         context.erase_state(state_names::part(name.group, name.index));
     return apply_entry(inner, context);
@@ -172,6 +202,40 @@ std::uint64_t total_bytes(const std::vector<PartName>& parts) {
     return total;
 }
 
+void PrepareParts::encode(ByteWriter& writer) const {
+    encode_names({first}, writer);
+    writer.put(std::uint8_t{is_last});
+    encode_names(parts, writer);
+    encode_keys(keys, writer);
+}
+
+Result<PrepareParts> PrepareParts::decode(ByteReader& reader) {
+    PrepareParts command;
+    TRY(reader.get<std::uint32_t>());
+    command.first = TRY(decode_names(reader, 1)).front();
+    command.is_last = TRY(reader.get<std::uint8_t>()) != 0;
+    const auto count = TRY(reader.get<std::uint32_t>());
+    command.parts = TRY(decode_names(reader, count));
+    command.keys = TRY(decode_keys(reader));
+    return command;
+}
+
+Status PrepareParts::apply(ApplyContext& context) const {
+    if (context.ingester())
+        context.ingester()->prepare(first, needed_among(parts, keys, context.placement()), is_last,
+                                    context.placement());
+    return {};
+}
+
+bool ingests_files(std::string_view entry) {
+    const Result<std::string_view> inner = without_origin(entry);
+    if (!inner.ok() || inner->size() < sizeof(CommandKind) + sizeof(std::uint32_t)) return false;
+    const auto kind = load_little<CommandKind>(inner->data());
+    return kind == CommandKind::kCommitStaged ||
+           (kind == CommandKind::kCommitParts &&
+            (load_little<std::uint32_t>(inner->data() + sizeof kind) & kWithSorted));
+}
+
 void DropParts::encode(ByteWriter& writer) const {
     encode_names(parts, writer);
 }
@@ -182,6 +246,8 @@ Result<DropParts> DropParts::decode(ByteReader& reader) {
 }
 
 Status DropParts::apply(ApplyContext& context) const {
+    if (context.ingester()) context.ingester()->discard(parts);
+    context.reclaim_erased_states();
     for (const PartName& name : parts)
         context.erase_state(state_names::part(name.group, name.index));
     return {};
@@ -205,10 +271,8 @@ Result<std::vector<PartName>> needed_parts(std::string_view entry, const Placeme
     const auto kind = TRY(reader.get<CommandKind>());
     if (kind == CommandKind::kDropParts) return TRY(DropParts::decode(reader)).parts;
     if (kind != CommandKind::kCommitParts) return std::vector<PartName>();
-    CommitParts command = TRY(CommitParts::decode(reader));
-    std::erase_if(command.parts,
-                  [&](const PartName& part) { return !needs(command, part.group, placement); });
-    return std::move(command.parts);
+    const CommitParts command = TRY(CommitParts::decode(reader));
+    return needed_among(command.parts, command.keys, placement);
 }
 
 }  // namespace aerolith

@@ -53,8 +53,8 @@ struct PartKeys {
 
 /// A transaction with parts. They take effect with the inner entry, at its timestamp. A write that
 /// is larger than a part goes on in the next part of its group.
-///   body = count(u32, the highest bit: with keys) part* [ keys ] entry of a Notify or a
-///          WriteTransaction
+///   body = count(u32; bit 31: with keys, bit 30: with sorted) part* [ keys ] [ sorted(u32) ]
+///          entry of a Notify or a WriteTransaction
 ///   keys = count(u32) { group(u64) count(u32) { start(u32 size, bytes) end(u32 size, bytes) }* }*
 struct CommitParts {
     static constexpr CommandKind kId = CommandKind::kCommitParts;
@@ -64,14 +64,34 @@ struct CommitParts {
     /// its parts.
     std::vector<PartKeys> keys;
     std::string_view inner;
+    /// So many of the first parts, read one after the other, are whole writes with ascending keys, none of
+    /// the catalog. A replica ingests them as table files.
+    std::uint32_t sorted = 0;
 
     void encode(ByteWriter& writer) const;
     static Result<CommitParts> decode(ByteReader& reader);
     Status apply(ApplyContext& context) const;
-    /// Calls `then` with the whole writes of each part that the node needs, and
+    /// Calls `then` with the whole writes of each part from `first` on that the node needs, and
     /// ApplyContext::write_so_far() after it. XX001 if a part is missing or has another digest.
     Status for_each_part(ApplyContext& context,
-                         const std::function<Status(std::string_view writes)>& then) const;
+                         const std::function<Status(std::string_view writes)>& then,
+                         std::size_t first = 0) const;
+};
+
+/// Announces sorted parts of a transaction that has not committed yet, so that replicas can start on its table
+/// files (PartIngester). Has no effect on the state.
+///   body = 1(u32) first part, is last(u8), count(u32) part* keys
+struct PrepareParts {
+    static constexpr CommandKind kId = CommandKind::kPrepareParts;
+
+    PartName first;  ///< of all parts of the transaction
+    std::vector<PartName> parts;
+    std::vector<PartKeys> keys;  ///< of the parts so far, as in CommitParts
+    bool is_last = false;
+
+    void encode(ByteWriter& writer) const;
+    static Result<PrepareParts> decode(ByteReader& reader);
+    Status apply(ApplyContext& context) const;
 };
 
 /// Parts that no transaction will name.
@@ -93,6 +113,12 @@ struct KeptPart {
 };
 /// Those of the group, or of all when it is 0.
 Result<std::vector<KeptPart>> kept_parts(MvccStore& store, std::uint64_t group = 0);
+
+/// Returns the writes in the stored body of a part. XX001: they do not have the part's digest.
+Result<std::string_view> verified_writes(const PartName& part, std::string_view body);
+
+/// Returns whether the entry commits a transaction by ingesting table files.
+bool ingests_files(std::string_view entry);
 
 std::uint64_t total_bytes(const std::vector<PartName>& parts);
 

@@ -48,7 +48,7 @@ Result<EncodedWrite> read_write(ByteReader& reader) {
     EncodedWrite write;
     const auto first = TRY(reader.get<std::uint8_t>());
     write.effect = static_cast<WriteEffect>(first & ~kNamesVersion);
-    if (write.effect > WriteEffect::kInsertPacked) return unknown_effect();
+    if (write.effect > WriteEffect::kReplaceKeepingKeys) return unknown_effect();
     if (first & kNamesVersion) write.replaces = Timestamp{TRY(reader.get<std::uint64_t>())};
     write.key = TRY(reader.get_string());
     if (write.effect != WriteEffect::kDelete) write.row = TRY(reader.get_string());
@@ -62,7 +62,6 @@ Result<std::optional<FirstWrite>> first_write(std::string_view writes) {
     if (!first.ok() || ((*first & kNamesVersion) && !reader.get<std::uint64_t>().ok()))
         return std::optional<FirstWrite>();
     const auto effect = static_cast<WriteEffect>(*first & ~kNamesVersion);
-    // Nor kInsertPacked, which would hide its keys from those who place and prove them.
     if (effect > WriteEffect::kReplaceKeepingKeys) return unknown_effect();
     const Result<std::string_view> key = reader.get_string();
     if (!key.ok()) return std::optional<FirstWrite>();
@@ -85,11 +84,19 @@ Result<std::string_view> whole_writes(std::string_view writes) {
     }
 }
 
-Result<std::string_view> writes_of(std::string_view entry) {
+static Result<WriteTransaction> decode_transaction(std::string_view entry) {
     ByteReader reader(TRY(Notify::transaction_of(entry)));
     if (TRY(reader.get<CommandKind>()) != WriteTransaction::kId)
         return Error(SqlState::kDataCorrupted, "log entry is not a transaction's");
-    return TRY(WriteTransaction::decode(reader)).writes;
+    return WriteTransaction::decode(reader);
+}
+
+Result<std::string_view> writes_of(std::string_view entry) {
+    return TRY(decode_transaction(entry)).writes;
+}
+
+Result<Timestamp> commit_timestamp_of(std::string_view entry) {
+    return TRY(decode_transaction(entry)).commit;
 }
 
 Status for_each_key(std::string_view entry, const std::function<void(std::string_view)>& then) {
@@ -112,35 +119,28 @@ WriteTransactionBuilder::WriteTransactionBuilder(
     for (std::uint32_t index : dropped_indexes) append_little(entry_, index);
 }
 
-void WriteTransactionBuilder::add(WriteEffect effect, std::string_view key, std::string_view row) {
+void append_write(std::string& out, const EncodedWrite& write) {
+    const auto& [effect, replaces, key, row, encoded] = write;
     const bool has_row = effect != WriteEffect::kDelete;
-    // Short ones, as an index has millions of, are appended in one go.
-    char head[128];
-    head[0] = static_cast<char>(effect);
-    store_little(head + 1, static_cast<std::uint32_t>(key.size()));
+    // An index has millions of short writes, which are appended in one step.
+    char whole[128];
     if (const std::size_t size = kWriteHeadBytes + key.size() + row.size();
-        has_row && size <= sizeof head) {
-        copy_short(head + 5, key);
-        store_little(head + 5 + key.size(), static_cast<std::uint32_t>(row.size()));
-        copy_short(head + size - row.size(), row);
-        entry_.append(head, size);
+        has_row && !replaces && size <= sizeof whole) {
+        whole[0] = static_cast<char>(effect);
+        store_little(whole + 1, static_cast<std::uint32_t>(key.size()));
+        copy_short(whole + 5, key);
+        store_little(whole + 5 + key.size(), static_cast<std::uint32_t>(row.size()));
+        copy_short(whole + size - row.size(), row);
+        out.append(whole, size);
         return;
     }
-    entry_.append(head, 5).append(key);
+    out += static_cast<char>(static_cast<std::uint8_t>(effect) | (replaces ? kNamesVersion : 0));
+    if (replaces) append_little(out, replaces->value);
+    append_little(out, static_cast<std::uint32_t>(key.size()));
+    out += key;
     if (!has_row) return;
-    append_little(entry_, static_cast<std::uint32_t>(row.size()));
-    entry_.append(row);
-}
-
-void WriteTransactionBuilder::add(WriteEffect effect, std::string_view key, std::string_view row,
-                                  Timestamp replaces) {
-    entry_.push_back(static_cast<char>(static_cast<std::uint8_t>(effect) | kNamesVersion));
-    append_little(entry_, replaces.value);
-    append_little(entry_, static_cast<std::uint32_t>(key.size()));
-    entry_.append(key);
-    if (effect == WriteEffect::kDelete) return;
-    append_little(entry_, static_cast<std::uint32_t>(row.size()));
-    entry_.append(row);
+    append_little(out, static_cast<std::uint32_t>(row.size()));
+    out += row;
 }
 
 }  // namespace aerolith

@@ -29,6 +29,8 @@ struct WriteTransaction {
 Error unknown_effect();
 
 inline constexpr std::uint8_t kNamesVersion = 0x80;
+/// Of a write with a row and without a version.
+inline constexpr std::size_t kWriteHeadBytes = 1 + 4 + 4;
 
 /// One write of a WriteTransaction. The views point into the entry.
 struct EncodedWrite {
@@ -43,6 +45,9 @@ struct EncodedWrite {
 /// Reads the next write. Returns an error if it is truncated or has an unknown effect.
 Result<EncodedWrite> read_write(ByteReader& reader);
 
+/// Appends the encoding of the write. Ignores `write.bytes`.
+void append_write(std::string& out, const EncodedWrite& write);
+
 /// Calls `then(effect, key, row)` with each of the writes; it may fail.
 Status for_each_write(std::string_view writes, const auto& then) {
     ByteReader reader(writes);
@@ -50,7 +55,7 @@ Status for_each_write(std::string_view writes, const auto& then) {
         const auto first = TRY(reader.get<std::uint8_t>());
         if (first & kNamesVersion) TRY(reader.get<std::uint64_t>());
         const auto effect = static_cast<WriteEffect>(first & ~kNamesVersion);
-        if (effect > WriteEffect::kInsertPacked) return unknown_effect();
+        if (effect > WriteEffect::kReplaceKeepingKeys) return unknown_effect();
         const std::string_view key = TRY(reader.get_string());
         std::string_view row;
         if (effect != WriteEffect::kDelete) row = TRY(reader.get_string());
@@ -73,6 +78,9 @@ Result<std::string_view> whole_writes(std::string_view writes);
 /// All that a transaction's entry (a WriteTransaction or a Notify) writes. The entry ends with it.
 Result<std::string_view> writes_of(std::string_view entry);
 
+/// Returns the commit timestamp of a transaction's entry.
+Result<Timestamp> commit_timestamp_of(std::string_view entry);
+
 /// Calls `then` with each key that a transaction's entry writes; the error when it is not one.
 Status for_each_key(std::string_view entry, const std::function<void(std::string_view)>& then);
 
@@ -88,9 +96,11 @@ class WriteTransactionBuilder {
         entry_.reserve(entry_.size() + writes * kWriteHeadBytes + bytes);
         prefer_huge_pages(entry_.data(), entry_.capacity());
     }
-    void add(WriteEffect effect, std::string_view key, std::string_view row);
-    /// Adds a write that names the version it replaces.
-    void add(WriteEffect effect, std::string_view key, std::string_view row, Timestamp replaces);
+    void add(WriteEffect effect, std::string_view key, std::string_view row,
+             std::optional<Timestamp> replaces = std::nullopt) {
+        add({effect, replaces, key, row, {}});
+    }
+    void add(const EncodedWrite& write) { append_write(entry_, write); }
     std::size_t size() const { return entry_.size(); }
     std::string take() { return std::move(entry_); }
     /// `at`: where the WriteTransaction starts in the entry.
@@ -99,7 +109,6 @@ class WriteTransactionBuilder {
     }
 
   private:
-    static constexpr std::size_t kWriteHeadBytes = 1 + 4 + 4;
     std::string entry_;
 };
 

@@ -36,6 +36,16 @@ void CountTable::reset(const CountedObject& object, CountSet which) {
     }
 }
 
+Counts CountTable::read(const CountedObject& object) const {
+    Counts sum;
+    for (const Stripe& stripe : stripes_) {
+        const std::lock_guard lock(stripe.mutex);
+        if (const auto found = stripe.counts.find(object); found != stripe.counts.end())
+            sum.add(found->second);
+    }
+    return sum;
+}
+
 void CountTable::forget(const CountedObject& object) {
     for (Stripe& stripe : stripes_) {
         const std::lock_guard lock(stripe.mutex);

@@ -79,6 +79,7 @@ class CountTable {
     /// What was dropped leaves its kRowCounts to its database.
     void forget(const CountedObject& object);
     CountsByObject read() const;
+    Counts read(const CountedObject& object) const;
 
   private:
     struct alignas(64) Stripe {

@@ -28,6 +28,8 @@ class TransactionCounts {
     /// Of the same, so far.
     std::int64_t written(Oid table, Count change) const;
     std::int64_t all_written() const;
+    /// Returns by how many rows this node's committed transactions have grown the table since it was counted.
+    std::int64_t growth(Oid table) const { return node_.read({database_, table})[Count::kGrowth]; }
 
     /// Its statistics are new, by ANALYZE.
     void analyzed(Oid table, bool by_itself);

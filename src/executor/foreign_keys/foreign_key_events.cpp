@@ -43,8 +43,7 @@ std::size_t count_nulls(const std::vector<Value>& values) {
 Status ForeignKeyWatch::add_referencing(const ForeignKeyUse& use, std::vector<Value> key) {
     const ConstraintDescriptor& constraint = use.constraint();
     if (constraint.kind == 'x') {
-        context_.foreign_key_events.push_back(
-            {ForeignKeyEvent::Kind::kUnique, use, std::move(key), {}});
+        context_.foreign_key_events.add({ForeignKeyEvent::Kind::kUnique, use, std::move(key), {}});
         return {};
     }
     std::size_t nulls = count_nulls(key);
@@ -60,10 +59,13 @@ Status ForeignKeyWatch::add_referencing(const ForeignKeyUse& use, std::vector<Va
     // Many rows of a statement refer to the same one: a look-up serves them all.
     std::string once = fmt::format("{}:", constraint.oid);
     for (const Value& value : key) type_info(value.type().oid).encode_key(value.datum(), once);
+    constexpr std::size_t kBytesPerKey = 128;
+    if (context_.foreign_key_keys.size() * (kBytesPerKey + once.size()) > context_.hash_mem_bytes)
+        context_.foreign_key_keys.clear();
     if (!context_.foreign_key_keys.insert(once).second) return {};
     const auto kind = constraint.kind == 'f' ? ForeignKeyEvent::Kind::kReferencing
                                              : ForeignKeyEvent::Kind::kUnique;
-    context_.foreign_key_events.push_back({kind, use, std::move(key), {}});
+    context_.foreign_key_events.add({kind, use, std::move(key), {}});
     return {};
 }
 
@@ -117,11 +119,11 @@ void ForeignKeyWatch::add_referenced(const ForeignKeyUse& use, const Chunk& befo
         std::vector<Value> old_key = values_of(columns, node_.row, before, row), new_key;
         if (after) new_key = values_of(columns, node_.row, *after, row);
         if (count_nulls(old_key) > 0 || same_images(old_key, new_key)) continue;
-        context_.foreign_key_events.push_back({after ? ForeignKeyEvent::Kind::kReferencedUpdate
-                                                     : ForeignKeyEvent::Kind::kReferencedDelete,
-                                               use, std::move(old_key), std::move(new_key)});
-        if (use.referenced->oid != node_.table->oid)
-            context_.foreign_key_events.back().partition = node_.table;
+        context_.foreign_key_events.add(
+            {after ? ForeignKeyEvent::Kind::kReferencedUpdate
+                   : ForeignKeyEvent::Kind::kReferencedDelete,
+             use, std::move(old_key), std::move(new_key), nullptr,
+             use.referenced->oid != node_.table->oid ? node_.table : nullptr});
     }
 }
 

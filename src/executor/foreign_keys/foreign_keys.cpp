@@ -270,6 +270,28 @@ class HeldKeys {
     std::map<Oid, std::optional<ForeignKeyUse>> held_;
 };
 
+/// Returns the number of events of each trigger.
+Result<std::map<Oid, std::int64_t>> count_trigger_events(const EventQueue& events) {
+    std::map<Oid, std::int64_t> counts;
+    for (std::size_t next = 0; next < events.size();) {
+        for (const ForeignKeyEvent& event : TRY(events.read_batch(next))) {
+            if (event.trigger) ++counts[trigger_of(*event.trigger).oid];
+            ++next;
+        }
+    }
+    return counts;
+}
+
+Status settle_or_defer(ForeignKeyEvent event, HeldKeys& held, ExecContext& context) {
+    InternalQueries& queries = *context.internal;
+    if (!event.trigger && !TRY(held.renew(event))) return {};
+    const bool waits = event.trigger
+                           ? queries.is_deferred(trigger_of(*event.trigger))
+                           : can_wait(event) && queries.is_deferred(event.use.constraint());
+    if (waits) return queries.defer(std::move(event));
+    return settle_foreign_key(event, queries, context.eval.format(), false);
+}
+
 }  // namespace
 
 Status settle_foreign_keys(ExecContext& context) {
@@ -277,39 +299,26 @@ Status settle_foreign_keys(ExecContext& context) {
     if (context.foreign_key_events.empty()) return {};
     const ScopedValue shared(context.internal->trigger_state,
                              changes ? std::move(changes) : std::make_shared<StatementChanges>());
-    std::vector<ForeignKeyEvent> events = std::exchange(context.foreign_key_events, {});
+    EventQueue events = std::move(context.foreign_key_events);
     context.foreign_key_keys.clear();
-    lock_referenced_ahead(events, context);
     HeldKeys held(*context.internal);
     TriggerBatch batch;
     std::map<Oid, std::int64_t> queued;  // events by trigger
     if (!context.internal->trigger_batch && context.transaction.locks_are_remote())
-        for (const ForeignKeyEvent& event : events)
-            if (event.trigger) ++queued[trigger_of(*event.trigger).oid];
+        queued = TRY(count_trigger_events(events));
     const ScopedValue batching(context.internal->trigger_batch,
                                queued.empty() ? context.internal->trigger_batch : &batch);
-    for (std::size_t i = 0; i < events.size(); ++i) {
-        TRY(context.eval.check_interrupts());
-        ForeignKeyEvent event = std::move(events[i]);
-        if (event.kind == ForeignKeyEvent::Kind::kTrigger) {
-            const TriggerEvent& trigger = *event.trigger;
-            if (!queued.empty()) batch.events_left = queued[trigger_of(trigger).oid]--;
-            if (context.internal->is_deferred(trigger_of(trigger)))
-                TRY(context.internal->defer(std::move(event)));
-            else
-                TRY(fire_trigger(trigger, *context.internal));
-            for (ForeignKeyEvent& more : context.internal->take_events())
-                events.push_back(std::move(more));
-            continue;
+    while (!events.empty()) {
+        std::vector<ForeignKeyEvent> next = TRY(events.pop_batch());
+        lock_referenced_ahead(next, context);
+        for (ForeignKeyEvent& event : next) {
+            TRY(context.eval.check_interrupts());
+            if (event.trigger && !queued.empty())
+                batch.events_left = queued[trigger_of(*event.trigger).oid]--;
+            TRY(settle_or_defer(std::move(event), held, context));
+            TRY(events.append(context.internal->take_events(), context.temp,
+                              context.work_mem_bytes));
         }
-        if (!TRY(held.renew(event))) continue;
-        if (can_wait(event) && context.internal->is_deferred(event.use.constraint())) {
-            TRY(context.internal->defer(std::move(event)));
-            continue;
-        }
-        TRY(settle_foreign_key(event, *context.internal, context.eval.format(), false));
-        for (ForeignKeyEvent& more : context.internal->take_events())
-            events.push_back(std::move(more));
     }
     return {};
 }

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "planner/logical/operators.h"
+#include "executor/foreign_keys/event_queue.h"
 
 namespace aerolith {
 
@@ -15,24 +15,6 @@ struct ExecContext;
 struct StatementChanges;
 struct TriggerBatch;
 struct TriggerCall;
-struct TriggerEvent;
-
-/// What a row change means for a foreign key: the values to look up in the table referred to, or
-/// those that rows may still refer to. Of a deferrable unique key: values that only one row may have.
-struct ForeignKeyEvent {
-    enum class Kind : std::uint8_t {
-        kReferencing,
-        kReferencedDelete,
-        kReferencedUpdate,
-        kUnique,
-        kTrigger,  // `trigger` only
-    } kind = Kind::kReferencing;
-    ForeignKeyUse use;
-    std::vector<Value> key;      // in the order of the constraint's columns
-    std::vector<Value> new_key;  // kReferencedUpdate: what the key became
-    std::shared_ptr<const TriggerEvent> trigger = {};
-    RelationPtr partition = {};  // of the table referred to: the one whose row has changed
-};
 
 /// What became of a row that a trigger was asked about.
 struct TriggerOutcome {
@@ -75,7 +57,7 @@ class InternalQueries {
     /// Waits for who has claimed the key, until the end of the transaction.
     virtual Status claim(std::string_view key) = 0;
     /// What the statements run so far mean for foreign keys: settled behind what is settled now.
-    virtual std::vector<ForeignKeyEvent> take_events() = 0;
+    virtual EventQueue take_events() = 0;
     /// Whether checks of this constraint wait for the end of the transaction.
     virtual bool is_deferred(const ConstraintDescriptor& constraint) = 0;
     /// Returns whether a change of the table's rows has left a deferred check or trigger.

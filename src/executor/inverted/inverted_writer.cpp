@@ -7,6 +7,7 @@
 #include "executor/inverted/posting_keys.h"
 #include "executor/inverted/row_terms.h"
 #include "executor/inverted/run_builder.h"
+#include "txn/session_slot.h"
 #include "types/boolean/boolean.h"
 
 namespace aerolith {
@@ -89,10 +90,12 @@ class InvertedWriter final : public IndexWriter {
 
     Status gather(const IndexedRow& row) {
         if (!gathered_)
-            gathered_ = std::make_unique<RunBuilder>(RunBuilder::memory_of(context_.eval));
+            gathered_ = std::make_unique<RunBuilder>(
+                RunBuilder::memory_of(context_.eval),
+                std::make_shared<SortedBatches>(context_.transaction.spill_space(),
+                                                context_.transaction.session().cancel()));
         TRY(terms_.read(row, new_terms_));
-        gathered_->add(new_terms_, posted_row(row.key));
-        return {};
+        return gathered_->add(new_terms_, posted_row(row.key));
     }
 
     /// Empty: the index does not have it.

@@ -58,8 +58,9 @@ BlockSource take_blocks(const PostingPart& run, ExecContext& context) {
 /// Each of its postings once; how many they are.
 Result<std::uint64_t> sort_pending(const PendingPostings& pending, PostingBlockWriter& out) {
     RunBuilder builder(SIZE_MAX);
-    pending.for_each_row(
-        [&](std::string_view row, const TermList& terms) { builder.add(terms, row); });
+    pending.for_each_row([&](std::string_view row, const TermList& terms) {
+        (void)builder.add(terms, row);  // only a builder that spills can fail
+    });
     TRY(builder.read([&](std::string_view term, std::span<const std::string_view> rows) {
         BackgroundWork::give_way();
         out.add(term, rows);

@@ -88,8 +88,11 @@ class RunBuilder::PieceReader {
 };
 
 // Small pieces stay in the processor's cache, and their numbers have 32 bits.
-RunBuilder::RunBuilder(std::size_t memory)
-    : most_bytes_(std::min<std::size_t>(memory, 16u << 20)) {}
+RunBuilder::RunBuilder(std::size_t memory, std::shared_ptr<SortedBatches> overflow,
+                       std::size_t builders)
+    : most_bytes_(std::min<std::size_t>(memory, 16u << 20)),
+      overflow_(std::move(overflow)),
+      max_piece_bytes_(overflow_ ? overflow_->memory_limit() / builders : SIZE_MAX) {}
 
 std::size_t RunBuilder::memory_of(EvalContext& session, std::size_t builders) {
     return static_cast<std::size_t>(number_setting(session, "maintenance_work_mem")) / builders;
@@ -102,8 +105,8 @@ std::size_t RunBuilder::bytes() const {
            postings_.size() * kOfPosting;
 }
 
-void RunBuilder::add(const TermList& terms, std::string_view row) {
-    if (terms.size() == 0) return;
+Status RunBuilder::add(const TermList& terms, std::string_view row) {
+    if (terms.size() == 0) return {};
     const auto row_at = static_cast<std::uint32_t>(rows_.size());
     rows_.push_back(arena_.copy(row));
     for (std::size_t i = 0; i < terms.size(); ++i) {
@@ -121,6 +124,7 @@ void RunBuilder::add(const TermList& terms, std::string_view row) {
         ++total_;
     }
     if (bytes() > most_bytes_) end_piece();
+    return piece_bytes_ > max_piece_bytes_ ? spill_pieces() : Status();
 }
 
 void RunBuilder::add(RunBuilder&& other) {
@@ -182,6 +186,8 @@ void RunBuilder::end_piece() {
         append_sized(piece.lists, list);
     }
     piece.lists.shrink_to_fit();
+    piece_bytes_ +=
+        piece.lists.size() + piece.rows.size() + piece.starts.size() * sizeof(std::uint32_t);
     known_.clear();
     rows_.clear();
     postings_.clear();
@@ -204,6 +210,7 @@ std::vector<std::string_view> RunBuilder::dividing_terms(std::size_t count) cons
 }
 
 Status RunBuilder::read(const Visitor& visit) {
+    if (has_spilled()) return read_spilled(visit);
     end_pieces();
     return read({}, {}, visit);
 }
@@ -246,6 +253,11 @@ Status RunBuilder::read(std::string_view first, std::string_view end, const Visi
 Status RunBuilder::write_run(IndexId storage, Timestamp exact_through, ExecContext& context,
                              const Crew& crew) {
     constexpr std::size_t kRangesPerThread = 8;
+    const auto number = static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1)));
+    if (has_spilled()) {
+        TRY(write_spilled_run(PostingPart::run(storage, number), context));
+        return put_run_entry(storage, number, exact_through, context.transaction);
+    }
     end_pieces();
     std::vector<std::string_view> bounds = dividing_terms((crew.threads - 1) * kRangesPerThread);
     bounds.emplace(bounds.begin());
@@ -262,7 +274,6 @@ Status RunBuilder::write_run(IndexId storage, Timestamp exact_through, ExecConte
         return {};
     }));
     pieces_.clear();
-    const auto number = static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1)));
     for (std::vector<PostingBlock>& blocks : ranges)
         TRY(put_blocks(PostingPart::run(storage, number), std::move(blocks), context));
     return put_run_entry(storage, number, exact_through, context.transaction);

@@ -5,7 +5,9 @@
 #include "catalog/operator_classes/terms.h"
 #include "common/arena.h"
 #include "executor/context.h"
+#include "executor/inverted/posting_keys.h"
 #include "executor/parallel/crew.h"
+#include "executor/spill/sorted_batches.h"
 
 namespace aerolith {
 
@@ -13,13 +15,15 @@ namespace aerolith {
 /// compressed. The pieces are merged at the end.
 class RunBuilder {
   public:
-    /// `memory`: bytes for the piece at hand.
-    explicit RunBuilder(std::size_t memory);
+    /// `memory`: bytes for the piece at hand. Finished pieces go to `overflow`, if there is one, when they take
+    /// more than this builder's share of its memory limit. Builders that are combined must have the same one.
+    explicit RunBuilder(std::size_t memory, std::shared_ptr<SortedBatches> overflow = nullptr,
+                        std::size_t builders = 1);
     /// By maintenance_work_mem, of which it has a share.
     static std::size_t memory_of(EvalContext& session, std::size_t builders = 1);
 
     /// REQUIRES: each row comes once.
-    void add(const TermList& terms, std::string_view row);
+    Status add(const TermList& terms, std::string_view row);
     /// Before rows of another range of keys: pieces that do not overlap are merged faster.
     void end_piece();
     /// Takes over what another has gathered.
@@ -71,6 +75,10 @@ class RunBuilder {
     class PieceReader;
 
     std::size_t bytes() const;
+    Status spill_pieces();
+    Status read_spilled(const Visitor& visit);
+    Status write_spilled_run(PostingPart part, ExecContext& context);
+    bool has_spilled() const { return overflow_ && !overflow_->empty(); }
     void sort_rows();
     /// Ends the piece at hand, and sorts all by their rows.
     void end_pieces();
@@ -80,6 +88,8 @@ class RunBuilder {
     Status read(std::string_view first, std::string_view end, const Visitor& visit) const;
 
     std::size_t most_bytes_;
+    std::shared_ptr<SortedBatches> overflow_;
+    std::size_t max_piece_bytes_, piece_bytes_ = 0;
     Arena arena_{64 * 1024};
     boost::unordered_flat_map<Term, KnownTerm, TermHash> known_;
     std::vector<std::string_view> rows_;

@@ -132,6 +132,7 @@ Status ModifyBase::check_untouched(std::string_view key, CommandId seen_at,
 }
 
 Status ModifyBase::note(Triggers::Operation operation, const Chunk* before, const Chunk* after) {
+    TRY(context_.foreign_key_events.bound_memory(context_.temp, context_.work_mem_bytes));
     if (after) TRY(check_as_named(RowCheck::Kind::kViewOption, operation, *after));
     if (operation == Change::kInsert) TRY(foreign_keys_.inserted(*after));
     if (operation == Change::kUpdate) TRY(foreign_keys_.updated(*before, *after));

@@ -38,7 +38,8 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
                                           [this](Chunk& part) { return update(part); });
             }
             Result<bool> update(Chunk& chunk) {
-                TRY(op.locker_->lock(chunk, true, op.strengths_for(chunk)));
+                TRY(op.locker_->lock(chunk, may_repeat_rows(op.node_.child()),
+                                     op.strengths_for(chunk)));
                 if (!op.triggers_.fires_before(Change::kUpdate)) return op.update(chunk, target);
                 for (std::size_t row = TRY(op.update_quietly(chunk, target)); row < chunk.size;
                      ++row) {
@@ -170,7 +171,7 @@ class DeleteOperator final : public RenewableOperator, ModifyBase {
         struct Sink final : RowSink {
             Sink(DeleteOperator& op, PushTarget& to) : op(op), target(to) {}
             Result<bool> push(Chunk& chunk) override {
-                TRY(op.locker_->lock(chunk, true));
+                TRY(op.locker_->lock(chunk, may_repeat_rows(op.node_.child())));
                 if (!op.triggers_.fires_before(Change::kDelete)) return op.erase(chunk, target);
                 for (std::size_t row = 0; row < chunk.size; ++row) {
                     Chunk one = row_at(chunk, row);

@@ -2,8 +2,8 @@
 
 #include "catalog/index_cover.h"
 #include "common/short_bytes.h"
+#include "executor/rows/row_packing.h"
 #include "planner/logical/comparisons.h"
-#include "storage/packed_rows.h"
 
 namespace aerolith {
 

@@ -117,7 +117,7 @@ Result<std::vector<RowLocker::Fate>> RowLocker::lock_all(Chunk& chunk, bool once
         if (keys.is_null(row)) continue;  // the missing side of an outer join
         if (row >= asked) asked = lock_ahead(keys, row, chunk.size, strengths);
         key_ = keys.get<std::string_view>(row);
-        if (once && !seen_.insert(key_).inserted) {
+        if (once && !TRY(seen_.insert(key_))) {
             fates[row] = Fate::kGone;
             continue;
         }

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "executor/expression/evaluator.h"
-#include "executor/operators/key_table.h"
+#include "executor/rows/seen_keys.h"
 #include "executor/rows/table_format.h"
 #include "planner/nodes/lock_rows.h"
 
@@ -64,7 +64,7 @@ class RowLocker {
     const std::vector<ExprPtr>& conditions_;
     std::optional<Predicate> recheck_;  // once a row has turned out to be another
     ExecContext& context_;
-    KeyTable seen_;
+    SeenKeys seen_{context_};
     RowBuffer buffer_;
     LatestVersion changed_to_;  // of the row in it
     std::string key_;

@@ -6,6 +6,7 @@
 #include "executor/rows/error_places.h"
 #include "executor/rows/integer_entries.h"
 #include "executor/rows/ordered_writer.h"
+#include "executor/spill/sorted_batches.h"
 #include "executor/statements/acting_as.h"
 #include "executor/statements/gather_rows.h"
 #include "executor/statements/inverted_build.h"
@@ -18,55 +19,67 @@
 namespace aerolith {
 namespace {
 
-class EntryGatherer final : public RowGatherer {
-  public:
-    EntryGatherer(const IndexedTable& table, const IndexDescriptor& index, GatheredEntries& entries,
-                  PackedEntries& packed, std::size_t threads)
-        : table_(table), index_(index), entries_(entries), packed_(packed), threads_(threads) {}
-
-    Status add(const IndexedRow& row) override {
-        const IndexKeys::Values computed = TRY(table_.computed.compute(index_, row.rows, row.row));
-        if (!computed.included) return {};
-        table_.format.index_entry(index_, row.rows, row.row, row.key, computed.values, entry_);
-        entries_.add(entry_.key, entry_.value);
-        return check_room();
-    }
-
-    Status add_all(const Chunk& rows, const std::string_view* keys) override {
-        if (!integers_.encode(table_.format, index_, rows, keys))
-            return RowGatherer::add_all(rows, keys);
-        packed_.add(integers_.entries(), {integers_.key_bytes(), integers_.entry_bytes()});
-        return check_room();
-    }
-
-  private:
-    Status check_room() const {
-        return table_.context.transaction.check_room((entries_.bytes() + packed_.bytes()) *
-                                                     threads_);
-    }
-
-    const IndexedTable table_;
-    const IndexDescriptor& index_;
-    GatheredEntries& entries_;
-    PackedEntries& packed_;
-    const std::size_t threads_;
-    TableFormat::Entry entry_;
-    IntegerEntries integers_;
-};
-
 /// Each thread has a part of both.
-Result<std::unique_ptr<EntryRun>> sort_entries(std::deque<GatheredEntries> parts,
-                                               std::deque<PackedEntries> packed, const Crew& crew) {
+Result<std::unique_ptr<SortedRun>> sort_entries(std::deque<GatheredEntries> parts,
+                                                std::deque<PackedEntries> packed,
+                                                const Crew& crew) {
     if (std::ranges::all_of(parts, [](const GatheredEntries& part) { return part.bytes() == 0; }))
-        if (std::unique_ptr<EntryRun> run = TRY(PackedEntries::sort(packed, crew))) return run;
+        if (std::unique_ptr<SortedRun> run = TRY(PackedEntries::sort(packed, crew))) return run;
     TRY(crew.run(parts.size(), [&](std::size_t part) {
         packed[part].drain(std::bind_front(&GatheredEntries::add, &parts[part]));
         return Status();
     }));
     auto sorted = std::make_unique<SortedEntries>();
     TRY(sorted->sort(std::move(parts), crew));
-    return std::unique_ptr<EntryRun>(std::move(sorted));
+    return std::unique_ptr<SortedRun>(std::move(sorted));
 }
+
+class EntryGatherer final : public RowGatherer {
+  public:
+    EntryGatherer(const IndexedTable& table, const IndexDescriptor& index, GatheredEntries& entries,
+                  PackedEntries& packed, SortedBatches& spilled, std::size_t threads)
+        : table_(table),
+          index_(index),
+          entries_(entries),
+          packed_(packed),
+          spilled_(spilled),
+          threads_(threads) {}
+
+    Status add(const IndexedRow& row) override {
+        const IndexKeys::Values computed = TRY(table_.computed.compute(index_, row.rows, row.row));
+        if (!computed.included) return {};
+        table_.format.index_entry(index_, row.rows, row.row, row.key, computed.values, entry_);
+        entries_.add(entry_.key, entry_.value);
+        return bound_memory();
+    }
+
+    Status add_all(const Chunk& rows, const std::string_view* keys) override {
+        if (!integers_.encode(table_.format, index_, rows, keys))
+            return RowGatherer::add_all(rows, keys);
+        packed_.add(integers_.entries(), {integers_.key_bytes(), integers_.entry_bytes()});
+        return bound_memory();
+    }
+
+  private:
+    Status bound_memory() {
+        if (entries_.bytes() + packed_.bytes() <= spilled_.memory_limit() / threads_) return {};
+        std::deque<GatheredEntries> entries;
+        std::deque<PackedEntries> packed;
+        entries.push_back(std::exchange(entries_, {}));
+        packed.push_back(std::exchange(packed_, {}));
+        const auto sorted = TRY(sort_entries(std::move(entries), std::move(packed), {}));
+        return spilled_.add(std::bind_front(&SortedRun::read, sorted.get()));
+    }
+
+    const IndexedTable table_;
+    const IndexDescriptor& index_;
+    GatheredEntries& entries_;
+    PackedEntries& packed_;
+    SortedBatches& spilled_;
+    const std::size_t threads_;
+    TableFormat::Entry entry_;
+    IntegerEntries integers_;
+};
 
 /// What is said of the row of an entry whose key another one has.
 Status refuse_duplicate(const RelationPtr& table, const IndexDescriptor& index,
@@ -93,17 +106,23 @@ Status fill_index(const RelationPtr& table, const IndexDescriptor& index, Statem
     const NewestRows newest(context);
     std::deque<GatheredEntries> parts;
     std::deque<PackedEntries> packed;
-    TRY(gather_rows(table, index, KeySpan::of_prefix(index_prefix(table->storage)),
-                    newest.snapshot(), context, job,
-                    [&](const IndexedTable& indexed, std::size_t threads) {
-                        return std::make_unique<EntryGatherer>(indexed, index, parts.emplace_back(),
-                                                               packed.emplace_back(), threads);
-                    }));
-    std::unique_ptr<EntryRun> entries =
+    SortedBatches spilled(context.transaction().spill_space(), context.cancel_token());
+    TRY(gather_rows(
+        table, index, KeySpan::of_prefix(index_prefix(table->storage)), newest.snapshot(), context,
+        job, [&](const IndexedTable& indexed, std::size_t threads) {
+            return std::make_unique<EntryGatherer>(indexed, index, parts.emplace_back(),
+                                                   packed.emplace_back(), spilled, threads);
+        }));
+    std::unique_ptr<SortedRun> entries =
         TRY(sort_entries(std::move(parts), std::move(packed), maintenance_crew(*table, context)));
+    if (!spilled.empty()) {
+        TRY(spilled.add(std::bind_front(&SortedRun::read, entries.get())));
+        entries.reset();
+    }
     Transaction& transaction = context.transaction();
     KeySpan span = KeySpan::of_prefix(index_prefix(index.storage));
-    const bool is_run = !context.in_transaction_block() && !transaction.has_written_in(span);
+    const bool is_run =
+        entries && !context.in_transaction_block() && !transaction.has_written_in(span);
     std::string last;
     std::pair<std::string, std::string> duplicate;  // the first in the table
     std::size_t seen = 0;
@@ -116,7 +135,7 @@ Status fill_index(const RelationPtr& table, const IndexDescriptor& index, Statem
         if (is_run || !duplicate.first.empty()) return {};
         return transaction.put(key, value, PutKind::kInsertNew);
     };
-    if (!is_run || index.unique) TRY(entries->read(take));
+    if (!is_run || index.unique) TRY(entries ? entries->read(take) : spilled.read(take));
     if (!duplicate.first.empty())
         return refuse_duplicate(table, index, duplicate.first, duplicate.second, newest.snapshot(),
                                 context);

@@ -7,7 +7,7 @@
 #include "common/bytes.h"
 #include "common/huge_pages.h"
 #include "common/stop_point.h"
-#include "storage/packed_rows.h"
+#include "executor/rows/row_packing.h"
 
 namespace aerolith {
 namespace {
@@ -19,7 +19,7 @@ constexpr std::size_t kBytesOfWrite = 9;
 
 /// Numbers are dealt into buckets by their highest bits, and each of these is sorted within the processor's cache.
 template <class Number>
-class PackedEntries::Run final : public EntryRun {
+class PackedEntries::Run final : public SortedRun {
   public:
     explicit Run(RowPacking packing) : packing_(std::move(packing)) {}
 
@@ -57,15 +57,6 @@ class PackedEntries::Run final : public EntryRun {
             return (status = visit(key, value)).ok();
         });
         return status;
-    }
-    void for_each(const Visitor& visit) const override {
-        packing_.read(number_bytes(), [&](std::string_view key, std::string_view value) {
-            visit(key, value);
-            return true;
-        });
-    }
-    std::optional<PackedRows> packed() const override {
-        return PackedRows{packing_, number_bytes()};
     }
     std::size_t count() const override { return count_; }
     std::size_t bytes() const override { return count_ * (kBytesOfWrite + packing_.entry_bytes()); }
@@ -148,7 +139,8 @@ void PackedEntries::add(std::string_view entries, Shape shape) {
     bytes_ += count * (kBytesOfWrite + stride);
 }
 
-void PackedEntries::drain(const SortedRun::Visitor& visit) {
+void PackedEntries::drain(
+    const std::function<void(std::string_view key, std::string_view value)>& visit) {
     std::string entries;
     for (Block& kept : blocks_) {
         stop_point();
@@ -165,9 +157,9 @@ void PackedEntries::drain(const SortedRun::Visitor& visit) {
     *this = {};
 }
 
-Result<std::unique_ptr<EntryRun>> PackedEntries::sort(std::deque<PackedEntries>& parts,
-                                                      const Crew& crew) {
-    using Sorted = std::unique_ptr<EntryRun>;
+Result<std::unique_ptr<SortedRun>> PackedEntries::sort(std::deque<PackedEntries>& parts,
+                                                       const Crew& crew) {
+    using Sorted = std::unique_ptr<SortedRun>;
     const Block* any = nullptr;
     std::string differing;
     for (const PackedEntries& part : parts)

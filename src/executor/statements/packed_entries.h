@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "executor/parallel/crew.h"
-#include "executor/statements/entry_run.h"
+#include "txn/sorted_run.h"
 
 namespace aerolith {
 
@@ -22,11 +22,11 @@ class PackedEntries {
     /// That they will take in a commit.
     std::size_t bytes() const { return bytes_; }
     /// Gives them back, and forgets them.
-    void drain(const SortedRun::Visitor& visit);
+    void drain(const std::function<void(std::string_view key, std::string_view value)>& visit);
 
     /// Null: there are none, or they differ in size or in more than 128 bits. Else the parts are used up.
-    static Result<std::unique_ptr<EntryRun>> sort(std::deque<PackedEntries>& parts,
-                                                  const Crew& crew);
+    static Result<std::unique_ptr<SortedRun>> sort(std::deque<PackedEntries>& parts,
+                                                   const Crew& crew);
 
   private:
     struct Block {

@@ -34,7 +34,7 @@ struct Gathered {
     std::vector<std::string> all;
 };
 
-SortedRun::Visitor gather_into(std::vector<std::string>& entries) {
+auto gather_into(std::vector<std::string>& entries) {
     return [&entries](std::string_view key, std::string_view value) {
         entries.push_back(key.size() == kShape.key_bytes ? std::string(key) += value : "");
     };
@@ -52,10 +52,15 @@ TEST_CASE("packed entries come in the order of their bytes") {
     for (const std::size_t bits : {0, 1, 9, 10, 11, 63, 64, 65, 127, 128}) {
         CAPTURE(bits);
         Gathered gathered(differing_in(bits), bits);
-        const Result<std::unique_ptr<EntryRun>> run = PackedEntries::sort(gathered.parts, {});
+        const Result<std::unique_ptr<SortedRun>> run = PackedEntries::sort(gathered.parts, {});
         REQUIRE((run.ok() && *run));
         std::vector<std::string> sorted;
-        (*run)->for_each(gather_into(sorted));
+        REQUIRE((*run)
+                    ->read([&](std::string_view key, std::string_view value) {
+                        gather_into(sorted)(key, value);
+                        return Status();
+                    })
+                    .ok());
         CHECK(sorted == gathered.all);
         CHECK((*run)->count() == sorted.size());
     }
@@ -63,7 +68,7 @@ TEST_CASE("packed entries come in the order of their bytes") {
 
 TEST_CASE("packed entries that no number holds are given back") {
     Gathered gathered(differing_in(129), 1);
-    const Result<std::unique_ptr<EntryRun>> run = PackedEntries::sort(gathered.parts, {});
+    const Result<std::unique_ptr<SortedRun>> run = PackedEntries::sort(gathered.parts, {});
     REQUIRE((run.ok() && !*run));
     std::vector<std::string> back;
     for (PackedEntries& part : gathered.parts) part.drain(gather_into(back));
@@ -75,7 +80,7 @@ TEST_CASE("packed entries of two sizes are not sorted as numbers") {
     std::deque<PackedEntries> parts(2);
     parts[0].add("abcd", {3, 4});
     parts[1].add("abcde", {4, 5});
-    const Result<std::unique_ptr<EntryRun>> run = PackedEntries::sort(parts, {});
+    const Result<std::unique_ptr<SortedRun>> run = PackedEntries::sort(parts, {});
     CHECK((run.ok() && !*run));
 }
 
@@ -86,8 +91,9 @@ TEST_CASE("packed entries are sorted when nearly all share their highest bits") 
     for (std::uint32_t i = kCount; i-- > 0;) append_big(entries.append(2, '\0'), i);
     parts[0].add(entries, {6, 6});
     std::uint32_t in_order = 0;
-    (*PackedEntries::sort(parts, {}))->for_each([&](std::string_view key, std::string_view) {
+    (void)(*PackedEntries::sort(parts, {}))->read([&](std::string_view key, std::string_view) {
         in_order += load_big<std::uint32_t>(key.data() + 2) == in_order;
+        return Status();
     });
     CHECK(in_order == kCount);
 }

@@ -165,9 +165,4 @@ Status SortedEntries::read(const Reader& visit) const {
     return {};
 }
 
-void SortedEntries::for_each(const Visitor& visit) const {
-    for (const GatheredEntries& range : ranges_)
-        for (const GatheredEntries::Block& block : range.blocks_) for_each_in(block, visit);
-}
-
 }  // namespace aerolith

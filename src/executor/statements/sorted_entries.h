@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "executor/parallel/crew.h"
-#include "executor/statements/entry_run.h"
+#include "txn/sorted_run.h"
 
 namespace aerolith {
 
@@ -33,13 +33,12 @@ class GatheredEntries {
 
 /// A sample sort of them: they are dealt into ranges of keys that are sorted within the processor's cache, and nothing
 /// is left to merge. Memory is given back as it goes.
-class SortedEntries final : public EntryRun {
+class SortedEntries final : public SortedRun {
   public:
     /// Once. The parts are used up.
     Status sort(std::deque<GatheredEntries> parts, const Crew& crew);
 
     Status read(const Reader& visit) const override;
-    void for_each(const Visitor& visit) const override;
     std::size_t count() const override { return count_; }
     std::size_t bytes() const override { return bytes_; }
 

@@ -81,8 +81,9 @@ Status fire_triggers(const std::vector<RelationPtr>& tables,
         Triggers triggers(table, std::move(row), *exec);
         TRY((triggers.*at)(TriggerDescriptor::kTruncate));
     }
-    for (const ForeignKeyEvent& event : std::exchange(exec->foreign_key_events, {}))
-        TRY(fire_trigger(*event.trigger, *exec->internal));
+    while (!exec->foreign_key_events.empty())
+        for (const ForeignKeyEvent& event : TRY(exec->foreign_key_events.pop_batch()))
+            TRY(fire_trigger(*event.trigger, *exec->internal));
     return {};
 }
 

@@ -23,19 +23,22 @@ struct VacuumOptions {
     bool analyze = false;
     bool verbose = false;
     bool skip_locked = false;
+    bool full = false;  ///< compacts all keys, and not only the ranges with much garbage
 };
 
-/// How VACUUM goes about its work. Ours always rewrites the ranges it cleans and no row ever needs
-/// freezing, so FULL and FREEZE hold anyway; what would have to work otherwise is refused.
+/// An option about how VACUUM works. No row ever needs freezing, so FREEZE holds anyway; an option that
+/// would change how it works is not supported.
 struct Manner {
     std::string_view name;
     bool always;  ///< holds whether it is asked for or not
     bool ours;    ///< what we do
 };
 constexpr Manner kManners[] = {
-    {"full", true, true},           {"freeze", true, true},
-    {"index_cleanup", false, true}, {"process_toast", false, true},
-    {"truncate", false, true},      {"disable_page_skipping", true, true},
+    {"freeze", true, true},
+    {"index_cleanup", false, true},
+    {"process_toast", false, true},
+    {"truncate", false, true},
+    {"disable_page_skipping", true, true},
     {"parallel", false, false},
 };
 
@@ -58,6 +61,8 @@ Result<VacuumOptions> read_options(const ast::VacuumStatement& statement) {
         const bool on = option_is_on(option);
         if (option.name == "analyze" && statement.is_vacuum)
             options.analyze = on;
+        else if (option.name == "full" && statement.is_vacuum)
+            options.full = on;
         else if (option.name == "verbose")
             options.verbose = on;
         else if (option.name == "skip_locked")
@@ -80,14 +85,15 @@ std::string names_of(const std::vector<RelationPtr>& tables) {
 }
 
 /// Of the tables' own keys and their indexes'; of everything when no table is named.
-Status collect_garbage(const std::vector<RelationPtr>& tables, StatementContext& context) {
+Status collect_garbage(const std::vector<RelationPtr>& tables, bool is_full,
+                       StatementContext& context) {
     std::vector<std::string> prefixes;
     for (const RelationPtr& table : tables)
         for (const IndexId storage : table->storages()) prefixes.push_back(index_prefix(storage));
     return run_as_job("VACUUM", names_of(tables), context.cancel_token(), [&](Job&) -> Status {
         Status status;
         run_blocking(&context.cancel_token(), [&](std::atomic<bool>& cancelled) {
-            status = context.storage().vacuum(true, prefixes, &cancelled);
+            status = context.storage().vacuum(true, prefixes, &cancelled, is_full);
         });
         TRY(std::move(status));
         return context.eval().check_interrupts();
@@ -175,6 +181,15 @@ Result<RelationPtr> lock_permitted(const RelationPtr& table, const ast::VacuumSt
     return now;
 }
 
+/// Counting reads the whole table, so a large one is counted only when its size has changed noticeably.
+bool needs_recount(const RelationDescriptor& table, StatementContext& context) {
+    constexpr double kAlwaysCountedRows = 10'000, kMaxError = 0.05;
+    const TableStatisticsPtr known = context.catalog().statistics(table.oid);
+    return !known || known->rows <= kAlwaysCountedRows ||
+           static_cast<double>(std::abs(context.counts().growth(table.oid))) >
+               kMaxError * known->rows;
+}
+
 /// Gives those that it could lock.
 Result<std::vector<RelationPtr>> renew_statistics(const std::vector<RelationPtr>& tables,
                                                   const ast::VacuumStatement& statement,
@@ -189,7 +204,8 @@ Result<std::vector<RelationPtr>> renew_statistics(const std::vector<RelationPtr>
             context.notice(Severity::kInfo,
                            fmt::format("vacuuming \"{}.{}\"", context.database_name(),
                                        qualified_name(*table, context)));
-        const bool counts_rows = !statement.relations.empty() && !table->partition_key;
+        const bool counts_rows = !statement.relations.empty() && !table->partition_key &&
+                                 (options.full || needs_recount(*table, context));
         if (statement.is_vacuum) context.counts().vacuumed(table->oid, counts_rows);
         if (options.analyze) {
             if (options.verbose)
@@ -256,7 +272,7 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
                                  context.store(), context.transaction())))
             TRY(context.catalog_changed());
         TRY(collect_garbage(statement.relations.empty() ? std::vector<RelationPtr>() : tables,
-                            context));
+                            options.full, context));
     }
     return tag;
 }

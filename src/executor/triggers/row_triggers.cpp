@@ -189,7 +189,7 @@ Status Triggers::after_rows(Operation operation, const Chunk* before, const Chun
             ForeignKeyEvent event{ForeignKeyEvent::Kind::kTrigger, {}, {}, {}};
             event.trigger = std::make_shared<const TriggerEvent>(TriggerEvent{
                 table_, trigger->oid, operation, row_, old_rows, new_rows, at, change});
-            context_.foreign_key_events.push_back(std::move(event));
+            context_.foreign_key_events.add(std::move(event));
         }
     }
     return {};
@@ -218,7 +218,7 @@ Status Triggers::after_statement(Operation operation) {
         ForeignKeyEvent event{ForeignKeyEvent::Kind::kTrigger, {}, {}, {}};
         event.trigger = std::make_shared<const TriggerEvent>(TriggerEvent{
             table_, trigger->oid, operation, row_, nullptr, nullptr, 0, change, change->ending});
-        context_.foreign_key_events.push_back(std::move(event));
+        context_.foreign_key_events.add(std::move(event));
     }
     return {};
 }

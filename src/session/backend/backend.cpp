@@ -190,10 +190,7 @@ Status Backend::commit_beside(const CatalogChange& change, CancelToken* cancel) 
     const std::shared_ptr<Catalog> now = TRY(store.load(transactions.visible()));
     store.set_read_at(now->read_at());
     TRY(change(*now, store, *transaction));
-    process_.node.catalogs.begin_change();
-    Status committed = transaction->commit();
-    process_.node.catalogs.end_change();
-    return committed;
+    return transaction->commit();
 }
 
 Status Backend::check_routine(const FunctionDescriptor& function) {

@@ -135,7 +135,7 @@ class Backend final : public StatementContext {
     PreparedStatements statements_;
     QueryCache query_cache_{*this};
     Portals portals_;
-    ConstraintQueries constraints_{*this};
+    ConstraintQueries constraints_{*this, temp_};
 };
 
 }  // namespace aerolith

@@ -184,8 +184,8 @@ Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timesta
     context.trigger_state = trigger_state;
     CountTarget rows;
     rows.first_row = first_row;
-    std::vector<ForeignKeyEvent> events = TRY(run.run_operators(rows));
-    std::ranges::move(events, std::back_inserter(internal_events_));
+    EventQueue events = TRY(run.run_operators(rows));
+    TRY(internal_events_.append(std::move(events), context.temp, context.work_mem_bytes));
     return prepared->kind == ast::StatementKind::kSelect ? rows.rows : context.rows_affected;
 }
 
@@ -232,8 +232,7 @@ bool ConstraintQueries::has_deferred_events(Oid table) {
 
 Status ConstraintQueries::defer(ForeignKeyEvent event) {
     TRY(check_unrestricted("fire deferred trigger", backend_));
-    deferred_.add(std::move(event));
-    return {};
+    return deferred_.add(std::move(event));
 }
 
 Status ConstraintQueries::settle_deferred(bool all) {
@@ -243,14 +242,14 @@ Status ConstraintQueries::settle_deferred(bool all) {
                                    : is_deferred(event.use.constraint()));
     };
     TRY(deferred_.settle_due(is_due, [&](const ForeignKeyEvent& queued) -> Status {
+        TRY(backend_.cancel_token().check());
         const std::optional<ForeignKeyEvent> event =
             with_present_definitions(queued, backend_.catalog());
         if (!event) return {};
         TRY(settle_foreign_key(*event, *this, backend_.format(), true));
-        for (ForeignKeyEvent& more : take_events()) deferred_.add(std::move(more));
-        return {};
+        return deferred_.add(take_events());
     }));
-    if (backend_.transaction_state().savepoint_depth() == 0) deferred_.forget_settled();
+    if (backend_.transaction_state().savepoint_depth() == 0) TRY(deferred_.forget_settled());
     return {};
 }
 
@@ -267,7 +266,7 @@ Status ConstraintQueries::claim(std::string_view key) {
     return {};
 }
 
-std::vector<ForeignKeyEvent> ConstraintQueries::take_events() {
+EventQueue ConstraintQueries::take_events() {
     return std::exchange(internal_events_, {});
 }
 

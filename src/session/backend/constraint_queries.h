@@ -17,7 +17,8 @@ class Backend;
 /// own, and a place for checks that wait for the end of the transaction.
 class ConstraintQueries final : public InternalQueries {
   public:
-    explicit ConstraintQueries(Backend& backend) : backend_(backend) {}
+    /// `temp` takes the events that do not fit in memory, and must outlive this object.
+    ConstraintQueries(Backend& backend, TempSpace& temp) : backend_(backend), deferred_(temp) {}
 
     const Catalog& catalog() override;
     Result<std::string> sql_of(const BoundTree& tree, const RelationDescriptor& table) override;
@@ -34,7 +35,7 @@ class ConstraintQueries final : public InternalQueries {
     Status with_safe_search_path(const std::function<Status()>& work) override;
     Status claim(std::string_view key) override;
     bool may_show(Oid relation, std::span<const std::int16_t> columns) override;
-    std::vector<ForeignKeyEvent> take_events() override;
+    EventQueue take_events() override;
     bool has_deferred_events(Oid table) override;
     Status defer(ForeignKeyEvent event) override;
     Result<TriggerOutcome> fire(const TriggerCall& call) override;
@@ -50,7 +51,7 @@ class ConstraintQueries final : public InternalQueries {
     /// Constraints that are not deferred any more, or all of them at the end of the transaction.
     Status settle_deferred(bool all);
     void end_transaction() {
-        internal_events_.clear();
+        internal_events_ = {};
         deferred_.clear();
     }
 
@@ -61,7 +62,7 @@ class ConstraintQueries final : public InternalQueries {
 
     Backend& backend_;
     std::map<std::string, PreparedPtr, std::less<>> internal_statements_;
-    std::vector<ForeignKeyEvent> internal_events_;
+    EventQueue internal_events_;
     DeferredChecks deferred_;
 };
 

@@ -133,10 +133,6 @@ Status SessionTransaction::commit_written() noexcept {
     CommitOptions options;
     options.synchronous = backend_.settings().hot().synchronous_commit;
     options.notifications = backend_.notifications().begin_commit();
-    const std::vector<std::string> catalog_keys = transaction_->catalog_keys();
-    const bool changes_catalog =
-        backend_.catalog_state().has_own_changes() || !catalog_keys.empty();
-    if (changes_catalog) backend_.parts().catalogs.begin_change(&catalog_keys);
     const Waiting waiting(transaction_->has_writes() ? WaitEvent::kCommit : WaitEvent::kNone);
     options.lends_thread =
         transaction_->has_writes() && backend_.process().executor.has_one_client();
@@ -144,7 +140,6 @@ Status SessionTransaction::commit_written() noexcept {
                                             : transaction_->commit(options);
     if (committed.ok() && transaction_->log_index() != 0)
         last_log_index_ = transaction_->log_index();
-    if (changes_catalog) backend_.parts().catalogs.end_change();
     std::vector<SequenceId> forgotten = forgotten_sequences_;
     finish(committed.ok());
     if (committed.ok()) {

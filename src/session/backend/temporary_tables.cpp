@@ -94,7 +94,7 @@ Result<bool> uses_temporary_objects(Backend& backend) {
     if (!backend.catalog_state().has_temporary_schema()) return false;
     std::uint64_t generation = 0;
     const CatalogPtr before = TRY(backend.catalog_state().committed(generation));
-    const std::vector<LockName> locks = backend.transaction().held_locks();
+    const std::vector<LockName> locks = TRY(backend.transaction().held_locks());
     auto is_used = [&](Oid relation) {
         return std::ranges::find(locks, LockTag{LockClass::kRelation, 0, relation},
                                  &LockName::tag) != locks.end();

@@ -201,11 +201,7 @@ Result<bool> AutoAnalyzer::store(Oid database, const RelationDescriptor& table,
     TRY(transaction->begin_statement());
     if (!TRY(is_unchanged(database, table))) return false;
     TRY(CatalogStore(*transaction, database).put(table.oid, *statistics));
-    const std::vector<std::string> keys = transaction->catalog_keys();
-    node_.catalogs.begin_change(&keys);
-    Status committed = transaction->commit();
-    node_.catalogs.end_change();
-    TRY(std::move(committed));
+    TRY(transaction->commit());
     return true;
 }
 

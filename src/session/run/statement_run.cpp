@@ -214,7 +214,7 @@ Status StatementRun::run(PushTarget& target) {
     return settle_foreign_keys(instance_->context());
 }
 
-Result<std::vector<ForeignKeyEvent>> StatementRun::run_operators(PushTarget& target) {
+Result<EventQueue> StatementRun::run_operators(PushTarget& target) {
     const ScopedValue<std::optional<Snapshot>> innermost(backend_->frame().snapshot,
                                                          instance_->context().snapshot);
     TRY(instance_->run(target));

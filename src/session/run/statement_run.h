@@ -46,7 +46,7 @@ class StatementRun {
     /// In the place of open() and run(), of a PastQuery.
     Status run_within(const ExecContext& outer, PushTarget& target);
     /// Without the end of the statement: what is to be done then is the caller's.
-    Result<std::vector<ForeignKeyEvent>> run_operators(PushTarget& target);
+    Result<EventQueue> run_operators(PushTarget& target);
 
   private:
     /// Repeated until the catalog stood still meanwhile.

@@ -53,12 +53,13 @@ class WatchedLoad final : public StoreLoad {
   public:
     WatchedLoad(std::unique_ptr<StoreLoad> load, const ForgetRows& forget)
         : load_(std::move(load)), forget_(forget) {}
-    Status put(Family family, std::string_view key, std::string_view value) override {
+    Status put(Family family, std::string_view key, std::string_view value,
+               std::string_view more) override {
         if (family == Family::kRows) {
             if (!last_row_) written_.add(family, key);
             last_row_ = key;
         }
-        return load_->put(family, key, value);
+        return load_->put(family, key, value, more);
     }
     Status finish() override {
         Status status = load_->finish();
@@ -92,6 +93,12 @@ class WatchedStore final : public OrderedStore {
         return std::make_unique<WatchedLoad>(store_.new_load(), forget_);
     }
 
+    /// ApplyBatch::ingest() does this, and invalidates exactly the spans that were written.
+    Status ingest(StagingId, std::uint64_t) override { UNREACHABLE(); }
+
+    StoreStaging new_staging() override { return store_.new_staging(); }
+    void discard_staging(StagingId id) override { store_.discard_staging(id); }
+    void discard_all_stagings() override { store_.discard_all_stagings(); }
     void set_hooks(StoreHooks hooks) override { store_.set_hooks(std::move(hooks)); }
     Result<bool> get(Family family, std::string_view key, std::string& value) override {
         return store_.get(family, key, value);

@@ -38,7 +38,7 @@ Status produce_pg_backend_memory_contexts(SystemViewContext& context,
     auto set_bytes = [&](std::int64_t bytes) -> RowBuilder& {
         return row.set("total_bytes", bytes).set("used_bytes", bytes).set("free_bytes", 0);
     };
-    set_bytes(static_cast<std::int64_t>(context.session.transaction().write_bytes()));
+    set_bytes(static_cast<std::int64_t>(context.session.transaction().write_memory_bytes()));
     TRY(row.set("name", "TopTransactionContext").set("level", 0).emit());
     set_bytes(std::max<std::int64_t>(context.backend.process().use.bytes.load(), 0));
     return row.set("name", "PortalContext")

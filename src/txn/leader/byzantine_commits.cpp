@@ -3,6 +3,7 @@
 #include "cluster/commands/write_transaction.h"
 #include "cluster/commit_checker.h"
 #include "cluster/raft_replica.h"
+#include "storage/spill/spill_space.h"
 #include "txn/leader/leader_errors.h"
 
 namespace aerolith {
@@ -56,6 +57,16 @@ Status ByzantineCommits::commit_in_slot(GatewaySession& session, CommitRequest& 
     conditions.ticket = TRY(next_ticket(store_, origin.node, slot));
     CommitDigest digest = TRY(CommitDigest::begin(origin, conditions, request.entry));
     TRY(digest.add(TRY(writes_of(request.entry))));
+    if (request.large_writes) {
+        const Pause pause = yielding_pause(request.cancel);
+        std::string encoded;
+        TRY(request.large_writes([&](const EncodedWrite& write) -> Status {
+            encoded.clear();
+            append_write(encoded, write);
+            TRY(digest.add(encoded));
+            return pause();
+        }));
+    }
 
     const OriginRegistry::OutcomePtr outcome = origins_.expect(origin.number, conditions.ticket);
     session.set_committing(outcome);
@@ -111,14 +122,13 @@ Result<std::optional<std::string>> ByzantineCommits::next_request(Pending& commi
         return std::optional(encode_request(AbandonRequest{client_.head(leader), commit.number,
                                                            commit.request.conditions->ticket}));
     }
-    const std::string_view ahead = TRY(requests_.writes_ahead(commit.request));
-    if (!ahead.empty() && commit.staged_in != leader.term) {
-        commit.staged_in =
-            TRY(requests_.stage(commit.session, commit.request, ahead, commit.number));
+    if (TRY(requests_.needs_staging(commit.request)) && commit.staged.term != leader.term) {
+        commit.staged = TRY(requests_.stage(commit.session, commit.request, commit.number));
         commit.deadline = client_.next_leader_deadline();
-        if (commit.staged_in != leader.term) return std::optional<std::string>();
+        if (commit.staged.term != leader.term) return std::optional<std::string>();
     }
-    return requests_.message(commit.session, leader, commit.request, ahead.size(), commit.number);
+    return requests_.message(commit.session, leader, commit.request, commit.staged.bytes,
+                             commit.number);
 }
 
 void ByzantineCommits::take_reply(Pending& commit, Reply& reply) {

@@ -30,6 +30,7 @@ class ByzantineCommits final : public CommitManager {
     /// Returns success only if the commit has taken effect exactly as requested. After any error but
     /// 08007 it has not and never will. REQUIRES: request.conditions is not null.
     Status commit(LockOwner& session, CommitRequest request) override;
+    std::size_t large_commit_bytes() const override { return requests_.large_commit_bytes(); }
     Result<Timestamp> snapshot(CancelToken& cancel) override;
     Timestamp visible() const override { return requests_.visible(); }
     std::optional<Timestamp> recent() const override { return requests_.recent(); }
@@ -48,7 +49,7 @@ class ByzantineCommits final : public CommitManager {
         OriginRegistry::Outcome& outcome;
         Digest digest{};
         Deadline deadline{};
-        RaftTerm staged_in = 0;
+        GatewayCommits::Staged staged = {};
         unsigned requests = 0;  ///< that may have reached a leader
         /// The error for the client, once the ticket is used up; until then the commit is abandoned.
         std::optional<Error> failure{};

@@ -9,6 +9,18 @@ std::uint64_t first_commit_number(Clock& clock) {
     return static_cast<std::uint64_t>(clock.wall_micros());
 }
 
+/// A transaction survives a failover only while its gateway knows all of its locks, so the gateway keeps some
+/// thousand however small the limit is.
+std::size_t gateway_lock_bytes(const SpillSpace* spill) {
+    return spill ? std::max<std::size_t>(spill->lock_bytes(), 4u << 20) : SIZE_MAX;
+}
+
+/// A transaction that has spilled is always sent in pieces.
+std::size_t piece_bytes(const ClusterTransactionsOptions& options) {
+    return std::min(2 * options.part_sizes.part,
+                    options.spill ? options.spill->transaction_bytes() : SIZE_MAX);
+}
+
 }  // namespace
 
 ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& network,
@@ -17,14 +29,15 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
     : source_(source),
       runtime_(runtime),
       origins_(source.self()),
-      service_({source, replica, store, runtime.clock, *options.map, options.parts,
-                options.part_sizes, options.shard_bytes, options.shard_writes, options.placement,
-                std::move(options.placement_members), options.rows, options.byzantine},
-               network, std::move(options.members), options.times),
+      service_(
+          {source, replica, store, runtime.clock, *options.map, options.parts, options.part_sizes,
+           options.shard_bytes, options.shard_writes, options.placement,
+           std::move(options.placement_members), options.rows, options.byzantine, options.spill},
+          network, std::move(options.members), options.times),
       client_(source, network, service_, replica, options.patience, runtime.random.next()),
-      locks_(client_, origins_, [this] { wake(); }),
+      locks_(client_, origins_, gateway_lock_bytes(options.spill), [this] { wake(); }),
       commits_(client_, locks_, replica, origins_, first_commit_number(runtime.clock),
-               2 * options.part_sizes.part),
+               piece_bytes(options)),
       sequences_(client_) {
     if (options.byzantine) {
         quorum_ = std::make_unique<ReadQuorum>(*options.byzantine, network, runtime.random.next());

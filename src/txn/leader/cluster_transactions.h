@@ -30,6 +30,8 @@ struct ClusterTransactionsOptions {
     const RowSources* rows = nullptr;
     /// The group's replica in byzantine mode; otherwise nullptr. Outlives this.
     RaftReplica* byzantine = nullptr;
+    /// For the row locks of large transactions; nullptr: they stay in memory. Outlives this.
+    SpillSpace* spill = nullptr;
 };
 
 /// Transactions of a node whose group is replicated: who leads decides about locks, snapshots,

@@ -25,8 +25,8 @@ Status GatewayCommits::commit(LockOwner& owner, CommitRequest request) {
 // knows what it was asked before.
 Status GatewayCommits::commit_as(GatewaySession& session, const CommitRequest& request,
                                  std::uint64_t number, OriginRegistry::Outcome& outcome) {
-    const std::string_view ahead = TRY(writes_ahead(request));
-    RaftTerm staged_in = 0;
+    const bool is_large = TRY(needs_staging(request));
+    Staged staged;
     CancelToken never;
     Deadline deadline = client_.next_leader_deadline();
     bool asked = false;
@@ -35,13 +35,13 @@ Status GatewayCommits::commit_as(GatewaySession& session, const CommitRequest& r
         if (outcome.applied.is_set()) return {};
         if (!leader.ok()) return asked ? outcome_unknown() : leader.take_error();
         if (asked && outcome.missed.load()) return outcome_unknown();
-        if (!ahead.empty() && staged_in != leader->term) {
-            staged_in = TRY(stage(session, request, ahead, number));
+        if (is_large && staged.term != leader->term) {
+            staged = TRY(stage(session, request, number));
             deadline = client_.next_leader_deadline();
-            if (staged_in != leader->term) continue;
+            if (staged.term != leader->term) continue;
         }
         Result<std::optional<std::string>> bytes =
-            message(session, *leader, request, ahead.size(), number);
+            message(session, *leader, request, staged.bytes, number);
         if (!bytes.ok()) return outcome.applied.is_set() ? Status() : Status(bytes.take_error());
         if (*bytes) {
             asked = true;
@@ -53,41 +53,50 @@ Status GatewayCommits::commit_as(GatewaySession& session, const CommitRequest& r
     }
 }
 
-Result<std::string_view> GatewayCommits::writes_ahead(const CommitRequest& request) const {
-    const std::string_view writes = TRY(writes_of(request.entry));
-    return writes.size() > piece_bytes_ ? writes : std::string_view();
+Result<bool> GatewayCommits::needs_staging(const CommitRequest& request) const {
+    return request.large_writes || !TRY(entry_writes_ahead(request, piece_bytes_)).empty();
 }
 
-// The leader says how much it has: nothing, when it is another than before.
-Result<RaftTerm> GatewayCommits::stage(GatewaySession& session, const CommitRequest& request,
-                                       std::string_view writes, std::uint64_t number) {
-    RaftTerm term = 0;
-    std::uint64_t staged = 0;
-    while (staged < writes.size()) {
-        TRY(request.cancel->check());
-        if (staged >= writes.size() / 2) TRY(failpoint("commit.half_staged", *request.cancel));
-        TRY(locks_.ask(
-            session, *request.cancel,
-            [&](const RequestHead& head, const SessionHead& of_session,
-                std::uint64_t request_number) {
-                term = head.term;
-                return encode_request(StageRequest{head, of_session, request_number, number,
-                                                   request.sync, staged,
-                                                   writes.substr(staged, piece_bytes_)});
-            },
-            [&](const Reply& reply, std::uint64_t) -> Status {
-                staged = TRY(reply.as<StageAnswer>()).staged;
-                session.has_begun = true;
-                return staged <= writes.size() ? Status() : FieldReader::damaged();
-            }));
+// The leader answers how many bytes it has. A new leader has none.
+Result<GatewayCommits::Staged> GatewayCommits::stage(GatewaySession& session,
+                                                     const CommitRequest& request,
+                                                     std::uint64_t number) {
+    for (;;) {
+        Staged staged{TRY(client_.leader(client_.next_leader_deadline(), *request.cancel)).term, 0};
+        bool starts_again = false;
+        const auto send = [&](const WritePiece& piece) -> Status {
+            TRY(request.cancel->check());
+            if (piece.offset >= 4 * piece_bytes_)
+                TRY(failpoint("commit.partly_staged", *request.cancel));
+            const std::uint64_t end = piece.offset + piece.bytes.size();
+            if (end <= staged.bytes) return {};
+            TRY(locks_.ask(
+                session, *request.cancel,
+                [&](const RequestHead& head, const SessionHead& of_session,
+                    std::uint64_t request_number) {
+                    staged.term = head.term;
+                    return encode_request(StageRequest{head, of_session, request_number, number,
+                                                       request.sync, piece});
+                },
+                [&](const Reply& reply, std::uint64_t) -> Status {
+                    staged.bytes = TRY(reply.as<StageAnswer>()).staged;
+                    session.has_begun = true;
+                    return {};
+                }));
+            starts_again = staged.bytes < end;
+            return starts_again ? Status(no_leader_error()) : Status();
+        };
+        Status sent = for_each_piece(request, piece_bytes_, send);
+        if (starts_again) continue;
+        TRY(std::move(sent));
+        return staged;
     }
-    return term;
 }
 
 Result<std::optional<std::string>> GatewayCommits::message(GatewaySession& session,
                                                            const Leadership& leader,
                                                            const CommitRequest& request,
-                                                           std::size_t staged,
+                                                           std::uint64_t staged,
                                                            std::uint64_t number) {
     CommitMessage message;
     message.head = client_.head(leader);
@@ -95,7 +104,8 @@ Result<std::optional<std::string>> GatewayCommits::message(GatewaySession& sessi
     message.sync = request.sync;
     message.snapshot = request.snapshot;
     message.staged = staged;
-    message.entry = std::string_view(request.entry).substr(0, request.entry.size() - staged);
+    message.entry = request.entry;
+    message.entry.remove_suffix(TRY(entry_writes_ahead(request, piece_bytes_)).size());
     if (request.read_spans) {
         message.serializable = true;
         for (const KeySpan& span : request.read_spans->spans())

@@ -23,6 +23,7 @@ class GatewayCommits final : public CommitManager {
           next_number_(first_number) {}
 
     Status commit(LockOwner& session, CommitRequest request) override;
+    std::size_t large_commit_bytes() const override { return piece_bytes_; }
     Result<Timestamp> snapshot(CancelToken& cancel) override;
     Timestamp visible() const override { return replica_.visible(); }
     std::optional<Timestamp> recent() const override;
@@ -34,14 +35,19 @@ class GatewayCommits final : public CommitManager {
     // --- The requests, which ByzantineCommits sends too
     /// Returns the number for the origin of a new commit.
     std::uint64_t next_number() { return next_number_.fetch_add(1); }
-    /// Returns the writes that stage() has to send ahead of the commit; empty if it is small.
-    Result<std::string_view> writes_ahead(const CommitRequest& request) const;
-    /// Brings the writes to whoever leads, piece by piece. The term whose leader has all of them.
-    Result<RaftTerm> stage(GatewaySession& session, const CommitRequest& request,
-                           std::string_view writes, std::uint64_t number);
+    /// What one leader has been sent ahead of a commit.
+    struct Staged {
+        RaftTerm term = 0;
+        std::uint64_t bytes = 0;
+    };
+    /// Returns whether stage() has to precede the commit.
+    Result<bool> needs_staging(const CommitRequest& request) const;
+    /// Sends the writes to the leader piece by piece, and starts again if the leader changes.
+    Result<Staged> stage(GatewaySession& session, const CommitRequest& request,
+                         std::uint64_t number);
     /// `staged`: bytes of writes that the leader has. Nothing: the session is ahead of the leader.
     Result<std::optional<std::string>> message(GatewaySession& session, const Leadership& leader,
-                                               const CommitRequest& request, std::size_t staged,
+                                               const CommitRequest& request, std::uint64_t staged,
                                                std::uint64_t number);
     Result<Reply> ask_to_close(Timestamp timestamp, CancelToken& cancel);
 

@@ -226,13 +226,15 @@ bool GatewayLocks::claim_rows(LockOwner& owner, std::span<const LockTag> rows) {
     Status asked = ask(
         session, never,
         [&](const RequestHead& head, const SessionHead& of_session, std::uint64_t number) {
-            return encode_request(ClaimRequest{head, of_session, number, hashes});
+            return encode_request(
+                ClaimRequest{head, of_session, number, rows.front().high, hashes});
         },
         [&](const Reply& reply, std::uint64_t number) -> Status {
             ClaimAnswer answer = TRY(reply.as<ClaimAnswer>());
             all = answer.all;
             if (answer.recorded)
-                session.record_claims(answer.all ? hashes : answer.claimed, number);
+                session.record_claims(rows.front().high, answer.all ? hashes : answer.claimed,
+                                      number);
             return {};
         });
     return asked.ok() && all;
@@ -245,8 +247,20 @@ bool GatewayLocks::holds(const LockOwner& owner, const LockTag& tag, std::uint8_
     return found != session.masks.end() && (found->second & lock_bit(mode));
 }
 
-std::vector<LockName> GatewayLocks::held(LockOwner& owner) {
-    std::lock_guard lock(session_of(owner).mutex);
+Status GatewayLocks::bound_memory(LockOwner& owner, const StopRequest*) {
+    GatewaySession& session = session_of(owner);
+    std::lock_guard lock(session.mutex);
+    if (owner.row_lock_bytes() > max_bytes_) session.evict_old_row_locks();
+    return {};
+}
+
+Result<std::vector<LockName>> GatewayLocks::held(LockOwner& owner) {
+    GatewaySession& session = session_of(owner);
+    std::lock_guard lock(session.mutex);
+    if (!session.knows_all_locks())
+        return Error(SqlState::kProgramLimitExceeded,
+                     "transaction has locked too many rows to be prepared")
+            .hint("Commit it in one phase, or start the server with a larger --write-memory.");
     return held_locks(owner);
 }
 

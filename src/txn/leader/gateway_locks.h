@@ -15,9 +15,13 @@ namespace aerolith {
 /// here too: it is not asked for twice, and a new leader is told of it.
 class GatewayLocks final : public LockManager {
   public:
-    /// `wake_upkeep` has upkeep() called soon.
-    GatewayLocks(LeaderClient& client, OriginRegistry& origins, std::function<void()> wake_upkeep)
-        : client_(client), origins_(origins), wake_upkeep_(std::move(wake_upkeep)) {}
+    /// `max_bytes`: the memory for one transaction's row locks. `wake_upkeep` has upkeep() called soon.
+    GatewayLocks(LeaderClient& client, OriginRegistry& origins, std::size_t max_bytes,
+                 std::function<void()> wake_upkeep)
+        : client_(client),
+          origins_(origins),
+          max_bytes_(max_bytes),
+          wake_upkeep_(std::move(wake_upkeep)) {}
 
     void attach(LockOwner& owner) override;
     void detach(LockOwner& owner) override;
@@ -30,7 +34,8 @@ class GatewayLocks final : public LockManager {
                            CancelToken& cancel) override;
     bool claim_rows(LockOwner& owner, std::span<const LockTag> rows) override;
     bool holds(const LockOwner& owner, const LockTag& tag, std::uint8_t mode) override;
-    std::vector<LockName> held(LockOwner& owner) override;
+    Status bound_memory(LockOwner& owner, const StopRequest* cancel) override;
+    Result<std::vector<LockName>> held(LockOwner& owner) override;
     void release_after(LockOwner& owner, std::size_t position) override;
     Result<LockOutcome> acquire_advisory(LockOwner& owner, const LockTag& tag, std::uint8_t mode,
                                          LockDuration duration, WaitPolicy policy,
@@ -83,6 +88,7 @@ class GatewayLocks final : public LockManager {
 
     LeaderClient& client_;
     OriginRegistry& origins_;
+    const std::size_t max_bytes_;
     const std::function<void()> wake_upkeep_;
     std::mutex sessions_mutex_;
     std::vector<GatewaySessionPtr> sessions_;

@@ -46,7 +46,7 @@ bool GatewaySession::covers(const LockTag& tag, std::uint8_t mode) const {
 
 bool GatewaySession::keeps_others_out() const {
     DEBUG_ASSERT(is_held(mutex));
-    return std::ranges::any_of(masks, [](const auto& held) {
+    return !knows_all_locks() || std::ranges::any_of(masks, [](const auto& held) {
         return held.first.lock_class != LockClass::kRelation || (held.second & ~kWeakModes) != 0;
     });
 }
@@ -60,24 +60,25 @@ bool GatewaySession::has_session_lock(const LockTag& tag, std::uint8_t mode) con
 
 void GatewaySession::record(const LockTag& tag, std::uint8_t mode, std::uint64_t number) {
     DEBUG_ASSERT(is_held(mutex));
-    LockMask& mask = masks[tag];
-    const LockMask before = mask;
-    mask |= lock_bit(mode);
-    owner.held_.push_back({tag, before, mask, LockOwner::Place::kTable});
+    masks[tag] |= lock_bit(mode);
+    owner.push_held(tag, lock_bit(mode), LockOwner::Place::kTable);
     numbers.push_back(number);
 }
 
-void GatewaySession::record_claims(std::span<const std::uint64_t> rows, std::uint64_t number) {
+void GatewaySession::record_claims(std::uint32_t index, std::span<const std::uint64_t> rows,
+                                   std::uint64_t number) {
     DEBUG_ASSERT(is_held(mutex));
     std::vector<std::uint64_t>& claimed = owner.claimed_.in_order;
-    owner.held_.push_back({{LockClass::kRow, 0, claimed.size()}, 0, 0, LockOwner::Place::kClaims});
-    numbers.push_back(number);
+    const std::size_t before = claimed.size();
     for (std::uint64_t row : rows) {
-        LockMask& mask = masks[{LockClass::kRow, 0, row}];
+        LockMask& mask = masks[{LockClass::kRow, index, row}];
         if (mask & lock_bit(kForUpdate)) continue;
         mask |= lock_bit(kForUpdate);
         claimed.push_back(row);
     }
+    owner.push_held({LockClass::kRow, index, claimed.size() - before}, 0,
+                    LockOwner::Place::kClaims);
+    numbers.push_back(number);
 }
 
 void GatewaySession::release_unacknowledged(std::uint64_t number) {
@@ -86,24 +87,47 @@ void GatewaySession::release_unacknowledged(std::uint64_t number) {
     release_until = next_number;
 }
 
+void GatewaySession::remove_modes(const LockTag& tag, LockMask modes) {
+    const auto found = masks.find(tag);
+    if (found != masks.end() && (found->second &= static_cast<LockMask>(~modes)) == 0)
+        masks.erase(found);
+}
+
 bool GatewaySession::forget_after(std::size_t position) {
     DEBUG_ASSERT(is_held(mutex));
-    if (owner.held_.size() <= position) return false;
-    release_unacknowledged(numbers[position]);
+    if (numbers.size() <= position) return false;
+    release_unacknowledged(numbers.at(position));
     std::vector<std::uint64_t>& claimed = owner.claimed_.in_order;
-    for (; owner.held_.size() > position; owner.held_.pop_back()) {
-        const LockOwner::Held& held = owner.held_.back();
-        if (held.place == LockOwner::Place::kClaims) {
-            for (; claimed.size() > held.tag.low; claimed.pop_back())
-                masks.erase({LockClass::kRow, 0, claimed.back()});
-        } else if (held.mask_before == 0) {
-            masks.erase(held.tag);
-        } else {
-            masks[held.tag] = held.mask_before;
+    while (const std::optional<LockOwner::Held> held = owner.pop_held(position)) {
+        if (held->place != LockOwner::Place::kClaims) {
+            remove_modes(held->tag, held->added);
+            continue;
         }
+        for (std::uint64_t left = held->tag.low; left > 0; --left, claimed.pop_back())
+            remove_modes({LockClass::kRow, held->tag.high, claimed.back()}, lock_bit(kForUpdate));
     }
-    numbers.resize(position);
+    numbers.truncate(position);
+    owner.spilled_below_ = std::min<std::uint64_t>(owner.spilled_below_, position);
     return true;
+}
+
+void GatewaySession::evict_old_row_locks() {
+    DEBUG_ASSERT(is_held(mutex));
+    std::vector<std::uint64_t>& claimed = owner.claimed_.in_order;
+    auto next_claim = claimed.begin();
+    std::size_t to_free = owner.row_lock_bytes() / 2;
+    std::erase_if(owner.held_, [&](const LockOwner::Held& held) {
+        if (to_free == 0 || held.tag.lock_class != LockClass::kRow) return false;
+        const std::uint64_t claims = held.place == LockOwner::Place::kClaims ? held.tag.low : 0;
+        if (held.place != LockOwner::Place::kClaims) remove_modes(held.tag, held.added);
+        for (std::uint64_t left = claims; left > 0; --left)
+            remove_modes({LockClass::kRow, held.tag.high, *next_claim++}, lock_bit(kForUpdate));
+        to_free -= std::min(to_free, LockOwner::kLockBytes + claims * LockOwner::kClaimBytes);
+        --owner.row_entries_;
+        owner.spilled_below_ = held.position + 1;
+        return true;
+    });
+    claimed.erase(claimed.begin(), next_claim);
 }
 
 void GatewaySession::forget_all() {
@@ -119,7 +143,7 @@ RegisteredSession GatewaySession::registration() const {
     result.head.release_from = 0;
     std::vector<std::vector<LockName>> held = acquired_locks(owner);
     for (std::size_t i = 0; i < held.size(); ++i)
-        result.held.push_back({numbers[i], std::move(held[i])});
+        result.held.push_back({numbers.at(i), std::move(held[i])});
     for (const LockOwner::SessionHeld& held : owner.session_held_)
         result.session_held.emplace_back(held.tag, held.mode);
     return result;

@@ -7,18 +7,12 @@
 
 #include "cluster/origin_registry.h"
 #include "cluster/raft/raft_types.h"
+#include "txn/leader/acquisition_numbers.h"
 #include "txn/leader/messages.h"
 #include "txn/lock_conflicts.h"
 #include "txn/lock_owner.h"
 
 namespace aerolith {
-
-struct LockTagHash {
-    std::size_t operator()(const LockTag& tag) const {
-        return (tag.low ^ tag.high * std::size_t{0x9E3779B97F4A7C15u}) +
-               static_cast<std::size_t>(tag.lock_class);
-    }
-};
 
 /// What a session of this node holds at the leader, as far as this node knows. The owner's own
 /// lists of locks are kept as they are where the lock table is at hand.
@@ -40,7 +34,7 @@ struct GatewaySession {
     std::uint64_t drops_before = 0;
     /// The leader does not have its locks: nothing more is done for the transaction.
     bool lost = false;
-    std::vector<std::uint64_t> numbers;  ///< of the owner's acquisitions
+    AcquisitionNumbers numbers;  ///< of the owner's acquisitions
     boost::unordered_flat_map<LockTag, LockMask, LockTagHash> masks;
     std::uint64_t next_number = 1;
     /// Given back and not yet confirmed by the leader; 0: nothing.
@@ -68,16 +62,25 @@ struct GatewaySession {
     bool keeps_others_out() const;
     bool has_session_lock(const LockTag& tag, std::uint8_t mode) const;
     void record(const LockTag& tag, std::uint8_t mode, std::uint64_t number);
-    void record_claims(std::span<const std::uint64_t> rows, std::uint64_t number);
+    void record_claims(std::uint32_t index, std::span<const std::uint64_t> rows,
+                       std::uint64_t number);
     void release_unacknowledged(std::uint64_t number);
     /// Forgets the acquisitions from the position on; whether there were any.
     bool forget_after(std::size_t position);
     void forget_all();
+    /// Drops the older half of the row locks from this node's memory. The leader keeps them, but a new leader
+    /// cannot be told of them: the transaction fails with 40001 after a failover.
+    void evict_old_row_locks();
+    bool knows_all_locks() const { return owner.spilled_below_ == 0; }
     /// What an earlier leader has committed and nobody has heard of yet: its locks are free again,
     /// and others may have them.
     bool has_committed() const { return committing && committing->applied.is_set(); }
     bool holds_nothing() const { return numbers.empty() && owner.session_held_.empty(); }
+    /// REQUIRES: knows_all_locks()
     RegisteredSession registration() const;
+
+  private:
+    void remove_modes(const LockTag& tag, LockMask modes);
 };
 using GatewaySessionPtr = std::shared_ptr<GatewaySession>;
 

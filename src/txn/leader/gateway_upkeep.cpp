@@ -35,7 +35,7 @@ std::string GatewayLocks::gather(const Leadership& leadership) {
         session->end_unconfirmed = false;
         if (session->has_committed()) session->forget_all();
         if (session->lost || session->holds_nothing()) continue;
-        if (session->drops_before != origins_.drops() ||
+        if (!session->knows_all_locks() || session->drops_before != origins_.drops() ||
             origins_.had_others(session->known_in, leadership.term)) {
             lose(*session);
             continue;

@@ -61,12 +61,12 @@ bool LeaderSessions::bring_up_to_date(RaftNode node, LeaderSession& session,
 
 void LeaderSessions::release(LeaderSession& session, std::uint64_t from, std::uint64_t until) {
     DEBUG_ASSERT(session.busy.is_locked());
-    std::vector<LeaderSession::Acquired>& acquired = session.acquired;
-    if (acquired.empty() || acquired.back().number >= until) return;
-    auto first = std::ranges::lower_bound(acquired, from, {}, &LeaderSession::Acquired::number);
-    if (first == acquired.end()) return;
-    locks_.release_after(session.owner, first->position);
-    acquired.erase(first, acquired.end());
+    AcquisitionNumbers& acquired = session.acquired;
+    if (acquired.empty() || acquired.back() >= until) return;
+    const std::uint64_t first = acquired.lower_bound(from);
+    if (first == acquired.size()) return;
+    locks_.release_after(session.owner, first);
+    acquired.truncate(first);
 }
 
 void LeaderSessions::release(LeaderSession& session, const Release& release) {
@@ -79,7 +79,7 @@ void LeaderSessions::release(LeaderSession& session, const Release& release) {
 }
 
 void LeaderSessions::end_transaction(LeaderSession& session) {
-    session.acquired.clear();
+    session.acquired.truncate(0);
     locks_.release_after(session.owner, 0);
     session.owner.set_transaction_id(0);
     if (session.serializable) commits_.end_serializable(*session.serializable);

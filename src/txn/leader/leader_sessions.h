@@ -9,6 +9,7 @@
 
 #include "runtime/fiber_mutex.h"
 #include "txn/commit_pipeline.h"
+#include "txn/leader/acquisition_numbers.h"
 #include "txn/leader/messages.h"
 #include "txn/leader/part_stager.h"
 #include "txn/lock_table.h"
@@ -19,16 +20,17 @@ namespace aerolith {
 struct LeaderSession {
     LeaderSession(std::uint64_t id, std::int32_t process_id) : id(id), owner(process_id) {}
 
-    struct Acquired {
-        std::uint64_t number;  ///< the gateway's
-        std::size_t position;  ///< the owner's before it
-    };
+    /// Makes what the owner has acquired since the last call one acquisition, with the gateway's number.
+    void record_acquisition(std::uint64_t number) {
+        owner.join_since(acquired.size());
+        acquired.push_back(number);
+    }
 
     const std::uint64_t id;  ///< its node's
     FiberMutex busy;         ///< guards the rest; held while a request of the session is at work
     bool gone = false;
     LockOwner owner;
-    std::vector<Acquired> acquired;
+    AcquisitionNumbers acquired;  ///< by the owner's position
     std::uint64_t session_held = 0;
     std::optional<Timestamp> serializable;
     std::unique_ptr<PartStager::Staged> staged;  ///< of a large transaction, what has come

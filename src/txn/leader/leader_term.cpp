@@ -30,6 +30,7 @@ LeaderTerm::LeaderTerm(RaftTerm term, const LeaderParts& parts, Timestamp recove
     : term_(term),
       parts_(parts),
       replica_(parts.replica, term),
+      locks_(parts.spill),
       prepared_(locks_),
       commits_(replica_, parts.clock, recovered, prepared_),
       sequences_(parts.store, replica_),
@@ -216,21 +217,19 @@ bool LeaderTerm::install(RaftNode from, const RegisteredSession& registered) {
 
 bool LeaderTerm::install_locks(LeaderSession& session, const RegisteredSession& registered) {
     for (const RegisteredSession::Acquisition& acquisition : registered.held) {
-        if (!session.acquired.empty() && acquisition.number <= session.acquired.back().number)
+        if ((!session.acquired.empty() && acquisition.number <= session.acquired.back()) ||
+            !locks_.bound_memory(session.owner, nullptr).ok())
             return false;
-        session.acquired.push_back({acquisition.number, session.owner.position()});
-        if (acquisition.locks.size() == 1) {
-            if (!install_lock(session, acquisition.locks[0], LockDuration::kTransaction))
-                return false;
-            continue;
-        }
         std::vector<LockTag> rows;
-        rows.reserve(acquisition.locks.size());
-        for (const LockName& lock : acquisition.locks) rows.push_back(lock.tag());
-        if (locks_.claim_rows(session.owner, rows)) continue;
-        for (const LockName& lock : acquisition.locks) {
-            if (!install_lock(session, lock, LockDuration::kTransaction)) return false;
+        for (const LockName& lock : acquisition.locks)
+            if (lock.lock_class == LockClass::kRow && lock.high == acquisition.locks[0].high)
+                rows.push_back(lock.tag());
+        const bool are_claims = rows.size() > 1 && rows.size() == acquisition.locks.size();
+        if (!are_claims || !locks_.claim_rows(session.owner, rows)) {
+            for (const LockName& lock : acquisition.locks)
+                if (!install_lock(session, lock, LockDuration::kTransaction)) return false;
         }
+        session.record_acquisition(acquisition.number);
     }
     for (const LockName& lock : registered.session_held) {
         if (!install_lock(session, lock, LockDuration::kSession)) return false;

@@ -38,6 +38,7 @@ struct LeaderParts {
     std::function<PlacementMembers()> placement_members;
     const RowSources* rows = nullptr;        ///< where rows are that this node does not have
     const RaftReplica* byzantine = nullptr;  ///< `replica`, in byzantine mode
+    SpillSpace* spill = nullptr;             ///< for row locks; nullptr: they stay in memory
 };
 
 /// One term in which this node leads: its lock table, its order of commits, its sequences. They
@@ -116,6 +117,10 @@ class LeaderTerm {
     /// The latest that anybody may have been told of. Without a lease it waits until a quorum has
     /// followed this node once more; nothing: another may lead.
     std::optional<Timestamp> latest(CancelToken& cancel);
+    /// Has the replicas start on the table files for the sorted parts from `first_new` on. After the last
+    /// part, waits until this node has its files. Ends early if `go_on` returns false.
+    void prepare_replicas(const PartStager::Staged& staged, std::size_t first_new, bool is_last,
+                          const std::function<bool()>& go_on);
     void drop_dead_parts();
     /// REQUIRES: changing_map_ is held.
     Status check_last_change() const;

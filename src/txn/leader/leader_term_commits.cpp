@@ -54,11 +54,17 @@ std::string LeaderTerm::take(RaftNode from, const StageRequest& request, CancelT
         if (!session.staged || session.staged->number() != request.commit)
             session.staged = std::make_unique<PartStager::Staged>(stager_, request.commit);
         PartStager::Staged& staged = *session.staged;
-        if (request.at == staged.bytes()) {
-            Status added = stager_.add(
-                staged, request.writes, request.sync,
-                [&] { return !ended_.load() && !cancel.is_cancelled(); },
-                [this](std::string_view key) { load_.note(key); });
+        if (request.piece.offset == staged.bytes()) {
+            const auto go_on = [&] { return !ended_.load() && !cancel.is_cancelled(); };
+            WritePiece piece = request.piece;
+            // Replicas check every write when the commit is applied, so files cannot be written earlier.
+            if (parts_.byzantine) piece.order = WritePiece::Order::kAny;
+            const std::size_t sorted_before = staged.sorted_parts();
+            Status added = stager_.add(staged, piece, request.sync, go_on,
+                                       [this](std::string_view key) { load_.note(key); });
+            if (added.ok() && staged.sorted_parts() > sorted_before)
+                prepare_replicas(staged, sorted_before,
+                                 piece.order == WritePiece::Order::kLastSorted, go_on);
             if (ended_.load()) return stale();
             Status cancelled = cancel.check();
             if (!cancelled.ok()) return failure(cancelled.error());
@@ -66,6 +72,17 @@ std::string LeaderTerm::take(RaftNode from, const StageRequest& request, CancelT
         }
         return done(StageAnswer{staged.bytes()});
     });
+}
+
+void LeaderTerm::prepare_replicas(const PartStager::Staged& staged, std::size_t first_new,
+                                  bool is_last, const std::function<bool()>& go_on) {
+    const PrepareParts command = staged.announcement(first_new, is_last);
+    // If this fails, the commit writes the files.
+    if (!replica_.propose_and_wait(encode_entry(command), go_on).ok()) return;
+    while (is_last && replica_.is_preparing(command.first) && go_on()) {
+        Event nothing;
+        (void)wait(nothing, Deadline::after(kLookAgain));
+    }
 }
 
 std::string LeaderTerm::commit(RaftNode from, LeaderSession& session,

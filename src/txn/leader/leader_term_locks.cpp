@@ -40,7 +40,8 @@ std::string LeaderTerm::take(RaftNode from, const AcquireRequest& request, Cance
     return for_session(from, request.session, [&](LeaderSession& session) {
         const LockName& lock = request.lock;
         const bool of_session = request.kind == AcquireKind::kSessionAdvisory;
-        const std::size_t position = session.owner.position();
+        if (Status bounded = locks_.bound_memory(session.owner, &cancel); !bounded.ok())
+            return failure(bounded.error());
         Result<LockOutcome> outcome =
             advisory ? locks_.acquire_advisory(
                            session.owner, lock.tag(), lock.mode,
@@ -52,7 +53,7 @@ std::string LeaderTerm::take(RaftNode from, const AcquireRequest& request, Cance
             if (of_session) {
                 ++session.session_held;
             } else {
-                session.acquired.push_back({request.number, position});
+                session.record_acquisition(request.number);
             }
         }
         return done(AcquireAnswer{*outcome});
@@ -66,13 +67,14 @@ std::string LeaderTerm::take(RaftNode from, const AcquireRowsRequest& request,
     };
     if (!std::ranges::all_of(request.locks, is_row)) return failure(FieldReader::damaged());
     return for_session(from, request.session, [&](LeaderSession& session) {
+        if (Status bounded = locks_.bound_memory(session.owner, &cancel); !bounded.ok())
+            return failure(bounded.error());
         AcquireRowsAnswer answer;
         for (const LockName& row : request.locks) {
-            const std::size_t position = session.owner.position();
             Result<LockOutcome> outcome =
                 locks_.acquire(session.owner, row.tag(), row.mode, WaitPolicy::kNoWait, cancel);
             if (!outcome.ok() || *outcome == LockOutcome::kNotAvailable) break;
-            session.acquired.push_back({request.number + answer.locked++, position});
+            session.record_acquisition(request.number + answer.locked++);
         }
         return done(answer);
     });
@@ -85,32 +87,36 @@ std::string LeaderTerm::take(RaftNode from, const AcquireAllRequest& request, Ca
     if (!std::ranges::all_of(request.locks, is_relation)) return failure(FieldReader::damaged());
     return for_session(from, request.session, [&](LeaderSession& session) {
         const std::size_t before = session.owner.position();
-        std::vector<LeaderSession::Acquired> acquired;
+        std::uint64_t number = request.number;
         for (const LockName& lock : request.locks) {
-            acquired.push_back({request.number + acquired.size(), session.owner.position()});
             const Result<LockOutcome> outcome =
                 locks_.acquire(session.owner, lock.tag(), lock.mode, WaitPolicy::kBlock, cancel);
-            if (outcome.ok()) continue;
-            locks_.release_after(session.owner, before);
-            return failure(outcome.error());
+            if (!outcome.ok()) {
+                locks_.release_after(session.owner, before);
+                session.acquired.truncate(before);
+                return failure(outcome.error());
+            }
+            session.record_acquisition(number++);
         }
-        session.acquired.insert(session.acquired.end(), acquired.begin(), acquired.end());
         // The timestamp first: it is then vouched for that nobody knew of a later one.
         const Timestamp newest = parts_.replica.visible();
         return done(AcquireAllAnswer{parts_.source.holds_lease(term_) ? newest : Timestamp()});
     });
 }
 
-std::string LeaderTerm::take(RaftNode from, const ClaimRequest& request, CancelToken&) {
+std::string LeaderTerm::take(RaftNode from, const ClaimRequest& request, CancelToken& cancel) {
     return for_session(from, request.session, [&](LeaderSession& session) {
+        if (Status bounded = locks_.bound_memory(session.owner, &cancel); !bounded.ok())
+            return failure(bounded.error());
         std::vector<LockTag> rows;
         rows.reserve(request.rows.size());
-        for (std::uint64_t row : request.rows) rows.push_back({LockClass::kRow, 0, row});
+        for (std::uint64_t row : request.rows)
+            rows.push_back({LockClass::kRow, request.index, row});
         const std::size_t position = session.owner.position();
         ClaimAnswer answer;
         answer.all = locks_.claim_rows(session.owner, rows);
         answer.recorded = session.owner.position() > position;
-        if (answer.recorded) session.acquired.push_back({request.number, position});
+        if (answer.recorded) session.record_acquisition(request.number);
         if (!answer.all) {
             constexpr auto kUpdate = static_cast<std::uint8_t>(RowLockMode::kUpdate);
             for (const LockTag& row : rows) {

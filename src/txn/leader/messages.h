@@ -8,6 +8,7 @@
 #include "cluster/shard_layout.h"
 #include "storage/fields.h"
 #include "txn/leader/placement_order.h"
+#include "txn/leader/write_stream.h"
 #include "txn/lock_manager.h"
 #include "txn/lock_name.h"
 #include "txn/prepared/prepared_transaction.h"
@@ -150,8 +151,9 @@ struct ClaimRequest {
     RequestHead head;
     SessionHead session;
     std::uint64_t number = 0;
+    std::uint32_t index = 0;  ///< of all the rows
     std::vector<std::uint64_t> rows;
-    void fields(auto& archive) { archive(head, session, number, rows); }
+    void fields(auto& archive) { archive(head, session, number, index, rows); }
 };
 struct ClaimAnswer {
     bool all = false;
@@ -254,9 +256,10 @@ struct StageRequest {
     std::uint64_t number = 0;  ///< in the row of the acquisitions'
     std::uint64_t commit = 0;  ///< the number of the origin
     bool sync = true;
-    std::uint64_t at = 0;     ///< how much came before
-    std::string_view writes;  ///< as in a WriteTransaction, cut anywhere
-    void fields(auto& archive) { archive(head, session, number, commit, sync, at, writes); }
+    WritePiece piece;
+    void fields(auto& archive) {
+        archive(head, session, number, commit, sync, piece.offset, piece.order, piece.bytes);
+    }
 };
 struct StageAnswer {
     std::uint64_t staged = 0;  ///< from where on the leader needs what is written

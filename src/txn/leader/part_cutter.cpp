@@ -21,10 +21,13 @@ class Filling {
             full_.push_back({group, std::string(write.substr(0, most_bytes_))});
         part.append(write);
     }
-    std::vector<PartCutter::Part> take() {
-        for (auto& [group, part] : growing_) {
+    void close_all() {
+        for (auto& [group, part] : std::exchange(growing_, {})) {
             if (!part.empty()) full_.push_back({group, std::move(part)});
         }
+    }
+    std::vector<PartCutter::Part> take() {
+        close_all();
         return std::move(full_);
     }
 
@@ -38,7 +41,7 @@ class Filling {
 
 Result<std::vector<PartCutter::Part>> PartCutter::cut(std::string_view writes,
                                                       const std::vector<Shard>& shards,
-                                                      const OnKey& on_key) {
+                                                      const OnKey& on_key, bool keeps_order) {
     Filling parts(most_bytes_);
     std::string joined = std::exchange(begun_, {});
     if (!joined.empty()) writes = joined.append(writes);
@@ -51,6 +54,7 @@ Result<std::vector<PartCutter::Part>> PartCutter::cut(std::string_view writes,
             }
             const Shard& shard = shards[shard_at(shards, first->key)];
             on_key(first->key, shard);
+            if (keeps_order && shard.group != group_) parts.close_all();
             group_ = shard.group;
             left_ = first->bytes;
         }

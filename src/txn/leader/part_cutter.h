@@ -23,9 +23,9 @@ class PartCutter {
 
     using OnKey = std::function<void(std::string_view key, const Shard& shard)>;
     /// In the order in which each group needs them. `on_key` is told of each key, and of the shard
-    /// whose group gets it.
+    /// whose group gets it. `keeps_order`: the parts, one after the other, have the writes in their order.
     Result<std::vector<Part>> cut(std::string_view writes, const std::vector<Shard>& shards,
-                                  const OnKey& on_key);
+                                  const OnKey& on_key, bool keeps_order = false);
     /// Whether the last write is whole.
     bool is_at_end() const { return left_ == 0 && begun_.empty(); }
 

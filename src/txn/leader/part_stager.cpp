@@ -48,6 +48,13 @@ std::vector<PartKeys> PartStager::Staged::keys_of_parts() const {
     return keys;
 }
 
+PrepareParts PartStager::Staged::announcement(std::size_t first_new, bool is_last) const {
+    return {parts_.front(),
+            {parts_.begin() + static_cast<std::ptrdiff_t>(first_new), parts_.end()},
+            keys_of_parts(),
+            is_last};
+}
+
 std::uint64_t PartStager::next_number(Staged& staged) {
     std::lock_guard lock(mutex_);
     live_.insert(++last_number_);
@@ -77,23 +84,28 @@ Status PartStager::place(Staged& staged, const std::vector<PartCutter::Part>& cu
     return {};
 }
 
-Status PartStager::add(Staged& staged, std::string_view writes, bool sync, const GoOn& go_on,
+Status PartStager::add(Staged& staged, const WritePiece& piece, bool sync, const GoOn& go_on,
                        const OnKey& on_key) {
     if (!parts_) return Error(SqlState::kFeatureNotSupported, "there are no groups for parts");
     if (!staged.keys_) staged.keys_ = std::make_shared<WrittenKeys>();
     begin(staged);
     PartCutter cutter = staged.cutter_;
+    const bool is_sorted =
+        piece.order != WritePiece::Order::kAny && staged.sorted_parts_ == staged.parts_.size();
     TRY(place(staged,
-              TRY(cutter.cut(writes, *map_.shards(),
-                             [&](std::string_view key, const Shard& shard) {
-                                 staged.keys_->add(key);
-                                 staged.note(key, shard);
-                                 on_key(key);
-                                 let_others_run();
-                             })),
+              TRY(cutter.cut(
+                  piece.bytes, *map_.shards(),
+                  [&](std::string_view key, const Shard& shard) {
+                      staged.keys_->add(key);
+                      staged.note(key, shard);
+                      on_key(key);
+                      let_others_run();
+                  },
+                  is_sorted)),
               sync, go_on));
     staged.cutter_ = std::move(cutter);
-    staged.bytes_ += writes.size();
+    staged.bytes_ += piece.bytes.size();
+    if (is_sorted) staged.sorted_parts_ = staged.parts_.size();
     return {};
 }
 
@@ -124,7 +136,8 @@ Result<std::string> PartStager::finish(Staged& staged, std::string_view entry, b
     }
     if (!parts.empty()) TRY(place(staged, parts, sync, go_on));
     if (staged.parts_.empty()) return inner;
-    return encode_entry(CommitParts{staged.parts_, staged.keys_of_parts(), inner});
+    return encode_entry(CommitParts{staged.parts_, staged.keys_of_parts(), inner,
+                                    static_cast<std::uint32_t>(staged.sorted_parts_)});
 }
 
 // What earlier leaders committed has been applied here before this term began, and has taken its

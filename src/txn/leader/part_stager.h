@@ -10,6 +10,7 @@
 #include "cluster/groups/part_service.h"
 #include "cluster/shard_map.h"
 #include "txn/leader/part_cutter.h"
+#include "txn/leader/write_stream.h"
 #include "txn/written_keys.h"
 
 namespace aerolith {
@@ -54,6 +55,10 @@ class PartStager {
         std::uint64_t bytes() const { return bytes_; }
         /// Of all its writes, when some were added; else nullptr.
         std::shared_ptr<const WrittenKeys> keys() const { return keys_; }
+        /// Returns how many of the first parts have ascending writes; see CommitParts::sorted.
+        std::size_t sorted_parts() const { return sorted_parts_; }
+        /// Returns the entry that announces the sorted parts from `first_new` on.
+        PrepareParts announcement(std::size_t first_new, bool is_last) const;
         /// Its entry is in the log.
         void committed() { committed_ = true; }
 
@@ -70,6 +75,7 @@ class PartStager {
         std::shared_ptr<WrittenKeys> keys_;
         std::set<std::uint64_t> numbers_;
         std::vector<PartName> parts_;
+        std::size_t sorted_parts_ = 0;
         /// Of each shard, in its group, from the first key to the last; when commits say so.
         std::optional<std::map<std::pair<std::uint64_t, ShardId>, KeySpan>> spans_;
         bool committed_ = false;
@@ -79,7 +85,7 @@ class PartStager {
     using OnKey = std::function<void(std::string_view key)>;
     /// The next piece of what a large transaction writes, cut anywhere. 57P03: a group has no
     /// leader, or `go_on` says no; nothing was taken then.
-    Status add(Staged& staged, std::string_view writes, bool sync, const GoOn& go_on,
+    Status add(Staged& staged, const WritePiece& piece, bool sync, const GoOn& go_on,
                const OnKey& on_key);
     /// A transaction's entry (a WriteTransaction or a Notify) as it is to be committed, with what
     /// was added before. Fails as add() does.

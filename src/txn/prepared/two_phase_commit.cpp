@@ -20,13 +20,33 @@ bool is_of_catalog(std::string_view key) {
 
 }  // namespace
 
+/// Returns the writes and fills in the locks. A prepared transaction is kept in memory, by every new leader too.
+Result<std::string> Transaction::effects_to_prepare(PreparedHold& hold) {
+    // The options of small nodes and of tests must not make ordinary transactions fail.
+    constexpr std::uint64_t kAlwaysAllowedBytes = 16u << 20;
+    const SpillSpace* space = spill_space();
+    const std::uint64_t limit =
+        space ? std::max(kAlwaysAllowedBytes, 2 * space->transaction_bytes()) : UINT64_MAX;
+    if ((write_set_ ? write_set_->content_bytes(WriteSet::Part::kAll) : 0) > limit ||
+        session_.locks_.position() > limit / sizeof(LockName))
+        return Error(SqlState::kProgramLimitExceeded, "transaction is too large to be prepared")
+            .detail(fmt::format("Its writes and locks may take {} MB each.", limit >> 20))
+            .hint("Commit it in one phase, or start the server with a larger --write-memory.");
+    hold.locks = TRY(held_locks());
+    return effects(true);
+}
+
 /// The record takes the place of what the transaction has written.
 Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& options) {
     ASSERT(active_);
     PreparedHold& hold = prepared.hold;
     hold.transaction_id = transaction_id();
-    hold.locks = held_locks();
-    std::string entry = effects();
+    Result<std::string> written = effects_to_prepare(hold);
+    if (!written.ok()) {
+        finish();
+        return written.take_error();
+    }
+    std::string entry = std::move(*written);
     if (read_spans_) {
         read_spans_->settle();
         for (const KeySpan& span : read_spans_->spans()) {
@@ -47,13 +67,12 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
     table_locks(basis_ ? basis_->tables() : std::vector<TableLockCondition>());
     entry.insert(0, ByteWriter().put(std::string_view(table_locks.take())).take());
     write_set_ = std::make_unique<WriteSet>();
-    using WriteKind = WriteSet::WriteKind;
     for (std::size_t at = 0; at < entry.size(); at += PreparedTransaction::kPieceBytes) {
-        write_set_->put(prepared.piece_key(prepared.pieces++),
+        write_set_->add(prepared.piece_key(prepared.pieces++),
                         std::string_view(entry).substr(at, PreparedTransaction::kPieceBytes),
                         WriteKind::kInsertNew, command_);
     }
-    write_set_->put(PreparedTransaction::head_key(hold.id), prepared.head(), WriteKind::kInsertNew,
+    write_set_->add(PreparedTransaction::head_key(hold.id), prepared.head(), WriteKind::kInsertNew,
                     command_);
     prepares_ = &hold;
     return commit(options);
@@ -88,11 +107,11 @@ Status Transaction::end_prepared(const PreparedTransaction& prepared, bool commi
         if (!TRY(latest(key, piece)).exists())
             return Error(SqlState::kDataCorrupted, "record of a prepared transaction is damaged");
         if (commits) entry.append(piece.view());
-        write_set_->erase(key, {}, command_);
+        write_set_->add(key, {}, WriteKind::kErase, command_);
     }
     const std::string head = PreparedTransaction::head_key(prepared.hold.id);
     const Timestamp prepared_at = TRY(latest(head, piece)).commit;
-    write_set_->erase(head, {}, command_);
+    write_set_->add(head, {}, WriteKind::kErase, command_);
     ends_prepared_ = prepared.hold.id;
     if (!commits) return {};
     ByteReader stored(entry);
@@ -111,20 +130,19 @@ Status Transaction::repeat_effects(std::string_view entry) {
     for (std::size_t at = 0; at < written.dropped_indexes.size(); at += 4)
         drop_index_on_commit(load_little<std::uint32_t>(written.dropped_indexes.data() + at));
     for (ByteReader writes(written.writes); !writes.at_end();) {
-        using WriteKind = WriteSet::WriteKind;
         const auto [effect, replaces, key, row, bytes] = TRY(read_write(writes));
         if (effect == WriteEffect::kDelete || effect == WriteEffect::kMove) {
-            write_set_->erase(key, row, command_);
+            write_set_->add(key, row, WriteKind::kErase, command_);
         } else {
-            write_set_->put(key, row,
+            write_set_->add(key, row,
                             effect == WriteEffect::kInsertNew ? WriteKind::kInsertNew
                             : effect == WriteEffect::kReplace ? WriteKind::kReplace
                                                               : WriteKind::kReplaceKeepingKeys,
                             command_);
         }
-        if (basis_ && replaces && effect != WriteEffect::kInsertNew)
+        if (basis_ && replaces && effect != WriteEffect::kInsertNew && !TRY(basis_->has_row(key)))
             basis_->note_row(key, *replaces);
-        TRY(check_memory());
+        TRY(bound_memory());
     }
     return {};
 }

@@ -43,6 +43,10 @@ class CommittedRows {
     /// `since`: the oldest snapshot for which what has become of the row is of interest.
     Result<MvccStore::Version> latest(std::string_view key, Timestamp since, RowBuffer& out,
                                       CancelToken& cancel);
+    /// Returns false only if no commit after `snapshot` has written the key. Reads nothing.
+    bool may_have_changed(std::string_view key, Timestamp snapshot) const {
+        return !all_here() || store_.may_have_changed(key, snapshot);
+    }
     Result<bool> keys_kept_since(std::string_view key, Timestamp at, CancelToken& cancel);
     /// Whether no key of the span has a version of any age.
     Result<bool> untouched(const KeySpan& span, CancelToken& cancel);

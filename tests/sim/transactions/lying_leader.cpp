@@ -149,10 +149,11 @@ std::optional<std::string> LyingLeader::invent_reply(RaftNode from, LeaderReques
         tells(LeaderLie::kRepeatSequence))
         return last_values_;
     if (kind == LeaderRequest::kStage) {
-        const auto piece = parse_request<StageRequest>(request);
-        if (piece.at == 0 && tells(LeaderLie::kDropStaged)) discarded_.insert({from, piece.commit});
-        if (discarded_.contains({from, piece.commit}))
-            return done_with(visible, StageAnswer{piece.at + piece.writes.size()});
+        const auto stage = parse_request<StageRequest>(request);
+        if (stage.piece.offset == 0 && tells(LeaderLie::kDropStaged))
+            discarded_.insert({from, stage.commit});
+        if (discarded_.contains({from, stage.commit}))
+            return done_with(visible, StageAnswer{stage.piece.offset + stage.piece.bytes.size()});
     }
     if (!tells(LeaderLie::kAnyReply, 40)) return std::nullopt;
     falsified_.insert(kind);

@@ -8,7 +8,11 @@ namespace aerolith::sim {
 
 void TransactionNode::wire(Runtime& runtime) {
     network_ = peers_.network_of(id());
+    // At every other node, all but the smallest transactions spill their writes and locks.
+    spill_ = std::make_unique<SpillSpace>(runtime.disk, "/spill", id() % 2 ? 64u << 20 : 1u << 10);
+    (void)spill_->prepare();
     ClusterTransactionsOptions options;
+    options.spill = spill_.get();
     options.members = [this] {
         std::vector<RaftNode> nodes;
         for (const RaftMember& member : replica().status().configuration)
@@ -36,7 +40,7 @@ void TransactionNode::wire(Runtime& runtime) {
                                                      std::move(options));
     TransactionManagerOptions manager;
     manager.node = id();
-    manager.write_memory_bytes = 64u << 20;
+    manager.spill = spill_.get();
     manager.rows = rows_->sources();
     manager.needed_elsewhere = [this] { return rows_->needed_elsewhere(); };
     manager_ = std::make_unique<TransactionManager>(store(), cluster_->locks(), cluster_->commits(),

@@ -108,6 +108,7 @@ class TransactionNode final : public ReplicaNode {
     int running_ = 0;
     std::uint32_t sessions_opened_ = 0;
     std::vector<SessionSlot*> sessions_;
+    std::unique_ptr<SpillSpace> spill_;
     std::unique_ptr<PeerNetwork> network_;
     std::unique_ptr<PartService> parts_;
     std::unique_ptr<NodeRows> rows_;

@@ -8,7 +8,6 @@
 
 #include "common/assert.h"
 #include "common/bytes.h"
-#include "common/result.h"
 
 namespace aerolith {
 
@@ -18,11 +17,8 @@ inline void repeat_entry(std::string_view entry, std::size_t count, std::string&
     while (out.size() < count * entry.size()) out.append(out, 0, count * entry.size() - out.size());
 }
 
-// On disk: never change.
-//   packing = constant masks key size(u32 LE)
-//   number  = u64 LE, or u128 LE where the masks have more than 64 bits
-// An entry is a key and its row, side by side; constant and masks are as long as that. A mask has the lowest
-// so many bits of its byte: those come from the number, whose lowest bits go to the last byte.
+// A number is a u64, or a u128 where the masks have more than 64 bits. An entry is a key and its row, side by side.
+// A mask has the lowest so many bits of its byte: those come from the number, whose lowest bits go to the last byte.
 
 /// Which bits of an entry are which of its number. The others are the same in all entries, so numbers have their order.
 class RowPacking {
@@ -46,24 +42,6 @@ class RowPacking {
             constant_[at] &= static_cast<char>(~fields_[at].mask);
             bits_ += width;
         }
-    }
-
-    /// It begins as all the keys do.
-    std::string encode() const {
-        std::string bytes = constant_;
-        for (const Field& field : fields_) bytes += static_cast<char>(field.mask);
-        append_little(bytes, static_cast<std::uint32_t>(key_bytes_));
-        return bytes;
-    }
-    static Result<RowPacking> decode(std::string_view bytes) {
-        constexpr std::size_t kTail = sizeof(std::uint32_t);
-        if (bytes.size() > kTail && bytes.size() % 2 == 0) {
-            const std::size_t size = (bytes.size() - kTail) / 2;
-            RowPacking packing(bytes.substr(0, size), bytes.substr(size, size),
-                               load_little<std::uint32_t>(bytes.end() - kTail));
-            if (packing.key_bytes_ <= size && packing.bits_ <= 128) return packing;
-        }
-        return Error(SqlState::kDataCorrupted, "packing of rows is damaged");
     }
 
     /// By byte of an entry.
@@ -111,12 +89,6 @@ class RowPacking {
     std::vector<Field> fields_;
     std::size_t key_bytes_;
     unsigned bits_ = 0;
-};
-
-/// New rows of one index and one size, as ascending numbers that somebody else owns.
-struct PackedRows {
-    RowPacking packing;
-    std::string_view numbers;
 };
 
 }  // namespace aerolith

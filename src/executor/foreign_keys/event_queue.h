@@ -1,0 +1,51 @@
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "executor/foreign_keys/foreign_key_event.h"
+
+namespace aerolith {
+
+class TempSpace;
+
+/// Foreign-key checks and AFTER triggers that wait for the end of a statement or transaction, in order. The
+/// newest are in memory, the others in pages of a temporary file. Not thread-safe.
+class EventQueue {
+  public:
+    EventQueue();
+    EventQueue(EventQueue&& other) noexcept;
+    EventQueue& operator=(EventQueue&& other) noexcept;
+    ~EventQueue();
+
+    bool empty() const { return size() == 0; }
+    std::size_t size() const { return spilled_count_ + recent_.size(); }
+
+    /// Callers must call bound_memory() at least once for each chunk of rows.
+    void add(ForeignKeyEvent event);
+    /// Writes the events in memory to disk if they take more than `bytes`. `temp` must outlive the queue.
+    Status bound_memory(TempSpace& temp, std::size_t bytes) {
+        return recent_bytes_ > bytes ? spill(temp) : Status();
+    }
+    /// Moves all events of `other` to the end, within the same bound.
+    Status append(EventQueue other, TempSpace& temp, std::size_t bytes);
+
+    /// Removes and returns some of the first events; at least one unless the queue is empty.
+    Result<std::vector<ForeignKeyEvent>> pop_batch();
+    /// Returns copies of some events from `first` on. REQUIRES: first < size()
+    Result<std::vector<ForeignKeyEvent>> read_batch(std::size_t first) const;
+    /// Removes all events but the first `count`.
+    void truncate(std::size_t count);
+
+  private:
+    class Pages;
+
+    Status spill(TempSpace& temp);
+
+    std::unique_ptr<Pages> pages_;
+    std::size_t spilled_count_ = 0;
+    std::vector<ForeignKeyEvent> recent_;
+    std::size_t recent_bytes_ = 0;
+};
+
+}  // namespace aerolith

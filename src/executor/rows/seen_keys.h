@@ -1,0 +1,30 @@
+#pragma once
+
+#include "executor/context.h"
+#include "executor/operators/key_table.h"
+
+namespace aerolith {
+
+class SpillSet;
+
+/// The keys of the rows that a statement has come to. Beyond the memory of a hash table they spill to disk.
+class SeenKeys {
+  public:
+    explicit SeenKeys(ExecContext& context);
+    ~SeenKeys();
+
+    /// Adds the key. Returns false if it was there already.
+    Result<bool> insert(std::string_view key);
+
+  private:
+    Status spill(SpillSpace& space);
+
+    ExecContext& context_;
+    std::optional<KeyTable> recent_{std::in_place};
+    std::unique_ptr<SpillSet> older_;
+};
+
+/// Returns false only if the plan cannot produce a stored row twice.
+bool may_repeat_rows(const PhysicalNode& plan);
+
+}  // namespace aerolith

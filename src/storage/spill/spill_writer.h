@@ -1,0 +1,41 @@
+#pragma once
+
+#include "storage/spill/spill_section.h"
+
+namespace aerolith {
+
+/// Returns the part of a key by which a SpillSet is partitioned: its index id.
+inline std::string_view spill_partition(std::string_view key) {
+    return key.substr(0, sizeof(std::uint32_t));
+}
+
+/// Writes sorted entries as sections. A section has keys of one partition only, and all entries of a
+/// key. Consecutive sections share a file, so that a transaction keeps few files open. Not thread-safe.
+class SpillWriter {
+  public:
+    explicit SpillWriter(SpillSpace& space) : space_(space) {}
+
+    /// Starts a new sequence of entries, and discards an unfinished one. `pause` must live until finish().
+    void begin(const Pause& pause);
+    /// REQUIRES: the entries are in order.
+    Status add(const SpillEntry& entry);
+    /// Returns the sections that were written since begin(), in order.
+    Result<std::vector<SpillSectionPtr>> finish();
+
+  private:
+    Status begin_section(std::string_view key);
+    Status end_block();
+    Status end_section();
+
+    SpillSpace& space_;
+    const Pause* pause_ = nullptr;
+    std::shared_ptr<TempFile> file_;
+    std::uint64_t next_id_ = 0;
+    std::vector<SpillSectionPtr> finished_;
+    std::shared_ptr<SpillSection> section_;
+    std::size_t section_bytes_ = 0;
+    std::string block_, compressed_;
+    std::size_t last_key_at_ = 0, last_key_size_ = 0;  // in block_
+};
+
+}  // namespace aerolith

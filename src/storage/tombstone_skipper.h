@@ -1,0 +1,53 @@
+#pragma once
+
+#include "storage/deleted_ranges.h"
+
+namespace aerolith {
+
+/// Moves the iterator of one scan past the tombstones that DeletedRanges knows, and records the long
+/// runs of tombstones that the scan has had to step over.
+class TombstoneSkipper {
+  public:
+    /// `span` must outlive the skipper, and must not change after start().
+    TombstoneSkipper(DeletedRanges& ranges, const KeySpan& span, Direction direction, Timestamp at)
+        : ranges_(ranges), span_(span), direction_(direction), at_(at) {}
+    ~TombstoneSkipper() {
+        if (total_ > 0) ranges_.count_tombstones(total_);
+    }
+    TombstoneSkipper(const TombstoneSkipper&) = delete;
+
+    /// Positions the iterator at the start of the scan.
+    void start(StoreIterator& rows);
+    /// Moves the iterator on from a key that is deleted at the scan's timestamp. Fails with the error
+    /// of the running statement if that is cancelled during a long run.
+    Status skip(StoreIterator& rows);
+    /// Must be called when the iterator is at any other key, or at its end.
+    Status end_run() {
+        starts_at_edge_ = false;
+        return tombstones_ == 0 ? Status() : record_run();
+    }
+
+  private:
+    /// A seek costs about as much as this many steps.
+    static constexpr std::size_t kMinRun = 16;
+    /// Recording reads the run again, so it should still be in the processor's cache.
+    static constexpr std::size_t kMaxRun = 4096;
+
+    bool is_forward() const { return direction_ == Direction::kForward; }
+    void seek_to_edge(StoreIterator& rows);
+    Status record_run();
+    Status record_up_to(const std::string& far_edge);
+
+    DeletedRanges& ranges_;
+    const KeySpan& span_;
+    const Direction direction_;
+    const Timestamp at_;
+    // A run is bounded by two edges, each between two keys: forward [edge_, reached_), else
+    // [reached_, edge_).
+    std::string edge_, reached_;
+    std::size_t tombstones_ = 0, total_ = 0;  // of the run, and of the scan
+    bool starts_at_edge_ = false;             // no row lies between edge_ and the iterator
+    bool follows_range_ = false;              // edge_ is the end of a known range
+};
+
+}  // namespace aerolith

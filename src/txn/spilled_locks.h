@@ -1,0 +1,72 @@
+#pragma once
+
+#include <array>
+#include <boost/unordered/unordered_flat_map.hpp>
+
+#include "storage/spill/spill_set.h"
+#include "txn/lock_conflicts.h"
+#include "txn/lock_name.h"
+
+namespace aerolith {
+
+/// The row locks that large transactions have moved from the lock table to disk. Nobody waits for such a
+/// lock: a request that conflicts with one *promotes* it, which puts it back into the lock table until its
+/// owner releases it. Thread-safe; the methods that take an owner first are called by that owner's fiber.
+///
+/// A request calls conflicts() without any mutex, because that may read a file. Under the mutex of the row's
+/// partition it then compares epoch() with its earlier value, and starts again if the locks have changed.
+class SpilledLocks {
+  public:
+    /// Modes of one row that one acquisition has added.
+    struct Lock {
+        LockTag tag;
+        LockMask mask;
+        std::uint64_t position;  ///< see LockOwner::position()
+    };
+    struct Conflict {
+        LockOwner* owner;
+        Lock lock;
+    };
+
+    bool any() const { return owner_count_.load() != 0; }
+    std::uint64_t epoch() const { return epoch_.load(); }
+
+    /// Writes the locks to disk. The caller then removes them from the lock table.
+    Status add(LockOwner& owner, std::vector<Lock> locks, SpillSpace& space, const Pause& pause);
+    /// Ends the owner's locks from the position on. Returns those of them that are in the lock table.
+    std::vector<Lock> release_from(LockOwner& owner, std::uint64_t position);
+    /// Appends all spilled locks of the owner.
+    Status list(const LockOwner& owner, std::vector<LockName>& locks);
+
+    /// Returns the locks on the row that other owners hold in one of the modes.
+    Result<std::vector<Conflict>> conflicts(const LockOwner& requester, const LockTag& row,
+                                            LockMask modes);
+    /// Records that the lock is in the lock table. Returns false, and does nothing, if `epoch` is outdated.
+    /// REQUIRES: the mutex of the row's partition is held, as for the next one.
+    bool promote(const Conflict& conflict, std::optional<std::uint64_t> epoch);
+    /// Returns the promoted modes, which must stay in the lock table.
+    LockMask promoted(const LockOwner& owner, const LockTag& row);
+
+  private:
+    static constexpr std::uint8_t kRowModes = 4;
+    static constexpr std::uint64_t kNotPromoted = UINT64_MAX;
+
+    struct OfOwner {
+        OfOwner(LockOwner& owner, SpillSpace& space) : owner(&owner), locks(space) {}
+
+        LockOwner* const owner;
+        SpillSet locks;
+        /// By mode, the position of the oldest acquisition. Guarded by mutex_.
+        boost::unordered_flat_map<LockTag, std::array<std::uint64_t, kRowModes>, LockTagHash>
+            promoted;
+    };
+    /// Returns null if the owner has none. REQUIRES: mutex_ is held.
+    std::shared_ptr<OfOwner> find(const LockOwner& owner) const;
+
+    std::mutex mutex_;
+    std::vector<std::shared_ptr<OfOwner>> owners_;
+    std::atomic<std::size_t> owner_count_{0};
+    std::atomic<std::uint64_t> epoch_{0};
+};
+
+}  // namespace aerolith

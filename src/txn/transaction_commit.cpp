@@ -1,0 +1,111 @@
+// How a transaction turns its writes into a commit request.
+#include "cluster/commands/notify.h"
+#include "cluster/commands/write_transaction.h"
+#include "common/assert.h"
+#include "txn/commit_basis.h"
+#include "txn/commit_manager.h"
+#include "txn/read_spans.h"
+#include "txn/transaction.h"
+#include "txn/transaction_manager.h"
+#include "txn/write_set.h"
+#include "txn/written_keys.h"
+
+namespace aerolith {
+namespace {
+
+Status for_each_committed(const WriteSet& writes, WriteSet::Part part, const CommitBasis* basis,
+                          const WriteVisitor& visit) {
+    return writes.for_each_final(
+        part, [&](WriteEffect effect, std::string_view key, std::string_view row) -> Status {
+            EncodedWrite write{effect, std::nullopt, key, row, {}};
+            if (basis) write.replaces = TRY(basis->replaced_by(effect, key));
+            return visit(write);
+        });
+}
+
+}  // namespace
+
+Status Transaction::commit(const CommitOptions& options) {
+    ASSERT(active_);
+    const bool to_say = write_set_ || !dropped_indexes_.empty() || !options.notifications.empty();
+    Status result = to_say ? propose_writes(options) : commit_reads();
+    finish();
+    return result;
+}
+
+Status Transaction::commit_reads() {
+    ReadJudge* judge = manager_.commits_.read_judge();
+    // Reads AS OF SYSTEM TIME conflict with nothing.
+    if (!judge || !read_spans_ || snapshot_.timestamp != serializable_since_) return {};
+    read_spans_->settle();
+    return judge->commit_reads(snapshot_.timestamp, *read_spans_);
+}
+
+Result<bool> Transaction::foresee_commit() {
+    constexpr std::size_t kMaxWrites = 256;
+    ReadJudge* judge = read_spans_ ? manager_.commits_.read_judge() : nullptr;
+    if (!judge || snapshot_.timestamp != serializable_since_ ||
+        manager_.commits_.visible() == snapshot_.timestamp ||
+        (write_set_ && (write_set_->has_spilled() || write_set_->count() > kMaxWrites)))
+        return false;
+    std::optional<WrittenKeys> writes;
+    if (write_set_)
+        TRY(write_set_->for_each_final(WriteSet::Part::kAll,
+                                       [&](WriteEffect, std::string_view key, std::string_view) {
+                                           (writes ? *writes : writes.emplace()).add(key);
+                                           return Status();
+                                       }));
+    read_spans_->settle();
+    return judge->foresee(snapshot_.timestamp, *read_spans_, writes ? &*writes : nullptr);
+}
+
+Result<std::string> Transaction::effects(bool with_rows) {
+    WriteTransactionBuilder builder(dropped_indexes_);
+    if (!write_set_) return builder.take();
+    if (write_set_->has_spilled()) TRY(spill());
+    const WriteSet::Part part = with_rows ? WriteSet::Part::kAll : WriteSet::Part::kCatalog;
+    if (with_rows) builder.reserve(write_set_->count(), write_set_->content_bytes(part));
+    TRY(for_each_committed(*write_set_, part, basis_.get(), [&](const EncodedWrite& write) {
+        builder.add(write);
+        return Status();
+    }));
+    return builder.take();
+}
+
+Status Transaction::propose_writes(const CommitOptions& options) {
+    CommitRequest request;
+    const bool is_large = write_set_ && write_set_->content_bytes(WriteSet::Part::kRows) >
+                                            manager_.commits_.large_commit_bytes();
+    request.entry = TRY(effects(!is_large));
+    if (is_large) {
+        request.large_writes = [this](const WriteVisitor& visit) {
+            return for_each_committed(*write_set_, WriteSet::Part::kRows, basis_.get(), visit);
+        };
+    } else if (request.entry.size() == WriteTransactionBuilder::kEmptyBytes &&
+               options.notifications.empty()) {
+        return commit_reads();
+    }
+    TRY(manager_.store_.engine().health());
+    if (!options.notifications.empty())
+        request.entry = encode_entry(Notify{options.notifications, request.entry});
+    request.sync = options.synchronous;
+    request.lends_thread = options.lends_thread && !is_large;
+    request.snapshot = snapshot_.timestamp;
+    request.cancel = &session_.cancel_;
+    request.log_index = &log_index_;
+    request.prepares = prepares_;
+    request.ends_prepared = ends_prepared_;
+    if (read_spans_) {
+        read_spans_->settle();
+        request.read_spans = read_spans_.get();
+    }
+    std::optional<CommitConditions> conditions;
+    if (basis_) {
+        conditions = TRY(basis_->conditions(request.read_spans, snapshot_.timestamp, manager_.rows_,
+                                            session_.cancel_));
+        request.conditions = &*conditions;
+    }
+    return manager_.commits_.commit(session_.locks_, std::move(request));
+}
+
+}  // namespace aerolith

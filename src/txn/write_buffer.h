@@ -1,0 +1,96 @@
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <memory>
+#include <string_view>
+#include <vector>
+
+#include "common/arena.h"
+#include "storage/key_value.h"
+#include "txn/sorted_run.h"
+
+namespace aerolith {
+
+/// kInsertNew is what the writer promised; kReplaceKeepingKeys: see WriteEffect.
+enum class WriteKind : std::uint8_t { kErase, kInsertNew, kReplace, kReplaceKeepingKeys };
+
+/// Uncommitted writes in memory: for each key a chain of versions, the newest first. Keys and versions
+/// keep their addresses until the buffer is destroyed. Not thread-safe for writing.
+class WriteBuffer {
+  public:
+    static constexpr std::size_t kMaxRowBytes = (std::size_t{1} << 30) - 1;
+
+    /// When a write was made: its number within the transaction, and its command.
+    struct Moment {
+        std::uint64_t position;
+        std::uint32_t command;
+    };
+    /// Its row is stored directly after it.
+    struct Version {
+        Version* older;
+        std::uint64_t position;
+        std::uint32_t command;
+        std::uint32_t row_size : 30;
+        std::uint32_t kind_bits : 2;
+
+        WriteKind kind() const { return static_cast<WriteKind>(kind_bits); }
+        /// Of a deletion: the key that the row has moved to, or nothing.
+        std::string_view row() const { return {reinterpret_cast<const char*>(this + 1), row_size}; }
+    };
+    /// Gets a key and its newest version, which is null if all were undone. Returns whether to go on.
+    using Visitor = std::function<bool(std::string_view key, const Version* newest)>;
+
+    WriteBuffer();
+    ~WriteBuffer();
+
+    /// REQUIRES: positions ascend, apart from those that were undone.
+    void add(std::string_view key, std::string_view row, WriteKind kind, Moment moment);
+    /// See Transaction::put_run().
+    void add_run(KeySpan span, std::unique_ptr<SortedRun> rows, Moment moment);
+    /// Removes the versions at or after the position.
+    void undo_from(std::uint64_t position);
+
+    /// Returns the newest version of the key, or nullptr.
+    const Version* find(std::string_view key) const;
+    /// Visits the keys of the span in that direction. An empty end is no bound.
+    void scan(const KeySpan& span, Direction direction, const Visitor& visit) const;
+    /// Returns whether a key of the span was written, undone or not, or may be in a run.
+    bool has_key_in(const KeySpan& span) const;
+
+    struct Write {
+        std::string_view key, row;
+        WriteKind kind;
+        Moment moment;
+    };
+    /// Visits every version in the order of the keys, the newest of a key first, up to the first error.
+    /// Unlike scan(), it reads runs without copying them; their bytes last only for the call.
+    Status for_each(const std::function<Status(const Write&)>& visit) const;
+    bool has_runs() const { return !runs_.empty(); }
+
+    /// Return upper bounds for the number of keys, and for the bytes of their keys and rows.
+    std::size_t count() const;
+    std::size_t content_bytes() const { return content_bytes_; }
+    /// Returns the memory in use.
+    std::size_t bytes() const {
+        return arena_.bytes_reserved() + nodes_.bytes_reserved() +
+               undo_.size() * sizeof(Version**) + run_bytes_;
+    }
+
+  private:
+    struct Keys;
+    class Run;
+
+    /// Returns nullptr if the key is in no run.
+    Run* run_of(std::string_view key) const;
+    /// Leaves the runs out. Returns false if `visit` did.
+    bool scan_tree(const KeySpan& span, Direction direction, const Visitor& visit) const;
+
+    Arena arena_{2048}, nodes_{2048};
+    Keys& keys_;  // allocated in nodes_, and never destroyed
+    std::size_t content_bytes_ = 0, run_bytes_ = 0;
+    std::deque<Version**> undo_;                            // grows without copies
+    std::vector<std::unique_ptr<Run>> runs_, undone_runs_;  // the former sorted by span
+};
+
+}  // namespace aerolith
