@@ -8,15 +8,7 @@ work=$(mktemp -d /tmp/aerolith-bench.XXXXXX)
 pg_options='-c shared_buffers=256MB -c maintenance_work_mem=128MB'
 our_options=(--memory-limit 512MB)
 . "$(dirname "$0")/servers.sh"
-pids=("$our_pid")
-if [ "$nodes" -gt 1 ]; then
-    kill "$our_pid"; wait "$our_pid" 2> /dev/null || true
-    host[ours]=$work/ours/cluster port[ours]=$((20000 + RANDOM % 10000))
-    "$binary" demo --nodes "$nodes" --data-dir "${host[ours]}" --port "${port[ours]}" -- "${our_options[@]}" > "$work/ours/log" 2>&1 &
-    our_pid=$!
-    for _ in $(seq 300); do sql ours -c 'SELECT 1' > /dev/null 2>&1 && break; sleep 0.1; done
-    mapfile -t pids < <(pgrep -P "$our_pid")
-fi
+restart_as_cluster "$nodes"
 
 rows=$((megabytes * 1000000 / row_bytes))
 python3 - "$rows" "$row_bytes" > "$work/rows" << 'PYTHON'
@@ -50,7 +42,7 @@ for server in ours pg; do
         took[$server.$step]="$(cat "$work/took") $(cat "$work/wait")"
     done
     if [ $server = ours ]; then
-        peak=$(for pid in "${pids[@]}"; do awk '/^VmHWM/ { printf "%d MB ", $2 / 1024 }' "/proc/$pid/status"; done)
+        peak=$(for pid in "${our_pids[@]}"; do awk '/^VmHWM/ { printf "%d MB ", $2 / 1024 }' "/proc/$pid/status"; done)
         kill "$our_pid"; wait "$our_pid" 2> /dev/null || true
         rm -rf "$work/ours"
     fi

@@ -42,6 +42,18 @@ generate_tpc() {
     (cd "$work" && duckdb/bin/python "$here/$1/generate.py" "$2")
 }
 
+# restart_as_cluster <nodes>: replaces our server with a cluster on consecutive ports, unless <nodes> is 1. Sets the array our_pids.
+restart_as_cluster() {
+    our_pids=("$our_pid")
+    [ "$1" -gt 1 ] || return 0
+    kill "$our_pid"; wait "$our_pid" 2> /dev/null || true
+    host[ours]=$work/ours/cluster port[ours]=$((20000 + RANDOM % 10000))
+    "$binary" demo --nodes "$1" --data-dir "${host[ours]}" --port "${port[ours]}" -- "${our_options[@]}" > "$work/ours/log" 2>&1 &
+    our_pid=$!
+    for _ in $(seq 300); do sql ours -p $((port[ours] + $1 - 1)) -c 'SELECT 1' > /dev/null 2>&1 && break; sleep 0.1; done
+    mapfile -t our_pids < <(pgrep -P "$our_pid")
+}
+
 "$binary" version
 declare -A host=([pg]=$work/pgsock [ours]=$work/oursock) port=([pg]=$(free_port) [ours]=$(free_port))
 chmod 755 "$work"; mkdir "$work/pg" "$work/pgsock" "$work/ours" "$work/oursock"

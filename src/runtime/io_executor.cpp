@@ -15,7 +15,7 @@ IoExecutor::IoExecutor(std::string name, std::chrono::microseconds poll)
     : keep_running_(io_.get_executor()),
       name_(std::move(name)),
       // With one core, polling keeps those away who could make the work.
-      poll_(std::thread::hardware_concurrency() < 2 ? std::chrono::microseconds(0) : poll),
+      poll_(poll),
       alarm_(io_) {}
 
 IoExecutor::~IoExecutor() {
@@ -66,41 +66,21 @@ void IoExecutor::run(Runner& runner) {
     pthread_sigmask(SIG_BLOCK, &broken_pipe, nullptr);
     Fiber::sit_down(&runner.seat);
     std::uint64_t turn = 0;
-    std::int64_t last_work = INT64_MIN / 2;
-    std::int64_t poll = poll_.count();
+    SpinPolicy spin(poll_);
     while (!io_.stopped() && !runner.seat.is_taken()) {
         runner.turn.store(++turn, std::memory_order_relaxed);
         if (io_.poll_one() > 0) {
-            last_work = clock().monotonic_nanos();
-        } else if (const std::int64_t now = clock().monotonic_nanos();
-                   now - last_work > poll || pause_.holds(now)) {
+            spin.note_work();
+        } else if (!spin.spin()) {
             io_.run_one();
-            const std::int64_t before = std::exchange(last_work, clock().monotonic_nanos());
-            // Longer after a sleep that this would have spared, as one for a sync of the log mostly is. On a busy
-            // host a virtual core takes hundreds of microseconds to wake: an only client is not to wait for two.
-            const std::int64_t long_poll = (has_one_client() ? 12 : 4) * poll_.count();
-            poll = last_work - before < long_poll ? long_poll : poll_.count();
-        } else {
-            offer_core(now);
+            spin.note_wakeup(has_one_client());
         }
     }
     runner.ended.store(true, std::memory_order_release);
 }
 
-void IoExecutor::offer_core(std::int64_t now) {
-    sched_yield();
-    pause_.note_yield(now, clock().monotonic_nanos());
-}
-
 bool IoExecutor::poll_for(const std::function<bool()>& has_come) {
-    std::int64_t now = clock().monotonic_nanos();
-    // A client that has slept through a sync of the log takes longer to wake.
-    for (const std::int64_t end = now + 2 * poll_.count(); now < end && !pause_.holds(now);
-         now = clock().monotonic_nanos()) {
-        if (has_come()) return true;
-        offer_core(now);
-    }
-    return false;
+    return direct_spin_.spin_until(has_come);
 }
 
 void IoExecutor::post(std::function<void()> task) {

@@ -9,7 +9,7 @@
 #include <unordered_map>
 
 #include "runtime/loop_seat.h"
-#include "runtime/poll_pause.h"
+#include "runtime/spin_policy.h"
 #include "runtime/scheduler.h"
 
 namespace aerolith {
@@ -34,8 +34,7 @@ class IoExecutor : public FiberExecutor {
 
     boost::asio::io_context& io() { return io_; }
 
-    /// Asks again and again, twice as long as the loop would look for work, which stands still meanwhile. Gives the last answer;
-    /// false without asking where cores are short.
+    /// See SpinPolicy::spin_until(). The event loop runs nothing else meanwhile.
     bool poll_for(const std::function<bool()>& has_come);
 
     /// Replaces the thread that runs the loop if its fiber computes, and did at the last look. Gives
@@ -54,7 +53,6 @@ class IoExecutor : public FiberExecutor {
 
     void add_runner();
     void run(Runner& runner);
-    void offer_core(std::int64_t now);
     void arm_timer();
     void run_due_timers();
 
@@ -63,7 +61,7 @@ class IoExecutor : public FiberExecutor {
     boost::asio::executor_work_guard<boost::asio::io_context::executor_type> keep_running_;
     std::string name_;
     std::chrono::nanoseconds poll_;
-    PollPause pause_;
+    SpinPolicy direct_spin_{poll_};  // of poll_for()
     // One timer of Asio's for all of ours: most are cancelled long before they are due.
     boost::asio::steady_timer alarm_;
     std::int64_t alarm_at_ = INT64_MAX;

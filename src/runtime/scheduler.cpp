@@ -9,7 +9,7 @@
 #include <thread>
 
 #include "runtime/disk.h"
-#include "runtime/poll_pause.h"
+#include "runtime/spin_policy.h"
 #include "runtime/random.h"
 
 namespace aerolith {
@@ -20,8 +20,6 @@ class ThreadService final : public Service {
   public:
     ThreadService(ServiceOptions options, std::function<bool()> step)
         : options_(std::move(options)), step_(std::move(step)) {
-        // With one core, polling keeps those away who could make the work.
-        if (std::thread::hardware_concurrency() < 2) options_.poll = std::chrono::microseconds(0);
         thread_ = std::thread([this] { run(); });
         pthread_setname_np(thread_.native_handle(), options_.name.substr(0, 15).c_str());
     }
@@ -40,24 +38,18 @@ class ThreadService final : public Service {
 
   private:
     void run() {
-        const std::int64_t poll_nanos = std::chrono::nanoseconds(options_.poll).count();
         const std::int64_t every_nanos = std::chrono::nanoseconds(options_.every).count();
-        std::int64_t last_work = INT64_MIN / 2;
         std::int64_t last_step = system_clock().monotonic_nanos();
-        PollPause pause;
+        SpinPolicy spin(options_.poll);
         while (!stopping_.load(std::memory_order_relaxed)) {
             std::int64_t now = system_clock().monotonic_nanos();
             bool due = every_nanos > 0 && now - last_step >= every_nanos;
             if (due || has_work_.exchange(false)) {
                 last_step = now;
-                while (step_()) last_work = system_clock().monotonic_nanos();
+                while (step_()) spin.note_work();
                 continue;
             }
-            if (now - last_work < poll_nanos && !pause.holds(now)) {
-                sched_yield();
-                pause.note_yield(now, system_clock().monotonic_nanos());
-                continue;
-            }
+            if (spin.spin()) continue;
             sleep(every_nanos > 0 ? last_step + every_nanos - now : -1);
         }
     }

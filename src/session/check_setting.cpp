@@ -3,6 +3,8 @@
 #include "session/settings.h"
 #include "txn/cluster_node.h"
 #include "types/text/encoding.h"
+#include "common/fast_paths.h"
+#include "common/name_list.h"
 
 namespace aerolith {
 
@@ -21,12 +23,7 @@ Status check_encoding(const SettingSpec& spec, std::string_view value) {
 
 /// Words of a list, in any case, spaces around them.
 Status check_relation_kinds(const SettingSpec& spec, std::string_view value) {
-    for (std::string_view rest = value; !rest.empty();) {
-        const std::size_t comma = std::min(rest.find(','), rest.size());
-        std::string_view word = rest.substr(0, comma);
-        rest.remove_prefix(std::min(comma + 1, rest.size()));
-        while (word.starts_with(' ')) word.remove_prefix(1);
-        while (word.ends_with(' ')) word.remove_suffix(1);
+    for (const std::string_view word : split_names(value)) {
         if (same_setting_word(word, "view") || same_setting_word(word, "foreign-table")) continue;
         return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
                      spec.name, value)
@@ -47,6 +44,7 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
             .hint("There are stderr, for text, and jsonlog: one of them at a time.");
     if (spec.name == "aerolith.backup_to" && !value.empty()) return check_place(value);
     if (spec.name == "aerolith.default_placement") TRY(parse_labels(value));
+    if (spec.name == "aerolith.disabled_fast_paths") TRY(parse_fast_paths(value));
     if (spec.name == "aerolith.disabled_rules") TRY(parse_rules(value));
     return {};
 }

@@ -24,6 +24,7 @@
 #include "txn/leader/leader_errors.h"
 #include "txn/removal_note.h"
 #include "types/datetime/epoch.h"
+#include "common/fast_paths.h"
 
 namespace aerolith {
 
@@ -253,6 +254,9 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     };
     options.storage.sessions = &parts->cluster_sessions;
     options.storage.fragments = &parts->fragments;
+    // The store creates its first memtables before the setting files are read.
+    if (const auto paths = options.settings.find("aerolith.disabled_fast_paths"); paths != options.settings.end())
+        disabled_fast_paths = TRY(parse_fast_paths(paths->second));
     TRY(DataDirectory::check_format(system_disk(), options.data_directory));
     spend_disk_reserve(options.data_directory);
     parts->storage = TRY(NodeStorage::open(options.data_directory, options.storage));
@@ -269,6 +273,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
             parts->statements.set_capacity(
                 static_cast<std::size_t>(settings.integer("pg_stat_statements.max")));
             spans().turn(!settings.value("aerolith.otlp_endpoint").empty());
+            disabled_fast_paths = parse_fast_paths(settings.value("aerolith.disabled_fast_paths")).value();
             parts->options.settings_loaded(settings);
         });
     TRY(parts->setting_files->open());

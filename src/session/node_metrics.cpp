@@ -8,6 +8,7 @@
 #include "runtime/trace.h"
 #include "session/instance_parts.h"
 #include "txn/cluster_node.h"
+#include "common/fast_paths.h"
 
 namespace aerolith {
 
@@ -155,6 +156,13 @@ void add_io(MetricList& list) {
     }
 }
 
+void add_fast_paths(MetricList& list) {
+    for (std::size_t path = 0; path < std::size(kFastPathNames); ++path)
+        list.count("fast_path_hits", hits_of(FastPath(path)), "",
+                   "Uses of a cache or shortcut that aerolith.disabled_fast_paths can disable.",
+                   fmt::format("path {}", kFastPathNames[path]));
+}
+
 void add_groups(ClusterNode& cluster, MetricList& list) {
     std::uint64_t groups = 0, led = 0, resting = 0, committed = 0, applied = 0, proposed = 0;
     for (const auto& replica : cluster.groups().all()) {
@@ -196,6 +204,7 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     add_machine(parts, list);
     add_storage(parts, list);
     add_io(list);
+    add_fast_paths(list);
     list.count("spans_lost", spans().lost(), "", "of traces, that the collector has not taken");
     list.add("backup_configured", !parts.setting_files->value("aerolith.backup_to").empty(), "",
              "1: it takes backups while it leads");

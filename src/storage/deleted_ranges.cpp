@@ -3,6 +3,7 @@
 #include "common/unmetered.h"
 #include "storage/index_summary.h"
 #include "storage/mvcc_format.h"
+#include "common/fast_paths.h"
 
 namespace aerolith {
 namespace {
@@ -39,7 +40,7 @@ std::optional<KeySpan> DeletedRanges::find(std::string_view position, Direction 
                                            Timestamp at) {
     constexpr std::size_t kMaxChain = 64;
     Shard& shard = shard_of(position);
-    if (!shard.is_used.load()) return std::nullopt;
+    if (!shard.is_used.load() || !is_enabled(FastPath::kDeletedRanges)) return std::nullopt;
     const Unmetered unmetered;
     const std::lock_guard lock(shard.mutex);
     Ranges& ranges = shard.ranges;
@@ -71,6 +72,7 @@ std::optional<KeySpan> DeletedRanges::find(std::string_view position, Direction 
         range.deleted_at = std::max(range.deleted_at, next->second.deleted_at);
         erase(shard, next);
     }
+    count_hit(FastPath::kDeletedRanges);
     return KeySpan{first->first, last->second.end};
 }
 
@@ -88,6 +90,7 @@ Result<std::optional<Timestamp>> DeletedRanges::newest_deletion(const KeySpan& s
 
 Status DeletedRanges::record(KeySpan span) {
     constexpr std::size_t kMaxKeyBytes = 512;
+    if (!is_enabled(FastPath::kDeletedRanges)) return {};
     if (span.start.size() > kMaxKeyBytes || span.end.size() > kMaxKeyBytes) return {};
     const Unmetered unmetered;
     if (size_.load() >= max_ranges_) evict();

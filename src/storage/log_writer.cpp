@@ -4,6 +4,7 @@
 
 #include "common/assert.h"
 #include "common/unmetered.h"
+#include "common/fast_paths.h"
 
 namespace aerolith {
 
@@ -37,7 +38,10 @@ void LogWriter::write_here() {
     const Unmetered unmetered;
     std::unique_lock lock(mutex_);
     if (is_writing_) return;  // who does looks at the queue afterwards
-    if (slow_writes_ < kSlowWrites && queued_bytes_ <= kQuickBytes && !write_queued(lock)) return;
+    if (slow_writes_ < kSlowWrites && queued_bytes_ <= kQuickBytes) {
+        count_hit(FastPath::kInlineCommit);
+        if (!write_queued(lock)) return;
+    }
     lock.unlock();
     wake();
 }
@@ -46,13 +50,13 @@ bool LogWriter::step() {
     std::unique_lock lock(mutex_);
     if (is_writing_) return false;
     const bool has_work = !queue_.empty();
-    if (has_work) await_more(lock);
+    if (has_work && is_enabled(FastPath::kCommitDelay)) await_more(lock);
     return write_queued(lock) || has_work;
 }
 
 /// Shorter than any sleep.
 void LogWriter::await_more(std::unique_lock<std::mutex>& lock) {
-    const std::size_t wanted = delay_.wanted(queue_.size());
+    const std::size_t queued = queue_.size(), wanted = delay_.wanted(queued);
     is_writing_ = true;
     while (queue_.size() < wanted && clock_.monotonic_nanos() < delay_.deadline()) {
         lock.unlock();
@@ -60,6 +64,7 @@ void LogWriter::await_more(std::unique_lock<std::mutex>& lock) {
         delay_.note_wait(clock_.monotonic_nanos());
         lock.lock();
     }
+    if (queue_.size() > queued) count_hit(FastPath::kCommitDelay);
 }
 
 bool LogWriter::write_queued(std::unique_lock<std::mutex>& lock) {
@@ -108,20 +113,24 @@ void LogWriter::write(std::span<LogItem> items) {
         sync |= item.sync;
         records_.push_back({LogRecordKind::kEntry, group_id_, item.index, 1, item.data});
     }
-    Status appended = log_.append(records_, false);
+    const bool overlaps = sync && is_enabled(FastPath::kApplyDuringSync);
+    Status appended = log_.append(records_, sync && !overlaps);
     if (!appended.ok()) {
         group_.refused(items, appended.error());
         return;
     }
     last_index_ = index;
-    if (sync) {
+    if (overlaps) {
+        count_hit(FastPath::kApplyDuringSync);
         log_.begin_sync();
+    }
+    if (sync) {
         unsynced_since_ = 0;
     } else if (unsynced_since_ == 0) {
         unsynced_since_ = clock_.monotonic_nanos();
     }
     batches_.fetch_add(1, std::memory_order_relaxed);
-    group_.logged(items, sync);
+    group_.logged(items, overlaps);
 }
 
 }  // namespace aerolith

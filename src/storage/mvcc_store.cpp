@@ -12,6 +12,7 @@
 #include "storage/segments/segment_store.h"
 #include "storage/segments/watched_store.h"
 #include "storage/staged_commit.h"
+#include "common/fast_paths.h"
 
 namespace aerolith {
 namespace {
@@ -121,7 +122,10 @@ Result<MvccStore::Version> MvccStore::latest(std::string_view key, RowBuffer& ou
 }
 
 bool MvccStore::may_have_changed(std::string_view key, Timestamp snapshot) const {
-    return newest_writes_->may_have_changed(key, snapshot);
+    if (!is_enabled(FastPath::kUnchangedIndex) || newest_writes_->may_have_changed(key, snapshot))
+        return true;
+    count_hit(FastPath::kUnchangedIndex);
+    return false;
 }
 
 void MvccStore::note_new_placement() {

@@ -6,13 +6,15 @@
 #include "common/assert.h"
 #include "common/byte_numbers.h"
 #include "common/mutex_held.h"
+#include "common/fast_paths.h"
 
 namespace aerolith {
 
 static constexpr std::size_t kRegionBytes = sizeof(std::uint32_t) + 1;
 
-/// That has all of the span.
+/// Returns the region that contains all of `span`, or nullopt if there is none or the cache is disabled.
 static std::optional<KeySpan> region_of(const KeySpan& span) {
+    if (!is_enabled(FastPath::kShortScanCache)) return std::nullopt;
     if (span.start.size() < kRegionBytes || span.end.empty()) return std::nullopt;
     KeySpan region = KeySpan::of_prefix({span.start.data(), kRegionBytes});
     return span.end <= region.end ? std::optional(std::move(region)) : std::nullopt;
@@ -63,8 +65,10 @@ void RegionCache::forget() {
 std::unique_ptr<StoreIterator> RegionCache::iterate(const KeySpan& span, Caching caching) {
     const std::optional<KeySpan> region =
         caching == Caching::kKeep ? region_of(span) : std::nullopt;
-    if (auto entries = region ? find(*region) : nullptr)
+    if (auto entries = region ? find(*region) : nullptr) {
+        count_hit(FastPath::kShortScanCache);
         return std::make_unique<Iterator>(std::move(entries), span);
+    }
     return engine_.iterate(Family::kRows, span.start, span.end, caching);
 }
 
@@ -87,8 +91,10 @@ std::optional<std::string> RegionCache::first_key(const KeySpan& span) {
     std::unique_lock lock(slot.mutex);
     catch_up(slot, *region);
     const auto gap = slot.gaps.lower_bound(span.start);
-    if (gap != slot.gaps.end() && gap->second <= span.start && gap->first < span.end)
+    if (gap != slot.gaps.end() && gap->second <= span.start && gap->first < span.end) {
+        count_hit(FastPath::kShortScanCache);
         return gap->first;
+    }
     if (slot.entries || slot.scans < kScansBeforeLearning) return std::nullopt;
     if (gaps_ >= kMostGaps) {
         lock.unlock();

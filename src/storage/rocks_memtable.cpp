@@ -4,6 +4,7 @@
 
 #include "common/scoped_value.h"
 #include "storage/memtable_index.h"
+#include "common/fast_paths.h"
 
 namespace aerolith {
 namespace {
@@ -100,10 +101,13 @@ class BtreeMemtable final : public rocksdb::MemTableRep {
 
 struct BtreeMemtableFactory final : rocksdb::MemTableRepFactory {
     using MemTableRepFactory::CreateMemTableRep;
-    rocksdb::MemTableRep* CreateMemTableRep(const rocksdb::MemTableRep::KeyComparator&,
+    rocksdb::MemTableRep* CreateMemTableRep(const rocksdb::MemTableRep::KeyComparator& comparator,
                                             rocksdb::Allocator* allocator,
-                                            const rocksdb::SliceTransform*,
-                                            rocksdb::Logger*) override {
+                                            const rocksdb::SliceTransform* prefix,
+                                            rocksdb::Logger* logger) override {
+        if (!is_enabled(FastPath::kBtreeMemtable))
+            return rocksdb::SkipListFactory().CreateMemTableRep(comparator, allocator, prefix, logger);
+        count_hit(FastPath::kBtreeMemtable);
         return new BtreeMemtable(allocator);
     }
     const char* Name() const override { return "AerolithBtree"; }

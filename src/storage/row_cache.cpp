@@ -6,6 +6,7 @@
 #include "common/mutex_held.h"
 #include "common/unmetered.h"
 #include "runtime/background_work.h"
+#include "common/fast_paths.h"
 
 namespace aerolith {
 namespace {
@@ -144,6 +145,7 @@ std::string RowCache::read_rows_around(std::string_view key) {
         for (std::size_t bytes = 0, refused = 0; rows->valid(); (*rows.*step)()) {
             BackgroundWork::give_way();
             refused = offer(Key(rows->key()), rows->value(), moment) ? 0 : refused + 1;
+            if (refused == 0) count_hit(FastPath::kReadAhead);
             bytes += bytes_of_entry(rows->key(), rows->value().size());
             if (bytes >= std::min(kMostBytes, shard_bytes_) || refused == kMostRefusedInARow) break;
         }
@@ -155,14 +157,25 @@ std::string RowCache::read_rows_around(std::string_view key) {
     return rows->valid() ? std::string(rows->key()) : index.end;
 }
 
+Result<bool> RowCache::read_through(IndexSummary& index, std::string_view key, std::string& value) {
+    if (TRY(engine_.get(Family::kRows, key, value))) return true;
+    if (is_enabled(FastPath::kIndexCeiling)) index.note_absent(key, engine_);
+    return false;
+}
+
 Result<bool> RowCache::get(std::string_view key_bytes, std::string& value, Caching caching) {
     if (shard_bytes_ == 0) return engine_.get(Family::kRows, key_bytes, value);
     IndexSummary& index = indexes_[slot_of(key_bytes)];
-    if (index.is_beyond_last(key_bytes)) return false;
+    if (is_enabled(FastPath::kIndexCeiling) && index.is_beyond_last(key_bytes)) {
+        count_hit(FastPath::kIndexCeiling);
+        return false;
+    }
+    if (!is_enabled(FastPath::kRowCache)) return read_through(index, key_bytes, value);
     const Key key(key_bytes);
     Shard& shard = shard_of(key);
     std::unique_lock lock(shard.mutex);
     if (const auto found = find(shard, key); found != shard.entries.end()) {
+        count_hit(FastPath::kRowCache);
         found->second.was_used = true;
         value.assign(found->second.bytes.get() + key.bytes.size(), found->second.value_bytes);
         return true;
@@ -173,12 +186,9 @@ Result<bool> RowCache::get(std::string_view key_bytes, std::string& value, Cachi
     lock.unlock();
     const std::uint64_t misses = keeps ? index.note_miss() : 0;
     const Moment moment = now(key_bytes);
-    if (!TRY(engine_.get(Family::kRows, key_bytes, value))) {
-        index.note_absent(key_bytes, engine_);
-        return false;
-    }
+    if (!TRY(read_through(index, key_bytes, value))) return false;
     if (keeps && offer(key, value, moment) && has_room && misses > kMissesBeforeReadingAhead &&
-        wake_)
+        wake_ && is_enabled(FastPath::kReadAhead))
         want_rows_around(key_bytes);
     return true;
 }

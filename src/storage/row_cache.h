@@ -99,6 +99,7 @@ class RowCache {
     }
     /// What was read of the engine; false: it had the row, or does not keep it.
     bool offer(const Key& key, std::string_view value, Moment read_at);
+    Result<bool> read_through(IndexSummary& index, std::string_view key, std::string& value);
     void want_rows_around(std::string_view key);
     /// Gives the last key that it has read.
     std::string read_rows_around(std::string_view key);

@@ -2,6 +2,8 @@
 aerolith_test_target(isolation_runner runner/*.cpp DEPENDS test_harness)
 aerolith_suite(isolation isolation_runner --binary ${server} ${CMAKE_CURRENT_SOURCE_DIR} LABELS sanitize package)
 aerolith_suite(isolation.segments isolation_runner --binary ${server} ${CMAKE_CURRENT_SOURCE_DIR} --option=--tiny-segments)
+aerolith_suite(isolation.no_fast_paths isolation_runner --binary ${server} ${CMAKE_CURRENT_SOURCE_DIR}
+  --option=--set=aerolith.disabled_fast_paths=all)
 file(GLOB cluster_specs CONFIGURE_DEPENDS *.spec)  # without lone_node/
 aerolith_suite(cluster.isolation isolation_runner --server cluster
   --binary ${server} ${cluster_specs} LABELS sanitize package

@@ -99,6 +99,7 @@ int main(int argc, char** argv) {
         {"retention", retention},
         {"large_transactions", large_transactions},
         {"disk_space", disk_space},
+        {"fast_paths", fast_paths},
         {"monitoring", monitoring},
         {"server_log", server_log},
         {"traces", traces},

@@ -57,8 +57,9 @@ configuration(sql.small_memory ${corpus} --option=--work-mem=65536 --option=--wr
 # Parallel plans wherever they are possible.
 configuration(sql.parallel ${corpus} --option=--tiny-segments ENVIRONMENT
   "PGOPTIONS=-c aerolith.min_online_alter_size=0 -c min_parallel_table_scan_size=0 -c parallel_setup_cost=0 -c parallel_tuple_cost=0")
-# No optional rewrite rules.
-configuration(sql.as_written ${corpus} ENVIRONMENT "PGOPTIONS=-c aerolith.disabled_rules=all")
+# No optional rewrite rules and no fast paths.
+configuration(sql.as_written ${corpus} --option=--set=aerolith.disabled_fast_paths=all
+  ENVIRONMENT "PGOPTIONS=-c aerolith.disabled_rules=all")
 # Many shards, each with one replica and its own log.
 configuration(cluster.sql.tiny_shards --server cluster ${corpus}
   --option=--shard-size=64KB --option=--commit-record-size=0 --option=--tiny-segments

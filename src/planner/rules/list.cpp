@@ -1,4 +1,5 @@
 #include "planner/rules/rule.h"
+#include "common/name_list.h"
 
 namespace aerolith {
 namespace {
@@ -54,12 +55,7 @@ std::span<const Rule> all_rules() {
 
 Result<std::uint32_t> parse_rules(std::string_view names) {
     std::uint32_t rules = 0;
-    while (!names.empty()) {
-        std::string_view name = names.substr(0, names.find(','));
-        names.remove_prefix(std::min(names.size(), name.size() + 1));
-        while (name.starts_with(' ')) name.remove_prefix(1);
-        while (name.ends_with(' ')) name.remove_suffix(1);
-        if (name.empty()) continue;
+    for (const std::string_view name : split_names(names)) {
         std::uint32_t found = 0;
         for (std::size_t i = 0; i < std::size(kRules); ++i)
             if (name == "all" ? !kRules[i].is_expected : kRules[i].name == name)

@@ -7,6 +7,7 @@
 #include "session/backend/temporary_tables.h"
 #include "session/run/queries.h"
 #include "types/datetime/epoch.h"
+#include "common/fast_paths.h"
 
 namespace aerolith {
 namespace {
@@ -135,7 +136,7 @@ Status SessionTransaction::commit_written() noexcept {
     options.notifications = backend_.notifications().begin_commit();
     const Waiting waiting(transaction_->has_writes() ? WaitEvent::kCommit : WaitEvent::kNone);
     options.lends_thread =
-        transaction_->has_writes() && backend_.process().executor.has_one_client();
+        transaction_->has_writes() && backend_.process().executor.has_one_client() && is_enabled(FastPath::kInlineCommit);
     Status committed = options.lends_thread ? commit_away(*transaction_, options, backend_)
                                             : transaction_->commit(options);
     if (committed.ok() && transaction_->log_index() != 0)

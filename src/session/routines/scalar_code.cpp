@@ -6,6 +6,7 @@
 #include <optional>
 #include <string_view>
 #include "session/routines/function_sql.h"
+#include "common/fast_paths.h"
 
 namespace aerolith {
 namespace {
@@ -178,7 +179,8 @@ class ScalarCode::Builder {
 
 std::shared_ptr<const ScalarCode> ScalarCode::compile(const Expr& expr) {
     auto code = std::make_shared<ScalarCode>();
-    if (!Builder(*code).add(expr)) return nullptr;
+    if (!is_enabled(FastPath::kScalarCode) || !Builder(*code).add(expr)) return nullptr;
+    count_hit(FastPath::kScalarCode);
     code->type_ = expr.type;
     code->sum_ = code->as_sum();
     return code;

@@ -2,13 +2,15 @@
 
 #include "executor/operators/renewable.h"
 #include "planner/physical/plan.h"
+#include "common/fast_paths.h"
 
 namespace aerolith {
 
 Status PlanInstance::run(PushTarget& target) {
     // Operators that are measured are others.
-    if (context_->statistics || !std::exchange(has_run_, true))
+    if (context_->statistics || !std::exchange(has_run_, true) || !is_enabled(FastPath::kOperatorReuse))
         return make_operator_tree(*plan_->root, *context_)->run(target);
+    if (kept_) count_hit(FastPath::kOperatorReuse);
     // A failure takes them along, in whatever state it leaves them.
     OperatorPtr tree = kept_ ? std::move(kept_) : make_operator_tree(*plan_->root, *context_);
     TRY(tree->run(target));

@@ -4,6 +4,7 @@
 #include "common/wait_event.h"
 #include "runtime/fiber.h"
 #include "wire/net/connection.h"
+#include "common/fast_paths.h"
 
 namespace aerolith {
 
@@ -43,15 +44,14 @@ void Connection::take_input() {
 /// Who has the thread to itself is soon to send more, which is had earlier from the socket than by way of the loop.
 void Connection::await_input() {
     const bool is_expected =
-        thread_.has_one_client() && !fiber_running_ && !reading_ && !closed_ && incoming_.empty();
+        is_enabled(FastPath::kDirectRead) && thread_.has_one_client() && !fiber_running_ && !reading_ && !closed_ && incoming_.empty();
     const auto has_come = [this] {
         read_paused_ = read_available();
         return !incoming_.empty() || closed_;
     };
-    if (is_expected && thread_.poll_for(has_come))
-        take_input();
-    else
-        arm_read();
+    if (!is_expected || !thread_.poll_for(has_come)) return arm_read();
+    count_hit(FastPath::kDirectRead);
+    take_input();
 }
 
 /// What came may lie in the TLS session rather than in the socket, so reading goes on without

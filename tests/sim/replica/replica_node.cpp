@@ -7,6 +7,8 @@
 namespace aerolith::sim {
 
 std::string ReplicaNode::start() {
+    // No cache, one that evicts constantly, and one that holds every row.
+    constexpr std::size_t kRowCacheBytes[] = {0, 16 << 10, 4 << 20};
     runtime_.emplace(Runtime{clock_, random_, *disk_, scheduler_});
     SegmentLogOptions log_options;
     log_options.segment_bytes = 16 << 10;
@@ -14,7 +16,7 @@ std::string ReplicaNode::start() {
     if (!log.ok()) return log.error().message();
     log_ = std::move(log).value();
     store_ = std::make_unique<MvccStore>(std::make_unique<MemoryStore>(image_),
-                                         [this] { (void)log_->sync(); });
+                                         [this] { (void)log_->sync(); }, kRowCacheBytes[(id_ + life_) % std::size(kRowCacheBytes)]);
     ReplicaGroupsOptions groups_options;
     RaftReplicaOptions& options = groups_options.replica;
     options.raft.self = id_;

@@ -1,0 +1,54 @@
+#include "runtime/spin_policy.h"
+
+#include <sched.h>
+
+#include <thread>
+#include <utility>
+
+#include "common/fast_paths.h"
+#include "runtime/clock.h"
+
+namespace aerolith {
+
+SpinPolicy::SpinPolicy(std::chrono::nanoseconds period)
+    : period_(std::thread::hardware_concurrency() < 2 ? 0 : period.count()) {}
+
+void SpinPolicy::note_work() {
+    if (last_spin_ > last_work_)
+        count_hit(last_spin_ - last_work_ > kLong * period_ ? FastPath::kLongPolling
+                                                            : FastPath::kPolling);
+    last_work_ = system_clock().monotonic_nanos();
+}
+
+void SpinPolicy::note_wakeup(bool has_one_client) {
+    const std::int64_t before = std::exchange(last_work_, system_clock().monotonic_nanos());
+    const bool is_longest = has_one_client && is_enabled(FastPath::kLongPolling);
+    const std::int64_t long_period = (is_longest ? kLongForOneClient : kLong) * period_;
+    next_period_ = last_work_ - before < long_period ? long_period : period_;
+}
+
+bool SpinPolicy::spin() {
+    return yield_before(last_work_ + next_period_);
+}
+
+bool SpinPolicy::spin_until(const std::function<bool()>& is_ready) {
+    const std::int64_t now = system_clock().monotonic_nanos();
+    if (period_ == 0 || pause_.holds(now) || !is_enabled(FastPath::kPolling)) return false;
+    while (!is_ready())
+        if (!yield_before(now + kDirectRead * period_)) return false;
+    return true;
+}
+
+bool SpinPolicy::yield_before(std::int64_t deadline) {
+    const std::int64_t now = system_clock().monotonic_nanos();
+    if (now >= deadline || pause_.holds(now) || !is_enabled(FastPath::kPolling)) {
+        last_spin_ = last_work_;
+        return false;
+    }
+    sched_yield();
+    pause_.note_yield(now, system_clock().monotonic_nanos());
+    last_spin_ = now;
+    return true;
+}
+
+}  // namespace aerolith
