@@ -142,7 +142,8 @@ struct ExecContext {
         std::int64_t nanoseconds = 0;
         std::int64_t first_row_nanoseconds = 0;
         std::uint64_t blocks_read = 0, blocks_skipped = 0;  // of segments, at this node
-        std::uint64_t pieces_read = 0;                      // of large documents
+        std::uint64_t large_values_read = 0;
+        std::uint64_t pieces_read = 0;   // of large documents
         std::uint64_t filtered = 0;      // rows that runtime filters have stopped
         std::vector<std::string> notes;  // lines of the operator's own, of its last run
     };

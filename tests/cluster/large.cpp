@@ -89,6 +89,7 @@ void run(const std::string& binary, int megabytes) {
     (void)scalar(cluster, 1, "CREATE TABLE small (n int)");
     (void)scalar(cluster, 1, "INSERT INTO small VALUES (0)");
     (void)scalar(cluster, 1, "CREATE TABLE large (id int PRIMARY KEY, pad text)");
+    (void)scalar(cluster, 1, "ALTER TABLE large ALTER pad SET STORAGE plain");
     const int rows = megabytes * 128;  // of 8 kB
     const std::string fill = fmt::format(
         "INSERT INTO large SELECT id, repeat(md5(id::text), 256) FROM generate_series(1, {}) id",

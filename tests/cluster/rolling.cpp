@@ -183,6 +183,8 @@ void use_mixed_cluster(Cluster& cluster, int node) {
     execute(cluster, node,
             fmt::format("CREATE TABLE of_{} (id int PRIMARY KEY, text text) WITH (replicas = 2)",
                         node));
+    // Compressed values would not make large commits.
+    execute(cluster, node, fmt::format("ALTER TABLE of_{} ALTER text SET STORAGE external", node));
     for (int each = 1; each <= kNodes; ++each)
         execute(cluster, each,
                 fmt::format("INSERT INTO of_{0} SELECT g * 10 + {1}, repeat(g::text, 5400) FROM "

@@ -115,11 +115,10 @@ void archive_places(const std::string& binary, const std::string&) {
     client.ask("DELETE FROM far WHERE id % 10 = 0");
     client.ask(fmt::format("ALTER NODE {} SET (zone = 'a')", lost));
     client.ask(fmt::format("ALTER NODE {} SET (zone = 'b')", old));
-    client.await_rows(
-        fmt::format(
-            "SELECT state FROM aerolith.row_places WHERE relation = 'far'::regclass AND node = {}",
-            lost),
-        "has them");
+    client.await_rows(fmt::format("SELECT DISTINCT state FROM aerolith.row_places "
+                                  "WHERE relation = 'far'::regclass AND node = {}",
+                                  lost),
+                      "has them");
     client.expect_error(fmt::format("ALTER NODE {} REMOVE", old), "55000");
     reader.ask("COMMIT");
     client.await_rows("SELECT DISTINCT node FROM aerolith.row_places", std::to_string(lost));

@@ -21,9 +21,10 @@ class BatchSource {
     enum class Batch : std::uint8_t {
         kEnd,
         kMatching,  ///< all its rows meet the conditions
-        /// They have yet to be asked, row by row as far as rows are wanted: they are volatile, or
-        /// large documents have to be read first.
+        /// The conditions have yet to be evaluated, only as far as rows are wanted.
         kUnchecked,
+        /// Like kUnchecked, and the rows have references to large values that must be read first.
+        kWithReferences,
     };
 
     explicit BatchSource(const ScanRequest& request)
@@ -46,7 +47,9 @@ class BatchSource {
   protected:
     Result<bool> push(Batch batch, Chunk& chunk, PushTarget& target) {
         if (chunk.size == 0) return true;
-        return batch == Batch::kMatching ? target.push(chunk) : overflow_.push(chunk, target);
+        if (batch == Batch::kMatching) return target.push(chunk);
+        return batch == Batch::kUnchecked ? overflow_.push_values(chunk, target)
+                                          : overflow_.push(chunk, target);
     }
 
     OverflowScan overflow_;

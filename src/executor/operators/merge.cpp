@@ -66,7 +66,7 @@ class MergeOperator final : public Operator, ModifyBase {
         for (const PhysicalMergeAction& action : node.actions)
             for (const auto& [position, value] : action.values)
                 if (action.kind == Kind::kUpdate) updated.push_back(node.row[position]);
-        triggers_.set_updated(std::move(updated));
+        set_updated(std::move(updated));
     }
 
     static Triggers::Operation operation_of(Kind kind) {

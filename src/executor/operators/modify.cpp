@@ -9,6 +9,7 @@ namespace aerolith {
 ModifyBase::ModifyBase(const PhysicalModify& node, ExecContext& context, RowOrigin* origin)
     : modify_(node),
       context_(context),
+      unread_{node.unread, {}},
       foreign_keys_(node, context),
       triggers_(node.table, node.row, context, node.root),
       checks_(node, context, origin ? &origin->change.checks_ : nullptr),
@@ -35,6 +36,7 @@ void ModifyBase::begin_statement() {
     command_ = context_.snapshot.visible_before;
     writer_.emplace(modify_.table, context_);
     writer_->count_in(context_.changes);
+    writer_->expect(unread_);
     if (!modify_.system.empty()) writer_->record(written_);
 }
 
@@ -44,16 +46,30 @@ void ModifyBase::end_statement() {
     std::exchange(latest_, {});
 }
 
+void ModifyBase::set_updated(std::vector<std::int16_t> columns) {
+    triggers_.set_updated(std::move(columns));
+    for (const std::int16_t number : unread_.in_old_rows)
+        if (!triggers_.may_change(number)) unread_.in_new_rows.push_back(number);
+}
+
+RowChecks::Loader ModifyBase::loader_for(Triggers::Operation operation) const {
+    if (operation != Change::kUpdate || unread_.in_new_rows.empty()) return nullptr;
+    return [this](const Chunk& rows, std::size_t row, const RelationDescriptor& layout) {
+        return unread_.load(rows, row, layout, modify_.table, context_.transaction);
+    };
+}
+
 Status ModifyBase::check_as_named(RowCheck::Kind kind, Triggers::Operation operation,
                                   const Chunk& rows) const {
-    if (!origin_) return checks_.check(kind, operation, rows);
+    if (!origin_) return checks_.check(kind, operation, rows, loader_for(operation));
     return origin_->change.checks_.check(kind, origin_->is_moved ? Change::kUpdate : operation,
-                                         (*as_origin_)(rows));
+                                         (*as_origin_)(rows), loader_for(operation));
 }
 
 Status ModifyBase::check_partition(Triggers::Operation operation, const Chunk& rows) const {
     const bool resolves = modify_.kind == PlanKind::kInsert && operation == Change::kUpdate;
-    if (!origin_ && !resolves) return checks_.check(RowCheck::Kind::kPartition, operation, rows);
+    if (!origin_ && !resolves)
+        return checks_.check(RowCheck::Kind::kPartition, operation, rows, loader_for(operation));
     if (TRY(checks_.belong(rows))) return {};
     if (resolves)
         return Error(SqlState::kFeatureNotSupported, "invalid ON UPDATE specification")
@@ -91,9 +107,12 @@ Status ModifyBase::move_row(std::string_view key, const Chunk& before, const Chu
         return {};
     TRY(check_untouched(key, command_, "deleted"));
     TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
+    // The other partition has an overflow storage of its own.
+    const Chunk moved =
+        TRY(unread_.load(after, 0, *modify_.table, modify_.table, context_.transaction));
     TRY(writer_->erase(key, before, 0, kToOtherPartition));
     TRY(triggers_.after_rows(Change::kDelete, &before, nullptr, Change::kUpdate));
-    const std::optional<Chunk> arrived = TRY(router_->move(after, extra, target));
+    const std::optional<Chunk> arrived = TRY(router_->move(moved, extra, target));
     foreign_keys_.moved(before, arrived ? &*arrived : nullptr);
     return {};
 }
@@ -155,8 +174,8 @@ Status ModifyBase::check_rows(Triggers::Operation operation, Chunk& rows) {
             rows.columns[position] = TRY(generated_[i]->evaluate(rows));
     }
     TRY(check_as_named(RowCheck::Kind::kPolicy, operation, rows));
-    TRY(checks_.check_nulls(rows));
-    TRY(checks_.check(RowCheck::Kind::kConstraint, operation, rows));
+    TRY(checks_.check_nulls(rows, loader_for(operation)));
+    TRY(checks_.check(RowCheck::Kind::kConstraint, operation, rows, loader_for(operation)));
     return modify_.table->partition_bound ? check_partition(operation, rows) : Status();
 }
 

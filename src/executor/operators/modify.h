@@ -37,6 +37,8 @@ class ModifyBase {
     bool can_renew_table() const;
     void begin_statement();
     void end_statement();
+    /// Declares the columns that the statement's updates assign, by attnum.
+    void set_updated(std::vector<std::int16_t> columns);
 
     /// Before a row is written: BEFORE triggers, which may change it (then `after` has one row), then
     /// check_rows(). False: the row is left out.
@@ -71,6 +73,7 @@ class ModifyBase {
 
     const PhysicalModify& modify_;
     ExecContext& context_;
+    UnreadValues unread_;
     std::optional<TableWriter> writer_;  // within a statement
     ForeignKeyWatch foreign_keys_;
     Triggers triggers_;
@@ -86,6 +89,8 @@ class ModifyBase {
   private:
     Status move_row(std::string_view key, const Chunk& before, const Chunk& after,
                     const Chunk* extra, PushTarget& target);
+    /// Returns the loader of large values for the error detail about a row of this operation.
+    RowChecks::Loader loader_for(Triggers::Operation operation) const;
     Status check_partition(Triggers::Operation operation, const Chunk& rows) const;
     Status push_returned(Chunk input, std::vector<Vector> system, const Chunk* extra,
                          PushTarget& target);

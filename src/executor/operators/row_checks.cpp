@@ -27,7 +27,8 @@ RowChecks::RowChecks(const PhysicalModify& node, ExecContext& context, const Row
         conditions_.push_back(make_evaluator(*check.condition, context));
 }
 
-Status RowChecks::check(RowCheck::Kind kind, std::uint8_t operation, const Chunk& rows) const {
+Status RowChecks::check(RowCheck::Kind kind, std::uint8_t operation, const Chunk& rows,
+                        const Loader& load) const {
     for (std::size_t i = 0; i < conditions_.size(); ++i) {
         const RowCheck& check = modify_.checks[i];
         if (check.kind != kind || !(check.operations & operation)) continue;
@@ -40,12 +41,15 @@ Status RowChecks::check(RowCheck::Kind kind, std::uint8_t operation, const Chunk
         const Vector truth = TRY(conditions_[i]->evaluate(rows));
         for (std::size_t row = 0; row < rows.size; ++row) {
             if (truth.is_null(row) ? passes_nulls : truth.at(row).as<bool>()) continue;
+            if (kind == RowCheck::Kind::kPartition && load)
+                return outside_partition(*modify_.table, TRY(load(rows, row, *modify_.table)), 0,
+                                         context_.eval);
             if (kind == RowCheck::Kind::kPartition)
                 return outside_partition(*modify_.table, rows, row, context_.eval);
             const bool shows_row = passes_nulls || kind == RowCheck::Kind::kViewOption;
             if (!shows_row) return failure(check);
-            return with_row(with_violations(failure(check), *check.condition, rows, row), rows,
-                            row);
+            return with_row(with_violations(failure(check), *check.condition, rows, row), rows, row,
+                            load);
         }
     }
     return {};
@@ -61,7 +65,7 @@ Result<bool> RowChecks::belong(const Chunk& rows) const {
     return true;
 }
 
-Status RowChecks::check_nulls(const Chunk& rows) const {
+Status RowChecks::check_nulls(const Chunk& rows, const Loader& load) const {
     const RelationDescriptor& table = *modify_.table;
     for (std::size_t i = 0; i < modify_.row.size(); ++i) {
         const ColumnDescriptor& column = table.column(modify_.row[i]);
@@ -72,7 +76,7 @@ Status RowChecks::check_nulls(const Chunk& rows) const {
                                   "null value in column \"{}\" of relation \"{}\" violates "
                                   "not-null constraint",
                                   column.name, table.name),
-                            rows, row)
+                            rows, row, load)
                 .table(schema_of(table, context_.eval), table.name)
                 .column(column.name);
         }
@@ -136,11 +140,17 @@ Error RowChecks::with_violations(Error error, const Expr& condition, const Chunk
     return std::move(error).hint(fmt::format("{}", fmt::join(*violations, "\n")));
 }
 
-Error RowChecks::with_row(Error error, const Chunk& rows, std::size_t row) const {
+Error RowChecks::with_row(Error error, const Chunk& rows, std::size_t row,
+                          const Loader& load) const {
     const RelationDescriptor& table = *modify_.table;
+    if (load) {
+        // If a function of the statement has deleted the row, the error goes without its detail.
+        const Result<Chunk> loaded = load(rows, row, table);
+        return loaded.ok() ? with_row(std::move(error), *loaded, 0, nullptr) : std::move(error);
+    }
     if (named_)
         return named_->with_row(std::move(error), ColumnOrder(table, *named_->modify_.table)(rows),
-                                row);
+                                row, nullptr);
     auto shows = [&](std::int16_t column) {
         return context_.eval.may_show(table.oid, std::span(&column, 1));
     };

@@ -17,11 +17,17 @@ class RowChecks {
     /// as that has it, and by the privileges on that.
     RowChecks(const PhysicalModify& node, ExecContext& context, const RowChecks* named);
 
+    /// Returns one of the rows, which have the live columns of `layout`, with its large values. Null
+    /// if the rows have no references.
+    using Loader = std::function<Result<Chunk>(const Chunk& rows, std::size_t row,
+                                               const RelationDescriptor& layout)>;
+
     /// Those of one kind, for one of TriggerDescriptor's operations. `rows`: the table's columns.
-    Status check(RowCheck::Kind kind, std::uint8_t operation, const Chunk& rows) const;
+    Status check(RowCheck::Kind kind, std::uint8_t operation, const Chunk& rows,
+                 const Loader& load = nullptr) const;
     /// Whether all belong in the table, if that is a partition.
     Result<bool> belong(const Chunk& rows) const;
-    Status check_nulls(const Chunk& rows) const;
+    Status check_nulls(const Chunk& rows, const Loader& load) const;
 
   private:
     Error failure(const RowCheck& check) const;
@@ -29,7 +35,7 @@ class RowChecks {
     Error with_violations(Error error, const Expr& condition, const Chunk& rows,
                           std::size_t row) const;
     /// With what the user may see of the row, or has written there.
-    Error with_row(Error error, const Chunk& rows, std::size_t row) const;
+    Error with_row(Error error, const Chunk& rows, std::size_t row, const Loader& load) const;
 
     const PhysicalModify& modify_;
     ExecContext& context_;

@@ -16,7 +16,7 @@ RowInserter::RowInserter(const PhysicalInsert& node, ExecContext& context, RowOr
     updated.reserve(node.conflict_assignments.size());
     for (const auto& [position, value] : node.conflict_assignments)
         updated.push_back(node.row[position]);
-    triggers_.set_updated(std::move(updated));
+    set_updated(std::move(updated));
     if (triggers_.fires_before(Change::kUpdate))
         for (std::size_t position = 0; position < node.row.size(); ++position) keys_.add(position);
     if (node.conflict_where) conflict_where_ = make_evaluator(*node.conflict_where, context);
@@ -136,8 +136,10 @@ Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const
     std::string_view keys[] = {conflict.row_key}, rows[] = {buffer_.view()};
     Chunk existing;
     TRY(writer_->format().decode(keys, rows, 1, node_.row, types, existing));
-    TRY(OverflowReader(*node_.table, node_.row, context_.transaction)
-            .read_latest(existing, {&latest, 1}));
+    OverflowReader values(writer_->format(), node_.row, context_.transaction, node_.unread);
+    TRY(values.read_latest(existing, {&latest, 1}));
+    if (context_.statistics)
+        (*context_.statistics)[&node_].large_values_read += values.values_read();
     // Before any expression of the statement sees the row: an error or a notice could print it.
     TRY(check_as_named(RowCheck::Kind::kPolicyOfOldRow, Change::kUpdate, existing));
     TRY(check_as_named(RowCheck::Kind::kViewOfOldRow, Change::kUpdate, existing));

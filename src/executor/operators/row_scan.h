@@ -228,17 +228,21 @@ class RowScan final : public BatchSource {
                                 std::size_t count, Chunk& chunk) {
         if (!scan_.index_only || may_have_reused_keys(*scan_.table, context_)) return false;
         if (!entry_columns_) entry_columns_.emplace(format_, *scan_.index, scan_.output);
+        has_stored_rows_ = false;
         return entry_columns_->decode(keys, values, count, scan_.types, chunk);
     }
 
     Status decode_rows(const std::string_view* keys, const std::string_view* rows,
                        std::size_t count, Chunk& chunk) {
+        has_stored_rows_ = true;
         return format_.decode(keys, rows, count, scan_.output, scan_.types, chunk, batch_.loan());
     }
 
     Result<Batch> narrow(Chunk& chunk) {
         counter_.read(chunk.size);
-        if (filter_.is_volatile() || overflow_.reader().has_roots(chunk)) return Batch::kUnchecked;
+        if (has_stored_rows_ && overflow_.reader().has_references(chunk))
+            return Batch::kWithReferences;
+        if (filter_.is_volatile()) return Batch::kUnchecked;
         if (Status filtered = filter_.filter(chunk); !filtered.ok()) {
             // Predicate::push() raises the error only if the consumer reaches its row.
             if (RowPace::is_data_exception(filtered.error())) return Batch::kUnchecked;
@@ -271,6 +275,7 @@ class RowScan final : public BatchSource {
     std::optional<RowsBehind> behind_;
     std::size_t wanted_ = 0, rows_read_ = 0, max_rows_ = SIZE_MAX, max_fetched_ = kVectorSize;
     bool was_full_ = false;
+    bool has_stored_rows_ = false;  // in the chunk decoded last; index entries have no references
 };
 
 }  // namespace aerolith

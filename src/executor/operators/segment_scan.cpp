@@ -158,18 +158,19 @@ void SegmentScan::decode(std::uint32_t slot, Chunk& chunk) {
     const Vector& undecoded = undecoded_[slot];
     if (!chunk.columns[slot].shares_buffer(undecoded)) return;
     chunk.columns[slot] = batch_.column(column_of(slot), undecoded.type(), undecoded.physical());
-    has_roots_ = has_roots_ || overflow_.reader().has_roots(chunk, slot);
+    has_references_ = has_references_ || overflow_.reader().has_references(chunk, slot);
 }
 
 Status SegmentScan::narrow(Chunk& chunk) {
     for (ScanFilters::Use& use : runtime_filters_.uses()) {
         if (chunk.size == 0) break;
         decode(use.slot, chunk);
+        if (has_references_) break;
         if (const SelectionPtr passed = runtime_filters_.matching(use, chunk)) keep(*passed, chunk);
     }
     for (std::size_t i = 0; i < slots_.size() && chunk.size > 0; ++i) {
         for (std::uint32_t slot : slots_[i]) decode(slot, chunk);
-        if (has_roots_) break;
+        if (has_references_) break;
         keep(*TRY(filter_.matching_one(i, chunk)), chunk);
     }
     return {};
@@ -194,15 +195,15 @@ bool SegmentScan::reads_batch() {
 
 Result<BatchSource::Batch> SegmentScan::decode_batch(Chunk& chunk) {
     chunk = {undecoded_, batch_.size()};
-    has_roots_ = false;
+    has_references_ = false;
     Status narrowed = narrow(chunk);
     // Predicate::push() raises a data exception only if the consumer reaches its row.
     if (!narrowed.ok() && !RowPace::is_data_exception(narrowed.error()))
         return narrowed.take_error();
     for (std::uint32_t slot = 0; slot < undecoded_.size() && chunk.size > 0; ++slot)
         decode(slot, chunk);
-    return filter_.is_volatile() || has_roots_ || !narrowed.ok() ? Batch::kUnchecked
-                                                                 : Batch::kMatching;
+    if (has_references_) return Batch::kWithReferences;
+    return filter_.is_volatile() || !narrowed.ok() ? Batch::kUnchecked : Batch::kMatching;
 }
 
 Result<BatchSource::Batch> SegmentScan::next(Chunk& chunk) {

@@ -54,7 +54,7 @@ class SegmentScan final : public BatchSource {
     std::vector<Vector> undecoded_;  // by slot: a constant NULL
     SegmentBatch batch_;
     SegmentCursor* cursor_ = nullptr;  // of a run()
-    bool has_roots_ = false;           // in what was decoded of the batch
+    bool has_references_ = false;      // in what was decoded of the batch
 };
 
 }  // namespace aerolith

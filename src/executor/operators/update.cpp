@@ -24,7 +24,7 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
         updated.reserve(node.assignments.size());
         for (const auto& [position, value] : node.assignments)
             updated.push_back(node.row[position]);
-        triggers_.set_updated(std::move(updated));
+        set_updated(std::move(updated));
         if (triggers_.fires_before(Change::kUpdate))
             for (std::size_t position = 0; position < node.row.size(); ++position)
                 keys_.add(position);

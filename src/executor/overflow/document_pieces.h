@@ -19,9 +19,15 @@ namespace aerolith {
 //          | 01 name members sized(last key)        those of another piece
 //   value  = jsonb
 //          | (80 | kind) members entry*             an array or object
-// The top piece has one member: the document.
+// The top piece has one member: the document. The last bit of a name is replaced: it is set if the
+// piece refers to others.
 
 inline constexpr std::size_t kPieceNameBytes = 20;
+
+/// Returns whether the piece with this name refers to other pieces.
+inline bool is_inner_piece(std::string_view name) {
+    return (name.back() & 1) != 0;
+}
 
 struct DocumentPieces {
     std::string top;

@@ -132,7 +132,7 @@ TEST_CASE("The bytes of pieces never change") {
     CHECK(to_hex(small.by_name.at(small.top)) == "0000020337");
     CHECK(
         to_hex(split_document(JsonbView(jsonb_of('{' + listed(600, key_and_number) + '}'))).top) ==
-        "fc659cd8d37669204f4c6de2cc60008c9fc4cba9");
+        "6ac84af4beaa17da99af2272f48be9e63fd2acb1");
 }
 
 }  // namespace

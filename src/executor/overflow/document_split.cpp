@@ -89,6 +89,10 @@ class DocumentSplitter {
     std::string keep(std::string_view piece) {
         stop_point();
         std::string name(bytes_of(digest_of(piece)).substr(0, kPieceNameBytes));
+        std::vector<std::string_view> children;
+        const Status parsed = append_piece_names(piece, children);
+        ASSERT(parsed.ok());
+        name.back() = static_cast<char>((name.back() & ~1) | (children.empty() ? 0 : 1));
         pieces_.by_name.try_emplace(name, piece);
         return name;
     }

@@ -1,40 +1,77 @@
 #include "executor/overflow/overflow_reader.h"
 
 namespace aerolith {
+namespace {
 
-OverflowReader::OverflowReader(const RelationDescriptor& table,
-                               std::span<const std::int16_t> numbers, Transaction& transaction)
-    : table_(table), transaction_(transaction) {
-    for (std::size_t slot = 0; table.overflow != 0 && slot < numbers.size(); ++slot)
-        if (numbers[slot] > 0 && holds_documents(table.column(numbers[slot])))
-            parts_.emplace(slot, DocumentParts::whole());
-}
-
-bool OverflowReader::has_roots(const Chunk& rows, std::size_t slot) const {
-    if (!has_documents(slot)) return false;
-    const VectorView values = rows.columns[slot].view();
-    for (std::size_t row = 0; row < rows.size; ++row)
-        if (!values.is_null(row) && DocumentRoot::is_one(values.get<std::string_view>(row)))
+bool contains_references(const Vector& column, std::size_t rows) {
+    if (column.decimal_form() || column.wide_form()) return false;
+    VectorView values = column.view();
+    // Expressions are evaluated for all entries of a dictionary, even for those that no row uses.
+    if (column.dictionary_size() > 0) {
+        rows = column.dictionary_size();
+        values.selection = nullptr;
+    }
+    for (std::size_t row = 0; row < rows; ++row) {
+        const std::string_view& value = values.get<std::string_view>(row);
+        if (value.size() == ValueReference::kBytes && !values.is_null(row) &&
+            ValueReference::matches(value)) [[unlikely]]
             return true;
+    }
     return false;
 }
 
-bool OverflowReader::has_roots(const Chunk& rows) const {
-    return std::ranges::any_of(parts_, [&](auto& slot) { return has_roots(rows, slot.first); });
+}  // namespace
+
+OverflowReader::OverflowReader(const TableFormat& format, std::span<const std::int16_t> numbers,
+                               Transaction& transaction, std::span<const std::int16_t> unread)
+    : table_(format.table()), transaction_(transaction) {
+    for (std::uint32_t slot = 0; table_.overflow != 0 && slot < numbers.size(); ++slot)
+        if (format.is_large_column(numbers[slot]) && std::ranges::count(unread, numbers[slot]) == 0)
+            slots_.push_back(slot);
 }
 
-Result<Chunk> OverflowReader::read_from(const Chunk& rows, std::size_t first,
-                                        std::size_t most_bytes, const SnapshotOf& snapshot_of) {
-    const auto documents = std::make_shared<std::deque<std::string>>();
+void OverflowReader::skip(std::size_t slot) {
+    if (const auto found = std::ranges::find(slots_, slot); found != slots_.end())
+        slots_.erase(found);
+}
+
+bool OverflowReader::has_references(const Chunk& rows, std::size_t slot) const {
+    return std::ranges::count(slots_, slot) > 0 &&
+           contains_references(rows.columns[slot], rows.size);
+}
+
+bool OverflowReader::has_references(const Chunk& rows) const {
+    return std::ranges::any_of(slots_, [&](std::uint32_t slot) {
+        return contains_references(rows.columns[slot], rows.size);
+    });
+}
+
+Status OverflowReader::read_value(const ValueReference& reference, std::size_t slot,
+                                  const Snapshot& snapshot, std::string& out) {
+    ++values_read_;
+    StoredPieces pieces(table_, reference.number, transaction_, snapshot);
+    if (reference.form == ValueReference::Form::kChunks)
+        return pieces.join_chunks(reference.size, out);
+    const auto parts = parts_.find(slot);
+    TRY(join_document(reference.top, parts == parts_.end() ? DocumentParts::whole() : parts->second,
+                      pieces, out));
+    pieces_read_ += pieces.read_so_far();
+    return {};
+}
+
+Result<Chunk> OverflowReader::read_from(const Chunk& rows, std::size_t first, std::size_t max_bytes,
+                                        const SnapshotOf& snapshot_of) {
+    const auto values = std::make_shared<std::deque<std::string>>();
     std::map<std::size_t, Vector> columns;
-    for (const auto& [slot, parts] : parts_) {
+    for (const std::uint32_t slot : slots_) {
+        if (!contains_references(rows.columns[slot], rows.size)) continue;
         Vector& column = columns[slot] =
             Vector(rows.columns[slot].type(), Physical::kBytes, rows.size - first);
         column.keep_alive(rows.columns[slot]);
-        column.keep_alive(documents);
+        column.keep_alive(values);
     }
     auto taken = std::make_shared<Selection>();
-    for (std::size_t row = first, bytes = 0; row < rows.size && bytes < most_bytes; ++row) {
+    for (std::size_t row = first, bytes = 0; row < rows.size && bytes < max_bytes; ++row) {
         taken->push_back(static_cast<std::uint32_t>(row));
         for (auto& [slot, column] : columns) {
             const VectorView stored = rows.columns[slot].view();
@@ -43,12 +80,10 @@ Result<Chunk> OverflowReader::read_from(const Chunk& rows, std::size_t first,
                 continue;
             }
             std::string_view value = stored.get<std::string_view>(row);
-            if (DocumentRoot::is_one(value)) {
-                const DocumentRoot root = DocumentRoot::decode(value);
-                StoredPieces pieces(table_, root.number, transaction_, TRY(snapshot_of(row)));
-                TRY(join_document(root.top, parts_.at(slot), pieces, documents->emplace_back()));
-                pieces_read_ += pieces.read_so_far();
-                value = documents->back();
+            if (ValueReference::matches(value)) {
+                TRY(read_value(ValueReference::decode(value), slot, TRY(snapshot_of(row)),
+                               values->emplace_back()));
+                value = values->back();
             }
             column.data<std::string_view>()[row - first] = value;
             bytes += value.size();
@@ -61,7 +96,7 @@ Result<Chunk> OverflowReader::read_from(const Chunk& rows, std::size_t first,
 }
 
 Result<bool> OverflowReader::read(const Chunk& rows, const Snapshot& snapshot, const Taker& take) {
-    const bool are_whole = !has_roots(rows);
+    const bool are_whole = !has_references(rows);
     for (std::size_t first = 0; first < rows.size;) {
         Chunk some = are_whole ? rows : TRY(read_from(rows, first, kVectorBytes, [&](std::size_t) {
             return Result<Snapshot>(snapshot);
@@ -73,7 +108,7 @@ Result<bool> OverflowReader::read(const Chunk& rows, const Snapshot& snapshot, c
 }
 
 Status OverflowReader::read_latest(Chunk& rows, std::span<const LatestVersion> versions) {
-    if (!has_roots(rows)) return {};
+    if (!has_references(rows)) return {};
     rows = TRY(read_from(rows, 0, SIZE_MAX, [&](std::size_t row) {
         return transaction_.snapshot_with(versions[row]);
     }));

@@ -1,41 +1,52 @@
 #pragma once
 
+#include <boost/container/small_vector.hpp>
+
 #include "executor/overflow/stored_pieces.h"
-#include "types/vector.h"
+#include "executor/rows/table_format.h"
 
 namespace aerolith {
 
-/// Puts large documents in the place of their roots, in rows that TableFormat or a segment gave.
-/// Whoever decodes a column that may have some has to.
+/// Replaces references by their values, in rows that a TableFormat or a segment has decoded. Every
+/// reader of stored rows must use it, and must not pass it values from any other source.
 class OverflowReader {
   public:
-    /// `numbers`: of the column in each slot.
-    OverflowReader(const RelationDescriptor& table, std::span<const std::int16_t> numbers,
-                   Transaction& transaction);
+    /// `numbers`: the attnum of each slot. The columns in `unread` keep their references. The
+    /// table's descriptor must outlive the reader.
+    OverflowReader(const TableFormat& format, std::span<const std::int16_t> numbers,
+                   Transaction& transaction, std::span<const std::int16_t> unread = {});
 
-    bool has_documents(std::size_t slot) const { return parts_.contains(slot); }
-    bool has_roots(const Chunk& rows, std::size_t slot) const;
-    bool has_roots(const Chunk& rows) const;
-    /// From now on only these.
-    void want(std::size_t slot, DocumentParts parts) { parts_.at(slot) = std::move(parts); }
+    /// Leaves the references of one slot in place.
+    void skip(std::size_t slot);
+    /// From now on, reads only these parts of the slot's documents.
+    void want(std::size_t slot, DocumentParts parts) { parts_[slot] = std::move(parts); }
+
+    /// Returns whether the slot has references that read() would replace.
+    bool has_references(const Chunk& rows, std::size_t slot) const;
+    bool has_references(const Chunk& rows) const;
+    /// Count the values, and the pieces of documents, that were read so far.
+    std::uint64_t values_read() const { return values_read_; }
     std::uint64_t pieces_read() const { return pieces_read_; }
 
-    /// Gets some of the rows, from the one numbered `first` on; false: it wants no more.
+    /// Receives some of the rows, starting at row `first`. Returns false if it wants no more.
     using Taker = std::function<Result<bool>(Chunk& rows, std::size_t first)>;
-    /// Passes the rows on, as many at a time as are about kVectorBytes.
+    /// Passes the rows on in batches of about kVectorBytes.
     Result<bool> read(const Chunk& rows, const Snapshot& snapshot, const Taker& take);
-    /// Of rows that Transaction::latest() has found, all at once.
+    /// Reads the values of all rows at once; Transaction::latest() has returned `versions` for them.
     Status read_latest(Chunk& rows, std::span<const LatestVersion> versions);
 
   private:
     using SnapshotOf = std::function<Result<Snapshot>(std::size_t row)>;
-    Result<Chunk> read_from(const Chunk& rows, std::size_t first, std::size_t most_bytes,
+    Result<Chunk> read_from(const Chunk& rows, std::size_t first, std::size_t max_bytes,
                             const SnapshotOf& snapshot_of);
+    Status read_value(const ValueReference& reference, std::size_t slot, const Snapshot& snapshot,
+                      std::string& out);
 
     const RelationDescriptor& table_;
     Transaction& transaction_;
-    std::map<std::size_t, DocumentParts> parts_;  // by slot, of all that may have roots
-    std::uint64_t pieces_read_ = 0;
+    boost::container::small_vector<std::uint32_t, 8> slots_;  // that can have references
+    std::map<std::size_t, DocumentParts> parts_;              // by slot; absent: the whole document
+    std::uint64_t values_read_ = 0, pieces_read_ = 0;
 };
 
 }  // namespace aerolith

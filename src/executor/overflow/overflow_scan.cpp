@@ -8,13 +8,15 @@ OverflowScan::OverflowScan(const PhysicalScan& scan, const std::vector<ExprPtr>&
       conditions_(conditions),
       filter_(filter),
       context_(context),
-      reader_(*scan.table, scan.output, context.transaction) {}
+      reader_(*table_format(scan.table), scan.output, context.transaction) {
+    for (const std::uint32_t slot : scan.unread) reader_.skip(slot);
+}
 
-bool OverflowScan::looks_at_documents(const Expr& condition) const {
+bool OverflowScan::reads_references(const Expr& condition, const Chunk& rows) const {
     bool looks = false;
     walk(condition, [&](const Expr& part) {
         looks |= part.kind == ExprKind::kSubquery ||
-                 (part.kind == ExprKind::kSlot && reader_.has_documents(part.column()));
+                 (part.kind == ExprKind::kSlot && reader_.has_references(rows, part.column()));
     });
     return looks;
 }
@@ -29,27 +31,30 @@ Status OverflowScan::choose_parts() {
                 operands.push_back(TRY(evaluate_scalar(*step.operand, context_)));
             parts.add(path, operands);
         }
-        if (reader_.has_documents(slot)) reader_.want(slot, std::move(parts));
+        reader_.want(slot, std::move(parts));
     }
     return {};
 }
 
 Result<bool> OverflowScan::push(Chunk& rows, PushTarget& target) {
-    if (!reader_.has_roots(rows)) return filter_.push(rows, target);
+    if (!reader_.has_references(rows)) return filter_.push(rows, target);
     std::size_t asked = 0;
     for (; !filter_.is_volatile() && asked < conditions_.size() && rows.size > 0 &&
-           !looks_at_documents(*conditions_[asked]);
+           !reads_references(*conditions_[asked], rows);
          ++asked)
         rows.select(TRY(filter_.matching_one(asked, rows)));
     TRY(choose_parts());
-    const std::uint64_t before = reader_.pieces_read();
+    const std::uint64_t values = reader_.values_read(), pieces = reader_.pieces_read();
     Result<bool> more =
         reader_.read(rows, context_.snapshot, [&](Chunk& some, std::size_t) -> Result<bool> {
             TRY(context_.eval.check_interrupts());
             return asked == conditions_.size() ? target.push(some) : filter_.push(some, target);
         });
-    if (context_.statistics)
-        (*context_.statistics)[&scan_].pieces_read += reader_.pieces_read() - before;
+    if (context_.statistics) {
+        ExecContext::NodeStatistics& counted = (*context_.statistics)[&scan_];
+        counted.large_values_read += reader_.values_read() - values;
+        counted.pieces_read += reader_.pieces_read() - pieces;
+    }
     return more;
 }
 

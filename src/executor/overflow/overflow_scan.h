@@ -7,8 +7,8 @@
 
 namespace aerolith {
 
-/// How a scan passes on rows with large documents: it reads of them what the plan looks at, and
-/// nothing for rows that its first conditions turn away without a look.
+/// Passes on the rows of a scan with their large values. Reads only the parts of documents that the
+/// plan uses, and nothing for rows that fail the leading conditions on other columns.
 class OverflowScan {
   public:
     /// `filter`: of these conditions over the scan's slots.
@@ -18,9 +18,11 @@ class OverflowScan {
     const OverflowReader& reader() const { return reader_; }
     /// As Predicate::push(), of rows as they are stored.
     Result<bool> push(Chunk& rows, PushTarget& target);
+    /// The same for rows that have only user values, as those from index entries do.
+    Result<bool> push_values(Chunk& rows, PushTarget& target) { return filter_.push(rows, target); }
 
   private:
-    bool looks_at_documents(const Expr& condition) const;
+    bool reads_references(const Expr& condition, const Chunk& rows) const;
     Status choose_parts();
 
     const PhysicalScan& scan_;

@@ -2,38 +2,53 @@
 
 #include "executor/context.h"
 #include "executor/overflow/stored_pieces.h"
+#include "executor/overflow/unread_values.h"
 #include "executor/rows/index_writer.h"
 
 namespace aerolith {
 
-/// Keeps the pieces of a table's large documents: of one that changes, only those that differ are
-/// written. Chunks hold the live columns. REQUIRES: the rows are locked.
+/// Writes and erases the out-of-line values of a table's rows. An unchanged value is not written
+/// again; of a changed document, only the pieces that differ are. Chunks hold the live columns.
+/// REQUIRES: the rows are locked.
 class OverflowWriter {
   public:
     OverflowWriter(const TableFormat& format, ExecContext& context)
         : format_(format), context_(context) {}
 
-    /// As TableFormat::encode_row(), with roots for large documents. `before`: the row that it
-    /// replaces, and that is still stored; null: none.
+    /// Declares the columns in which updated and erased rows have references. `unread` must
+    /// outlive the writer.
+    void expect(const UnreadValues& unread) { unread_ = &unread; }
+
+    /// Like TableFormat::encode_row(), but stores large values out of line. `before` is the stored
+    /// row that `after` replaces, or null.
     Status encode_row(const IndexedRow* before, const IndexedRow& after, std::string& out);
-    /// Before the row is erased.
+    /// Erases the values of a row that is still stored.
     Status erase(const IndexedRow& row);
 
   private:
-    /// By the number of their column.
-    struct OldRoots {
-        std::map<std::int16_t, DocumentRoot> roots;
+    /// The references in a stored row, by attnum, and a snapshot that shows their values.
+    struct OldValues {
+        std::map<std::int16_t, ValueReference> references;
         Snapshot snapshot;
     };
-    Result<OldRoots> old_roots(const IndexedRow* row);
-    bool may_have_roots(const IndexedRow& row) const;
-    /// One document in place of another; either may have no pieces.
-    Status replace(const DocumentRoot& old, const Snapshot& snapshot, DocumentPieces pieces);
-    Status erase_all(const OldRoots& old);
+    Result<OldValues> old_values(const IndexedRow* row);
+    /// Stores a new value if necessary, and returns its reference; `nullopt` if the row is to have
+    /// `value` itself. Removes the column from `old` if its keys are still in use.
+    Result<std::optional<ValueReference>> place(const TableFormat::LargeColumn& column,
+                                                std::string_view value, const IndexedRow* before,
+                                                OldValues& old);
+    Result<Compression> compression_of(const ColumnDescriptor& column);
+    Status write_chunks(std::string_view value, ValueReference& reference);
+    /// Replaces the pieces of the document `old`, which has none if its `top` is empty.
+    Status replace_pieces(const ValueReference& old, const Snapshot& snapshot,
+                          const DocumentPieces& pieces);
+    Status erase_all(const OldValues& old);
 
     const TableFormat& format_;
     ExecContext& context_;
+    const UnreadValues* unread_ = nullptr;
     RowBuffer row_;
+    std::string frame_;
 };
 
 }  // namespace aerolith

@@ -1,24 +1,26 @@
 #include "executor/overflow/stored_pieces.h"
 
 #include "common/stop_point.h"
+#include "executor/overflow/compression.h"
 #include "executor/rows/table_format.h"
-#include "types/own/own_types.h"
 
 namespace aerolith {
 
-bool holds_documents(const ColumnDescriptor& column) {
-    return base_type(column.type).oid == type_oid::kJsonb;
+static_assert(kPieceNameBytes == ValueReference::kTopBytes);
+
+bool may_have_references(const ColumnDescriptor& column) {
+    // A dropped column has lost its type; see TableAlteration::mark_dropped().
+    return column.dropped ? column.storage != 'p' : may_be_large(column.type);
 }
 
-DocumentRoot DocumentRoot::decode(std::string_view stored) {
-    return {load_big<std::uint64_t>(stored.data() + 1),
-            std::string(stored.substr(kBytes - kPieceNameBytes))};
-}
-
-std::string DocumentRoot::encode() const {
-    std::string stored(1, '\x80');
-    append_big(stored, number);
-    return stored += top;
+Result<bool> has_large_values(const RelationDescriptor& table, Transaction& transaction,
+                              const Snapshot& snapshot) {
+    if (table.overflow == 0) return false;
+    const auto cursor =
+        TRY(transaction.scan(snapshot, KeySpan::of_prefix(index_prefix(table.overflow))));
+    KeyValueBatch batch;
+    TRY(cursor->next(batch, 1));
+    return !batch.empty();
 }
 
 StoredPieces::StoredPieces(const RelationDescriptor& table, std::uint64_t number,
@@ -30,17 +32,40 @@ StoredPieces::StoredPieces(const RelationDescriptor& table, std::uint64_t number
     append_big(prefix_, number);
 }
 
-Result<std::string_view> StoredPieces::piece(std::string_view name) {
+Status StoredPieces::append(std::string_view name, std::string& out) {
     stop_point();
     const std::string key = key_of(name);
-    RowBuffer& bytes = read_.emplace_back();
     // The transaction may have changed a version that is newer than its snapshot, and kept pieces
     // of that. A name has the same bytes at all times.
-    if (TRY(transaction_.get(snapshot_, key, bytes, &ahead_)) ||
-        TRY(transaction_.get({transaction_.visible(), snapshot_.visible_before}, key, bytes)))
-        return bytes.view();
-    return error(SqlState::kDataCorrupted, "a large document of table \"{}\" lacks a piece",
+    if (TRY(transaction_.get(snapshot_, key, frame_, &ahead_)) ||
+        TRY(transaction_.get({transaction_.visible(), snapshot_.visible_before}, key, frame_)))
+        return decompress_frame(frame_.view(), out);
+    return error(SqlState::kDataCorrupted, "a chunk of a large value of table \"{}\" is missing",
                  table_.name);
+}
+
+Result<std::string_view> StoredPieces::piece(std::string_view name) {
+    TRY(append(name, read_.emplace_back()));
+    return std::string_view(read_.back());
+}
+
+std::vector<std::string> StoredPieces::chunk_names(std::uint64_t size) {
+    std::vector<std::string> names((size + kValueChunkBytes - 1) / kValueChunkBytes);
+    for (std::uint32_t position = 0; position < names.size(); ++position)
+        append_big(names[position], position);
+    return names;
+}
+
+Status StoredPieces::join_chunks(std::uint64_t size, std::string& out) {
+    const std::vector<std::string> names = chunk_names(size);
+    TRY(expect(std::vector<std::string_view>(names.begin(), names.end())));
+    out.clear();
+    out.reserve(size);
+    for (const std::string& name : names) TRY(append(name, out));
+    if (out.size() == size) return {};
+    return error(SqlState::kDataCorrupted,
+                 "a large value of table \"{}\" has {} bytes instead of {}", table_.name,
+                 out.size(), size);
 }
 
 Status StoredPieces::expect(std::span<const std::string_view> names) {

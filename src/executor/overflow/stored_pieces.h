@@ -6,54 +6,58 @@
 #include "executor/overflow/document_pieces.h"
 #include "txn/rows/rows_ahead.h"
 #include "txn/transaction.h"
+#include "types/large_value.h"
 
 namespace aerolith {
 
-// A table with an overflow storage keeps a large document there, as ordinary keys with ordinary
-// versions, and in its row only a root. Who changes the row writes them. On disk: never change.
+// A table keeps its large values in its overflow storage, as ordinary keys with ordinary versions.
+// The row has a ValueReference, and the transaction that changes the row writes the keys. On disk,
+// big endian:
 //
-//   root    = 80 number (u64 BE) name            no jsonb begins so; name: of the top piece
-//   overflow (u32 BE) number name  -> piece      document_pieces.h
-// A document keeps its number while it is large, and shares no piece with another.
+//   overflow(u32) number(u64) position(u32)  -> frame of a chunk of kValueChunkBytes
+//   overflow(u32) number(u64) name           -> frame of a piece of a document (document_pieces.h)
+//
+// compression.h describes frames. A key has the same content at all times: a changed value gets a
+// new number, except for a document, whose pieces are named by their content. Values share no keys.
 
-/// Smaller ones lie in their rows.
+inline constexpr std::size_t kValueChunkBytes = 128 * 1024;
+/// A jsonb value of this size or more is stored as a tree of pieces.
 inline constexpr std::size_t kLargeDocumentBytes = 32 * 1024;
 
-/// Of type jsonb or a domain over it, dropped or not.
-bool holds_documents(const ColumnDescriptor& column);
+/// Returns whether stored rows can have references in the column, which may be a dropped one.
+bool may_have_references(const ColumnDescriptor& column);
 
-struct DocumentRoot {
-    static constexpr std::size_t kBytes = 1 + 8 + kPieceNameBytes;
+/// Returns whether the snapshot shows any out-of-line value of the table.
+Result<bool> has_large_values(const RelationDescriptor& table, Transaction& transaction,
+                              const Snapshot& snapshot);
 
-    std::uint64_t number = 0;
-    std::string top;
-
-    /// Of a value as a row has it. Looks at hardly any of the others' bytes.
-    static bool is_one(std::string_view stored) {
-        return stored.size() == kBytes && stored.front() == '\x80';
-    }
-    static DocumentRoot decode(std::string_view stored);
-    std::string encode() const;
-};
-
-/// The pieces of one document. XX001: one is missing.
+/// Reads the chunks or pieces of one value. Fails with XX001 if one is missing or corrupt.
 class StoredPieces final : public PieceSource {
   public:
-    /// `snapshot`: shows the row.
+    /// `snapshot` must show the row.
     StoredPieces(const RelationDescriptor& table, std::uint64_t number, Transaction& transaction,
                  const Snapshot& snapshot);
 
     Result<std::string_view> piece(std::string_view name) override;
     Status expect(std::span<const std::string_view> names) override;
     std::string key_of(std::string_view name) const { return std::string(prefix_) += name; }
+    /// Returns the number of calls of piece().
     std::size_t read_so_far() const { return read_.size(); }
 
+    /// Returns the names of the chunks of a value of `size` bytes, in their order.
+    static std::vector<std::string> chunk_names(std::uint64_t size);
+    /// Replaces `out` with a value of `size` bytes that is stored in chunks.
+    Status join_chunks(std::uint64_t size, std::string& out);
+
   private:
+    Status append(std::string_view name, std::string& out);
+
     const RelationDescriptor& table_;
     std::string prefix_;
     Transaction& transaction_;
     const Snapshot snapshot_;
-    std::deque<RowBuffer> read_;
+    RowBuffer frame_;
+    std::deque<std::string> read_;
     RowsAhead ahead_;
 };
 

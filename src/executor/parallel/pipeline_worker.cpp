@@ -112,6 +112,7 @@ std::vector<std::string> ParallelPipeline::report() {
             total.blocks_read += counted.blocks_read;
             total.blocks_skipped += counted.blocks_skipped;
             total.filtered += counted.filtered;
+            total.large_values_read += counted.large_values_read;
             total.pieces_read += counted.pieces_read;
             total.nanoseconds += counted.nanoseconds;
             if (counted.loops > 0) ++total.loops;

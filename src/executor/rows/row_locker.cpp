@@ -163,7 +163,8 @@ Status RowLocker::refresh(Chunk& chunk, const std::vector<Fresh>& changed,
     }
     Chunk decoded;
     TRY(format_->decode(keys.data(), rows.data(), rows.size(), numbers, types, decoded));
-    TRY(OverflowReader(*mark_.table, numbers, context_.transaction).read_latest(decoded, versions));
+    TRY(OverflowReader(*format_, numbers, context_.transaction, mark_.unread)
+            .read_latest(decoded, versions));
     for (std::size_t i = 0; i < slots.size(); ++i) {
         Vector& column = chunk.columns[slots[i].first];
         Vector refreshed(column.type(), column.physical(), chunk.size);

@@ -113,8 +113,9 @@ TableFormat::TableFormat(RelationPtr table) : table_(std::move(table)) {
         columns.push_back(
             {layout_kind(info.physical), std::nullopt, info.oid == type_oid::kNumeric});
         live_position_.push_back(column.dropped ? -1 : static_cast<int>(live_.size()));
-        if (table_->overflow != 0 && holds_documents(column))
-            documents_.push_back(
+        is_large_.push_back(table_->overflow != 0 && may_have_references(column));
+        if (is_large_.back())
+            large_columns_.push_back(
                 {column.number, column.dropped ? std::nullopt : std::optional(live_.size())});
         if (!column.dropped) live_.push_back(column.number);
         Value missing = Value::null(column.type);

@@ -32,12 +32,16 @@ class TableFormat {
     /// Column order of the chunks above: position of each live column.
     const std::vector<std::int16_t>& live_columns() const { return live_; }
 
-    /// A column whose large values lie in the table's overflow storage.
-    struct Documents {
+    /// A column whose large values are in the table's overflow storage.
+    struct LargeColumn {
         std::int16_t number;
         std::optional<std::size_t> position;  // among the live ones; nothing: it is dropped
     };
-    const std::vector<Documents>& documents() const { return documents_; }
+    const std::vector<LargeColumn>& large_columns() const { return large_columns_; }
+    /// Returns whether large_columns() has the column with this attnum.
+    bool is_large_column(std::int16_t number) const {
+        return number > 0 && is_large_[static_cast<std::size_t>(number) - 1];
+    }
 
     /// Entry of an index: its key and, for unique entries, the row key as value. `row_key` is the
     /// full storage key.
@@ -58,8 +62,8 @@ class TableFormat {
 
     /// Decodes columns (attnum, system columns too; kRowKeyColumn gives the key) of fetched rows into
     /// a chunk of `output.size()` columns.
-    /// With a `loan`, which keeps the rows, their values are not copied. Large documents come as
-    /// their roots: see OverflowReader.
+    /// With a `loan`, which keeps the rows, their values are not copied. Large values come as
+    /// references: see OverflowReader.
     Status decode(const std::string_view* keys, const std::string_view* rows, std::size_t count,
                   const std::vector<std::int16_t>& output, const std::vector<Type>& types,
                   Chunk& chunk, const std::shared_ptr<const void>& loan = nullptr) const;
@@ -81,7 +85,8 @@ class TableFormat {
     RelationPtr table_;
     std::shared_ptr<const RowShape> shape_;
     std::vector<std::int16_t> live_;
-    std::vector<Documents> documents_;
+    std::vector<LargeColumn> large_columns_;
+    std::vector<bool> is_large_;      // by attnum - 1
     std::vector<int> live_position_;  // by attnum: position in live_, -1 dropped
     std::vector<Value> missing_;      // by attnum - 1
 };

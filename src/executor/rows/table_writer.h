@@ -26,6 +26,8 @@ class TableWriter {
     void record(std::vector<WrittenRow>& rows) { written_ = &rows; }
     /// For what statements write; not for rows that are only written anew.
     void count_in(TransactionCounts* counts) { counts_ = counts; }
+    /// See OverflowWriter::expect().
+    void expect(const UnreadValues& unread) { overflow_.expect(unread); }
 
     /// Where an insert collided: which constraint, and the storage key of the row in the way.
     struct Conflict {

@@ -1,5 +1,6 @@
 #include "catalog/value_bytes.h"
 #include "executor/expression/evaluator.h"
+#include "executor/overflow/stored_pieces.h"
 #include "executor/statements/alter_identity.h"
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/row_places.h"
@@ -55,6 +56,12 @@ Status TableAlteration::fill_new_column(RelationDescriptor& changed) {
         std::unique_ptr<ExecContext> exec = context_.make_exec_context();
         Value now = TRY(evaluate_scalar(*value, *exec));
         if (!now.is_null()) column.missing_value = value_bytes(now);
+        // As a missing value, it would be taken for a reference.
+        if (may_be_large(column.type) &&
+            ValueReference::matches(column.missing_value.value_or(""))) {
+            column.missing_value.reset();
+            writes_rows_ = true;
+        }
         value = make_constant(std::move(now));
     }
     values_[column.number] = {std::move(value)};
@@ -94,6 +101,11 @@ Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {
                std::ranges::find(constraint.columns, number) != constraint.columns.end();
     });
     mark_dropped(changed, number);
+    // Otherwise, every later update would have to look for a reference in the dropped column.
+    if (ColumnDescriptor& dropped = changed.columns.begin()[number - 1];
+        may_have_references(dropped) &&
+        !TRY(has_large_values(changed, context_.transaction(), NewestRows(context_).snapshot())))
+        dropped.storage = 'p';
     if (keys_rows) {
         // They move to hidden row ids.
         changed.key_columns.clear();

@@ -1,7 +1,9 @@
 // ALTER TABLE commands that change how a table is kept or guarded, not what its rows are.
 #include "catalog/authority.h"
+#include "executor/overflow/compression.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/referencing.h"
+#include "executor/statements/storage_clauses.h"
 #include "executor/statements/table_alteration.h"
 #include "types/type_info.h"
 
@@ -51,8 +53,6 @@ Status TableAlteration::set_storage(const ast::AlterTableCommand& command) {
         return error(SqlState::kFeatureNotSupported,
                      "column data type {} can only have storage PLAIN", format_type(column->type));
     }
-    if (wanted->letter != usual)
-        context_.notice(Severity::kWarning, "the storage of a column has no effect");
     column->storage = wanted->letter;
     return save(changed);
 }
@@ -60,17 +60,22 @@ Status TableAlteration::set_storage(const ast::AlterTableCommand& command) {
 Status TableAlteration::set_compression(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     ColumnDescriptor* column = TRY(column_of(changed, command.name));
-    const std::string method = lower(command.name2);
-    if (method != "default" && type_info(column->type.oid).storage == 'p') {
-        return error(SqlState::kFeatureNotSupported,
-                     "column data type {} does not support compression", format_type(column->type));
+    column->compression = TRY(column_compression(command.name2, column->type));
+    return save(changed);
+}
+
+Status TableAlteration::set_column_options(const ast::AlterTableCommand& command) {
+    const bool resets = command.kind == ast::AlterTableKind::kResetColumnOptions;
+    if (resets) TRY(check_reset(command.options));
+    RelationDescriptor changed = *table_;
+    ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    for (const ast::Option& option : command.options) {
+        if (option.name != "compression" || !option.name_space.empty())
+            return not_supported(fmt::format("the column option \"{}\"", option.name),
+                                 command.location);
+        column->compression =
+            TRY(column_compression(resets ? "default" : lower(option_text(option)), column->type));
     }
-    if (method != "default" && method != "pglz" && method != "lz4")
-        return error(SqlState::kInvalidParameterValue, "invalid compression method \"{}\"",
-                     command.name2);
-    if (method != "default")
-        context_.notice(Severity::kWarning, "the compression of a column has no effect");
-    column->compression = method == "default" ? '\0' : method[0];
     return save(changed);
 }
 

@@ -10,6 +10,7 @@
 #include "executor/statements/table_alteration.h"
 #include "executor/statements/table_builder.h"
 #include "executor/statements/view_options.h"
+#include "types/large_value.h"
 #include "types/own/own_types.h"
 
 namespace aerolith {
@@ -262,6 +263,9 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
             return set_storage(command);
         case ast::AlterTableKind::kSetCompression:
             return set_compression(command);
+        case ast::AlterTableKind::kSetColumnOptions:
+        case ast::AlterTableKind::kResetColumnOptions:
+            return set_column_options(command);
         case ast::AlterTableKind::kEnableTrigger:
         case ast::AlterTableKind::kDisableTrigger:
             return enable_triggers(command);
@@ -299,6 +303,7 @@ Result<ColumnDescriptor*> TableAlteration::column_of(RelationDescriptor& table,
 void TableAlteration::mark_dropped(RelationDescriptor& table, std::int16_t number) {
     ColumnDescriptor& column = table.columns[static_cast<std::size_t>(number) - 1];
     column.dropped = true;
+    column.storage = may_be_large(column.type) ? 'x' : 'p';  // see may_have_references()
     column.type = storage_type(column.type);  // rows have it still, its own type may go
     column.not_null = false;
     column.generated = 0;
@@ -347,7 +352,9 @@ bool changes_options(const ast::AlterTableCommand& command) {
 bool suits_materialized_views(const ast::AlterTableCommand& command) {
     using enum ast::AlterTableKind;
     return std::ranges::count(
-        std::array{kClusterOn, kSetWithoutCluster, kSetStatistics, kChangeOwner}, command.kind);
+        std::array{kClusterOn, kSetWithoutCluster, kSetStatistics, kSetStorage, kSetCompression,
+                   kSetColumnOptions, kResetColumnOptions, kChangeOwner},
+        command.kind);
 }
 
 bool suits_views(const ast::AlterTableCommand& command) {

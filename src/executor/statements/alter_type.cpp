@@ -7,9 +7,11 @@
 #include "executor/statements/authorize.h"
 #include "executor/statements/drop_plan.h"
 #include "executor/statements/referencing.h"
+#include "executor/statements/row_places.h"
 #include "executor/statements/stored_expressions.h"
 #include "executor/statements/table_alteration.h"
 #include "executor/statements/table_builder.h"
+#include "executor/statements/table_rewrite.h"
 #include "parser/ast/alter_table.h"
 #include "planner/bind/binder.h"
 #include "types/type_info.h"
@@ -58,6 +60,9 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
         !command.expr && is_widening(column->type, type) && collation == column->collation;
     column->type = type;
     column->collation = collation;
+    column->storage = column->compression = 0;  // as in PostgreSQL
+    if (keeps_rows && TRY(provide_overflow(changed, context_)))
+        TRY(place_rows_of(changed, context_));
     if (!keeps_rows) column->missing_value.reset();
     if (column->identity)
         TRY(retype_identity(*command.definition->type, changed, *column, context_));

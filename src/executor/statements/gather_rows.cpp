@@ -79,8 +79,8 @@ class IndexedRowReader {
     Status add_stored(Chunk& stored, const Count& count) {
         TRY(exec_.eval.check_interrupts());
         count(stored.size);
-        OverflowReader documents(format_->table(), numbers_, exec_.transaction);
-        TRY(documents.read(stored, exec_.snapshot, [&](Chunk& some, std::size_t first) {
+        OverflowReader values(*format_, numbers_, exec_.transaction);
+        TRY(values.read(stored, exec_.snapshot, [&](Chunk& some, std::size_t first) {
             return add(some, batch_.keys() + first);
         }));
         return {};

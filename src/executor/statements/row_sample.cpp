@@ -325,7 +325,7 @@ Status RowSample::read_rows(const TableFormat& format, const KeySpan& span,
 
 Status RowSample::read_segment(const TableFormat& format, SegmentCursor& cursor,
                                const Snapshot& snapshot, Transaction& transaction) {
-    OverflowReader documents(format.table(), format.live_columns(), transaction);
+    OverflowReader values(format, format.live_columns(), transaction);
     for (SegmentBatch batch;;) {
         TRY(eval_.check_interrupts());
         TRY(cursor.next(batch));
@@ -340,7 +340,7 @@ Status RowSample::read_segment(const TableFormat& format, SegmentCursor& cursor,
                                                   type_info(type.oid).physical));
         }
         const Keeper keep_next = keeper(format, drawn);
-        TRY(documents.read(stored, snapshot, [&](Chunk& some, std::size_t) -> Result<bool> {
+        TRY(values.read(stored, snapshot, [&](Chunk& some, std::size_t) -> Result<bool> {
             keep_next(some);
             return true;
         }));

@@ -106,6 +106,8 @@ class TableAlteration {
     Status set_statistics(const ast::AlterTableCommand& command);
     Status set_storage(const ast::AlterTableCommand& command);
     Status set_compression(const ast::AlterTableCommand& command);
+    /// Supports only the option `compression`, the form in which pg_dump prints zstd and none.
+    Status set_column_options(const ast::AlterTableCommand& command);
     Status enable_triggers(const ast::AlterTableCommand& command);
     // alter_family.cpp
     /// Refuses what would leave the table, or with ONLY its children, without what is inherited.

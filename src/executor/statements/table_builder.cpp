@@ -2,6 +2,7 @@
 
 #include "catalog/column_type.h"
 #include "catalog/system_columns.h"
+#include "executor/overflow/compression.h"
 #include "executor/statements/alter_identity.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/default_privileges.h"
@@ -131,6 +132,8 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
                       : TRY(Binder(environment, parameters).bind_type_name(*syntax.type));
     TRY(check_column_type(column.name, column.type));
     column.collation = TRY(stored_collation(syntax.collation, column.type));
+    if (!syntax.compression.empty())
+        column.compression = TRY(column_compression(syntax.compression, column.type));
     ColumnDescriptor& current = *TRY(place_column(std::move(column)));
     if (serial != kInvalidOid) {
         SequenceDescriptor options = TRY(sequence_options({}, nullptr, {serial}, context_));

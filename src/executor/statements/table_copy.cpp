@@ -1,5 +1,6 @@
 #include "executor/statements/table_copy.h"
 
+#include "executor/overflow/stored_pieces.h"
 #include "executor/rows/table_format.h"
 #include "executor/statements/acting_as.h"
 #include "executor/statements/index_build.h"
@@ -95,6 +96,9 @@ Status TableCopy::copy_next(ScanCursor& rows) {
     std::string next = position_.key;
     bool is_last = false;
     std::size_t copied = 0;
+    // A short row may have a reference to a large value.
+    const std::size_t batch_rows =
+        TRY(has_large_values(*from_, context_.transaction(), *seen_)) ? 16 : kVectorSize;
     TRY(write([&](ExecContext& exec) -> Status {
         const ActingAs owner(to_->owner, context_);
         TableWriter writer(to_, exec);
@@ -108,8 +112,7 @@ Status TableCopy::copy_next(ScanCursor& rows) {
         };
         while (has_room()) {
             TRY(context_.eval().check_interrupts());
-            // A short row may stand for a large document.
-            TRY(rows.next(batch, from_->overflow != 0 ? 16 : kVectorSize));
+            TRY(rows.next(batch, batch_rows));
             is_last = batch.empty();
             if (is_last) break;
             TRY(add(batch, exec, writer));

@@ -18,8 +18,8 @@ Status decode_live(const TableFormat& format, const KeyValueBatch& rows, const S
     Chunk stored;
     TRY(format.decode(rows.keys(), rows.values(), rows.size(), format.live_columns(), types,
                       stored));
-    OverflowReader documents(format.table(), format.live_columns(), transaction);
-    TRY(documents.read(stored, snapshot, [&](Chunk& some, std::size_t first) -> Result<bool> {
+    OverflowReader values(format, format.live_columns(), transaction);
+    TRY(values.read(stored, snapshot, [&](Chunk& some, std::size_t first) -> Result<bool> {
         TRY(each(some, rows.keys() + first));
         return true;
     }));
@@ -122,11 +122,11 @@ void drop_storage(const RelationDescriptor& table, StatementContext& context) {
 }
 
 Result<bool> provide_overflow(RelationDescriptor& table, StatementContext& context) {
-    const auto has_documents = [](const ColumnDescriptor& column) {
-        return !column.dropped && holds_documents(column);
+    const auto is_large = [](const ColumnDescriptor& column) {
+        return !column.dropped && may_be_large(column.type);
     };
     if (table.overflow != 0 || !table.has_rows() || table.partition_key ||
-        std::ranges::none_of(table.columns, has_documents))
+        std::ranges::none_of(table.columns, is_large))
         return false;
     table.overflow = TRY(context.new_oid());
     return true;
@@ -139,6 +139,8 @@ Status renew_storage(RelationDescriptor& table, StatementContext& context) {
         index.storage = index.storage == old ? table.storage : TRY(context.new_oid());
         renew_collation_versions(index);
     }
+    for (ColumnDescriptor& column : table.columns)
+        if (column.dropped) column.storage = 'p';  // the new rows have NULL there
     table.overflow = 0;
     TRY(provide_overflow(table, context));
     table.copy.reset();

@@ -51,7 +51,7 @@ Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
                         const RelationPtr& to, StatementContext& context);
 /// What the table, its indexes and a copy that was not finished take goes at commit.
 void drop_storage(const RelationDescriptor& table, StatementContext& context);
-/// Allocates storage for the chunks of large documents. Returns false if the table needs none or
+/// Allocates storage for large values. Returns false if the table needs none or
 /// already has it. REQUIRES: no other transaction uses the table.
 Result<bool> provide_overflow(RelationDescriptor& table, StatementContext& context);
 /// Gives a table and its indexes new storage ids.

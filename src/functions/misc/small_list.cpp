@@ -3,6 +3,7 @@
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/array/stacked_arrays.h"
+#include "types/large_value.h"
 #include "types/numeric/numeric.h"
 #include "types/type_info.h"
 
@@ -25,6 +26,31 @@ Status column_size(EvalContext&, std::span<const Vector> arguments, std::size_t 
             size = bytes + (bytes < 127 ? 1 : 4);
         }
         out.set(row, Datum::of<std::int32_t>(static_cast<std::int32_t>(size)));
+    }
+    return {};
+}
+
+/// A value in memory is not compressed. The rule expose_compression replaces calls for columns.
+Status compression_in_memory(EvalContext&, std::span<const Vector>, std::size_t count,
+                             Vector& out) {
+    for (std::size_t row = 0; row < count; ++row) out.set_null(row);
+    return {};
+}
+
+/// The argument is a column of variable length as it is stored in its row.
+Status stored_compression(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                          Vector& out) {
+    for (std::size_t row = 0; row < count; ++row) {
+        const std::string_view stored =
+            arguments[0].is_null(row) ? "" : arguments[0].at(row).as<std::string_view>();
+        const Compression method = ValueReference::matches(stored)
+                                       ? ValueReference::decode(stored).compression
+                                       : Compression::kNone;
+        if (method == Compression::kNone)
+            out.set_null(row);
+        else
+            out.set(row,
+                    Datum::of<std::string_view>(method == Compression::kZstd ? "zstd" : "lz4"));
     }
     return {};
 }
@@ -141,6 +167,11 @@ Status overlaps(EvalContext&, std::span<const Vector> arguments, std::size_t cou
 constexpr FunctionSpec kSmallFunctions[] = {
     stable(function(1269, "pg_column_size(\"any\") -> integer", column_size, "Bytes a value takes.",
                     {"SELECT pg_column_size(1)", "4"})),
+    stable(function(kColumnCompressionFunction, "pg_column_compression(\"any\") -> text",
+                    compression_in_memory, "The compression method of a stored value.",
+                    {"SELECT pg_column_compression(1) IS NULL", "t"})),
+    stable(internal(kStoredCompressionFunction, "aerolith.stored_compression(\"any\") -> text",
+                    stored_compression)),
     on_null(function(1193, "array_fill(anyelement, integer[]) -> anyarray", fill_array,
                      "An array of equal elements.", {"SELECT array_fill(7, array[2])", "{7,7}"})),
     on_null(function(1286, "array_fill(anyelement, integer[], integer[]) -> anyarray", fill_array,

@@ -323,7 +323,7 @@ bool can_travel(const PhysicalNode& node) {
     switch (node.kind) {
         case PlanKind::kScan: {
             const auto& scan = static_cast<const PhysicalScan&>(node);
-            return !scan.search && all_travel(scan.filter);
+            return !scan.search && scan.unread.empty() && all_travel(scan.filter);
         }
         case PlanKind::kProject:
             return all_travel(static_cast<const PhysicalProject&>(node).exprs) &&

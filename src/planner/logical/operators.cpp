@@ -42,7 +42,8 @@ LogicalScan::LogicalScan(const LogicalScan& other)
       segment_bytes(other.segment_bytes),
       partition_condition(other.partition_condition),
       filter_columns(other.filter_columns),
-      parts(other.parts) {
+      parts(other.parts),
+      unread(other.unread) {
     for (const IndexExpressions& index : other.index_expressions)
         index_expressions.push_back(index.clone());
 }

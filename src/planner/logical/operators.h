@@ -117,6 +117,8 @@ struct LogicalScan : LogicalOp {
     std::set<ColumnId> filter_columns;
     /// Of columns of jsonb of which nothing else is looked at.
     std::map<ColumnId, std::vector<DocumentPath>> parts;
+    /// The columns that are returned as they are stored, with references to large values.
+    std::set<ColumnId> unread;
 };
 
 struct LogicalVirtualScan : LogicalOp {
@@ -331,6 +333,8 @@ struct RowMark {
     std::vector<ScanColumn> columns;
     RowLockStrength strength = RowLockStrength::kUpdate;
     LockWait wait = LockWait::kBlock;
+    /// The columns that have references to large values; in a MERGE, those of its members too.
+    std::set<ColumnId> unread = {};
 };
 
 struct LogicalLockRows : LogicalOp {

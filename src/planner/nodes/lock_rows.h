@@ -12,6 +12,8 @@ struct PhysicalRowMark {
     std::vector<std::pair<std::uint32_t, std::int16_t>> slots;
     RowLockStrength strength = RowLockStrength::kUpdate;
     LockWait wait = LockWait::kBlock;
+    /// The attnums of the columns that have references to large values.
+    std::vector<std::int16_t> unread;
 };
 
 struct PhysicalLockRows : PhysicalNode {

@@ -36,6 +36,8 @@ struct PhysicalModify : PhysicalNode {
     bool has_returning = false;
     std::shared_ptr<const PhysicalRoute> route;  // see LogicalModify
     RelationPtr root;
+    /// The attnums of the columns in which old rows have references to large values.
+    std::vector<std::int16_t> unread;
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

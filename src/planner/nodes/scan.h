@@ -67,6 +67,9 @@ struct PhysicalScan : PhysicalNode {
     ExprPtr gate;
     /// By slot: all that need be read of a large document. Fragments do without it.
     std::map<std::size_t, std::vector<DocumentPath>> parts;
+    /// The slots that keep their references to large values. A scan that has some is not sent to
+    /// other nodes.
+    std::vector<std::uint32_t> unread;
 
     /// What EXPLAIN calls an index scan, unless it has a search or goes by place.
     bool uses_index() const {

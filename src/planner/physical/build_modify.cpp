@@ -1,3 +1,4 @@
+#include "planner/logical/unread_columns.h"
 #include "planner/physical/builder.h"
 
 namespace aerolith {
@@ -33,6 +34,15 @@ std::uint32_t find_slot(const std::vector<ColumnId>& slots, ColumnId id) {
     auto found = std::ranges::find(slots, id);
     ASSERT(found != slots.end());
     return static_cast<std::uint32_t>(found - slots.begin());
+}
+
+/// Returns the attnums of the columns of `mark` that have references. `named` is the mark of the
+/// table that the statement names.
+std::vector<std::int16_t> unread_in_mark(const RowMark& mark, const RowMark& named) {
+    std::vector<std::int16_t> numbers;
+    for (const ScanColumn& column : mark.columns)
+        if (named.unread.contains(column.id)) numbers.push_back(column.number);
+    return numbers;
 }
 
 }  // namespace
@@ -107,6 +117,7 @@ void PhysicalBuilder::fill_conflict(const LogicalInsert& op, const LogicalInsert
         node.conflict_assignments.push_back(
             {position_in(table, op, assignment.number), resolve(*assignment.expr, both)});
     if (op.conflict.where) node.conflict_where = resolve(*op.conflict.where, both);
+    node.unread = unread_on_conflict(op, table);
 }
 
 PhysicalPtr PhysicalBuilder::build_insert(const LogicalInsert& op) {
@@ -127,6 +138,7 @@ PhysicalPtr PhysicalBuilder::build_update(const LogicalUpdate& op) {
     returning.insert(returning.end(), slots.begin(), slots.end());
     fill_modify(op, *update, returning);
     update->mark = resolve_mark(op.mark, slots);
+    update->unread = update->mark.unread = unread_in_mark(op.mark, op.mark);
     for (const AssignmentTarget& assignment : op.assignments) {
         update->assignments.push_back(
             {position_of(op.row, assignment.number), resolve(*assignment.expr, slots)});
@@ -143,6 +155,7 @@ PhysicalPtr PhysicalBuilder::build_delete(const LogicalDelete& op) {
     returning.insert(returning.end(), slots.begin(), slots.end());
     fill_modify(op, *erase, returning);
     erase->mark = resolve_mark(op.mark, slots);
+    erase->unread = erase->mark.unread = unread_in_mark(op.mark, op.mark);
     erase->recheck = resolve_all(op.recheck, slots);
     return finish(std::move(erase), std::move(child));
 }
@@ -160,6 +173,7 @@ std::unique_ptr<PhysicalMerge> PhysicalBuilder::merge_into(const LogicalMerge& o
                                      resolve(*check.condition, ids_of(table.row)),
                                      check.operations});
     merge->mark = resolve_mark(table.mark, slots);
+    merge->unread = merge->mark.unread = unread_in_mark(table.mark, op.mark);
     for (const MergeAction& action : op.actions) {
         if (is_member && !action.matched) continue;
         PhysicalMergeAction& resolved = merge->actions.emplace_back();

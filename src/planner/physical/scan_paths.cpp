@@ -54,7 +54,7 @@ struct ScanChoice {
 };
 
 bool is_covered(const LogicalScan& scan, const ConditionList& conditions, const AccessPath& path) {
-    if (!path.index) return false;
+    if (!path.index || !scan.unread.empty()) return false;
     std::set<ColumnId> tested;
     for (std::size_t i = 0; !path.implied.empty() && i < conditions.size(); ++i)
         if (std::ranges::count(path.implied, i) == 0) collect_columns(*conditions[i], tested);
@@ -162,10 +162,13 @@ void add_access(AccessPath& path, const ConditionList& conditions, double table_
 /// Returns whether the condition can be tested on the entries of the scan's index, before any other.
 bool suits_entries(const Expr& condition, const PhysicalScan& scan) {
     std::vector<std::int16_t> numbers;
+    bool needs_stored_form = false;
     walk(condition, [&](const Expr& node) {
-        if (node.kind == ExprKind::kSlot) numbers.push_back(scan.output[node.column()]);
+        if (node.kind != ExprKind::kSlot) return;
+        numbers.push_back(scan.output[node.column()]);
+        needs_stored_form |= std::ranges::count(scan.unread, node.column()) > 0;
     });
-    return !numbers.empty() && covers(*scan.table, *scan.index, numbers) &&
+    return !numbers.empty() && !needs_stored_form && covers(*scan.table, *scan.index, numbers) &&
            !contains_kind(condition, ExprKind::kSubquery) && is_harmless(condition);
 }
 
@@ -187,6 +190,8 @@ PhysicalPtr scan_node(ScanCandidates& candidates, const ScanChoice& choice,
     for (const ScanColumn& column : op.columns) {
         if (const auto parts = op.parts.find(column.id); parts != op.parts.end())
             scan->parts.emplace(scan->output.size(), parts->second);
+        if (op.unread.contains(column.id))
+            scan->unread.push_back(static_cast<std::uint32_t>(scan->output.size()));
         scan->output.push_back(column.number);
     }
     add_columns(op.columns, *scan);

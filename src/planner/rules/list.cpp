@@ -21,7 +21,9 @@ constexpr Rule kRules[] = {
     {"group_distinct", group_distinct},
     {"move_outer_joins", move_outer_joins},
     {"order_joins", order_joins},
+    {"expose_compression", expose_compression, true},
     {"prune_columns", prune_columns, true},
+    {"skip_large_values", skip_large_values},
 };
 
 /// The rewritten plans of uncorrelated subqueries, by their columns, which all copies have in common.

@@ -2,6 +2,7 @@
 #include "planner/logical/uniqueness.h"
 #include "planner/physical/key_bounds.h"
 #include "planner/rules/rule.h"
+#include "types/large_value.h"
 
 /// Columns nobody reads are not fetched or computed. Volatile select-list items stay:
 ///   SELECT a FROM (SELECT a, nextval('s') FROM t) x
@@ -84,6 +85,16 @@ void need_mark(const RowMark& mark, Needed& needed) {
     for (const ScanColumn& column : mark.columns) needed.insert(column.id);
 }
 
+/// Locking a row does not read its large values.
+void prune_marks(LogicalLockRows& lock, Needed& needed) {
+    for (const ExprPtr& condition : lock.recheck) need(*condition, needed);
+    for (RowMark& mark : lock.marks)
+        std::erase_if(mark.columns, [&](const ScanColumn& column) {
+            return !needed.contains(column.id) && may_be_large(column.type);
+        });
+    for (const RowMark& mark : lock.marks) need_mark(mark, needed);
+}
+
 /// Returns whether the join is a LEFT JOIN that finds at most one row, of which nothing is read.
 bool is_useless_join(const LogicalOp& op, const Needed& needed) {
     if (op.kind != LogicalKind::kJoin) return false;
@@ -159,8 +170,7 @@ void prune(LogicalPtr& plan, Needed needed) {
                 note_filter_columns(static_cast<LogicalScan&>(op.child()), needed);
             break;
         case LogicalKind::kLockRows:
-            for (const RowMark& mark : static_cast<LogicalLockRows&>(op).marks)
-                need_mark(mark, needed);
+            prune_marks(static_cast<LogicalLockRows&>(op), needed);
             break;
         case LogicalKind::kUpdate:
             need_mark(static_cast<LogicalUpdate&>(op).mark, needed);

@@ -51,7 +51,12 @@ Status emit_column(RowBuilder& row, CatalogView& session, Oid relation,
             column.collation.empty() ? nullptr : find_collation(column.collation))
         row.set("attcollation", collation->oid);
     if (column.storage) row.set("attstorage", column.storage);
-    if (column.compression) row.set("attcompression", column.compression);
+    // pg_dump ignores other methods than PostgreSQL's in attcompression, but prints all options.
+    if (column.compression == 'z' || column.compression == 'n')
+        row.set("attoptions",
+                array_text({column.compression == 'z' ? "compression=zstd" : "compression=none"}));
+    else if (column.compression)
+        row.set("attcompression", column.compression);
     if (column.generated) row.set("attgenerated", column.generated);
     if (column.identity) row.set("attidentity", column.identity);
     if (column.acl) row.set("attacl", acl_array(session, *column.acl));

@@ -39,6 +39,8 @@ std::size_t pieces_of(std::uint64_t content) {
         for (std::uint64_t n = 0; n < kContents; ++n)
             if (document_of(n).size() >= kLargeDocumentBytes)
                 counts[n] = split_document(JsonbView(document_of(n))).by_name.size();
+            else if (document_of(n).size() >= kLargeValueBytes)
+                counts[n] = 1;
         return counts;
     }();
     return all.at(content);
@@ -59,6 +61,7 @@ RelationPtr document_table(Oid key_type) {
     table->oid = table->storage = 20000;
     table->overflow = 20001;
     table->columns = {{1, "id", {key_type}}, {2, "doc", {type_oid::kJsonb}}};
+    table->columns[1].compression = static_cast<char>(Compression::kLz4);
     table->key_columns = {1};
     IndexDescriptor& index = table->indexes.emplace_back();
     index.oid = index.storage = 20002;
@@ -127,7 +130,7 @@ Status DocumentSession::change_row() {
     Chunk old;
     TRY(writer.format().decode(keys, rows, 1, columns,
                                {row.columns[0].type(), row.columns[1].type()}, old));
-    TRY(OverflowReader(*world_.table, columns, *transaction_).read_latest(old, {&latest, 1}));
+    TRY(OverflowReader(writer.format(), columns, *transaction_).read_latest(old, {&latest, 1}));
     return world_.random.below(2) ? writer.erase(key, old, 0) : writer.update(key, old, row, 0);
 }
 

@@ -1,0 +1,44 @@
+#pragma once
+
+#include "planner/logical/operators.h"
+
+namespace aerolith {
+
+/// Finds the columns whose old values a change of rows does not need, so that large values can stay
+/// in storage. A value is needed by an expression of the statement, a check, a policy, a generated
+/// column that is recomputed, an index, a key, a foreign key or a trigger. The executor loads it
+/// later for an error detail, or if the row moves to another partition.
+class ValueNeeds {
+  public:
+    /// `change`: an UPDATE, DELETE or MERGE, or an INSERT with ON CONFLICT DO UPDATE.
+    explicit ValueNeeds(const LogicalModify& change);
+
+    /// Adds the checks and generated columns of a partition or child that the change reaches.
+    void add_table(const LogicalModify& table);
+
+    /// Returns whether the change's expressions need the old value of the column that has this name,
+    /// and this id in the old row.
+    bool by_expressions(const std::string& name, ColumnId old_id) const;
+    /// Returns whether a table's indexes, keys or triggers need the old value of one of its columns.
+    /// `scan` provides the bound index expressions; without it, each counts as reading all columns.
+    bool by_table(const RelationDescriptor& table, const ScanColumn& column,
+                  const LogicalScan* scan) const;
+
+  private:
+    void add_assignments(const std::vector<AssignmentTarget>& assignments);
+
+    const LogicalModify& change_;
+    std::uint8_t events_ = 0;  // of TriggerDescriptor
+    std::set<ColumnId> read_from_old_, read_from_new_;
+    std::multimap<std::string, ColumnId> row_ids_;  // of the written row, by column name
+    /// The number of SET lists, and for each column name the number of lists that assign it.
+    std::size_t set_lists_ = 0;
+    std::map<std::string, std::size_t> assignments_;
+};
+
+/// Returns the attnums of the columns of `table` that ON CONFLICT DO UPDATE need not read. `table` is
+/// `insert` itself or the insert into one of its partitions.
+std::vector<std::int16_t> unread_on_conflict(const LogicalInsert& insert,
+                                             const LogicalInsert& table);
+
+}  // namespace aerolith
