@@ -58,6 +58,8 @@ class Revival {
         for (const RelationPtr& sequence : sequences_) TRY(give_back(*sequence));
         for (const RelationPtr& table : past_.tables) TRY(give_back(*table));
         TRY(session_.catalog_changed());
+        for (const RelationPtr& table : past_.tables) TRY(copy_column_storage(table->oid));
+        TRY(session_.catalog_changed());
         for (const RelationPtr& table : past_.tables) TRY(load(table));
         for (const TableScript::Step& step : script_.after_rows) TRY(take(step));
         for (const RelationPtr& sequence : sequences_) TRY(resume(*sequence));
@@ -109,6 +111,18 @@ class Revival {
         RelationDescriptor made = *TRY(made_for(old.oid));
         made.owner = owner->oid;
         made.acl.reset();
+        return session_.store().put(made);
+    }
+
+    /// Precedes load(), which compresses the large values again.
+    Status copy_column_storage(Oid oid) {
+        RelationDescriptor made = *TRY(made_for(oid));
+        for (ColumnDescriptor& column : made.columns) {
+            const ColumnDescriptor* old = script_.named->relation(oid)->find_column(column.name);
+            if (!old || column.dropped) continue;
+            column.storage = old->storage;
+            column.compression = old->compression;
+        }
         return session_.store().put(made);
     }
 
@@ -215,8 +229,6 @@ class Revival {
         for_namesakes(columns, made.columns, [&](const auto& from, auto& to) {
             to.acl = acl_now(from.acl, old.owner, made.owner);
             to.statistics_target = from.statistics_target;
-            to.storage = from.storage;
-            to.compression = from.compression;
             if (has_its_parents) to.is_local = from.is_local;
         });
         for_namesakes(old.constraints, made.constraints, [&](const auto& from, auto& to) {
