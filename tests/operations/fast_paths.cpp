@@ -1,5 +1,6 @@
 // Each fast path counts its hits, stops when it is disabled on a running server, and changes no result.
 #include "operations.h"
+#include "harness/timing.h"
 
 namespace aerolith::testing {
 namespace {
@@ -68,9 +69,9 @@ void fast_paths(const std::string& binary, const std::string&) {
     client.ask("DELETE FROM queue WHERE id < 5000");
     for (const Workload& workload : kWorkloads) {
         disable(client, "");
-        eventually(fmt::format("{} has hits", workload.path), [&] { return has_hits(workload, client, other); });
+        wait_until([&] { return has_hits(workload, client, other); }, fmt::format("{} has no hits", workload.path));
         disable(client, workload.path);
-        eventually(fmt::format("{} has no hits", workload.path), [&] { return !has_hits(workload, client, other); });
+        wait_until([&] { return !has_hits(workload, client, other); }, fmt::format("{} has hits while disabled", workload.path));
     }
 
     // Writes invalidate the caches while they are disabled.
