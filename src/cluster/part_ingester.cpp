@@ -171,6 +171,10 @@ void PartIngester::discard(const std::vector<PartName>& parts) {
     });
 }
 
+void PartIngester::discard(const StagedCommit& staged) {
+    store_.engine().discard_staging(staged.id);
+}
+
 void PartIngester::discard_all() {
     const std::lock_guard lock(mutex_);
     discarded_.insert(discarded_.end(), jobs_.begin(), jobs_.end());

@@ -29,6 +29,8 @@ class PartIngester {
                                 const std::function<void()>& on_progress);
     /// Discards the work for transactions that start with one of these parts.
     void discard(const std::vector<PartName>& parts);
+    /// Removes the files of a result of finish() that could not be ingested.
+    void discard(const StagedCommit& staged);
     /// Discards all work, because it cannot be committed any more or the node's rows have changed.
     void discard_all();
     /// Waits for the service to end, and discards all work.

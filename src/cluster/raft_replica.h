@@ -277,6 +277,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     static constexpr std::size_t kLookAhead = 16;             // entries
     static constexpr std::size_t kProposalBytes = 16u << 20;  // of one step
 
+    Status apply_standalone_log(const RaftPersisted& persisted);
     Status found(RaftPersisted& persisted);
     RaftSnapshot snapshot_of(const AppliedState& applied) const;
     static ChainAnchor anchor_of(const RaftSnapshot& snapshot);

@@ -59,6 +59,9 @@ Status RaftReplica::recover(RecoveredLog log) {
     DEBUG_ASSERT(!core_ && !is_stepped_);
     TRY(machine_.load());
     RaftPersisted& persisted = log.persisted;
+    const bool was_standalone = options_.founder && persisted.hard_state.term == 0 &&
+                                machine_.applied().configuration.empty() && !persisted.entries.empty();
+    if (was_standalone) TRY(apply_standalone_log(persisted));
     const RaftIndex applied = machine_.applied().index;
     const RaftIndex end = persisted.first_index + persisted.entries.size();
     const bool founds = machine_.applied().configuration.empty();
@@ -67,8 +70,8 @@ Status RaftReplica::recover(RecoveredLog log) {
         !founds && applied >= persisted.first_index && applied < end &&
         persisted.entries[applied - persisted.first_index].term != machine_.applied().term;
     ChainAnchor anchor;
-    if (end <= applied || differs) {
-        // The state came from another member and covers what the log had.
+    if (end <= applied || differs || was_standalone) {
+        // The state covers the log. It came from another member, or from the node in single-node mode.
         persisted.first_index = applied + 1;
         persisted.entries.clear();
         anchor = founds ? gate_.genesis(applied) : applied_anchor();
@@ -116,6 +119,19 @@ Status RaftReplica::recover(RecoveredLog log) {
     core_ = make_libraft_core(options_.raft, runtime_.clock, runtime_.random, options_.guards);
     take(core_->start(std::move(persisted)));
     return {};
+}
+
+/// Only this node can apply the entries of single-node mode, because some name its own table files. They
+/// therefore leave the log, and nodes that join receive a snapshot.
+Status RaftReplica::apply_standalone_log(const RaftPersisted& persisted) {
+    RaftIndex index = persisted.first_index;
+    if (index > machine_.applied().index + 1)
+        return error(SqlState::kDataCorrupted, "log entry {} is missing", machine_.applied().index + 1);
+    for (const RaftEntry& entry : persisted.entries) {
+        const LogRecord record{record_kind(entry.kind), options_.raft.group, index++, entry.term, *entry.data};
+        if (record.index > machine_.applied().index) TRY(machine_.apply({&record, 1}));
+    }
+    return store_.engine().flush();
 }
 
 /// What the node has was decided by itself alone, so all of it is committed. The group begins with

@@ -26,6 +26,8 @@ bool is_checked(const LogRecord& entry) {
 /// A verdict must not depend on how a replica cuts its batches. CommitChecker sees the store and the
 /// simple checked commits of its batch, and nothing else that the batch has written.
 bool may_share_batch(const LogRecord& entry, const LogRecord& next) {
+    // Staging starts at once on another thread, and must find the versions of all earlier commits in the store.
+    if (next.kind == LogRecordKind::kEntry && prepares_parts(next.data)) return false;
     if (!is_checked(entry)) return !is_checked(next) && !ends_batch(entry);
     return is_checked(next) && !CommitChecker::needs_own_batch(entry.data) &&
            !CommitChecker::needs_own_batch(next.data);

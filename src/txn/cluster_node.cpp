@@ -238,6 +238,8 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     rows_ = std::make_unique<NodeRows>(configuration_.node, *options_.map, runtime.clock);
     digests_ = std::make_unique<DigestService>(digest_options(), store, runtime);
     TRY(open_groups(store, log, runtime));
+    // Not earlier: a founder has just replayed the commits that it staged in single-node mode.
+    store.engine().discard_all_stagings();
     rows_->connect(store, *network_, replica());
     membership_ = std::make_unique<ClusterMembership>(configuration_, *groups_, store, *network_,
                                                       membership_host(runtime.disk));

@@ -134,7 +134,6 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
 
 Status NodeStorage::Parts::join_cluster(const std::string& data_directory,
                                         const NodeStorageOptions& options) {
-    store->engine().discard_all_stagings();
     ClusterNodeOptions node;
     node.spill = spill.get();
     node.data_directory = data_directory;

@@ -66,6 +66,24 @@ auto random_moments(Client& client, int round, std::mt19937& random) {
     return [took, &random] { inject_delay(took * static_cast<int>(random() % 120) / 100); };
 }
 
+/// The log of a single node names table files that other nodes do not have.
+void grow_into_cluster(const std::string& binary) {
+    Cluster standalone(binary, 1, {"--write-memory=64KB"});
+    standalone.signal(1, SIGKILL);
+    std::filesystem::remove_all(standalone.data(1));
+    standalone.start(1);
+    standalone.wait_until_it_answers(1);
+    Client client(standalone.conninfo(1));
+    create_spilled_table(client);
+    client.ask(spilled_round(1));
+    standalone.signal(1, SIGKILL);
+
+    Cluster cluster(binary, 0);
+    cluster.add_founder(standalone.data(1));
+    Client joined(cluster.conninfo(cluster.add_node()));
+    expect(committed_round(joined) == 1, "the new node lacks a staged commit");
+}
+
 void crash_single_node(const std::string& binary, int crashes, std::mt19937& random) {
     const auto server =
         start_server({.binary = binary, .options = {"--write-memory=64KB", "--failpoints"}});
@@ -187,6 +205,7 @@ void large_transactions(const std::string& binary, const std::string& crashes) {
     const unsigned seed = choose_seed();
     fmt::print("seed {}\n", seed);
     std::mt19937 random(seed);
+    grow_into_cluster(binary);
     crash_single_node(binary, crashes.empty() ? 10 : std::stoi(crashes), random);
     crash_cluster(binary, crashes.empty() ? 5 : std::stoi(crashes), random);
 }

@@ -94,7 +94,10 @@ Result<bool> ingest_sorted(const CommitParts& command, Timestamp commit, ApplyCo
                                    commit, context.placement(), context.on_progress());
     // The other way reports what is wrong with the parts or the disk, if it still is.
     if (!staged.ok()) return false;
-    TRY(context.ingest(*staged, commit));
+    Status ingested = context.ingest(*staged, commit);
+    // A retry stages the parts again, so these files would only keep a full disk full.
+    if (!ingested.ok()) context.ingester()->discard(*staged);
+    TRY(std::move(ingested));
     return true;
 }
 
@@ -225,6 +228,11 @@ Status PrepareParts::apply(ApplyContext& context) const {
         context.ingester()->prepare(first, needed_among(parts, keys, context.placement()), is_last,
                                     context.placement());
     return {};
+}
+
+bool prepares_parts(std::string_view entry) {
+    return entry.size() >= sizeof(CommandKind) &&
+           load_little<CommandKind>(entry.data()) == CommandKind::kPrepareParts;
 }
 
 bool ingests_files(std::string_view entry) {

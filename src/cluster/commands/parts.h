@@ -122,6 +122,9 @@ bool ingests_files(std::string_view entry);
 
 std::uint64_t total_bytes(const std::vector<PartName>& parts);
 
+/// Returns whether the entry is a PrepareParts.
+bool prepares_parts(std::string_view entry);
+
 /// Whether the entry is a DropParts.
 bool drops_parts(std::string_view entry);
 /// The parts that an entry, with or without an origin, names.
