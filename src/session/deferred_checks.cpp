@@ -41,9 +41,9 @@ Status DeferredChecks::for_each_unsettled(
 
 void DeferredChecks::mark_settled(std::size_t position) {
     if (is_settled_.size() <= position) is_settled_.resize(events_.size());
-    is_settled_[position] = true;
     if (settled_.empty() || settled_.back().first + settled_.back().count != position)
         settled_.push_back({position, 0});
+    is_settled_[position] = true;  // after all allocations, which can fail
     ++settled_.back().count;
     ++settled_count_;
 }

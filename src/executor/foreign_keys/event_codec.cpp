@@ -57,18 +57,17 @@ std::uint32_t EventCodec::shape_of(const ForeignKeyEvent& event) {
                                   trigger->ending, trigger->row)
                        : ShapeKey(event.kind, event.use.table.get(), event.use.referenced.get(),
                                   event.partition.get(), event.use.position, 0, {});
-    const auto [found, is_new] =
-        numbers_.try_emplace(std::move(key), static_cast<std::uint32_t>(shapes_.size()));
-    if (!is_new) return found->second;
-    ForeignKeyEvent& shape = shapes_.emplace_back(
-        ForeignKeyEvent{event.kind, event.use, {}, {}, nullptr, event.partition});
+    if (const auto found = numbers_.find(key); found != numbers_.end()) return found->second;
+    ForeignKeyEvent shape{event.kind, event.use, {}, {}, nullptr, event.partition};
     if (trigger) {
         TriggerEvent without_rows = *trigger;
         without_rows.before = without_rows.after = nullptr;
         without_rows.at = 0;
         shape.trigger = std::make_shared<const TriggerEvent>(std::move(without_rows));
     }
-    return found->second;
+    // The number comes last: the codec outlives a statement that runs out of memory here.
+    shapes_.push_back(std::move(shape));
+    return numbers_[std::move(key)] = static_cast<std::uint32_t>(shapes_.size() - 1);
 }
 
 void EventCodec::encode(const ForeignKeyEvent& event, ByteWriter& writer) {

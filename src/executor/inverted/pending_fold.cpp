@@ -107,11 +107,14 @@ Status fold_pending(IndexId storage, std::uint64_t end_epoch, ExecContext& conte
         merged.push_back(take_blocks(PostingPart::run(storage, run.number), context));
         made.exact_through = std::min(made.exact_through, run.exact_through);
     }
+    const auto put = [&](std::vector<PostingBlock> blocks) {
+        return put_blocks(PostingPart::run(storage, made.number), std::move(blocks), context);
+    };
     if (!merged.empty()) {
         merged.push_back(blocks_in_memory(writer.finish()));
-        made.postings = TRY(merge_blocks(std::move(merged), writer));
+        made.postings = TRY(merge_blocks(std::move(merged), writer, put));
     }
-    TRY(put_blocks(PostingPart::run(storage, made.number), writer.finish(), context));
+    TRY(put(writer.finish()));
     state.runs.push_back(made);
     return state.put(storage, transaction);
 }
@@ -124,11 +127,14 @@ Status merge_runs(IndexId storage, ExecContext& context) {
     std::vector<BlockSource> merged;
     merged.reserve(runs.parts.size());
     for (const PostingPart& part : runs.parts) merged.push_back(take_blocks(part, context));
-    TRY(merge_blocks(std::move(merged), writer));
+    const auto number = static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1)));
+    const auto put = [&](std::vector<PostingBlock> blocks) {
+        return put_blocks(PostingPart::run(storage, number), std::move(blocks), context);
+    };
+    TRY(merge_blocks(std::move(merged), writer, put));
     TRY(erase_postings(KeySpan::of_prefix(posting_prefix(storage, PostingKind::kRunEntry)),
                        context));
-    const auto number = static_cast<std::uint64_t>(TRY(context.row_ids.next_row_ids(1)));
-    TRY(put_blocks(PostingPart::run(storage, number), writer.finish(), context));
+    TRY(put(writer.finish()));
     return put_run_entry(storage, number, *runs.exact_through, context.transaction);
 }
 

@@ -41,6 +41,9 @@ class PostingBlockWriter {
     /// REQUIRES: each comes behind the one before.
     void add(std::string_view term, std::span<const std::string_view> rows);
     std::vector<PostingBlock> finish();
+    std::size_t complete_blocks() const { return blocks_.size(); }
+    /// Removes and returns the complete blocks; finish() returns only the later ones.
+    std::vector<PostingBlock> take_complete_blocks() { return std::exchange(blocks_, {}); }
 
   private:
     bool is_full() const;

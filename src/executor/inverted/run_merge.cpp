@@ -76,7 +76,9 @@ BlockSource blocks_in_memory(std::vector<PostingBlock> blocks) {
     };
 }
 
-Result<std::uint64_t> merge_blocks(std::vector<BlockSource> sources, PostingBlockWriter& out) {
+Result<std::uint64_t> merge_blocks(std::vector<BlockSource> sources, PostingBlockWriter& out,
+ const std::function<Status(std::vector<PostingBlock>)>& drain) {
+    constexpr std::size_t kBlocksAtOnce = 256;
     using Move = MergedRun::Move;
     const auto is_behind = [](auto* left, auto* right) {
         return MergedRun::is_behind(left, right);
@@ -89,6 +91,7 @@ Result<std::uint64_t> merge_blocks(std::vector<BlockSource> sources, PostingBloc
     std::make_heap(heap.begin(), heap.end(), is_behind);
     MergedPostings merged(out);
     while (!heap.empty()) {
+        if (drain && out.complete_blocks() >= kBlocksAtOnce) TRY(drain(out.take_complete_blocks()));
         BackgroundWork::give_way();
         std::pop_heap(heap.begin(), heap.end(), is_behind);
         MergedRun& run = *heap.back();

@@ -11,6 +11,8 @@ using BlockSource = std::function<Result<std::string_view>()>;
 BlockSource blocks_in_memory(std::vector<PostingBlock> blocks);
 
 /// Each posting of the runs once; how many they are. Fastest where the rows of each lie behind those of the one before.
-Result<std::uint64_t> merge_blocks(std::vector<BlockSource> runs, PostingBlockWriter& out);
+/// `drain`, if given, receives the complete blocks of `out` a few hundred at a time, which bounds the memory.
+Result<std::uint64_t> merge_blocks(std::vector<BlockSource> runs, PostingBlockWriter& out,
+                                   const std::function<Status(std::vector<PostingBlock>)>& drain = {});
 
 }  // namespace aerolith

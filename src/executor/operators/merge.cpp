@@ -1,9 +1,9 @@
 #include "executor/expression/slices.h"
-#include "executor/operators/key_table.h"
 #include "executor/operators/modify.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/router.h"
 #include "executor/rows/row_locker.h"
+#include "executor/rows/seen_keys.h"
 
 namespace aerolith {
 namespace {
@@ -172,7 +172,7 @@ class MergeOperator final : public Operator, ModifyBase {
                 wanted.set_null(row);
                 continue;
             }
-            if (changed_.find(keys.at(row).as<std::string_view>()) != KeyTable::kNone)
+            if (TRY(changed_.contains(keys.at(row).as<std::string_view>())))
                 return merged_twice();
             wanted.set(row, keys.at(row));
             if (chosen_[row]->kind == Kind::kDelete) strengths[row] = RowLockStrength::kUpdate;
@@ -232,7 +232,7 @@ class MergeOperator final : public Operator, ModifyBase {
                                        ? clause.after
                                        : rows_between(clause.after, from, clause.written));
         for (std::size_t at = from; at < clause.written; ++at) {
-            if (!changed_.insert(seen.at(clause.rows[at]).as<std::string_view>()).inserted)
+            if (!TRY(changed_.insert(seen.at(clause.rows[at]).as<std::string_view>())))
                 return merged_twice();
             const auto key = clause.row_keys.at(at).as<std::string_view>();
             TRY(check_untouched(key, command_, {}));
@@ -252,7 +252,7 @@ class MergeOperator final : public Operator, ModifyBase {
         for (std::size_t at = from; at < clause.written; ++at) {
             const bool has_before = clause.kind != Kind::kInsert;
             if (has_before &&
-                !changed_.insert(seen.at(clause.rows[at]).as<std::string_view>()).inserted)
+                !TRY(changed_.insert(seen.at(clause.rows[at]).as<std::string_view>())))
                 return merged_twice();
             Chunk before, after;
             if (has_before) before = row_at(clause.before, at);
@@ -328,7 +328,7 @@ class MergeOperator final : public Operator, ModifyBase {
     std::vector<std::unique_ptr<MergeOperator>> members_;
     CollectTarget unreturned_;         // MERGE has no RETURNING
     std::vector<WhenClause*> chosen_;  // by row of the chunk; null: none
-    KeyTable changed_;  // rows of the target, by their keys as the statement sees them
+    SeenKeys changed_{context_};  // rows of the target, by their keys as the statement sees them
     std::uint64_t joined_ = 0;
 };
 

@@ -83,7 +83,7 @@ Result<bool> RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
         }
         TRY(writer_->insert(one));
         TRY(note(Change::kInsert, nullptr, &one));
-        remember(one);
+        TRY(remember(one));
         TRY(push_returning(one, nullptr, target));
     }
     return true;
@@ -99,11 +99,12 @@ Result<std::optional<TableWriter::Conflict>> RowInserter::find_and_lock(const Ch
     }
 }
 
-void RowInserter::remember(const Chunk& one) {
-    if (writer_->format().has_hidden_key()) return;
+Status RowInserter::remember(const Chunk& one) {
+    if (node_.conflict != ConflictClause::Action::kUpdate || writer_->format().has_hidden_key()) return {};
     std::string key;
     writer_->format().encode_key(one, 0, 0, key);
-    touched_.insert(key);
+    TRY(touched_.insert(key));
+    return {};
 }
 
 Status RowInserter::check_visible(const TableWriter::Conflict& conflict) {
@@ -123,7 +124,7 @@ Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const
     const CommandId seen_at = context_.transaction.command();
     bool ours = latest.source == LatestVersion::Source::kOwn &&
                 latest.command == context_.transaction.command();
-    if (ours || !touched_.insert(conflict.row_key).inserted) {
+    if (ours || !TRY(touched_.insert(conflict.row_key))) {
         return error(SqlState::kCardinalityViolation,
                      "ON CONFLICT DO UPDATE command cannot affect row a second time")
             .hint(

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "executor/operators/key_table.h"
 #include "executor/operators/modify.h"
+#include "executor/rows/seen_keys.h"
 
 namespace aerolith {
 
@@ -27,7 +27,7 @@ class RowInserter : protected ModifyBase {
     Result<bool> insert_or_resolve(Chunk& rows, PushTarget& target);
     /// The row in the way, locked when it is to be updated.
     Result<std::optional<TableWriter::Conflict>> find_and_lock(const Chunk& one);
-    void remember(const Chunk& one);
+    Status remember(const Chunk& one);
     /// Above READ COMMITTED a row the snapshot does not show must not decide anything.
     Status check_visible(const TableWriter::Conflict& conflict);
     Status update_existing(const TableWriter::Conflict& conflict, const Chunk& proposed,
@@ -39,7 +39,7 @@ class RowInserter : protected ModifyBase {
     KeyColumns keys_;
     RowLockMode conflict_lock_ = RowLockMode::kNoKeyUpdate;
     RowBuffer buffer_;
-    KeyTable touched_;
+    SeenKeys touched_{context_};
 };
 
 }  // namespace aerolith

@@ -9,14 +9,27 @@ namespace aerolith {
 SeenKeys::SeenKeys(ExecContext& context) : context_(context) {}
 SeenKeys::~SeenKeys() = default;
 
-Result<bool> SeenKeys::insert(std::string_view key) {
-    bool is_older = false;
+Result<bool> SeenKeys::is_spilled(std::string_view key) {
+    bool found = false;
     if (older_)
         TRY(older_->find(key, UINT64_MAX, [&](const SpillEntry&) {
-            is_older = true;
+            found = true;
             return false;
         }));
-    if (is_older || !recent_->insert(key).inserted) return false;
+    return found;
+}
+
+Result<bool> SeenKeys::contains(std::string_view key) {
+    return recent_->find(key) != KeyTable::kNone || TRY(is_spilled(key));
+}
+
+void SeenKeys::clear() {
+    recent_->clear();
+    older_.reset();
+}
+
+Result<bool> SeenKeys::insert(std::string_view key) {
+    if (TRY(is_spilled(key)) || !recent_->insert(key).inserted) return false;
     if (recent_->bytes() > context_.hash_mem_bytes)
         if (SpillSpace* space = context_.transaction.spill_space()) TRY(spill(*space));
     return true;

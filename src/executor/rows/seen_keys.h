@@ -15,8 +15,11 @@ class SeenKeys {
 
     /// Adds the key. Returns false if it was there already.
     Result<bool> insert(std::string_view key);
+    Result<bool> contains(std::string_view key);
+    void clear();
 
   private:
+    Result<bool> is_spilled(std::string_view key);
     Status spill(SpillSpace& space);
 
     ExecContext& context_;
