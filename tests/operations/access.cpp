@@ -72,7 +72,8 @@ void databases_keep_their_rules(Client& admin, const std::string& conninfo) {
     model.ask(
         "CREATE SCHEMA common; REVOKE EXECUTE ON FUNCTION pg_sleep FROM PUBLIC; "
         "ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO app");
-    admin.ask("CREATE DATABASE copied");
+    model.ask("CREATE TABLE inherited AS SELECT 1 AS a");
+    model.ask("CREATE DATABASE copied");
     Client copied(conninfo + " dbname=copied");
     copied.ask("CREATE TABLE common.t (a int); ALTER TABLE common.t OWNER TO tenant");
     const std::string sleeps =
@@ -84,8 +85,7 @@ void databases_keep_their_rules(Client& admin, const std::string& conninfo) {
                 "REVOKE ALL ON FUNCTION pg_catalog.pg_sleep(double precision) FROM PUBLIC");
     expect_part(admin.connection().execute("DROP ROLE tenant").detail,
                 "1 object in database copied");
-    model.ask("CREATE TABLE t (a int)");
-    admin.expect_error("CREATE DATABASE refused", "0A000");
+    copied.expect_rows("TABLE inherited", "1");
     admin.ask("CREATE DATABASE plain TEMPLATE template0");
 }
 

@@ -94,6 +94,7 @@ int main(int argc, char** argv) {
         {"point_in_time", point_in_time},
         {"bad_day", bad_day},
         {"removed_nodes", removed_nodes},
+        {"database_copy", database_copy},
         {"formats", formats},
         {"jobs", jobs},
         {"retention", retention},

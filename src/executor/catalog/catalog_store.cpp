@@ -18,18 +18,6 @@ namespace {
 
 constexpr std::size_t kDescriptorKeySize = 13;
 
-/// Class and OID at the end of a descriptor's key.
-struct DescriptorKey {
-    ObjectClass object_class;
-    Oid oid;
-};
-
-Result<DescriptorKey> parse_descriptor_key(std::string_view key) {
-    if (key.size() != kDescriptorKeySize)
-        return Error(SqlState::kDataCorrupted, "catalog key is damaged");
-    return DescriptorKey{static_cast<ObjectClass>(key[8]), load_big<Oid>(key.data() + 9)};
-}
-
 Status add_object(ObjectClass object_class, std::string_view row, Catalog& catalog) {
     Status added;
     catalog.for_each_kind([&]<class Table>(Table& table) {
@@ -129,6 +117,12 @@ Status check_changeable(ObjectClass object_class, Oid oid) {
 }
 
 }  // namespace
+
+Result<DescriptorKey> parse_descriptor_key(std::string_view key) {
+    if (key.size() != kDescriptorKeySize)
+        return Error(SqlState::kDataCorrupted, "catalog key is damaged");
+    return DescriptorKey{static_cast<ObjectClass>(key[8]), load_big<Oid>(key.data() + 9)};
+}
 
 Status decode_apart(std::string_view key, std::string_view row, Catalog& catalog) {
     switch (TRY(parse_descriptor_key(key)).object_class) {

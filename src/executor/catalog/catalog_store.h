@@ -33,6 +33,14 @@ constexpr ObjectClass class_of(const Descriptor&) {
     return static_cast<ObjectClass>(Descriptor::kClass);
 }
 
+/// Class and OID at the end of a descriptor's key.
+struct DescriptorKey {
+    ObjectClass object_class;
+    Oid oid;
+};
+/// Fails with XX001 if the key has the wrong length.
+Result<DescriptorKey> parse_descriptor_key(std::string_view key);
+
 /// Adds what a table's definition may name to a catalog that may be another cluster's. Its types do not
 /// become known to the process, where their OIDs may mean others: nothing can be bound to it.
 Status decode_apart(std::string_view key, std::string_view row, Catalog& catalog);
@@ -88,10 +96,11 @@ class CatalogStore {
 
     /// Where the descriptors of the database's objects of a class lie.
     KeySpan descriptors_of(ObjectClass object_class) const;
+    /// Returns the key of one descriptor.
+    std::string descriptor_key(ObjectClass object_class, Oid oid) const;
 
   private:
     Oid scope_of(ObjectClass object_class) const;
-    std::string descriptor_key(ObjectClass object_class, Oid oid) const;
     std::string name_key(ObjectClass object_class, Oid parent, std::string_view name) const;
     Status write(ObjectClass object_class, Oid oid, std::string_view bytes);
     Status retain_rows(const RelationDescriptor& table);

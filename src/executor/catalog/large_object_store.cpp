@@ -77,7 +77,7 @@ Result<LargeObjectDescriptor> LargeObjectStore::lock(Oid object) {
 
 Result<Oid> LargeObjectStore::create(Oid object, StatementContext& statement) {
     TRY(require_existing_role(statement));
-    // CREATE DATABASE cannot copy it, so it would keep every role from using the template.
+    // Any role could otherwise add data to every new database.
     if (statement.database() == kTemplate1Database &&
         !authority_of(statement).is_superuser(statement.current_role()))
         return Error(SqlState::kInsufficientPrivilege,

@@ -19,10 +19,11 @@ void put_values(const std::vector<Value>& values, ByteWriter& out) {
     }
 }
 
-Result<std::vector<Value>> get_values(ByteReader& in) {
+Result<std::vector<Value>> get_values(ByteReader& in, const std::function<Oid(Oid)>& map_type) {
     std::vector<Value> values;
     auto count = TRY(in.get<std::uint32_t>());
     Oid type = TRY(in.get<Oid>());
+    if (map_type) type = map_type(type);
     const TypeInfo* info = find_type(type);
     if (count > 0 && !info)
         return error(SqlState::kDataCorrupted, "statistics name unknown type {}", type);
@@ -60,7 +61,8 @@ std::string encode_statistics(const TableStatistics& statistics) {
     return out.take();
 }
 
-Result<TableStatistics> decode_statistics(std::string_view bytes) {
+Result<TableStatistics> decode_statistics(std::string_view bytes,
+                                          const std::function<Oid(Oid)>& map_type) {
     ByteReader in(bytes);
     TableStatistics statistics;
     if (TRY(in.get<std::uint8_t>()) != kStatisticsFormat)
@@ -75,10 +77,10 @@ Result<TableStatistics> decode_statistics(std::string_view bytes) {
         column.average_width = TRY(in.get<double>());
         column.distinct = TRY(in.get<double>());
         column.correlation = TRY(in.get<double>());
-        column.common_values = TRY(get_values(in));
+        column.common_values = TRY(get_values(in, map_type));
         for (std::size_t j = 0; j < column.common_values.size(); ++j)
             column.common_frequencies.push_back(TRY(in.get<double>()));
-        column.histogram = TRY(get_values(in));
+        column.histogram = TRY(get_values(in, map_type));
         column.terms.of_others = TRY(in.get<float>());
         for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left) {
             const std::string_view term = TRY(in.get_string());

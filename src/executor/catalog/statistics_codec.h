@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -11,6 +12,8 @@ namespace aerolith {
 /// Stored form of ANALYZE's results: format byte, counts, then per column its numbers and values in
 /// text form.
 std::string encode_statistics(const TableStatistics& statistics);
-Result<TableStatistics> decode_statistics(std::string_view bytes);
+/// `map_type`, if given, replaces the OID of each stored type.
+Result<TableStatistics> decode_statistics(std::string_view bytes,
+                                          const std::function<Oid(Oid)>& map_type = {});
 
 }  // namespace aerolith

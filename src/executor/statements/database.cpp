@@ -1,4 +1,4 @@
-#include "parser/ast/database.h"
+#include "executor/statements/database.h"
 
 #include "catalog/system_domains.h"
 #include "executor/statements/authorize.h"
@@ -6,6 +6,7 @@
 #include "executor/statements/handlers.h"
 #include "executor/statements/large_object.h"
 #include "executor/statements/objects.h"
+#include "executor/statements/storage_clauses.h"
 #include "executor/statements/stored_settings.h"
 #include "txn/cluster_node.h"
 #include "txn/prepared/prepared_transaction.h"
@@ -42,82 +43,64 @@ bool apply_database_option(const ast::Option& option, DatabaseDescriptor& databa
     return true;
 }
 
-Status refuse_prepared(const DatabaseDescriptor& database, StatementContext& context) {
-    const std::vector<PreparedTransaction> all =
-        TRY(read_prepared_transactions(context.storage().store()));
-    const auto here = std::ranges::count(
-        all, database.oid, [](const PreparedTransaction& it) { return it.hold.database; });
-    if (here == 0) return {};
-    return error(SqlState::kObjectInUse, "database \"{}\" is being accessed by other users",
-                 database.name)
-        .detail(here == 1
-                    ? std::string("There is 1 prepared transaction using the database.")
-                    : fmt::format("There are {} prepared transactions using the database.", here));
-}
-
-/// They may be at other nodes, which do not say when they have gone: it looks for five seconds.
-Status end_sessions(Oid database, StatementContext& context) {
-    TRY(context.terminate_sessions_in(database));
-    constexpr int kTries = 500;
-    for (int tried = 0; tried < kTries && context.sessions_in(database) > 0; ++tried)
-        TRY(context.eval().sleep(0.01));
-    return {};
-}
-
-/// Returns whether the database has relations, functions, types or large objects.
-Result<bool> has_objects(const Catalog& contents, Oid database, StatementContext& context) {
-    bool found = contents.relations().begin() != contents.relations().end() ||
-                 !contents.databases().at(database)->extensions.empty();
-    contents.for_each_object([&](const auto& each) { found |= !is_system_domain(each.oid); });
-    TRY(LargeObjectStore(context, database).for_each([&](const LargeObjectDescriptor&) {
-        found = true;
-        return Status();
-    }));
-    return found;
-}
-
-/// Stores the database with the schemas, privileges and default privileges of its template.
-Status copy_template(Oid source, DatabaseDescriptor database, StatementContext& context) {
-    const std::shared_ptr<Catalog> contents =
-        TRY(CatalogStore(context.transaction(), source)
-                .load(context.storage().transactions().visible()));
-    const auto found = contents->databases().find(source);
-    if (found == contents->databases().end())
-        return error(SqlState::kInvalidCatalogName,
-                     "template database \"template{}\" does not exist",
-                     source == kTemplate1Database ? 1 : 0);
-    const DatabaseDescriptor& model = *found->second;
-    if (!model.is_template && !authority_of(context).owns(context.current_role(), model.owner))
+/// Returns the template, if the current role may copy it.
+Result<DatabasePtr> find_template(std::string_view name, StatementContext& context) {
+    const DatabaseDescriptor* model = context.catalog().find_database(name);
+    if (!model)
+        return error(SqlState::kInvalidCatalogName, "template database \"{}\" does not exist",
+                     name);
+    if (!model->is_template && !authority_of(context).owns(context.current_role(), model->owner))
         return error(SqlState::kInsufficientPrivilege, "permission denied to copy database \"{}\"",
-                     model.name);
-    if (TRY(has_objects(*contents, source, context)))
-        return not_supported(fmt::format("copying the tables, functions, types and large objects "
-                                         "of template database \"{}\"",
-                                         model.name))
-            .hint("Use TEMPLATE template0, and create the objects in the new database.");
-    database.default_acls = model.default_acls;
-    database.plpgsql = model.plpgsql;
-    TRY(context.store().put(database));
-    CatalogStore inside(context.transaction(), database.oid);
-    for (const auto& [oid, schema] : contents->schemas()) {
-        if (schema->name.starts_with(kTemporarySchema)) continue;
-        TRY(inside.put(*schema));
-        TRY(inside.claim_name(ObjectClass::kSchema, kInvalidOid, schema->name, oid));
-    }
-    return {};
+                     name);
+    return context.catalog().databases().at(model->oid);
+}
+
+/// Both of PostgreSQL's strategies give the same database, and there is one way to copy here.
+Status check_strategy(const ast::Option& option) {
+    const std::string strategy = option_text(option);
+    if (strategy == "wal_log" || strategy == "file_copy") return {};
+    return error(SqlState::kInvalidParameterValue, "invalid create database strategy \"{}\"",
+                 strategy)
+        .hint("Valid strategies are \"wal_log\", and \"file_copy\".");
 }
 
 }  // namespace
 
-Result<std::string> execute_create_database(const ast::Statement& syntax,
-                                            StatementContext& context) {
-    const auto& statement = syntax.as<ast::CreateDatabaseStatement>();
+Error database_exists(std::string_view name) {
+    return error(SqlState::kDuplicateDatabase, "database \"{}\" already exists", name);
+}
+
+Status await_unused(const DatabaseDescriptor& database, std::string_view noun,
+                    const std::function<Result<int>()>& count_sessions, StatementContext& context) {
+    // Other nodes do not report when a session ends.
+    const Deadline deadline = Deadline::after(std::chrono::seconds(5));
+    int sessions = TRY(count_sessions());
+    for (double pause = 0.001; sessions > 0 && !deadline.passed();
+         pause = std::min(2 * pause, 0.05)) {
+        TRY(context.eval().sleep(pause));
+        sessions = TRY(count_sessions());
+    }
+    const std::vector<PreparedTransaction> all =
+        TRY(read_prepared_transactions(context.storage().store()));
+    const auto prepared = std::ranges::count(
+        all, database.oid, [](const PreparedTransaction& it) { return it.hold.database; });
+    if (sessions == 0 && prepared == 0) return {};
+    const std::int64_t users = sessions > 0 ? sessions : prepared;
+    return error(SqlState::kObjectInUse, "{} \"{}\" is being accessed by other users", noun,
+                 database.name)
+        .detail(fmt::format("There {} {} {}{} using the database.", users == 1 ? "is" : "are",
+                            users, sessions > 0 ? "other session" : "prepared transaction",
+                            users == 1 ? "" : "s"));
+}
+
+Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& statement,
+                                          StatementContext& context) {
     TRY(outside_block("CREATE DATABASE", context));
     TRY(require_database_creator(context));
     DatabaseDescriptor database;
     database.name = statement.name;
     database.owner = context.current_role();
-    Oid source = kTemplate1Database;
+    std::string source = "template1";
     for (const ast::Option& option : statement.options) {
         if (option.type == ast::Option::Type::kNone || apply_database_option(option, database))
             continue;
@@ -130,9 +113,9 @@ Result<std::string> execute_create_database(const ast::Statement& syntax,
                              owner->name);
             database.owner = owner->oid;
         } else if (option.name == "template") {
-            if (option.text != "template0" && option.text != "template1")
-                return not_supported("a template other than template1", option.location);
-            if (option.text == "template0") source = kTemplate0Database;
+            source = option_text(option);
+        } else if (option.name == "strategy") {
+            TRY(check_strategy(option));
         } else if (option.name == "encoding") {
             if (!is_utf8_name(option.text) && option.integer != 6)
                 return not_supported("an encoding other than UTF8", option.location);
@@ -152,14 +135,9 @@ Result<std::string> execute_create_database(const ast::Statement& syntax,
                                  option.location);
         }
     }
-    database.oid = TRY(context.new_oid());
-    if (!TRY(context.store().claim_name(ObjectClass::kDatabase, kInvalidOid, database.name,
-                                        database.oid))) {
-        return error(SqlState::kDuplicateDatabase, "database \"{}\" already exists", database.name);
-    }
-    TRY(copy_template(source, std::move(database), context));
-    TRY(context.catalog_changed());
-    return std::string("CREATE DATABASE");
+    DatabasePtr model = TRY(find_template(source, context));
+    if (context.catalog().find_database(database.name)) return database_exists(database.name);
+    return NewDatabase{std::move(database), std::move(model)};
 }
 
 /// SET and RESET; OWNER TO and RENAME are statements of their own.
@@ -208,17 +186,10 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
     if (database->oid == context.database())
         return Error(SqlState::kObjectInUse, "cannot drop the currently open database");
     const DatabasePtr kept = context.catalog().databases().at(database->oid);  // over the queries
-    if (statement.force) TRY(end_sessions(kept->oid, context));
-    int others = context.sessions_in(database->oid);
-    if (others > 0) {
-        return error(SqlState::kObjectInUse, "database \"{}\" is being accessed by other users",
-                     statement.name)
-            .detail(others == 1
-                        ? std::string("There is 1 other session using the database.")
-                        : fmt::format("There are {} other sessions using the database.", others));
-    }
-    TRY(refuse_prepared(*database, context));
-    Oid oid = database->oid;
+    const Oid oid = kept->oid;
+    if (statement.force) TRY(context.terminate_sessions_in(oid));
+    const auto count_sessions = [&]() -> Result<int> { return context.sessions_in(oid); };
+    TRY(await_unused(*kept, "database", count_sessions, context));
     CatalogStore inside(context.transaction(), oid);
     std::shared_ptr<Catalog> contents =
         TRY(inside.load(context.storage().transactions().visible()));

@@ -67,8 +67,6 @@ Result<std::string> execute_alter_role_set(const ast::Statement& statement,
 Status rename_role(std::string_view name, std::string_view new_name, StatementContext& context);
 Result<std::string> execute_alter_role(const ast::Statement& statement, StatementContext& context);
 Result<std::string> execute_drop_role(const ast::Statement& statement, StatementContext& context);
-Result<std::string> execute_create_database(const ast::Statement& statement,
-                                            StatementContext& context);
 Result<std::string> execute_alter_database(const ast::Statement& statement,
                                            StatementContext& context);
 Result<std::string> execute_drop_database(const ast::Statement& statement,

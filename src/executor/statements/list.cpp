@@ -49,7 +49,6 @@ constexpr UtilityEntry kUtilities[] = {
     {ast::StatementKind::kAlterRoleSet, execute_alter_role_set},
     {ast::StatementKind::kDropRole, execute_drop_role},
     {ast::StatementKind::kOwned, execute_owned},
-    {ast::StatementKind::kCreateDatabase, execute_create_database},
     {ast::StatementKind::kAlterDatabase, execute_alter_database},
     {ast::StatementKind::kDropDatabase, execute_drop_database},
     {ast::StatementKind::kComment, execute_comment},

@@ -47,6 +47,7 @@ StatementLevel level_of(const ast::Statement& statement, Backend& backend) {
             return runs ? level_of(*explain.statement, backend) : StatementLevel::kAll;
         }
         case Kind::kAlterSystem:
+        case Kind::kCreateDatabase:
             return StatementLevel::kDdl;
         case Kind::kVacuum:
         case Kind::kCheckpoint:

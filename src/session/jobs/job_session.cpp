@@ -9,7 +9,18 @@
 namespace aerolith {
 namespace {
 
-/// Nobody logs in: rights and limits of connections were looked at when the job began.
+/// Privileges and connection limits are not checked: the statement that began the job did that.
+Result<std::unique_ptr<Backend>> connect_job(const DatabaseDescriptor& database,
+                                             const RoleDescriptor& role, std::uint64_t job,
+                                             Instance::Parts& node) {
+    SessionOptions options{role.name, database.name, fmt::format("job {}", job)};
+    auto session = std::make_unique<Backend>(node, std::move(options), database.oid, role.oid,
+                                             *node.workers, node.new_process_id());
+    TRY(session->settings().start(database, role));
+    node.enter(session->process(), 0);
+    return session;
+}
+
 Result<std::unique_ptr<Backend>> open_session(const StoredJob& job, Instance::Parts& node) {
     const JobOrigin& origin = job.origin;
     const CatalogPtr shared = TRY(node.catalog(kPostgresDatabase));
@@ -17,14 +28,9 @@ Result<std::unique_ptr<Backend>> open_session(const StoredJob& job, Instance::Pa
     const RoleDescriptor* role = shared->role(origin.session_role);
     if (database == shared->databases().end() || !role || !shared->role(origin.role))
         return Error(SqlState::kUndefinedObject, "the job's database or role has been dropped");
-    SessionOptions options{role->name, database->second->name,
-                           fmt::format("job {}", job.record.number)};
-    auto session = std::make_unique<Backend>(node, std::move(options), origin.database, role->oid,
-                                             *node.workers, node.new_process_id());
-    TRY(session->settings().start(*database->second, *role));
+    auto session = TRY(connect_job(*database->second, *role, job.record.number, node));
     for (const auto& [name, value] : origin.settings)
         TRY(session->settings().set_initial(name, value));
-    node.enter(session->process(), 0);
     return session;
 }
 
@@ -54,6 +60,35 @@ bool may_pass(const Error& failure) {
 }
 
 }  // namespace
+
+Status run_in_side_session(const DatabaseDescriptor& database, const RoleDescriptor& role,
+                           std::uint64_t job, Backend& caller,
+                           const std::function<Status(Backend&)>& work) {
+    Instance::Parts& node = caller.parts();
+    const std::unique_ptr<Backend> session = TRY(connect_job(database, role, job, node));
+    const std::string statement(caller.process().use.text);
+    session->process().set_activity("active", statement, system_clock().wall_micros());
+    Status done;
+    Event has_ended;
+    Fiber::start(*node.workers, [&] {
+        done = metered(session->process().meter, [&] {
+            const ScopedValue frame(session->frame(), StatementFrame{.is_whole_transaction = true});
+            session->eval().set_statement_time(session->eval().clock_time());
+            const SessionEval::Away away = session->away();
+            return work(*session);
+        });
+        session->transaction_state().rollback();
+        has_ended.set();
+    });
+    CancelToken& cancel = caller.cancel_token();
+    if (wait(has_ended, Deadline::never(), &cancel) == WaitResult::kCancelled) {
+        session->cancel_token().cancel(cancel.reason());
+        wait_uninterrupted(has_ended);
+    }
+    // Terminating only the side session must not end the caller's connection.
+    if (!done.ok() && !cancel.is_cancelled()) done.error().diagnostic().severity = Severity::kError;
+    return done;
+}
 
 void run_in_session(LastingJob& job, Instance::Parts& node) {
     Status done;

@@ -36,6 +36,7 @@ constexpr SessionStatementEntry kSessionStatements[] = {
     {ast::StatementKind::kCopy, execute_copy},
     {ast::StatementKind::kExplain, execute_explain},
     {ast::StatementKind::kBackup, execute_backup},
+    {ast::StatementKind::kCreateDatabase, execute_create_database},
     {ast::StatementKind::kUndrop, execute_undrop},
     {ast::StatementKind::kJob, execute_job},
     {ast::StatementKind::kLock, execute_lock},

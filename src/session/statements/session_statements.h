@@ -56,6 +56,8 @@ Result<std::string> execute_explain(const ast::Statement& statement, std::string
 std::vector<ResultField> backup_fields();
 Result<std::string> execute_backup(const ast::Statement& statement, std::string_view text,
                                    Backend& session, Client& client);
+Result<std::string> execute_create_database(const ast::Statement& statement, std::string_view text,
+                                            Backend& session, Client& client);
 Result<std::string> execute_undrop(const ast::Statement& statement, std::string_view text,
                                    Backend& session, Client& client);
 Result<std::string> execute_job(const ast::Statement& statement, std::string_view text,
