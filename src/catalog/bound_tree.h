@@ -66,6 +66,8 @@ struct BoundTree {
         kQuery,
         kRuleAction,
         kRoutineStatement,
+        // The root of the following kinds is an expression again.
+        kExpiry,
     };
 
     Kind kind = Kind::kDefault;
@@ -89,7 +91,7 @@ struct BoundTree {
     /// Sorted and distinct. Collations are stored by name because their OIDs depend on ICU.
     std::vector<std::string> collations;
 
-    bool is_statement() const { return kind >= Kind::kQuery; }
+    bool is_statement() const { return kind >= Kind::kQuery && kind <= Kind::kRoutineStatement; }
 };
 
 /// Immutable and safe to share between threads. Null means that there is no expression.

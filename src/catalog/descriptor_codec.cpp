@@ -17,7 +17,7 @@ constexpr bool is_enumerator(IndexColumn::Form form) {
     return form <= IndexColumn::Form::kTerms;
 }
 constexpr bool is_enumerator(BoundTree::Kind kind) {
-    return kind <= BoundTree::Kind::kRoutineStatement;
+    return kind <= BoundTree::Kind::kExpiry;
 }
 constexpr bool is_enumerator(fts::TokenKind kind) {
     return kind <= fts::TokenKind::kEntity;
@@ -284,7 +284,7 @@ class DescriptorMapper {
         VALUE(replicas), VALUE(placement), TREE(query), VALUE(populated);
         OPTIONAL_MESSAGE(sequence), VALUE(temporary), VALUE(on_commit), VALUE(triggers_disabled);
         VALUE(next_column), LIST(parents), VALUE(server), OPTIONAL_MESSAGE(partition_key);
-        OPTIONAL_MESSAGE(partition_bound), VALUE(detach_pending);
+        OPTIONAL_MESSAGE(partition_bound), VALUE(detach_pending), TREE(expiry);
     }
 
     void map(LargeObjectDescriptor& d, catalog_proto::LargeObjectDescriptor& m) {

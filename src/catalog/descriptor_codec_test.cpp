@@ -80,10 +80,10 @@ MEMBERS(BoundValue, d.kind, d.bytes)
 MEMBERS(PartitionBound, d.is_default, d.values, d.upper, d.modulus, d.remainder)
 MEMBERS(RelationDescriptor, static_cast<ObjectHead&>(d), d.kind, d.row_type, d.row_array, d.columns,
         d.indexes, d.constraints, d.triggers, d.policies, d.rules, d.row_security,
-        d.forces_row_security, d.options, d.storage, d.key_columns, d.overflow, d.sharding, d.copy,
-        d.was_copied, not_stored, d.replicas, d.placement, d.query, d.populated, d.sequence,
-        d.temporary, d.on_commit, d.triggers_disabled, d.next_column, d.parents, d.server,
-        d.partition_key, d.partition_bound, d.detach_pending, not_stored)
+        d.forces_row_security, d.options, d.expiry, d.storage, d.key_columns, d.overflow,
+        d.sharding, d.copy, d.was_copied, not_stored, d.replicas, d.placement, d.query, d.populated,
+        d.sequence, d.temporary, d.on_commit, d.triggers_disabled, d.next_column, d.parents,
+        d.server, d.partition_key, d.partition_bound, d.detach_pending, not_stored)
 MEMBERS(LargeObjectDescriptor, d.oid, d.owner, d.acl, d.comment)
 MEMBERS(FunctionParameter, d.name, d.type, d.mode, d.default_value)
 MEMBERS(AggregateMethod, d.state, d.initial, d.transition, d.inverse, d.final, d.final_extra,
@@ -128,7 +128,7 @@ struct RandomFiller {
     void fill(fts::TokenKind& value) {
         value = static_cast<fts::TokenKind>(random() % (std::size(fts::kTokenTypes) + 1));
     }
-    void fill(BoundTree::Kind& value) { value = static_cast<BoundTree::Kind>(random() % 12); }
+    void fill(BoundTree::Kind& value) { value = static_cast<BoundTree::Kind>(random() % 13); }
     StoredTree random_tree() {
         auto tree = std::make_shared<BoundTree>();
         fill(*tree);

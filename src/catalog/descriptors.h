@@ -333,6 +333,8 @@ struct RelationDescriptor : ObjectHead {
     bool row_security = false;                // they count
     bool forces_row_security = false;         // for the owner, too
     std::vector<std::string> options;         // WITH (...), "name=value"
+    /// ttl_expiration_expression: the time at which a row expires. Null if rows never expire.
+    StoredTree expiry;
     /// Key prefix of the rows. Rows lie under the primary key's columns at the time the table was
     /// made, else under a hidden ascending row id.
     IndexId storage = 0;

@@ -27,6 +27,7 @@ std::vector<OwnedTree> trees_of(const RelationDescriptor& relation) {
         if (tree) all.push_back({{relation.oid, part, is_second}, name, tree});
     };
     add(kInvalidOid, relation.name, relation.query);
+    add(kInvalidOid, relation.name, relation.expiry, true);
     if (relation.partition_key)
         for (const IndexColumn& key : relation.partition_key->columns)
             add(kInvalidOid, relation.name, key.expression);

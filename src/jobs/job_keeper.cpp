@@ -48,7 +48,16 @@ Status JobKeeper::step() {
             TRY(table_.change(job.record.number, erase, &stop_));
         }
     }
+    if (!host_.leads()) return {};
+    for (std::unique_ptr<LastingJob>& job : TRY(host_.due_jobs(stored, stop_)))
+        start(std::move(job));
     return {};
+}
+
+void JobKeeper::start(std::unique_ptr<LastingJob> job) {
+    running_.push_back(std::async(std::launch::async, [this, job = std::move(job)]() mutable {
+        host_.run(*std::exchange(job, nullptr));
+    }));
 }
 
 bool JobKeeper::is_left(const StoredJob& job) {
@@ -85,11 +94,7 @@ Status JobKeeper::take_over(const StoredJob& seen) {
         return {};
     }
     host_.report(Severity::kLog, name + " is taken over");
-    running_.push_back(
-        std::async(std::launch::async,
-                   [this, job = std::make_unique<LastingJob>(host_.storage, claimed)]() mutable {
-                       host_.run(*std::exchange(job, nullptr));
-                   }));
+    start(std::make_unique<LastingJob>(host_.storage, claimed));
     return {};
 }
 

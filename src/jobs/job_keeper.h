@@ -19,6 +19,10 @@ class JobKeeper {
         /// Until the job has run, on a thread of its own. REQUIRES: it has been told to end when the keeper does.
         std::function<void(LastingJob&)> run;
         std::function<void(Severity, const std::string&)> report;
+        /// Returns the recurring jobs to start now. Called only at the leader, with all stored jobs.
+        std::function<Result<std::vector<std::unique_ptr<LastingJob>>>(std::span<const StoredJob>,
+                                                                       CancelToken&)>
+            due_jobs;
     };
 
     explicit JobKeeper(Host host);
@@ -28,6 +32,7 @@ class JobKeeper {
     Status step();
     bool is_left(const StoredJob& job);
     Status take_over(const StoredJob& seen);
+    void start(std::unique_ptr<LastingJob> job);
 
     const Host host_;
     const JobTable table_;

@@ -33,7 +33,7 @@ struct StoredJob {
     /// Grows whenever somebody else is to run it: who has an older one commits nothing.
     std::uint32_t claim = 0;
     std::uint32_t idle_claims = 0;  ///< since the last checkpoint
-    Oid table = kInvalidOid;        ///< of which it makes a copy, which has to stay
+    Oid table = kInvalidOid;        ///< that it works on; a copy of its rows has to stay
     std::string task;               ///< what is to be done; of its kind's making, as is the next
     std::string progress;           ///< at the last checkpoint; empty: there was none
 

@@ -1,6 +1,7 @@
 #include "session/instance.h"
 
 #include "catalog/published_types.h"
+#include "session/expiry/expiry_scheduler.h"
 
 #include "functions/registry.h"
 
@@ -319,7 +320,8 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     parts->job_keeper = std::make_shared<JobKeeper>(JobKeeper::Host{
         *parts->storage,
         [parts = parts.get()] { return parts->has_joined.load() && !parts->terminating.load(); },
-        leads, [parts = parts.get()](LastingJob& job) { run_in_session(job, *parts); }, report});
+        leads, [parts = parts.get()](LastingJob& job) { run_in_session(job, *parts); }, report,
+        std::bind_front(&ExpiryScheduler::due_jobs, std::make_shared<ExpiryScheduler>(*parts))});
     std::unique_ptr<Instance> instance(new Instance(std::move(parts)));
     if (!instance->storage().cluster()) TRY(instance->join({}));
     return instance;

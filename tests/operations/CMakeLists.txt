@@ -1,5 +1,5 @@
 # What those need who run it: see README.md.
-set(names access archive_faults backup_faults backup_files bad_day database_copy formats jobs monitoring point_in_time retention server_log traces)
+set(names access archive_faults backup_faults backup_files bad_day database_copy formats jobs monitoring point_in_time retention row_expiry server_log traces)
 aerolith_test_target(operations *.cpp DEPENDS test_harness pkg_curl)
 target_compile_definitions(operations PRIVATE AEROLITH_TESTS="${CMAKE_SOURCE_DIR}/tests")
 foreach(name ${names} archive_places archive_handover removed_nodes large_transactions disk_space fast_paths)

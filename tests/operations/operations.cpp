@@ -101,6 +101,7 @@ int main(int argc, char** argv) {
         {"large_transactions", large_transactions},
         {"disk_space", disk_space},
         {"fast_paths", fast_paths},
+        {"row_expiry", row_expiry},
         {"monitoring", monitoring},
         {"server_log", server_log},
         {"traces", traces},

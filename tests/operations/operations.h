@@ -28,6 +28,7 @@ void retention(const std::string& binary, const std::string& argument);
 void large_transactions(const std::string& binary, const std::string& argument);
 void disk_space(const std::string& binary, const std::string& argument);
 void fast_paths(const std::string& binary, const std::string& argument);
+void row_expiry(const std::string& binary, const std::string& argument);
 void monitoring(const std::string& binary, const std::string& argument);
 void traces(const std::string& binary, const std::string& argument);
 void server_log(const std::string& binary, const std::string& argument);

@@ -1,5 +1,6 @@
 #include "executor/statements/acting_as.h"
 #include "executor/statements/default_privileges.h"
+#include "executor/statements/expiry_options.h"
 #include "executor/statements/filled_table.h"
 #include "executor/statements/foreign_data.h"
 #include "executor/statements/handlers.h"
@@ -120,6 +121,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     builder.place_rows();
     TRY(adopt_colocation(table, context));
     if (is_foreign) TRY(become_foreign_table(table, statement, context));
+    TRY(change_expiry(statement.options, false, table, context));
     TRY(provide_overflow(table, context));
     TRY(context.store().put(table));
     TRY(context.catalog_changed());
@@ -166,6 +168,7 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
         TRY(become_materialized_view(table, statement, bound, context));
     TRY(claim_relation_name(table.schema, table.name, table.oid, context));
     TRY(adopt_colocation(table, context));
+    TRY(change_expiry(into.options, false, table, context));
     TRY(provide_overflow(table, context));
     TRY(context.store().put(table));
     TRY(context.catalog_changed());

@@ -3,6 +3,7 @@
 #include "catalog/system_domains.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/drop_plan.h"
+#include "executor/statements/expiry_options.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/large_object.h"
 #include "executor/statements/objects.h"
@@ -188,7 +189,10 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
     const DatabasePtr kept = context.catalog().databases().at(database->oid);  // over the queries
     const Oid oid = kept->oid;
     if (statement.force) TRY(context.terminate_sessions_in(oid));
-    const auto count_sessions = [&]() -> Result<int> { return context.sessions_in(oid); };
+    const auto count_sessions = [&]() -> Result<int> {
+        TRY(cancel_expiry_jobs(oid, context));
+        return context.sessions_in(oid);
+    };
     TRY(await_unused(*kept, "database", count_sessions, context));
     CatalogStore inside(context.transaction(), oid);
     std::shared_ptr<Catalog> contents =

@@ -25,6 +25,7 @@ std::int16_t foreign_key_part(std::size_t position) {
 bool has_part(const RelationPtr& relation, Oid oid, std::int16_t column) {
     if (!relation) return false;
     if (column > 0) return !relation->column(column).dropped;
+    if (oid == relation->row_type) return relation->expiry != nullptr;  // see reader_item()
     const auto is_in = [oid](const auto& parts) {
         return std::ranges::any_of(parts, [oid](const auto& part) { return part.oid == oid; });
     };

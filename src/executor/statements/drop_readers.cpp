@@ -42,6 +42,18 @@ std::optional<DropPlan::Item> DropPlan::reader_item(const RelationPtr& relation,
     const bool outlives_column = kind >= kPolicy;
     if (!depends_on(owned.tree, used, outlives_column ? relation->oid : kInvalidOid))
         return std::nullopt;
+    if (kind == kExpiry) {
+        // The expression has no OID. That of the row type is unique, and no other item has it.
+        Item item{relation,
+                  0,
+                  relation->row_type,
+                  false,
+                  "row expiration expression of " + describe(*relation),
+                  on};
+        item.removal = fmt::format("ALTER TABLE {} RESET (ttl)",
+                                   CatalogNames{context_.catalog(), {}}.relation(relation->oid));
+        return item;
+    }
     const Oid part = owned.address.part;
     if (part == kInvalidOid)
         return Item{relation, 0, relation->oid, false, describe(*relation), on};

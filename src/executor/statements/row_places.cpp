@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "executor/rows/table_format.h"
+#include "executor/statements/expiry_options.h"
 #include "executor/statements/storage_clauses.h"
 #include "executor/statements/table_alteration.h"
 #include "txn/cluster_node.h"
@@ -126,6 +127,7 @@ Status TableAlteration::set_options(const ast::AlterTableCommand& command) {
     if (!resets)
         std::ranges::move(TRY(table_storage({parameters}, context_)),
                           std::back_inserter(changed.options));
+    TRY(change_expiry(parameters, resets, changed, context_));
     if (parameters.size() == command.options.size()) return save(changed);
     if (table_->temporary)
         return Error(SqlState::kWrongObjectType, "a temporary table has no replicas");

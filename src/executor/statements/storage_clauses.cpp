@@ -20,6 +20,7 @@ struct Parameter {
         kSharding,
         kSegments,
         kRetention,
+        kExpiry,  // validated by change_expiry()
         kOther
     };
     std::string_view name;
@@ -56,6 +57,14 @@ constexpr Parameter kTableParameters[] = {
     {"placement", Parameter::Kind::kSharding},
     {"segments", Parameter::Kind::kSegments},
     {"retention", Parameter::Kind::kRetention},
+    {"ttl", Parameter::Kind::kExpiry},
+    {"ttl_expiration_expression", Parameter::Kind::kExpiry},
+    {"ttl_expire_after", Parameter::Kind::kExpiry},
+    {"ttl_job_cron", Parameter::Kind::kExpiry},
+    {"ttl_select_batch_size", Parameter::Kind::kInteger, 1, 100'000, 0, true},
+    {"ttl_delete_batch_size", Parameter::Kind::kInteger, 1, 100'000, 0, true},
+    {"ttl_delete_rate_limit", Parameter::Kind::kInteger, 0, INT32_MAX, 0, true},
+    {"ttl_pause", Parameter::Kind::kBoolean, 0, 1, 0, true},
     {"autovacuum_multixact_freeze_min_age", Parameter::Kind::kOther},
     {"autovacuum_multixact_freeze_max_age", Parameter::Kind::kOther},
     {"autovacuum_multixact_freeze_table_age", Parameter::Kind::kOther},
@@ -121,6 +130,7 @@ Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
             TRY(parse_retention(text));
             return true;
         case Parameter::Kind::kSharding:
+        case Parameter::Kind::kExpiry:
             return true;
         case Parameter::Kind::kOther:
             return false;
@@ -128,8 +138,9 @@ Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
     return false;
 }
 
-/// The sharding that hashed tables have is in their descriptors.
+/// The sharding of hashed tables and the expiration expression are members of the descriptor.
 bool is_kept(const Parameter& parameter, std::string_view text) {
+    if (parameter.kind == Parameter::Kind::kExpiry) return parameter.name == "ttl_job_cron";
     return parameter.kind != Parameter::Kind::kSharding || text == "range";
 }
 

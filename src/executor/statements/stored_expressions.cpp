@@ -59,6 +59,8 @@ Status check_tree_allows_new_type(const OwnedTree& owned, const RelationDescript
             return type_is_fixed("by a view or rule", part("rule"), name);
         case kPolicy:
             return type_is_fixed("in a policy definition", part("policy"), name);
+        case kExpiry:
+            return type_is_fixed("in a row expiration expression", whole, name);
         case kTriggerCondition:
             return type_is_fixed("in a trigger definition", part("trigger"), name);
         case kGenerated:

@@ -53,6 +53,8 @@ std::string_view place_name(ExprPlace place) {
             return "transform expressions";
         case ExprPlace::kSystemTime:
             return "AS OF SYSTEM TIME";
+        case ExprPlace::kExpiry:
+            return "row expiration expressions";
         case ExprPlace::kHaving:
             return "HAVING";
         case ExprPlace::kWindowDefinition:

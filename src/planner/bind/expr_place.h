@@ -38,6 +38,7 @@ enum class ExprPlace : std::uint8_t {
     kCallArgument,
     kTransform,  ///< USING of ALTER COLUMN TYPE
     kSystemTime,
+    kExpiry,
     kOther,
 };
 

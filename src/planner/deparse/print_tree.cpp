@@ -1,5 +1,6 @@
 #include "planner/deparse/print_tree.h"
 
+#include "catalog/table_options.h"
 #include "catalog/tree_codec.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/notify.h"
@@ -97,6 +98,15 @@ Result<std::string> print_tree(const BoundTree& tree, const RelationDescriptor* 
     const std::vector<std::string> columns = names_of_columns(*table);
     return printer.statement(*root, table,
                              tree.kind == BoundTree::Kind::kQuery ? &columns : nullptr);
+}
+
+Result<std::vector<std::string>> print_table_options(const RelationDescriptor& table,
+                                                     const PrintOptions& options) {
+    std::vector<std::string> all = table_options(table, options.names.catalog);
+    if (table.expiry)
+        all.push_back("ttl_expiration_expression=" +
+                      TRY(print_tree(*table.expiry, &table, options)));
+    return all;
 }
 
 Result<std::string> print_system_view(const VirtualTable& view, const PrintOptions& options) {

@@ -24,6 +24,10 @@ struct PrintOptions {
 Result<std::string> print_tree(const BoundTree& tree, const RelationDescriptor* table,
                                const PrintOptions& options);
 
+/// Returns the table's WITH (...) as "name=value", as pg_class.reloptions shows it.
+Result<std::vector<std::string>> print_table_options(const RelationDescriptor& table,
+                                                     const PrintOptions& options);
+
 /// Returns the query of a system view, without the final semicolon.
 Result<std::string> print_system_view(const VirtualTable& view, const PrintOptions& options);
 

@@ -32,6 +32,7 @@ const CallByName& calls() {
                             statistics_calls(),
                             large_object_calls(),
                             partition_calls(),
+                            expiry_calls(),
                             inverted_index_calls()}) {
             for (const CatalogFunction& function : family)
                 all.emplace(function.name, function.call);

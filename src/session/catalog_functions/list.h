@@ -49,5 +49,6 @@ std::span<const CatalogFunction> statistics_calls();
 std::span<const CatalogFunction> large_object_calls();
 std::span<const CatalogFunction> partition_calls();
 std::span<const CatalogFunction> inverted_index_calls();
+std::span<const CatalogFunction> expiry_calls();
 
 }  // namespace aerolith

@@ -2,6 +2,7 @@
 #include "executor/statements/online_alteration.h"
 #include "runtime/blocking.h"
 #include "session/backend/backend.h"
+#include "session/expiry/row_expiry.h"
 #include "session/jobs/job_session.h"
 #include "session/jobs/repository_jobs.h"
 
@@ -37,6 +38,7 @@ constexpr JobKind kJobKinds[] = {
     {AutoAnalyzer::kJob, resume_analysis},
     {BackupTask::kJob, resume_backup},
     {RestoreTask::kJob, resume_restore},
+    {kExpiryJob, resume_expiry},
 };
 
 }  // namespace

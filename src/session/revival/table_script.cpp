@@ -4,6 +4,7 @@
 
 #include "catalog/partitions.h"
 #include "catalog/table_options.h"
+#include "executor/statements/expiry_options.h"
 #include "executor/statements/names.h"
 #include "planner/deparse/catalog_names.h"
 #include "planner/deparse/node_simplicity.h"
@@ -155,6 +156,7 @@ class ScriptWriter {
         const Oid other = table.sharding.colocated_with;
         if (!past_.is_of_this_cluster || !now_.relation(other))
             table.sharding.colocated_with = kInvalidOid;
+        std::erase_if(table.options, is_expiry_option);  // see expiry_sql()
         if (const std::vector<std::string> options = table_options(table, now_); !options.empty())
             sql += " WITH (" + option_list(options) + ")";
         add_first(std::move(sql));
@@ -236,6 +238,15 @@ class ScriptWriter {
         if (Result<std::string> policies = policies_sql(table);
             !policies.ok() || !policies->empty())
             add(std::move(policies), fmt::format("every policy of table \"{}\"", table.name));
+        if (table.expiry)
+            add(expiry_sql(table), fmt::format("row expiry of table \"{}\"", table.name));
+    }
+
+    Result<std::string> expiry_sql(const RelationDescriptor& table) const {
+        std::vector<std::string> options{
+            fmt::format("{}={}", kExpirationExpression, TRY(expression_sql(table.expiry, table)))};
+        std::ranges::copy_if(table.options, std::back_inserter(options), is_expiry_option);
+        return fmt::format("{} SET ({})", alter(table), option_list(options));
     }
 
     /// All or none: without a restrictive one the others would show too much.

@@ -20,6 +20,7 @@ class RelationDependencies {
         TRY(add_parts(kClassOfRelations, table_->indexes));
         TRY(add_parts(kClassOfTriggers, table_->triggers));
         if (table_->partition_key) TRY(add(*table_->partition_key));
+        TRY(rows_.on_trees(whole_, {table_->expiry}));
         if (table_->has_query()) TRY(add_rule(rule_of_view(table_->oid), 'i', {table_->query}));
         for (const RuleDescriptor& rule : table_->rules) {
             std::vector<StoredTree> trees = rule.actions;

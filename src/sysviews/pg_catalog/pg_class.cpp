@@ -1,7 +1,7 @@
 #include <set>
 
 #include "catalog/partitions.h"
-#include "catalog/table_options.h"
+#include "executor/statements/stored_expressions.h"
 #include "functions/text/text_functions.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
@@ -58,7 +58,8 @@ Status emit_relation(RowBuilder& row, CatalogView& session, const RelationDescri
                     : static_cast<std::int64_t>(statistics->bytes / 8192) + (statistics->rows > 0));
     }
     if (relation.sequence) row.set("relpages", 1).set("reltuples", 1.0F);
-    const std::vector<std::string> options = table_options(relation, catalog);
+    const std::vector<std::string> options =
+        TRY(print_table_options(relation, portable_sql(session)));
     if (!options.empty() && !relation.server) row.set("reloptions", array_text(options));
     row.set("relhassubclass", !catalog.children(relation.oid).empty());
     if (relation.partition_key) row.set("relfilenode", kInvalidOid).set("relam", kInvalidOid);

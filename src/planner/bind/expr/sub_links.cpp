@@ -58,6 +58,8 @@ std::string_view place_without_subqueries(ExprPlace place) {
             return "CALL argument";
         case ExprPlace::kTransform:
             return "transform expression";
+        case ExprPlace::kExpiry:
+            return "row expiration expression";
         case ExprPlace::kSystemTime:
             return "AS OF SYSTEM TIME";
         default:

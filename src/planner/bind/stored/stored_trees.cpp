@@ -25,6 +25,8 @@ ExprPlace place_of(BoundTree::Kind kind) {
             return ExprPlace::kPolicy;
         case kTriggerCondition:
             return ExprPlace::kTriggerWhen;
+        case kExpiry:
+            return ExprPlace::kExpiry;
         case kRuleCondition:
             return ExprPlace::kWhere;
         default:

@@ -1,0 +1,37 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "catalog/descriptors.h"
+#include "types/value.h"
+
+/// The two steps of row expiry. Both run in the session's transaction, as its current role, and
+/// ignore row security. `table` has the expiration expression; `leaf` is the table itself or one of
+/// its descendants. Both are locked. Rows are identified by their ctid.
+namespace aerolith {
+
+class Backend;
+
+/// Returns whether the error is caused by the values of a row, or by the code that ran for it, so
+/// that the job can continue with other rows.
+bool is_row_failure(const Error& failure);
+
+struct ExpiryCandidates {
+    std::vector<std::string> ctids;
+    std::size_t examined = 0;
+    std::string next_key;  ///< where the scan continues; empty at the end of the leaf
+};
+
+/// Reads up to `max_rows` rows of `leaf` from the storage key `start` on, without locking them, and
+/// returns those that have expired. If the expression fails for a row, returns its neighbours too.
+Result<ExpiryCandidates> find_expired_rows(const RelationDescriptor& table, const RelationPtr& leaf,
+                                           const std::string& start, std::size_t max_rows,
+                                           Backend& session);
+
+/// Locks those of the rows that no other transaction has locked, and deletes those whose newest
+/// version has expired, by a DELETE on `table`. Returns the number of rows deleted.
+Result<std::uint64_t> delete_expired_rows(const RelationDescriptor& table, Oid leaf,
+                                          std::span<const std::string> ctids, Backend& session);
+
+}  // namespace aerolith

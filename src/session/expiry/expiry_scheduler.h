@@ -1,0 +1,41 @@
+#pragma once
+
+#include <map>
+
+#include "catalog/catalog.h"
+#include "jobs/cron_schedule.h"
+#include "jobs/lasting_job.h"
+#include "session/instance.h"
+
+namespace aerolith {
+
+/// Decides when each table's row expiry job starts. Used by the one thread of the JobKeeper.
+class ExpiryScheduler {
+  public:
+    explicit ExpiryScheduler(Instance::Parts& node) : node_(node) {}
+
+    /// Returns a job for each table that is due and has no unfinished one, the longest overdue first.
+    /// A table is due by its schedule after its last stored job, or else after this node first saw
+    /// it. Also deletes all but the newest finished job of each table.
+    Result<std::vector<std::unique_ptr<LastingJob>>> due_jobs(std::span<const StoredJob> stored,
+                                                              CancelToken& cancel);
+
+  private:
+    struct Table {
+        RelationPtr descriptor;
+        CronSchedule schedule;
+        std::int64_t last_start = 0;  // microseconds since 1970
+    };
+    struct Database {
+        std::uint64_t catalog_number = 0;
+        std::map<Oid, Table> tables;
+    };
+
+    Status refresh_tables();
+
+    Instance::Parts& node_;
+    std::map<Oid, Database> databases_;
+    Deadline next_round_ = Deadline::after(std::chrono::seconds(0));
+};
+
+}  // namespace aerolith

@@ -1,0 +1,22 @@
+#pragma once
+
+#include "executor/statements/expiry_options.h"
+#include "jobs/lasting_job.h"
+
+namespace aerolith {
+
+class Backend;
+
+/// Returns a job that deletes the expired rows of the table as its owner. Only a job that
+/// `is_scheduled` obeys ttl_pause, and rests between batches without a rate limit.
+std::unique_ptr<LastingJob> make_expiry_job(const RelationDescriptor& table, Oid database,
+                                            bool is_scheduled, NodeStorage& storage);
+
+/// Runs the job from its last checkpoint, in transactions of `session`, and returns the number of
+/// rows deleted. If some rows cannot be deleted, deletes the others and then fails with the first
+/// error. REQUIRES: the session has no client, and belongs to the job's database and role.
+Result<std::uint64_t> run_expiry(LastingJob& job, Backend& session);
+/// The same, for the list of job kinds.
+Status resume_expiry(LastingJob& job, Backend& session);
+
+}  // namespace aerolith
