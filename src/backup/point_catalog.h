@@ -32,4 +32,15 @@ class PointCatalog {
     std::uint32_t cluster_version_ = 0;
 };
 
+/// Returns whether the cluster has ever allocated an OID. If so, restore_backup() fails.
+Result<bool> has_created_objects(NodeStorage& storage);
+
+/// Fails with 55000 if the point has a newer version than the cluster, or is ahead of its clock.
+Status check_restorable(const RestorePoint& point, const PointCatalog& catalog,
+                        NodeStorage& storage);
+
+/// Fails with 3D000 if there was no such database, and with 55000 if the backup lacks its rows.
+Result<DatabaseDescriptor> find_whole_database(const RestorePoint& point,
+                                               const PointCatalog& catalog, std::string_view name);
+
 }  // namespace aerolith

@@ -21,8 +21,13 @@ Error not_pristine() {
     return Error(SqlState::kObjectNotInPrerequisiteState,
                  "a backup can be restored only where nothing was ever created")
         .hint(
-            "Start a node, or a cluster, on new data directories, and restore there. RESTORE TABLE "
-            "works anywhere.");
+            "Start a node, or a cluster, on new data directories, and restore there. RESTORE "
+            "DATABASE and RESTORE TABLE work anywhere.");
+}
+
+Error out_of_scope(const Manifest& backup) {
+    return error(SqlState::kObjectNotInPrerequisiteState, "this backup is only of {}",
+                 backup.scope);
 }
 
 class PartRows final : public SortedRun {
@@ -62,14 +67,8 @@ class Restorer {
           progress_(std::move(progress)) {}
 
     Status restore(const std::vector<std::string>& databases) {
-        if (const std::uint32_t version = TRY(written_version(run_.storage));
-            version < catalog_.cluster_version())
-            return error(SqlState::kObjectNotInPrerequisiteState,
-                         "cannot restore a backup of version {} into a cluster at version {}",
-                         catalog_.cluster_version(), version)
-                .hint("Upgrade all nodes, then run ALTER CLUSTER SET version TO latest.");
+        TRY(check_restorable(point_, catalog_, run_.storage));
         TRY(choose_databases(databases));
-        TRY(check_clock());
         const bool is_claimed = !progress_.first_catalog.empty();
         if (!is_claimed) TRY(check_pristine());
         TRY(read_catalog());
@@ -99,19 +98,10 @@ class Restorer {
         }
     }
 
-    Error out_of_scope() const {
-        return error(SqlState::kObjectNotInPrerequisiteState, "this backup is only of {}",
-                     manifest_.scope);
-    }
-
     Status choose_databases(const std::vector<std::string>& names) {
-        if (names.empty() && !manifest_.scope.empty()) return out_of_scope();
-        for (const std::string& name : names) {
-            const Oid oid = TRY(catalog_.find_database(name)).oid;
-            if (!manifest_.scope.empty() && std::ranges::count(manifest_.databases, oid) == 0)
-                return out_of_scope();
-            databases_[oid] = name;
-        }
+        if (names.empty() && !manifest_.scope.empty()) return out_of_scope(manifest_);
+        for (const std::string& name : names)
+            databases_[TRY(find_whole_database(point_, catalog_, name)).oid] = name;
         return {};
     }
 
@@ -139,14 +129,6 @@ class Restorer {
         });
     }
 
-    /// Inverted indexes know of which commits they are: those of the restore have to be later.
-    Status check_clock() const {
-        if (system_clock().wall_micros() <= point_.until.wall_micros())
-            return Error(SqlState::kObjectNotInPrerequisiteState,
-                         "by the clock of this node the backup is of the future");
-        return {};
-    }
-
     Result<std::set<std::string>> keys_in(const KeySpan& span, Transaction& transaction,
                                           const Snapshot& snapshot) const {
         std::set<std::string> keys;
@@ -160,8 +142,7 @@ class Restorer {
 
     Status check_pristine() {
         return in_transaction([&](Transaction& transaction, const Snapshot& snapshot) -> Status {
-            if (TRY(run_.storage.sequences().state(kOidSequence, kOidOptions)).is_called)
-                return not_pristine();
+            if (TRY(has_created_objects(run_.storage))) return not_pristine();
             // Large objects may be given their OIDs.
             const KeySpan large_objects = KeySpan::of_prefix(index_prefix(kLargeObjectIndex));
             if (!TRY(keys_in(large_objects, transaction, snapshot)).empty()) return not_pristine();
@@ -353,6 +334,34 @@ class Restorer {
 };
 
 }  // namespace
+
+Result<bool> has_created_objects(NodeStorage& storage) {
+    return TRY(storage.sequences().state(kOidSequence, kOidOptions)).is_called;
+}
+
+Status check_restorable(const RestorePoint& point, const PointCatalog& catalog,
+                        NodeStorage& storage) {
+    if (const std::uint32_t version = TRY(written_version(storage));
+        version < catalog.cluster_version())
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot restore a backup of version {} into a cluster at version {}",
+                     catalog.cluster_version(), version)
+            .hint("Upgrade all nodes, then run ALTER CLUSTER SET version TO latest.");
+    // Inverted indexes store commit timestamps, and the commits of the restore have to be later.
+    if (system_clock().wall_micros() <= point.until.wall_micros())
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "by the clock of this node the backup is of the future");
+    return {};
+}
+
+Result<DatabaseDescriptor> find_whole_database(const RestorePoint& point,
+                                               const PointCatalog& catalog, std::string_view name) {
+    DatabaseDescriptor database = TRY(catalog.find_database(name));
+    const Manifest& backup = point.backup;
+    if (!backup.scope.empty() && std::ranges::count(backup.databases, database.oid) == 0)
+        return out_of_scope(backup);
+    return database;
+}
 
 Result<RestorePoint> restore_backup(BackupRun& run, const RestoreTask& task, LastingJob& job,
                                     const RestoreHost& host) {

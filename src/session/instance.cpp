@@ -11,7 +11,6 @@
 #include "catalog/authority.h"
 #include "common/process_memory.h"
 #include "executor/catalog/catalog_store.h"
-#include "executor/catalog/system_sequences.h"
 #include "executor/statements/row_copy.h"
 #include "jobs/job_keeper.h"
 #include "security/md5_password.h"
@@ -28,28 +27,6 @@
 #include "common/fast_paths.h"
 
 namespace aerolith {
-
-Result<std::int64_t> RowIdAllocator::next_row_ids(std::size_t count) {
-    constexpr std::int64_t kBlock = kRowIdOptions.increment;
-    const auto wanted = static_cast<std::int64_t>(count);
-    ASSERT(wanted <= kBlock);
-    for (;;) {
-        {
-            std::lock_guard lock(mutex_);
-            if (next_ + wanted <= end_) return std::exchange(next_, next_ + wanted);
-        }
-        // The mutex is not held: reading the sequence may park the fiber. A block that loses the
-        // race is skipped.
-        SequenceCache cache;
-        std::int64_t start =
-            TRY(sequences_.nextval(cache, kRowIdSequence, kRowIdOptions, "row ids"));
-        std::lock_guard lock(mutex_);
-        if (next_ + wanted > end_ && start >= end_) {
-            next_ = start;
-            end_ = start + kBlock;
-        }
-    }
-}
 
 Result<std::shared_ptr<Catalog>> Instance::Parts::read_catalog(Oid database, Timestamp moment) {
     std::unique_ptr<SessionSlot> slot = storage->transactions().attach_session(0);
@@ -72,6 +49,7 @@ Result<CatalogPtr> Instance::Parts::catalog(Oid database) {
         loaded = TRY(store.load(now, *older.catalog, older.changed));
         publish_types(*loaded, true, store.objects_at(older.changed), nullptr);
     } else {
+        row_ids->admit_database(database);
         loaded = TRY(read_catalog(database, now));
         publish_types(*loaded, true);
     }

@@ -3,6 +3,7 @@
 #include <atomic>
 #include <map>
 #include <mutex>
+#include <set>
 
 #include "backup/backup_keeper.h"
 #include "catalog/catalog.h"
@@ -31,12 +32,16 @@ class RowIdAllocator final : public RowIdSource {
   public:
     explicit RowIdAllocator(SequenceManager& sequences) : sequences_(sequences) {}
     Result<std::int64_t> next_row_ids(std::size_t count) override;
+    /// Must be called before this node writes to the database. The first call discards the cached
+    /// block, because a database from another cluster's backup may already have rows with these ids.
+    void admit_database(Oid database);
 
   private:
     SequenceManager& sequences_;
     std::mutex mutex_;
     std::int64_t next_ = 0;
     std::int64_t end_ = 0;
+    std::set<Oid> databases_;
 };
 
 struct BackendProcess;

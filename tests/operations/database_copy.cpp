@@ -1,4 +1,6 @@
 // Copies of databases, compared by pg_dump and then used.
+#include <regex>
+
 #include "harness/failpoint.h"
 #include "operations.h"
 
@@ -130,7 +132,75 @@ void copy_in_cluster(const std::string& binary) {
     Client(cluster.conninfo(follower)).expect_error("CREATE DATABASE busy TEMPLATE model", "55006");
 }
 
+/// Both clusters have used the same OIDs and row ids, for different things.
+void restore_in_other_cluster(const std::string& binary, const std::string& from,
+                              const std::string& dump) {
+    Cluster cluster(binary, 3, {kStableLeader});
+    const int leader = cluster.await_leader(1), follower = leader % 3 + 1;
+    Client admin(cluster.conninfo(follower));
+    const std::string restore = "RESTORE DATABASE model FROM " + from;
+    // The leader now has a block of row ids that rows of the backup have too.
+    Client(cluster.conninfo(leader))
+        .ask("CREATE TYPE other AS ENUM ('x'); CREATE TABLE busy AS SELECT 'x'::other");
+    admin.expect_error(restore, "42704");
+    admin.expect_rows("SELECT count(*) FROM pg_database WHERE datname = 'model'", "0");
+    admin.ask("CREATE ROLE keeper; CREATE ROLE reader; CREATE ROLE writer; CREATE ROLE boss");
+    admin.ask(restore);
+    expect(dump_of_database(cluster.conninfo(leader), "model") == dump, "another dump elsewhere");
+    expect_working_copy(cluster.conninfo(leader), "model");
+    admin.expect_rows("TABLE busy", "x");
+    admin.expect_rows(
+        "SELECT datdba::regrole, datconnlimit, setrole::regrole, setconfig FROM pg_database "
+        "JOIN pg_db_role_setting ON setdatabase = oid WHERE datname = 'model' ORDER BY setrole",
+        "keeper|9|-|{work_mem=5MB} keeper|9|keeper|{work_mem=6MB}");
+}
+
 }  // namespace
+
+void database_restore(const std::string& binary, const std::string&) {
+    const TemporaryDirectory folder;
+    const std::string place = "file://" + folder.path(), from = "'" + place + "'";
+    const auto server =
+        start_server({.binary = binary, .options = {"-c", "aerolith.archive_interval=100ms"}});
+    const std::string conninfo = server->conninfo(), first_dump = create_model(conninfo);
+    Client admin(conninfo);
+    admin.ask(
+        "ALTER DATABASE model OWNER TO keeper; ALTER DATABASE model CONNECTION LIMIT 9;"
+        "ALTER DATABASE model SET work_mem = '5MB';"
+        "ALTER ROLE keeper IN DATABASE model SET work_mem = '6MB'");
+    const Answer taken = admin.connection().execute("BACKUP CLUSTER TO " + from);
+    const std::string first = fmt::format("backup = '{}'", taken.rows.at(0).at(0).value());
+    admin.ask("ALTER SYSTEM SET aerolith.backup_to = " + from);
+    admin.ask("SELECT pg_reload_conf()");
+
+    Client model(in_database(conninfo, "model"));
+    model.ask(
+        "DELETE FROM cp.hashed WHERE id > 50; UPDATE cp.nested SET gs = '{ok}';"
+        "CREATE TABLE added AS SELECT ms FROM cp.nested; SELECT lo_put(4242, 0, 'L')");
+    const std::string later_dump = dump_of_database(conninfo, "model");
+    const std::string moment = model.ask("SELECT clock_timestamp() FROM pg_sleep(0.002)");
+    model.ask("SELECT pg_sleep(0.002); DROP SCHEMA cp CASCADE");
+    await_archived(admin, place, moment);
+
+    const std::string restore = "RESTORE DATABASE model FROM " + from;
+    admin.expect_error(restore, "42P04");
+    admin.expect_error("RESTORE DATABASE model, postgres FROM " + from + " WITH (new_db_name = a)",
+                       "42601");
+    admin.ask(fmt::format("{} WITH (new_db_name = early, {})", restore, first));
+    admin.ask(fmt::format("{} WITH (new_db_name = 'late', until = '{}')", restore, moment));
+    server->restart(true);
+    expect(dump_of_database(server->conninfo(), "early") == first_dump,
+           "another dump of the backup");
+    // The archive restores sequences as after a crash.
+    const auto without_setval = [](const std::string& dump) {
+        return std::regex_replace(dump, std::regex("SELECT pg_catalog.setval.*"), "");
+    };
+    expect(
+        without_setval(dump_of_database(server->conninfo(), "late")) == without_setval(later_dump),
+        "another dump of the point in time");
+    expect_working_copy(server->conninfo(), "late");
+    restore_in_other_cluster(binary, fmt::format("{} WITH ({})", from, first), first_dump);
+}
 
 void database_copy(const std::string& binary, const std::string&) {
     const auto server = start_server({.binary = binary, .options = {"--failpoints"}});

@@ -95,6 +95,7 @@ int main(int argc, char** argv) {
         {"bad_day", bad_day},
         {"removed_nodes", removed_nodes},
         {"database_copy", database_copy},
+        {"database_restore", database_restore},
         {"formats", formats},
         {"jobs", jobs},
         {"retention", retention},

@@ -22,6 +22,7 @@ void point_in_time(const std::string& binary, const std::string& argument);
 void bad_day(const std::string& binary, const std::string& argument);
 void removed_nodes(const std::string& binary, const std::string& argument);
 void database_copy(const std::string& binary, const std::string& argument);
+void database_restore(const std::string& binary, const std::string& argument);
 void formats(const std::string& binary, const std::string& argument);
 void jobs(const std::string& binary, const std::string& argument);
 void retention(const std::string& binary, const std::string& argument);

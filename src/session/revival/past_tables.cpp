@@ -66,7 +66,7 @@ Status check_types_last(const PastTables& past, const Catalog& now) {
             return error(SqlState::kDatatypeMismatch,
                          "the type of column \"{}\" of table \"{}\" is not here as it was",
                          column.name, table->name)
-                .hint("RESTORE DATABASE at a new node brings both back.");
+                .hint("RESTORE DATABASE brings both back.");
         }
     }
     return {};

@@ -1,10 +1,12 @@
 #include <fmt/ranges.h>
 
+#include "backup/point_catalog.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/names.h"
 #include "executor/statements/storage_clauses.h"
 #include "parser/ast/backup.h"
 #include "planner/deparse/catalog_names.h"
+#include "session/database_copy/restore_database.h"
 #include "session/jobs/repository_jobs.h"
 #include "session/revival/staged_tables.h"
 #include "session/routines/routine_calls.h"
@@ -28,6 +30,7 @@ struct BackupOptions {
     RepositoryKeys keys;
     std::string backup;  // empty: the newest
     std::optional<Timestamp> until;
+    std::string new_database_name;
     bool is_full = false, compares = false;
     std::size_t kept = SIZE_MAX;
 };
@@ -52,6 +55,15 @@ Result<BackupOptions> read_backup_options(const ast::BackupStatement& statement,
             (option.name == "full" ? options.is_full : options.compares) =
                 parse_boolean_word(text).value_or(false);
             is_valid = parse_boolean_word(text).has_value();
+        } else if (option.name == "new_db_name" && statement.verb == BackupVerb::kRestore) {
+            if (statement.databases.size() != 1)
+                return Error(SqlState::kSyntaxError,
+                             "option \"new_db_name\" requires RESTORE DATABASE with one database")
+                    .at(option.location);
+            constexpr std::size_t kMaxNameBytes = 63;
+            options.new_database_name = text;
+            is_valid = option.type == ast::Option::Type::kString && !text.empty() &&
+                       text.size() <= kMaxNameBytes;
         } else if (option.name == "keep" && takes) {
             options.kept = static_cast<std::size_t>(option.integer);
             is_valid = option.type == ast::Option::Type::kInteger && option.integer > 0;
@@ -185,6 +197,13 @@ Result<RestorePoint> restore(const ast::BackupStatement& statement, const Backup
                      options.until};
     for (const ast::Identifier& database : statement.databases)
         task.databases.emplace_back(database.name);
+    // A new cluster takes the roles and the OIDs of the backup; any other keeps its own.
+    if (!task.databases.empty() &&
+        (!options.new_database_name.empty() || TRY(has_created_objects(session.storage())))) {
+        // Earlier statements of a pipeline may hold locks that the restore needs.
+        if (session.transaction().has_writes()) TRY(session.next_transaction());
+        return restore_databases(task, options.new_database_name, session);
+    }
     LastingJob job(session.storage(), std::string(task.kJob), task.place, session.job_origin(),
                    task);
     return work.restore(task, job);

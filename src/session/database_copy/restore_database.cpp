@@ -1,0 +1,166 @@
+#include "session/database_copy/restore_database.h"
+
+#include "backup/cluster_contents.h"
+#include "backup/point_catalog.h"
+#include "executor/catalog/system_sequences.h"
+#include "executor/statements/database.h"
+#include "functions/text/text_functions.h"
+#include "session/backend/backend.h"
+#include "session/database_copy/copy_database.h"
+#include "session/jobs/repository_jobs.h"
+
+namespace aerolith {
+namespace {
+
+/// One database of a backup and its archive.
+class BackupSource final : public DatabaseSource {
+  public:
+    /// `shared`: the backup's roles. `present`: those of this cluster.
+    BackupSource(const RestoreTask& task, const RestorePoint& point, const PointCatalog& catalog,
+                 DatabaseDescriptor database, CatalogPtr shared, CatalogPtr present)
+        : task_(task),
+          point_(point),
+          catalog_(catalog),
+          database_(std::move(database)),
+          shared_(std::move(shared)),
+          present_(std::move(present)) {}
+
+    Result<DatabaseImage> read_image(Backend&) override {
+        DatabaseImage image{database_};
+        const KeySpan keys = keys_of_database(kDescriptorIndex, database_.oid);
+        for (auto row = catalog_.rows().lower_bound(keys.start);
+             row != catalog_.rows().end() && keys.contains(row->first); ++row)
+            TRY(image.add_row(row->first, row->second));
+        for (const RelationDescriptor& relation : image.relations) {
+            if (!relation.sequence || relation.temporary) continue;
+            if (const auto state =
+                    TRY(catalog_.sequence({relation.oid, relation.sequence->generation})))
+                image.sequences[relation.oid] = {state->last_value, state->is_called};
+        }
+        return image;
+    }
+
+    Result<Oid> map_role(Oid role) const override {
+        const RoleDescriptor* old = shared_->role(role);
+        if (!old) return error(SqlState::kUndefinedObject, "role {} is not in the backup", role);
+        if (const RoleDescriptor* same = present_->find_role(old->name)) return same->oid;
+        return error(SqlState::kUndefinedObject,
+                     "cannot restore database \"{}\": role \"{}\" does not exist", database_.name,
+                     old->name)
+            .hint(fmt::format("Run CREATE ROLE {} first.", quoted_name(old->name)));
+    }
+
+    Status read_entries(std::span<const KeySpan> spans, const EntrySink& sink,
+                        Backend& session) override {
+        // Returns the first span that ends after the key.
+        const auto span_at = [&](std::string_view key) {
+            return std::ranges::partition_point(
+                spans, [&](const KeySpan& span) { return span.end <= key; });
+        };
+        const auto pass_on = [&](std::string_view key, std::optional<std::string_view> row,
+                                 PutKind kind) {
+            const auto span = span_at(key);
+            return span != spans.end() && span->contains(key) ? sink(key, row, kind) : Status();
+        };
+        CancelToken& cancel = session.cancel_token();
+        RepositoryWork work(session, task_.place, task_.keys);
+        return work.look([&](const Repository& repository) -> Status {
+            for (const BackupPart& part : point_.backup.parts) {
+                const auto span = span_at(part.span.start);
+                if (span == spans.end() || span->start >= part.span.end) continue;
+                TRY(cancel.check());
+                const LayeredRows rows = TRY(repository.read_part(part));
+                for (const auto& [key, row] : rows.entries())
+                    TRY(pass_on(key, row, PutKind::kInsertNew));
+            }
+            ArchiveReader reader;
+            reader.change = [&](std::string_view key, std::optional<std::string_view> row) {
+                return pass_on(key, row, PutKind::kReplace);
+            };
+            return replay_archive(repository, point_, reader, cancel);
+        });
+    }
+
+    /// Restores ALTER ROLE ... IN DATABASE ... SET, for the roles that exist.
+    Status finish(Backend& session) override {
+        for (const auto& [oid, old] : shared_->roles()) {
+            const auto kept =
+                std::ranges::find(old->settings, database_.oid, &RoleSettings::database);
+            const RoleDescriptor* same = oid < kFirstUserOid
+                                             ? session.catalog().role(oid)
+                                             : session.catalog().find_role(old->name);
+            if (kept == old->settings.end() || !same) continue;
+            RoleDescriptor changed = *same;
+            changed.settings.push_back({session.database(), kept->settings});
+            std::ranges::sort(changed.settings, {}, &RoleSettings::database);
+            TRY(session.store().put(changed));
+        }
+        return {};
+    }
+
+  private:
+    const RestoreTask& task_;
+    const RestorePoint& point_;
+    const PointCatalog& catalog_;
+    const DatabaseDescriptor database_;
+    const CatalogPtr shared_, present_;
+};
+
+/// Rows without a primary key, large documents and inverted indexes keep the row ids that the
+/// backup's cluster gave them. This cluster must not hand out any of these from now on.
+Status skip_row_ids_of(const PointCatalog& catalog, SequenceManager& sequences) {
+    const std::optional<BackupSequence> used = TRY(catalog.sequence(kRowIdSequence));
+    if (!used || !used->is_called) return {};
+    for (SequenceState ours = TRY(sequences.state(kRowIdSequence, kRowIdOptions));
+         !ours.is_called || ours.last_value < used->last_value;
+         ours = TRY(sequences.state(kRowIdSequence, kRowIdOptions))) {
+        // Unlike setval(), taking values cannot move the sequence back behind a concurrent caller.
+        constexpr std::int64_t kMaxBlocks = 1 << 24;
+        SequenceOptions options = kRowIdOptions;
+        options.cache =
+            std::min((used->last_value - ours.last_value) / options.increment + 1, kMaxBlocks);
+        TRY(sequences.take(kRowIdSequence, options));
+    }
+    return {};
+}
+
+}  // namespace
+
+Result<RestorePoint> restore_databases(const RestoreTask& task, const std::string& new_name,
+                                       Backend& session) {
+    const CatalogPtr present = session.catalog_state().current();
+    std::set<std::string> names;
+    for (const std::string& old_name : task.databases) {
+        const std::string& name = new_name.empty() ? old_name : new_name;
+        if (present->find_database(name) || !names.insert(name).second)
+            return database_exists(name).hint(
+                "Drop it first, or choose another name with WITH (new_db_name = '...').");
+    }
+    RestorePoint point;
+    std::optional<PointCatalog> catalog;
+    // The session's transaction keeps the lock on the repository.
+    TRY(RepositoryWork(session, task.place, task.keys)
+            .read(std::string(task.kJob), false, [&](BackupRun& run) -> Status {
+                point = TRY(find_restore_point(run.repository, task.backup, task.until));
+                catalog = TRY(PointCatalog::read(run, point));
+                return {};
+            }));
+    TRY(check_restorable(point, *catalog, session.storage()));
+    std::vector<DatabaseDescriptor> databases;
+    databases.reserve(task.databases.size());
+    for (const std::string& name : task.databases)
+        databases.push_back(TRY(find_whole_database(point, *catalog, name)));
+    const CatalogPtr shared = TRY(catalog->of_database(kInvalidOid));
+    TRY(skip_row_ids_of(*catalog, session.storage().sequences()));
+    for (DatabaseDescriptor& database : databases) {
+        BackupSource source(task, point, *catalog, database, shared, present);
+        if (!new_name.empty()) database.name = new_name;
+        TRY(map_roles(database.owner, database.acl, [&](Oid role) {
+            return role < kFirstUserOid ? Result<Oid>(role) : source.map_role(role);
+        }));
+        TRY(copy_database(source, std::move(database), "RESTORE DATABASE", session));
+    }
+    return point;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,17 @@
+#pragma once
+
+#include "backup/backup.h"
+
+namespace aerolith {
+
+class Backend;
+
+/// Restores `task.databases` beside the existing databases, under new OIDs, each in a transaction of
+/// its own. `new_name`, unless it is empty, replaces the name of the only one.
+///
+/// Roles are matched by name. Fails with 42704 if a role that a database refers to does not exist,
+/// and with 42P04 if a name is taken.
+Result<RestorePoint> restore_databases(const RestoreTask& task, const std::string& new_name,
+                                       Backend& session);
+
+}  // namespace aerolith
