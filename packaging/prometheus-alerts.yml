@@ -22,6 +22,10 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations: {summary: "less than a tenth of the disk of {{ $labels.instance }} is free"}
+      - alert: AerolithDiskFull
+        expr: aerolith_disk_full == 1
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} rejects writes because its disk is full: see the runbook"}
       - alert: AerolithDiskFilling
         expr: predict_linear(aerolith_disk_free_bytes[6h], 24 * 3600) < 0
         for: 1h

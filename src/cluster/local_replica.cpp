@@ -51,6 +51,10 @@ void LocalReplica::start(std::chrono::microseconds log_poll) {
 }
 
 void LocalReplica::propose(std::string entry, ProposeOptions options, OnApplied on_applied) {
+    // An entry that the store cannot apply would block the log until there is free space.
+    if (Status health = store_.engine().health();
+        !health.ok() && health.error().state() == SqlState::kDiskFull)
+        return on_applied(health);
     writer_->enqueue({std::move(entry), options.sync, 0, std::move(on_applied), options.index});
     if (!options.lends_thread) writer_->wake();
 }

@@ -16,11 +16,10 @@
 #include "security/md5_password.h"
 #include "session/instance_parts.h"
 #include "session/jobs/job_session.h"
-#include "session/monitor/disk_reserve.h"
 #include "session/session_impl.h"
 #include "storage/segments/segment_store.h"
 #include "txn/cluster_node.h"
-#include "txn/data_directory.h"
+#include "txn/disk_space_guard.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/removal_note.h"
 #include "types/datetime/epoch.h"
@@ -169,7 +168,7 @@ void Instance::Parts::clear_up_after_crash() {
 }
 
 static void watch_disk(Instance::Parts& parts) {
-    keep_disk_reserve(parts.options.data_directory);
+    parts.storage->disk_space().refresh();
     std::error_code failure;
     const auto disk = std::filesystem::space(parts.options.data_directory, failure);
     if (failure || !parts.options.storage.report) return;
@@ -236,10 +235,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     // The store creates its first memtables before the setting files are read.
     if (const auto paths = options.settings.find("aerolith.disabled_fast_paths"); paths != options.settings.end())
         disabled_fast_paths = TRY(parse_fast_paths(paths->second));
-    TRY(DataDirectory::check_format(system_disk(), options.data_directory));
-    spend_disk_reserve(options.data_directory);
     parts->storage = TRY(NodeStorage::open(options.data_directory, options.storage));
-    keep_disk_reserve(options.data_directory);
     parts->cluster_sessions.set_node(parts->storage->cluster());
     jobs().set_node(node_of(*parts->storage));
     parts->options = std::move(options);
@@ -556,6 +552,8 @@ Status Instance::check_ready() {
     const ClusterNode* cluster = parts_->storage->cluster();
     if (cluster && (!parts_->has_joined.load() || cluster->replica().leadership().leader == 0))
         return Error(SqlState::kCannotConnectNow, "this node knows of no leader");
+    if (parts_->storage->disk_space().is_full())
+        return Error(SqlState::kDiskFull, "the disk of the data directory is full");
     return parts_->takes_clients(RoleDescriptor());
 }
 

@@ -9,6 +9,7 @@
 #include "session/instance_parts.h"
 #include "txn/cluster_node.h"
 #include "common/fast_paths.h"
+#include "txn/disk_space_guard.h"
 
 namespace aerolith {
 
@@ -97,6 +98,11 @@ void add_machine(Instance::Parts& parts, MetricList& list) {
     if (failure) return;
     list.add("disk_bytes", disk.capacity, "B", "of the file system that has the data");
     list.add("disk_free_bytes", disk.available, "B", "that are left of it");
+    DiskSpaceGuard& guard = parts.storage->disk_space();
+    list.add("disk_full", guard.is_full(), "",
+             "1 if writes are rejected because the disk of the data directory is full.");
+    list.add("disk_reserved_bytes", guard.reserved_bytes(), "B",
+             "Space that is reserved for DROP, TRUNCATE, VACUUM and a restart on a full disk.");
 }
 
 void add_backups(const BackupKeeper& backups, MetricList& list) {

@@ -16,6 +16,7 @@
 #include "storage/spill/spill_space.h"
 #include "txn/cluster_node.h"
 #include "txn/data_directory.h"
+#include "txn/disk_space_guard.h"
 #include "txn/lone_node.h"
 #include "txn/maintenance.h"
 #include "txn/sequence_manager.h"
@@ -44,6 +45,8 @@ struct NodeStorage::Parts {
     ~Parts() {
         is_closing = true;
         reclaimer.reset();
+        // Else the log thread might wait forever to apply its last entries.
+        if (store && disk_space->store_lacks_space()) disk_space->release_reserve();
         upkeep.reset();
         if (cluster) cluster->stop();
         if (alone) alone->stop();
@@ -56,6 +59,7 @@ struct NodeStorage::Parts {
     std::atomic<bool> is_closing = false;
     std::optional<DataDirectory> directory;
     std::unique_ptr<SpillSpace> spill;
+    std::optional<DiskSpaceGuard> disk_space;
     std::unique_ptr<LogStore> log;
     std::unique_ptr<MvccStore> store;
     std::unique_ptr<Service> segment_builder, row_reader;
@@ -93,11 +97,12 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
                                 const std::string& data_directory,
                                 const NodeStorageOptions& options) {
     spill = std::make_unique<SpillSpace>(runtime.disk, directory->spill_path(),
-                                         options.write_memory_bytes);
+                                         options.write_memory_bytes, [this](std::uint64_t bytes) { return disk_space->check_room(bytes); });
     TRY(spill->prepare());
     log = TRY(open_segment_log(directory->log_path(), {options.log_segment_bytes, {}}, runtime));
     store = std::make_unique<MvccStore>(
         std::move(engine), [this] { (void)log->sync(); }, row_cache_bytes(options));
+    disk_space->watch_store([this] { return store->engine().health(); });
     row_reader = runtime.scheduler.start_service(
         {"read-ahead"}, [this] { return !is_closing && store->row_cache().read_ahead(); });
     store->row_cache().enable_read_ahead([this] { row_reader->wake(); });
@@ -128,6 +133,7 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
         return false;
     });
     reclaimer = std::make_unique<SpaceReclaimer>(store->garbage(), runtime, options.reclaim_every);
+    disk_space->refresh();
     ready = true;
     return {};
 }
@@ -169,6 +175,7 @@ void NodeStorage::Parts::make_transactions(const NodeStorageOptions& options) {
     TransactionManagerOptions manager;
     manager.spill = spill.get();
     manager.history_retention = options.history_retention;
+    manager.disk_space = &*disk_space;
     if (cluster) {
         manager.node = cluster->configuration().node;
         manager.rows = cluster->rows().sources();
@@ -231,6 +238,9 @@ Result<std::unique_ptr<NodeStorage>> NodeStorage::open(const std::string& direct
     node->parts_ = std::make_unique<Parts>(runtime);
     Parts& parts = *node->parts_;
     parts.directory = TRY(DataDirectory::claim(runtime.disk, directory));
+    parts.disk_space.emplace(
+        runtime.disk, directory, [directory] { return measure_disk_space(directory); },
+        options.report);
     const std::string store = parts.directory->store_path();
     if (TRY(NodeIdentity(directory).exists(runtime.disk)) &&
         TRY(put_unsound_store_aside(runtime.disk, store)) && options.report)
@@ -252,6 +262,8 @@ Result<std::unique_ptr<NodeStorage>> NodeStorage::open_over(std::unique_ptr<Orde
     std::unique_ptr<NodeStorage> node(new NodeStorage());
     node->parts_ = std::make_unique<Parts>(runtime);
     node->parts_->directory = TRY(DataDirectory::claim(runtime.disk, directory));
+    node->parts_->disk_space.emplace(
+        runtime.disk, directory, [] { return std::nullopt; }, options.report);
     TRY(node->parts_->wire(std::move(store), directory, options));
     return node;
 }
@@ -267,6 +279,9 @@ MvccStore& NodeStorage::store() {
 }
 ShardMap& NodeStorage::shard_map() {
     return *parts_->shard_map;
+}
+DiskSpaceGuard& NodeStorage::disk_space() {
+    return *parts_->disk_space;
 }
 DigestService& NodeStorage::digests() {
     return parts_->digests();

@@ -21,6 +21,7 @@ class TransactionManager;
 class ClusterNode;
 class OrderedStore;
 class DigestService;
+class DiskSpaceGuard;
 class Scrub;
 class PeerHandler;
 class ShardMap;
@@ -98,6 +99,7 @@ class NodeStorage {
     SequenceManager& sequences();
     MvccStore& store();
     ShardMap& shard_map();
+    DiskSpaceGuard& disk_space();
     /// Has all nodes sign digests of their rows, and waits for a quorum; where in the log.
     Result<std::uint64_t> take_digests(CancelToken& cancel);
     /// Looks whether this node still has the rows that it had; how many it has. XX001: it has not.

@@ -73,6 +73,7 @@ Result<std::string> Transaction::effects(bool with_rows) {
 }
 
 Status Transaction::propose_writes(const CommitOptions& options) {
+    TRY(manager_.admit_commit(*this));
     CommitRequest request;
     const bool is_large = write_set_ && write_set_->content_bytes(WriteSet::Part::kRows) >
                                             manager_.commits_.large_commit_bytes();

@@ -5,6 +5,7 @@
 #include "cluster/shard_map.h"
 #include "storage/mvcc_store.h"
 #include "txn/commit_manager.h"
+#include "txn/history_floor.h"
 #include "txn/lock_manager.h"
 #include "txn/read_spans.h"
 #include "txn/retention.h"
@@ -88,6 +89,8 @@ bool TransactionManager::protect(SessionSlot& slot, Timestamp oldest, Timestamp 
 
 bool TransactionManager::protect_past(SessionSlot& slot, Timestamp oldest, Timestamp moment,
                                       Reach reach) {
+    // The leader may already have removed dropped tables below a floor that has just arrived.
+    if (moment < read_history_floor(store_)) (void)advance_horizon();
     std::lock_guard lock(sessions_mutex_);
     slot.oldest_snapshot_.store(oldest.value);
     return (reach == Reach::kAllTables ? horizon() : store_.horizon_of(kCatalogIndexIds[0])) <=
@@ -106,7 +109,8 @@ Timestamp TransactionManager::advance_horizon(bool keep_history) {
     if (keep_history) {
         std::int64_t kept_micros = std::chrono::microseconds(options_.history_retention).count();
         std::int64_t oldest = std::max<std::int64_t>(clock_.wall_micros() - kept_micros, 0);
-        candidate = std::min(candidate, Timestamp::start_of_millisecond(oldest));
+        candidate = std::min(candidate, std::max(Timestamp::start_of_millisecond(oldest),
+                                                 read_history_floor(store_)));
     }
     if (options_.needed_elsewhere) candidate = std::min(candidate, options_.needed_elsewhere());
     horizon_.store(std::max(candidate, old).value);

@@ -16,6 +16,7 @@
 namespace aerolith {
 
 class CommitManager;
+class DiskSpaceGuard;
 class LockManager;
 class MvccStore;
 
@@ -31,6 +32,8 @@ struct TransactionManagerOptions {
     const RowSources* rows = nullptr;
     /// What others still need of this node's versions.
     std::function<Timestamp()> needed_elsewhere;
+    /// Admits commits; nullptr: free space is not checked. Outlives the manager.
+    DiskSpaceGuard* disk_space = nullptr;
 };
 
 /// One line of a listing of transactions.
@@ -99,6 +102,8 @@ class TransactionManager {
     /// The same for a snapshot below what is visible, never refused while the horizon only tries to
     /// advance. `oldest`: of that moment and the snapshots that the slot has.
     bool protect_past(SessionSlot& slot, Timestamp oldest, Timestamp moment, Reach reach);
+    /// Returns 53100 if the disk has no space for the transaction's commit (commit_admission.cpp).
+    Status admit_commit(const Transaction& transaction) const;
     void detach(SessionSlot& slot);
     TransactionId next_transaction_id() { return next_transaction_id_.fetch_add(1); }
 

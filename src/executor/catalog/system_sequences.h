@@ -17,4 +17,6 @@ inline constexpr SequenceOptions kRowIdOptions{.increment = 4096};
 /// Holds timeline_of() of backups.
 inline constexpr SequenceId kTimelineSequence{3, 0};
 
+// Sequence 4 holds the history floor (txn/history_floor.h).
+
 }  // namespace aerolith

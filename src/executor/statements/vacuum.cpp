@@ -15,6 +15,7 @@
 #include "parser/ast/maintenance.h"
 #include "runtime/blocking.h"
 #include "runtime/jobs.h"
+#include "txn/disk_space_guard.h"
 
 namespace aerolith {
 namespace {
@@ -125,7 +126,7 @@ bool may_vacuum(const RelationDescriptor& table, StatementContext& context) {
 /// Each in a transaction of its own. Tables that were not named are not waited for.
 Status compact_inverted_indexes(const std::vector<RelationPtr>& tables, bool waits,
                                 StatementContext& context) {
-    if (context.transaction().read_only()) return {};
+    if (context.transaction().read_only() || context.storage().disk_space().is_full()) return {};
     for (const RelationPtr& table : tables) {
         for (const IndexDescriptor& index : table->indexes) {
             if (kind_of(index) != IndexKind::kInverted || !may_vacuum(*table, context)) continue;

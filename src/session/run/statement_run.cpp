@@ -10,6 +10,7 @@
 #include "session/run/plan_instance.h"
 #include "session/run/prepare.h"
 #include "session/system_time.h"
+#include "txn/disk_space_guard.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -67,6 +68,11 @@ Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend) {
         return error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute {} in a read-only transaction", command_name(prepared.kind));
     }
+    // The commit checks again; this spares the client the work until then.
+    if (!prepared.plan->read_only && prepared.kind != ast::StatementKind::kSelect &&
+        std::ranges::any_of(prepared.tables,
+                            [](const TableUse& use) { return !use.table->temporary; }))
+        TRY(backend.storage().disk_space().check_room(0));
     return run;
 }
 

@@ -8,6 +8,7 @@
 #include "runtime/fiber.h"
 #include "session/backend/dependency_guard.h"
 #include "session/event_triggers/event_triggers.h"
+#include "session/run/full_disk.h"
 #include "session/run/local_reads.h"
 #include "session/statements/session_statements.h"
 #include "session/statements/transaction_statements.h"
@@ -104,6 +105,7 @@ Result<std::string> run_utility(const RawStatement& raw, std::string_view text, 
         return execute_transaction(statement, backend);
     if (statement.kind == ast::StatementKind::kUnsupported)
         return not_supported(statement.as<ast::UnsupportedStatement>().name);
+    TRY(prepare_on_full_disk(statement, backend));
     if (needs_newest_catalog(statement, backend) && !only_reads_locally(backend))
         TRY(backend.storage().transactions().catch_up(backend.cancel_token()));
     TRY(backend.catalog_state().load());

@@ -15,6 +15,7 @@
 #include "session/run/local_reads.h"
 #include "session/run/statement_run.h"
 #include "session/statements/session_statements.h"
+#include "txn/disk_space_guard.h"
 
 namespace aerolith {
 namespace {
@@ -90,6 +91,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     if (session.transaction().read_only())
         return Error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute COPY FROM in a read-only transaction");
+    TRY(session.storage().disk_space().check_room(0));
     std::vector<std::int16_t> numbers;
     const auto bind = [&]() -> Result<BoundStatement> {
         table = TRY(find_relation(statement.relation, session));
