@@ -1,5 +1,6 @@
 #include "cluster/local_replica.h"
 #include "common/assert.h"
+#include "runtime/failpoint.h"
 
 namespace aerolith {
 
@@ -60,6 +61,8 @@ void LocalReplica::propose(std::string entry, ProposeOptions options, OnApplied 
 }
 
 void LocalReplica::logged(std::span<LogItem> items, bool is_syncing) {
+    CancelToken never;
+    (void)failpoint("log.entries_written", never);
     if (is_syncing) store_.run_ahead_of_log(machine_.visible());
     std::vector<LogRecord> entries;
     while (!items.empty()) {

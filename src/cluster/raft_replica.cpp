@@ -4,6 +4,7 @@
 #include "common/assert.h"
 #include "common/bytes.h"
 #include "common/mutex_held.h"
+#include "runtime/timeout_scale.h"
 
 namespace aerolith {
 
@@ -179,6 +180,12 @@ bool RaftReplica::holds_lease(RaftTerm term) const {
 bool RaftReplica::is_followed_since(RaftTerm term, std::int64_t instant) const {
     std::lock_guard lock(mutex_);
     return leadership_ == Leadership{term, self()} && followed_at_ >= instant && !suspended_.load();
+}
+
+bool RaftReplica::has_quorum() const {
+    const RaftTerm term = leadership().term;
+    return holds_lease(term) || is_followed_since(term, runtime_.clock.monotonic_nanos() -
+                                                            kBusyNanos * failure_timeout_scale);
 }
 
 bool RaftReplica::leader_is_sending() const {

@@ -205,6 +205,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void tell_commits();
 
     void propose(std::string entry, ProposeOptions options, OnApplied on_applied) override;
+    bool needs_quorum() const override { return true; }
+    bool has_quorum() const override;
     Timestamp visible() const override { return machine_.visible(); }
     void when_visible(Timestamp timestamp, std::function<void()> then) override {
         machine_.when_visible(timestamp, std::move(then));

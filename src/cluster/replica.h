@@ -46,10 +46,13 @@ class Replica {
     /// Hears of every entry that names its origin (OriginatedCommand) once it is visible here.
     /// REQUIRES: the replica has not been started.
     virtual void set_origins(OriginRegistry* origins) = 0;
-    /// Proposes and waits; while there is no quorum, for as long as `go_on` says so. 08006 when it
-    /// does not any more: it may still come about.
-    Status propose_and_wait(
-        std::string entry, const std::function<bool()>& go_on = [] { return true; });
+    /// Returns whether entries depend on other nodes, so that has_quorum() can be false.
+    virtual bool needs_quorum() const { return false; }
+    /// Returns whether this node leads and a quorum has followed it in the last few seconds.
+    virtual bool has_quorum() const { return true; }
+    /// Proposes the entry and waits as PendingProposal::await_or_fail() does, with the token of the
+    /// running statement. After a cancellation or 08006 the entry may still be applied.
+    Status propose_and_wait(std::string entry, const std::function<bool()>& go_on = {});
 };
 
 }  // namespace aerolith

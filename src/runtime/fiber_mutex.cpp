@@ -17,6 +17,22 @@ void FiberMutex::lock() {
     wait_uninterrupted(handed_over);
 }
 
+Status FiberMutex::lock(CancelToken& cancel) {
+    Event handed_over;
+    {
+        std::lock_guard guard(mutex_);
+        if (!std::exchange(locked_, true)) return {};
+        waiting_.push_back(&handed_over);
+    }
+    if (wait(handed_over, Deadline::never(), &cancel) == WaitResult::kReady) return {};
+    std::unique_lock guard(mutex_);
+    const bool was_waiting = std::erase(waiting_, &handed_over) > 0;
+    guard.unlock();
+    if (was_waiting) return cancel.error();
+    wait_uninterrupted(handed_over);  // unlock() has already chosen this waiter
+    return {};
+}
+
 bool FiberMutex::try_lock() {
     std::lock_guard guard(mutex_);
     return !std::exchange(locked_, true);

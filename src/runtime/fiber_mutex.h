@@ -12,6 +12,8 @@ namespace aerolith {
 class FiberMutex {
   public:
     void lock();
+    /// Returns the error of `cancel`, without the lock, if it is cancelled while the caller waits.
+    Status lock(CancelToken& cancel);
     /// false: somebody has it.
     bool try_lock();
     void unlock();

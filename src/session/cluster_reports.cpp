@@ -1,5 +1,6 @@
 // What all nodes say of themselves.
 #include "jobs/job_table.h"
+#include "runtime/statement_cancel.h"
 #include "session/cluster_sessions.h"
 #include "session/instance_parts.h"
 
@@ -154,11 +155,10 @@ CountsByObject ClusterSessions::summed_counts(CancelToken& cancel) {
 }
 
 void ClusterSessions::tell_others(SessionRequest what, const auto& body) {
-    CancelToken never;
     for (RaftNode node : other_nodes()) {
         FieldWriter request;
         request(what, body);
-        (void)ask(*node_, node, request.take(), never);
+        (void)ask(*node_, node, request.take(), statement_cancel_token());
     }
 }
 

@@ -72,7 +72,8 @@ class CommitManager {
     virtual ~CommitManager() = default;
 
     /// Waits until the effects are visible here. 40001 when a serializable transaction's reads have
-    /// changed, or its locks were lost.
+    /// changed, or its locks were lost. 40003 if the wait was cancelled or the cluster has no quorum:
+    /// the commit may still take effect, and its locks stay held until that is decided.
     virtual Status commit(LockOwner& session, CommitRequest request) = 0;
 
     /// Returns the size of the writes above which a request should have large_writes.

@@ -6,8 +6,9 @@
 #include "cluster/commands/parts.h"
 #include "cluster/commands/timestamp_advance.h"
 #include "cluster/commands/write_transaction.h"
-#include "runtime/wait.h"
 #include "txn/large_commit.h"
+#include "runtime/statement_cancel.h"
+#include "txn/leader/leader_errors.h"
 #include "txn/read_spans.h"
 
 namespace aerolith {
@@ -50,59 +51,64 @@ std::shared_ptr<const WrittenKeys> written_by(const CommitRequest& request, std:
 
 }  // namespace
 
-Status CommitPipeline::commit(LockOwner&, CommitRequest request) {
-    if (request.large_writes) return commit_through_files(std::move(request), *store_, *this);
-    Result<Timestamp> committed = commit(std::move(request));
-    return committed.ok() ? Status() : Status(committed.take_error());
+Status CommitPipeline::commit(LockOwner& owner, CommitRequest request) {
+    if (request.large_writes) return commit_through_files(owner, std::move(request), *store_, *this);
+    TRY(commit_entry(owner, std::move(request)));
+    return {};
 }
 
-Result<Timestamp> CommitPipeline::commit(CommitRequest request) {
-    const PreparedHold* prepares = request.prepares;
-    const std::string_view ends = request.ends_prepared;
-    if (prepares) TRY(prepared_.keep(*prepares));
-    Result<Timestamp> committed = put_in_order(std::move(request));
-    if (prepares && !committed.ok()) prepared_.release(prepares->id);
-    if (!ends.empty() && committed.ok()) prepared_.release(ends);
-    return committed;
-}
-
-Result<Timestamp> CommitPipeline::put_in_order(CommitRequest request) {
-    Event applied;
-    Status result;
-    Timestamp commit;
-    const std::size_t inner = TRY(inner_at(request.entry));
-    {
-        std::lock_guard lock(mutex_);
-        const bool records = recording();
-        RecentCommits::Ended ended;
-        if (records || request.read_spans) ended.writes = written_by(request, inner);
-        if (request.read_spans)
-            ended.overwritten_at = TRY(check_serializable(request, *ended.writes));
-        commit = ended.at = ended.horizon = oracle_.next();
-        WriteTransactionBuilder::set_timestamp(request.entry, commit, inner);
-        if (records) {
-            // What a prepared transaction has read is forgotten with its locks.
-            if (!request.ends_prepared.empty())
-                ended.reads = RecentCommits::all_keys();
-            else if (judges_reads_ && request.read_spans)
-                ended.reads = copy_of(*request.read_spans);
-            recent_.add(std::move(ended));
-            forget_old();
-        }
-        ProposeOptions options{.sync = request.sync,
-                               .index = request.proposed_at,
-                               .quiet = request.quiet,
-                               .lends_thread = request.lends_thread};
-        replica_.propose(std::move(request.entry), options, [&](const Status& status) {
-            if (!status.ok()) result = status.error().clone();
-            applied.set();
+Result<Timestamp> CommitPipeline::commit_entry(LockOwner& owner, CommitRequest request) {
+    std::optional<std::string> prepares, ends;
+    if (request.prepares) prepares = request.prepares->id;
+    if (!request.ends_prepared.empty()) ends = request.ends_prepared;
+    if (prepares) TRY(prepared_.keep(*request.prepares));
+    Result<Proposed> proposed = put_in_order(request);
+    if (proposed.ok() && request.lends_thread) replica_.lend_thread();
+    std::optional<Status> outcome =
+        proposed.ok()
+            ? proposed->proposal.await(request.cancel ? *request.cancel : statement_cancel_token())
+            : Status(proposed.take_error());
+    if (!outcome) {
+        undecided_.adopt(proposed->proposal, owner, [this, prepares, ends](const Status& late) {
+            finish_commit(late, prepares, ends);
         });
+        return commit_wait_cancelled();
     }
-    if (request.lends_thread) replica_.lend_thread();
-    wait_uninterrupted(applied);
-    TRY(std::move(result));
-    commits_.fetch_add(1, std::memory_order_relaxed);
-    return commit;
+    finish_commit(*outcome, prepares, ends);
+    TRY(std::move(*outcome));
+    if (request.proposed_at) *request.proposed_at = proposed->proposal.index();
+    return proposed->commit;
+}
+
+void CommitPipeline::finish_commit(const Status& outcome,
+                                   const std::optional<std::string>& prepares,
+                                   const std::optional<std::string>& ends) {
+    if (prepares && !outcome.ok()) prepared_.release(*prepares);
+    if (ends && outcome.ok()) prepared_.release(*ends);
+    if (outcome.ok()) commits_.fetch_add(1, std::memory_order_relaxed);
+}
+
+Result<CommitPipeline::Proposed> CommitPipeline::put_in_order(CommitRequest& request) {
+    const std::size_t inner = TRY(inner_at(request.entry));
+    std::lock_guard lock(mutex_);
+    const bool records = recording();
+    RecentCommits::Ended ended;
+    if (records || request.read_spans) ended.writes = written_by(request, inner);
+    if (request.read_spans) ended.overwritten_at = TRY(check_serializable(request, *ended.writes));
+    const Timestamp commit = ended.at = ended.horizon = oracle_.next();
+    WriteTransactionBuilder::set_timestamp(request.entry, commit, inner);
+    if (records) {
+        // What a prepared transaction has read is forgotten with its locks.
+        if (!request.ends_prepared.empty())
+            ended.reads = RecentCommits::all_keys();
+        else if (judges_reads_ && request.read_spans)
+            ended.reads = copy_of(*request.read_spans);
+        recent_.add(std::move(ended));
+        forget_old();
+    }
+    const ProposeOptions options{
+        .sync = request.sync, .quiet = request.quiet, .lends_thread = request.lends_thread};
+    return Proposed{commit, PendingProposal(replica_, std::move(request.entry), options)};
 }
 
 bool CommitPipeline::recording() {
@@ -169,19 +175,11 @@ Status CommitPipeline::close(Timestamp timestamp) {
     if (timestamp.wall_micros() > clock_.wall_micros()) {
         return Error(SqlState::kInvalidParameterValue, "cannot read at a timestamp in the future");
     }
-    Event applied;
-    Status result;
-    {
-        std::lock_guard lock(mutex_);
-        oracle_.advance_to(timestamp);
-        replica_.propose(encode_entry(TimestampAdvance{oracle_.last()}), {},
-                         [&](const Status& status) {
-                             if (!status.ok()) result = status.error().clone();
-                             applied.set();
-                         });
-    }
-    wait_uninterrupted(applied);
-    return result;
+    std::unique_lock lock(mutex_);
+    oracle_.advance_to(timestamp);
+    PendingProposal advance(replica_, encode_entry(TimestampAdvance{oracle_.last()}));
+    lock.unlock();
+    return advance.await_or_fail(statement_cancel_token());
 }
 
 Result<Timestamp> CommitPipeline::begin_serializable() {

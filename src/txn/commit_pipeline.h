@@ -12,6 +12,7 @@
 #include "txn/prepared/prepared_locks.h"
 #include "txn/recent_commits.h"
 #include "txn/timestamp.h"
+#include "txn/undecided_commits.h"
 
 namespace aerolith {
 
@@ -20,10 +21,15 @@ namespace aerolith {
 class CommitPipeline final : public CommitManager, ReadJudge {
   public:
     /// `prepared`: has the locks of those that were prepared before.
-    CommitPipeline(Replica& replica, Clock& clock, Timestamp recovered, PreparedLocks& prepared)
-        : replica_(replica), clock_(clock), oracle_(clock, recovered), prepared_(prepared) {}
+    CommitPipeline(Replica& replica, Clock& clock, Timestamp recovered, LockTable& locks,
+                   PreparedLocks& prepared)
+        : replica_(replica),
+          clock_(clock),
+          oracle_(clock, recovered),
+          prepared_(prepared),
+          undecided_(locks) {}
 
-    Status commit(LockOwner&, CommitRequest request) override;
+    Status commit(LockOwner& owner, CommitRequest request) override;
     std::size_t large_commit_bytes() const override { return large_commit_bytes_; }
     /// Has commits of more than `bytes` go through table files (large_commit.h). Only for single-node mode,
     /// and before the first transaction.
@@ -31,8 +37,10 @@ class CommitPipeline final : public CommitManager, ReadJudge {
         store_ = &store;
         large_commit_bytes_ = bytes;
     }
-    /// The entry may also be an OriginatedCommand or a CheckedCommit with such an entry in it.
-    Result<Timestamp> commit(CommitRequest request);
+    /// Returns the commit's timestamp. The entry may also be an OriginatedCommand or a CheckedCommit
+    /// with such an entry in it. Returns 40003 if PendingProposal::await() gives up; the locks of
+    /// `owner` then stay held until the entry is decided, even if the caller releases them.
+    Result<Timestamp> commit_entry(LockOwner& owner, CommitRequest request);
 
     /// The entry goes into the log after everything proposed before; waits until it has been
     /// applied.
@@ -68,7 +76,14 @@ class CommitPipeline final : public CommitManager, ReadJudge {
     /// for a quiet log.
     static constexpr std::int64_t kLingerNanos = 1'000'000'000;
 
-    Result<Timestamp> put_in_order(CommitRequest request);
+    struct Proposed {
+        Timestamp commit;
+        PendingProposal proposal;
+    };
+    Result<Proposed> put_in_order(CommitRequest& request);
+    /// The arguments after `outcome` are ids of prepared transactions, or `nullopt`.
+    void finish_commit(const Status& outcome, const std::optional<std::string>& prepares,
+                       const std::optional<std::string>& ends);
     bool recording();
     void forget_old();
     /// Also that what has been prepared stays as true. See RecentCommits::check().
@@ -88,6 +103,7 @@ class CommitPipeline final : public CommitManager, ReadJudge {
     MvccStore* store_ = nullptr;
     std::size_t large_commit_bytes_ = SIZE_MAX;
     std::atomic<std::uint64_t> commits_{0};
+    UndecidedCommits undecided_;  // last, because its callbacks use the other members
 };
 
 }  // namespace aerolith

@@ -8,7 +8,7 @@
 
 namespace aerolith {
 
-Status commit_through_files(CommitRequest request, MvccStore& store, CommitPipeline& pipeline) {
+Status commit_through_files(LockOwner& owner, CommitRequest request, MvccStore& store, CommitPipeline& pipeline) {
     constexpr std::size_t kBytesPerPause = 64u << 10;
     const Pause pause = yielding_pause(request.cancel);
     const auto keys = std::make_shared<WrittenKeys>();
@@ -27,11 +27,12 @@ Status commit_through_files(CommitRequest request, MvccStore& store, CommitPipel
     request.entry = encode_entry(command);
     request.written = keys;
     if (result.ok()) {
-        Result<Timestamp> committed = pipeline.commit(std::move(request));
+        Result<Timestamp> committed = pipeline.commit_entry(owner, std::move(request));
         if (!committed.ok()) result = committed.take_error();
     }
     // An entry whose outcome is unknown may still be applied. The next start removes unused files.
-    if (!result.ok() && result.error().state() != SqlState::kTransactionResolutionUnknown)
+    if (!result.ok() && result.error().state() != SqlState::kTransactionResolutionUnknown &&
+        result.error().state() != SqlState::kStatementCompletionUnknown)
         store.engine().discard_staging(command.staged.id);
     return result;
 }

@@ -68,6 +68,15 @@ bool LockTable::is_spilled_by_another(const LockOwner& owner, const LockTag& row
     return !found.ok() || !found->empty();
 }
 
+void LockTable::inherit(LockOwner& heir, LockOwner& owner) {
+    grant_beside(heir, held_locks(owner));
+    heir.spilled_below_ = std::exchange(owner.spilled_below_, 0);
+    for (const SpilledLocks::Lock& lock : spilled_.transfer(owner, heir)) {
+        add_grant(lock.tag, heir, lock.mask);
+        release_shared(lock.tag, owner, lock.mask);
+    }
+}
+
 Result<std::vector<LockName>> LockTable::held(LockOwner& owner) {
     std::vector<LockName> locks = held_locks(owner);
     TRY(spilled_.list(owner, locks));

@@ -76,6 +76,9 @@ class LockTable final : public LockManager {
 
     /// The heir has the locks from here on too, whoever holds them: before they give them back.
     void grant_beside(LockOwner& heir, std::span<const LockName> locks);
+    /// Gives `heir` all locks of the transaction of `owner`, including those on disk. The caller must then
+    /// release the locks of `owner`. REQUIRES: `heir` has no locks.
+    void inherit(LockOwner& heir, LockOwner& owner);
 
     /// Ends every wait, now and later, with 57P03: another node decides from here on.
     void close();

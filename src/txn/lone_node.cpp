@@ -40,8 +40,8 @@ Result<std::unique_ptr<LoneNode>> LoneNode::open(MvccStore& store, LogStore& log
     store.engine().discard_all_stagings();
     node->replica_.start(log_poll);
     const Timestamp recovered = TRY(recovered_timestamp(store, node->replica_));
-    node->commits_ =
-        std::make_unique<CommitPipeline>(node->replica_, runtime.clock, recovered, node->prepared_);
+    node->commits_ = std::make_unique<CommitPipeline>(node->replica_, runtime.clock, recovered,
+                                                      node->locks_, node->prepared_);
     node->commits_->judge_reads();
     node->commits_->stage_large_commits(store, large_commit_bytes);
     TRY(node->prepared_.recover(store));

@@ -24,7 +24,7 @@ class LoneNode {
 
     StoredReplica& replica() { return replica_; }
     LockManager& locks() { return locks_; }
-    CommitManager& commits() { return *commits_; }
+    CommitPipeline& commits() { return *commits_; }
     SequenceSource& sequences() { return sequences_; }
     DigestService& digests() { return digests_; }
 

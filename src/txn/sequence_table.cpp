@@ -5,6 +5,7 @@
 #include "cluster/commands/sequence_advance.h"
 #include "cluster/replica.h"
 #include "common/assert.h"
+#include "runtime/statement_cancel.h"
 #include "storage/mvcc_store.h"
 
 namespace aerolith {
@@ -67,7 +68,8 @@ Status SequenceTable::log(SequenceId id, std::int64_t last_value, bool is_called
 Result<std::optional<SequenceValues>> SequenceTable::take(SequenceId id,
                                                           const SequenceOptions& options) {
     std::shared_ptr<Live> live = find(id);
-    std::lock_guard lock(live->mutex);
+    TRY(live->mutex.lock(statement_cancel_token()));
+    std::lock_guard lock(live->mutex, std::adopt_lock);
     TRY(load(*live, id, options));
     SequenceValues values;
     std::int64_t last = 0;
@@ -108,7 +110,10 @@ Status SequenceTable::log_window(SequenceId id, const SequenceOptions& options, 
 
 Status SequenceTable::set(SequenceId id, std::int64_t value, bool is_called) {
     std::shared_ptr<Live> live = find(id);
-    std::lock_guard lock(live->mutex);
+    TRY(live->mutex.lock(statement_cancel_token()));
+    std::lock_guard lock(live->mutex, std::adopt_lock);
+    // If the wait is given up, the entry may still replace the logged window.
+    live->state.log_count = 0;
     TRY(log(id, value, is_called));
     live->state = {value, is_called, 0};
     live->loaded = true;
@@ -118,7 +123,8 @@ Status SequenceTable::set(SequenceId id, std::int64_t value, bool is_called) {
 
 Result<SequenceState> SequenceTable::state(SequenceId id, const SequenceOptions& options) {
     std::shared_ptr<Live> live = find(id);
-    std::lock_guard lock(live->mutex);
+    TRY(live->mutex.lock(statement_cancel_token()));
+    std::lock_guard lock(live->mutex, std::adopt_lock);
     TRY(load(*live, id, options));
     return live->state;
 }

@@ -81,6 +81,18 @@ std::vector<SpilledLocks::Lock> SpilledLocks::release_from(LockOwner& owner,
     return in_table;
 }
 
+std::vector<SpilledLocks::Lock> SpilledLocks::transfer(LockOwner& owner, LockOwner& heir) {
+    std::vector<Lock> in_table;
+    const std::lock_guard lock(mutex_);
+    const std::shared_ptr<OfOwner> own = find(owner);
+    if (!own) return in_table;
+    for (const auto& [tag, positions] : own->promoted)
+        if (const LockMask mask = promoted_modes(positions)) in_table.push_back({tag, mask, 0});
+    own->owner = &heir;
+    ++epoch_;
+    return in_table;
+}
+
 Status SpilledLocks::list(const LockOwner& owner, std::vector<LockName>& locks) {
     std::unique_lock lock(mutex_);
     const std::shared_ptr<OfOwner> own = find(owner);
@@ -97,17 +109,17 @@ Status SpilledLocks::list(const LockOwner& owner, std::vector<LockName>& locks) 
 Result<std::vector<SpilledLocks::Conflict>> SpilledLocks::conflicts(const LockOwner& requester,
                                                                     const LockTag& row,
                                                                     LockMask modes) {
-    std::vector<std::shared_ptr<OfOwner>> others;
+    std::vector<std::pair<LockOwner*, std::shared_ptr<OfOwner>>> others;
     {
         const std::lock_guard lock(mutex_);
         for (const std::shared_ptr<OfOwner>& each : owners_)
-            if (each->owner != &requester) others.push_back(each);
+            if (each->owner != &requester) others.emplace_back(each->owner, each);
     }
     std::vector<Conflict> found;
-    for (const std::shared_ptr<OfOwner>& other : others) {
-        TRY(other->locks.find(SpilledLockKey(row).view(), UINT64_MAX, [&](const SpillEntry& entry) {
+    for (const auto& other : others) {
+        TRY(other.second->locks.find(SpilledLockKey(row).view(), UINT64_MAX, [&](const SpillEntry& entry) {
             const auto mask = static_cast<LockMask>(entry.value[0] & modes);
-            if (mask != 0) found.push_back({other->owner, {row, mask, entry.sequence}});
+            if (mask != 0) found.push_back({other.first, {row, mask, entry.sequence}});
             return true;
         }));
     }
@@ -132,9 +144,13 @@ LockMask SpilledLocks::promoted(const LockOwner& owner, const LockTag& row) {
     const auto own = std::ranges::find(owners_, &owner, &OfOwner::owner);
     if (own == owners_.end()) return 0;
     const auto found = (*own)->promoted.find(row);
+    return found == (*own)->promoted.end() ? 0 : promoted_modes(found->second);
+}
+
+LockMask SpilledLocks::promoted_modes(const std::array<std::uint64_t, kRowModes>& positions) {
     LockMask mask = 0;
-    for (std::uint8_t mode = 1; found != (*own)->promoted.end() && mode <= kRowModes; ++mode)
-        if (found->second[mode - 1] != kNotPromoted) mask |= lock_bit(mode);
+    for (std::uint8_t mode = 1; mode <= kRowModes; ++mode)
+        if (positions[mode - 1] != kNotPromoted) mask |= lock_bit(mode);
     return mask;
 }
 

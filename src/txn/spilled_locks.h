@@ -35,6 +35,8 @@ class SpilledLocks {
     Status add(LockOwner& owner, std::vector<Lock> locks, SpillSpace& space, const Pause& pause);
     /// Ends the owner's locks from the position on. Returns those of them that are in the lock table.
     std::vector<Lock> release_from(LockOwner& owner, std::uint64_t position);
+    /// Makes `heir` the owner of the locks of `owner`. Returns those of them that are in the lock table.
+    std::vector<Lock> transfer(LockOwner& owner, LockOwner& heir);
     /// Appends all spilled locks of the owner.
     Status list(const LockOwner& owner, std::vector<LockName>& locks);
 
@@ -54,12 +56,13 @@ class SpilledLocks {
     struct OfOwner {
         OfOwner(LockOwner& owner, SpillSpace& space) : owner(&owner), locks(space) {}
 
-        LockOwner* const owner;
+        LockOwner* owner;  // guarded by mutex_
         SpillSet locks;
         /// By mode, the position of the oldest acquisition. Guarded by mutex_.
         boost::unordered_flat_map<LockTag, std::array<std::uint64_t, kRowModes>, LockTagHash>
             promoted;
     };
+    static LockMask promoted_modes(const std::array<std::uint64_t, kRowModes>& positions);
     /// Returns null if the owner has none. REQUIRES: mutex_ is held.
     std::shared_ptr<OfOwner> find(const LockOwner& owner) const;
 

@@ -22,8 +22,8 @@ Status commit_barrier(CommitConditions conditions, LockManager& locks, CommitMan
     Status committed = commits.commit(owner, std::move(request));
     locks.detach(owner);
     // The client's own transaction is not in doubt.
-    if (!committed.ok() && committed.error().state() == SqlState::kTransactionResolutionUnknown)
-        return no_leader_error();
+    if (!committed.ok() && committed.error().state() == SqlState::kStatementCompletionUnknown)
+        return session.cancel().is_cancelled() ? session.cancel().error() : no_leader_error();
     return committed;
 }
 

@@ -104,6 +104,7 @@ int main(int argc, char** argv) {
         {"fast_paths", fast_paths},
         {"row_expiry", row_expiry},
         {"monitoring", monitoring},
+        {"stalled_commits", stalled_commits},
         {"server_log", server_log},
         {"traces", traces},
         {"archive_handover", archive_handover}};

@@ -1,6 +1,7 @@
 // How rounds of digests begin and what comes of them.
 #include "cluster/commands/list.h"
 #include "cluster/digests/digest_service.h"
+#include "cluster/pending_proposal.h"
 #include "cluster/state_transfer.h"
 #include "storage/met_damage.h"
 
@@ -83,20 +84,9 @@ Result<RaftIndex> DigestService::begin_round(CancelToken& cancel) {
             leader, PeerService::kDigests, {}, Deadline::after(kAnswerWithin), &cancel));
         return ByteReader(answer).get<RaftIndex>();
     }
-    struct Outcome {
-        Event applied;
-        Status status;
-        std::uint64_t index = 0;
-    } outcome;
-    ProposeOptions options;
-    options.index = &outcome.index;
-    replica_->propose(TRY(plan_entry()), options, [&](const Status& status) {
-        if (!status.ok()) outcome.status = status.error().clone();
-        outcome.applied.set();
-    });
-    wait_uninterrupted(outcome.applied);
-    TRY(std::move(outcome.status));
-    return outcome.index;
+    PendingProposal proposal(*replica_, TRY(plan_entry()));
+    TRY(proposal.await_or_fail(cancel));
+    return proposal.index();
 }
 
 Result<RaftIndex> DigestService::take(CancelToken& cancel) {

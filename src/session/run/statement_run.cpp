@@ -84,11 +84,13 @@ Status StatementRun::plan_and_hold_tables() {
     SessionCatalog& catalog = backend_->catalog_state();
     for (;;) {
         TRY(catalog.load());
-        Status planned =
-            is_plan_stale(*prepared_, *backend_) ? plan_prepared(*prepared_, *backend_) : Status();
+        const bool is_stale = is_plan_stale(*prepared_, *backend_);
+        Status planned = is_stale ? plan_prepared(*prepared_, *backend_) : Status();
         if (planned.ok()) {
             TRY(hold_tables());
-            if (catalog.is_newest()) return {};
+            // A new plan without tables has waited for no lock, so it need not wait for a schema
+            // change that is being committed: pg_terminate_backend() has to work if that stalls.
+            if (catalog.is_newest() || (is_stale && prepared_->tables.empty())) return {};
         } else if (!catalog.was_behind()) {
             return planned;
         }

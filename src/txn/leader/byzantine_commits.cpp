@@ -80,14 +80,18 @@ Status ByzantineCommits::commit_in_slot(GatewaySession& session, CommitRequest& 
 // A leader may keep a request and log it much later. So once a request is out, only the log can end
 // the commit: with the entry, or with another one that uses up its ticket.
 Status ByzantineCommits::await_outcome(Pending& commit) {
-    CancelToken never;
+    CancelToken& cancel = *commit.request.cancel;
+    const auto give_up = [&](Error cause) {
+        if (commit.requests == 0) return cause;
+        return cancel.is_cancelled() ? commit_wait_cancelled() : outcome_unknown();
+    };
     commit.deadline = client_.next_leader_deadline();
     for (;;) {
-        Result<Leadership> leader = client_.leader(commit.deadline, never);
+        Result<Leadership> leader = client_.leader(commit.deadline, cancel);
         // In this order: what was missed may have used up the ticket before the decision.
         if (commit.requests > 0 && commit.outcome.missed.load()) return outcome_unknown();
         if (commit.outcome.decided.is_set()) return conclude(commit);
-        if (!leader.ok()) return commit.requests > 0 ? outcome_unknown() : leader.take_error();
+        if (!leader.ok()) return give_up(leader.take_error());
         if (commit.failure && !guards(SigningGuards::kAbandonment))
             return std::move(*commit.failure);
 
@@ -99,7 +103,7 @@ Status ByzantineCommits::await_outcome(Pending& commit) {
         } else if (*request) {
             ++commit.requests;
             Result<Reply> reply =
-                client_.call_long(*leader, std::move(**request), never, commit.deadline);
+                client_.call_long(*leader, std::move(**request), cancel, commit.deadline);
             if (reply.ok() && reply->verdict == Verdict::kDone && !commit.failure &&
                 !guards(SigningGuards::kOwnEntry))
                 return {};
@@ -110,8 +114,8 @@ Status ByzantineCommits::await_outcome(Pending& commit) {
         }
         if (commit.outcome.decided.is_set() && !commit.outcome.missed.load())
             return conclude(commit);
-        if (commit.deadline.passed())
-            return commit.requests > 0 ? outcome_unknown() : no_leader_error();
+        if (cancel.is_cancelled()) return give_up(cancel.error());
+        if (commit.deadline.passed()) return give_up(no_leader_error());
         if (was_abandoned || !commit.failure) client_.pause();
     }
 }

@@ -28,7 +28,7 @@ class ByzantineCommits final : public CommitManager {
           quorum_(quorum) {}
 
     /// Returns success only if the commit has taken effect exactly as requested. After any error but
-    /// 08007 it has not and never will. REQUIRES: request.conditions is not null.
+    /// 40003 and 08007 it has not and never will. REQUIRES: request.conditions is not null.
     Status commit(LockOwner& session, CommitRequest request) override;
     std::size_t large_commit_bytes() const override { return requests_.large_commit_bytes(); }
     Result<Timestamp> snapshot(CancelToken& cancel) override;

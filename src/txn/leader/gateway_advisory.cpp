@@ -1,6 +1,7 @@
 // Advisory locks, which may outlive the transaction, and the listings of all locks.
 #include <algorithm>
 
+#include "runtime/statement_cancel.h"
 #include "txn/leader/gateway_locks.h"
 #include "txn/leader/leader_errors.h"
 
@@ -39,9 +40,8 @@ bool GatewayLocks::release_advisory(LockOwner& owner, const LockTag& tag, std::u
         --held->count;
         return true;
     }
-    CancelToken never;
     Status asked = ask(
-        session, never,
+        session, statement_cancel_token(),
         [&](const RequestHead& head, const SessionHead& of_session, std::uint64_t) {
             return encode_request(ReleaseAdvisoryRequest{head, of_session, LockName(tag, mode)});
         },
@@ -61,8 +61,7 @@ void GatewayLocks::release_all_advisory(LockOwner& owner) {
 }
 
 std::vector<LockManager::Listed> GatewayLocks::list() {
-    CancelToken never;
-    Result<Reply> reply = client_.ask(never, [&](const Leadership& leader) {
+    Result<Reply> reply = client_.ask(statement_cancel_token(), [&](const Leadership& leader) {
         return encode_request(ListLocksRequest{client_.head(leader)});
     });
     std::vector<Listed> result;
@@ -78,8 +77,7 @@ std::vector<LockManager::Listed> GatewayLocks::list() {
 }
 
 std::vector<std::int32_t> GatewayLocks::blockers(std::int32_t process_id) {
-    CancelToken never;
-    Result<Reply> reply = client_.ask(never, [&](const Leadership& leader) {
+    Result<Reply> reply = client_.ask(statement_cancel_token(), [&](const Leadership& leader) {
         return encode_request(BlockersRequest{client_.head(leader), process_id});
     });
     if (!reply.ok()) return {};

@@ -27,13 +27,18 @@ Status GatewayCommits::commit_as(GatewaySession& session, const CommitRequest& r
                                  std::uint64_t number, OriginRegistry::Outcome& outcome) {
     const bool is_large = TRY(needs_staging(request));
     Staged staged;
-    CancelToken never;
+    CancelToken& cancel = *request.cancel;
     Deadline deadline = client_.next_leader_deadline();
     bool asked = false;
-    for (;; client_.pause()) {
-        Result<Leadership> leader = client_.leader(deadline, never);
+    const auto give_up = [&](Error cause) -> Status {
         if (outcome.applied.is_set()) return {};
-        if (!leader.ok()) return asked ? outcome_unknown() : leader.take_error();
+        if (!asked) return cause;
+        return cancel.is_cancelled() ? commit_wait_cancelled() : outcome_unknown();
+    };
+    for (;; client_.pause()) {
+        Result<Leadership> leader = client_.leader(deadline, cancel);
+        if (outcome.applied.is_set()) return {};
+        if (!leader.ok()) return give_up(leader.take_error());
         if (asked && outcome.missed.load()) return outcome_unknown();
         if (is_large && staged.term != leader->term) {
             staged = TRY(stage(session, request, number));
@@ -45,11 +50,14 @@ Status GatewayCommits::commit_as(GatewaySession& session, const CommitRequest& r
         if (!bytes.ok()) return outcome.applied.is_set() ? Status() : Status(bytes.take_error());
         if (*bytes) {
             asked = true;
-            Reply reply = TRY(client_.call_long(*leader, std::move(**bytes), never, deadline));
-            std::optional<Status> result = conclude(session, *leader, reply, outcome);
+            Result<Reply> reply = client_.call_long(*leader, std::move(**bytes), cancel, deadline);
+            if (!reply.ok())
+                return cancel.is_cancelled() ? give_up(cancel.error()) : reply.take_error();
+            std::optional<Status> result = conclude(session, *leader, *reply, outcome, cancel);
             if (result) return std::move(*result);
         }
-        if (deadline.passed()) return asked ? outcome_unknown() : no_leader_error();
+        if (cancel.is_cancelled()) return give_up(cancel.error());
+        if (deadline.passed()) return give_up(no_leader_error());
     }
 }
 
@@ -121,21 +129,23 @@ Result<std::optional<std::string>> GatewayCommits::message(GatewaySession& sessi
 }
 
 std::optional<Status> GatewayCommits::conclude(GatewaySession& session, const Leadership& leader,
-                                               Reply& reply, OriginRegistry::Outcome& outcome) {
+                                               Reply& reply, OriginRegistry::Outcome& outcome,
+                                               CancelToken& cancel) {
     if (reply.verdict == Verdict::kStale) return {};
     if (reply.verdict == Verdict::kDone) {
         Result<TimestampAnswer> committed = reply.as<TimestampAnswer>();
         if (!committed.ok()) return Status(committed.take_error());
-        CancelToken never;
-        (void)client_.await_visible(committed->timestamp, never);
+        // It is committed even if this wait is cut short; the next snapshot waits for it again.
+        (void)client_.await_visible(committed->timestamp, cancel, true);
         std::lock_guard lock(session.mutex);
         if (session.term == leader.term) session.forget_all();  // the leader has released them
         return Status();
     }
     // An earlier request, whose answer was lost, may have been more successful.
-    CancelToken never;
-    (void)client_.await_visible(reply.visible, never);
+    const bool has_caught_up = client_.await_visible(reply.visible, cancel, true).ok();
     if (outcome.applied.is_set()) return Status();
+    if (!has_caught_up)
+        return Status(cancel.is_cancelled() ? commit_wait_cancelled() : outcome_unknown());
     std::lock_guard lock(session.mutex);
     if (reply.verdict == Verdict::kFailed) return Status(std::move(*reply.error));
     if (session.term != leader.term) return {};

@@ -56,7 +56,7 @@ class GatewayCommits final : public CommitManager {
                      OriginRegistry::Outcome& outcome);
     /// What an answer means; nothing: ask again.
     std::optional<Status> conclude(GatewaySession& session, const Leadership& leader, Reply& reply,
-                                   OriginRegistry::Outcome& outcome);
+                                   OriginRegistry::Outcome& outcome, CancelToken& cancel);
 
     LeaderClient& client_;
     GatewayLocks& locks_;

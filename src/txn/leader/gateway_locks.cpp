@@ -5,6 +5,7 @@
 
 #include "common/assert.h"
 #include "common/mutex_held.h"
+#include "runtime/statement_cancel.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/lock_wait_event.h"
 
@@ -222,9 +223,8 @@ bool GatewayLocks::claim_rows(LockOwner& owner, std::span<const LockTag> rows) {
     hashes.reserve(rows.size());
     for (const LockTag& row : rows) hashes.push_back(row.low);
     bool all = false;
-    CancelToken never;
     Status asked = ask(
-        session, never,
+        session, statement_cancel_token(),
         [&](const RequestHead& head, const SessionHead& of_session, std::uint64_t number) {
             return encode_request(
                 ClaimRequest{head, of_session, number, rows.front().high, hashes});

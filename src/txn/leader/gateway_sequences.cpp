@@ -1,11 +1,12 @@
 #include "txn/leader/gateway_sequences.h"
 
+#include "runtime/statement_cancel.h"
+
 namespace aerolith {
 
 Result<std::optional<SequenceValues>> GatewaySequences::take(SequenceId id,
                                                              const SequenceOptions& options) {
-    CancelToken never;
-    Reply reply = TRY(client_.ask(never, [&](const Leadership& leader) {
+    Reply reply = TRY(client_.ask(statement_cancel_token(), [&](const Leadership& leader) {
         return encode_request(TakeValuesRequest{client_.head(leader), {id, options}});
     }));
     TakeValuesAnswer answer = TRY(reply.as<TakeValuesAnswer>());
@@ -14,8 +15,7 @@ Result<std::optional<SequenceValues>> GatewaySequences::take(SequenceId id,
 }
 
 Status GatewaySequences::set(SequenceId id, std::int64_t value, bool is_called) {
-    CancelToken never;
-    TRY(client_.ask(never, [&](const Leadership& leader) {
+    TRY(client_.ask(statement_cancel_token(), [&](const Leadership& leader) {
         return encode_request(
             SetSequenceRequest{client_.head(leader), {id, SequenceOptions()}, value, is_called});
     }));
@@ -23,8 +23,7 @@ Status GatewaySequences::set(SequenceId id, std::int64_t value, bool is_called) 
 }
 
 Result<SequenceState> GatewaySequences::state(SequenceId id, const SequenceOptions& options) {
-    CancelToken never;
-    Reply reply = TRY(client_.ask(never, [&](const Leadership& leader) {
+    Reply reply = TRY(client_.ask(statement_cancel_token(), [&](const Leadership& leader) {
         return encode_request(SequenceStateRequest{client_.head(leader), {id, options}});
     }));
     SequenceStateAnswer answer = TRY(reply.as<SequenceStateAnswer>());
@@ -32,8 +31,7 @@ Result<SequenceState> GatewaySequences::state(SequenceId id, const SequenceOptio
 }
 
 Status GatewaySequences::forget(SequenceId id) {
-    CancelToken never;
-    TRY(client_.ask(never, [&](const Leadership& leader) {
+    TRY(client_.ask(statement_cancel_token(), [&](const Leadership& leader) {
         return encode_request(ForgetSequenceRequest{client_.head(leader), {id, SequenceOptions()}});
     }));
     return {};

@@ -159,9 +159,10 @@ Status LeaderClient::await_reply(const Reply& reply, CancelToken& cancel) {
     return caught_lying(reply.term, "it reported a commit that is not in the log");
 }
 
-Status LeaderClient::await_visible(Timestamp timestamp, CancelToken& cancel) {
+Status LeaderClient::await_visible(Timestamp timestamp, CancelToken& cancel, bool needs_leader) {
     auto reached = std::make_shared<Event>();
     replica_.when_visible(timestamp, [reached] { reached->set(); });
+    Deadline deadline;
     for (;;) {
         switch (wait(*reached, Deadline::after(kLookWhetherStopped), &cancel)) {
             case WaitResult::kReady:
@@ -170,6 +171,12 @@ Status LeaderClient::await_visible(Timestamp timestamp, CancelToken& cancel) {
                 return cancel.error();
             case WaitResult::kTimeout:
                 if (stopped()) return no_leader_error();
+                if (!needs_leader || current().leader != 0)
+                    deadline = Deadline::never();
+                else if (deadline.passed())
+                    return no_leader_error();
+                else if (deadline.is_never())
+                    deadline = next_leader_deadline();
         }
     }
 }

@@ -84,7 +84,8 @@ class LeaderClient {
                       const std::function<std::string(const Leadership&)>& make);
 
     /// Parks until this node has applied what the leader had. A cancellation ends it, and stop().
-    Status await_visible(Timestamp timestamp, CancelToken& cancel);
+    /// With `needs_leader` it also fails, with 57P03, once no leader has been known for a while.
+    Status await_visible(Timestamp timestamp, CancelToken& cancel, bool needs_leader = false);
     /// Calls await_visible() for what the leader had applied when it replied. In byzantine mode it
     /// fails as caught_lying() does if a quorum knows of no such commit.
     Status await_reply(const Reply& reply, CancelToken& cancel);

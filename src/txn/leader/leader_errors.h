@@ -12,10 +12,19 @@ inline Error locks_lost_error() {
         .hint("The transaction might succeed if retried.");
 }
 
-inline Error outcome_unknown() {
-    return Error(SqlState::kTransactionResolutionUnknown,
+/// Returns the error, 40003, of a commit that may or may not take effect.
+inline Error outcome_unknown(
+    std::string detail =
+        "The cluster lost its leader or its quorum before the commit was confirmed.") {
+    return Error(SqlState::kStatementCompletionUnknown,
                  "it is not known whether the transaction was committed")
-        .detail("The cluster's leader went away before it answered.");
+        .detail(std::move(detail))
+        .hint("Check whether the transaction has taken effect before you run it again.");
+}
+
+inline Error commit_wait_cancelled() {
+    return outcome_unknown(
+        "The wait for the commit was canceled, but the commit may still complete.");
 }
 
 inline Error no_leader_error() {

@@ -32,7 +32,7 @@ LeaderTerm::LeaderTerm(RaftTerm term, const LeaderParts& parts, Timestamp recove
       replica_(parts.replica, term),
       locks_(parts.spill),
       prepared_(locks_),
-      commits_(replica_, parts.clock, recovered, prepared_),
+      commits_(replica_, parts.clock, recovered, locks_, prepared_),
       sequences_(parts.store, replica_),
       stager_(term, parts.map, parts.parts, parts.part_sizes, [this] { return names_keys(); }),
       load_(parts.shard_writes),

@@ -124,6 +124,8 @@ class LeaderTerm {
     void drop_dead_parts();
     /// REQUIRES: changing_map_ is held.
     Status check_last_change() const;
+    /// Proposes a change of shards or placement, and waits for it. REQUIRES: changing_map_ is held.
+    Status propose_change(std::string entry);
     using ChangeMap = std::function<Result<std::vector<Shard>>(const std::vector<Shard>& before)>;
     /// Waits until the map is in force here.
     Status change_map(const ChangeMap& change);
@@ -148,7 +150,8 @@ class LeaderTerm {
     bool install(RaftNode from, const RegisteredSession& registered);
     bool install_locks(LeaderSession& session, const RegisteredSession& registered);
     bool install_lock(LeaderSession& session, const LockName& lock, LockDuration duration);
-    std::string commit(RaftNode from, LeaderSession& session, const CommitMessage& request);
+    std::string commit(RaftNode from, LeaderSession& session, const CommitMessage& request,
+                       CancelToken& cancel);
     std::string attested(RaftIndex index, const Origin& origin);
 
     struct Registered {
@@ -178,6 +181,7 @@ class LeaderTerm {
     std::int64_t look_for_parts_at_ = 0;
     SmallNeighbours small_;
     FiberMutex changing_map_;
+    std::optional<PendingProposal> last_change_;         // under changing_map_
     std::map<std::string, std::uint64_t> placed_bytes_;  // under changing_map_
     std::int64_t weigh_places_at_ = 0;
 };

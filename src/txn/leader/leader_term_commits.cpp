@@ -36,14 +36,14 @@ std::string LeaderTerm::take(RaftNode, const SnapshotRequest&, CancelToken& canc
     return visible ? done(TimestampAnswer{*visible}) : stale();
 }
 
-std::string LeaderTerm::take(RaftNode from, const CommitMessage& request, CancelToken&) {
+std::string LeaderTerm::take(RaftNode from, const CommitMessage& request, CancelToken& cancel) {
     return for_session_or(
         from, request.session,
         [&](LeaderSession& session) -> std::optional<std::string> {
             if (session.commit_number != request.number) return {};
             return session.commit_answer ? *session.commit_answer : stale();
         },
-        [&](LeaderSession& session) { return commit(from, session, request); });
+        [&](LeaderSession& session) { return commit(from, session, request, cancel); });
 }
 
 /// From how much on it has, whoever sends it learns from the answer: a piece may come twice, and a
@@ -85,8 +85,8 @@ void LeaderTerm::prepare_replicas(const PartStager::Staged& staged, std::size_t 
     }
 }
 
-std::string LeaderTerm::commit(RaftNode from, LeaderSession& session,
-                               const CommitMessage& request) {
+std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const CommitMessage& request,
+                               CancelToken& cancel) {
     Status sound = for_each_key(request.entry, [this](std::string_view key) { load_.note(key); });
     if (!sound.ok() || (request.prepares && !request.prepares->valid()) ||
         (request.conditions && (!parts_.byzantine || !request.conditions->valid())))
@@ -98,10 +98,15 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session,
     PartStager::Staged& staged = is_large ? *session.staged : alone;
     if (staged.bytes() != request.staged)
         return encode_reply(Verdict::kLost, parts_.replica.visible());
-    Result<std::string> entry =
-        stager_.finish(staged, request.entry, request.sync, [this] { return !ended_.load(); });
+    Result<std::string> entry = stager_.finish(staged, request.entry, request.sync, [&] {
+        return !ended_.load() && !cancel.is_cancelled();
+    });
     if (!entry.ok()) {
         if (ended_.load()) return stale();
+        if (cancel.is_cancelled()) {
+            session.staged.reset();  // a repeated request must not finish it a second time
+            return failure(cancel.error());
+        }
         return encode_failure(entry.error(), parts_.replica.visible());
     }
     session.commit_number = request.number;
@@ -126,7 +131,11 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session,
     if (request.serializable) commit.read_spans = &spans;
     if (request.prepares) commit.prepares = &*request.prepares;
     commit.ends_prepared = request.ends_prepared;
-    Result<Timestamp> committed = commits_.commit(std::move(commit));
+    commit.cancel = &cancel;
+    Result<Timestamp> committed = commits_.commit_entry(session.owner, std::move(commit));
+    // The gateway learns the outcome from the log, if it waits that long.
+    if (!committed.ok() && committed.error().state() == SqlState::kStatementCompletionUnknown)
+        return stale();
     if (!committed.ok() && leadership_has_gone(committed.error())) {
         // Kept out of the log, by a handover that may come to nothing: it can be asked for again.
         if (committed.error().state() == SqlState::kCannotConnectNow) session.commit_number = 0;

@@ -1,5 +1,6 @@
 // What a leader does about who has which rows.
 #include "cluster/commands/list.h"
+#include "runtime/statement_cancel.h"
 #include "txn/leader/leader_term.h"
 #include "txn/leader/leader_term_reply.h"
 
@@ -36,7 +37,8 @@ Status carry_out(const PlacementOrder& order, PlacementPlan& plan) {
 }  // namespace
 
 Status LeaderTerm::change_places(const std::function<Status(PlacementPlan&)>& change) {
-    std::lock_guard one_at_a_time(changing_map_);
+    TRY(changing_map_.lock(statement_cancel_token()));
+    std::lock_guard one_at_a_time(changing_map_, std::adopt_lock);
     TRY(check_last_change());
     PlacementMembers members = parts_.placement_members();
     members.bytes = placed_bytes_;
@@ -44,8 +46,7 @@ Status LeaderTerm::change_places(const std::function<Status(PlacementPlan&)>& ch
     TRY(change(plan));
     std::vector<PlacedRange> changes = plan.changes();
     if (changes.empty()) return {};
-    return replica_.propose_and_wait(encode_entry(PlaceRows{std::move(changes)}),
-                                     [this] { return !ended_.load(); });
+    return propose_change(encode_entry(PlaceRows{std::move(changes)}));
 }
 
 Status LeaderTerm::check_order(const PlacementOrder& order) const {

@@ -3,6 +3,7 @@
 #include "cluster/shard_merge.h"
 #include "common/assert.h"
 #include "runtime/jobs.h"
+#include "runtime/statement_cancel.h"
 #include "storage/mvcc_store.h"
 #include "txn/dropped_indexes.h"
 #include "txn/leader/leader_errors.h"
@@ -65,22 +66,28 @@ void LeaderTerm::drop_dead_parts() {
     replica_.propose(encode_entry(DropParts{std::move(*dead)}), {}, [](const Status&) {});
 }
 
-/// One that was given up when the term ended may yet come about, and the next would undo it.
+/// One that was given up may yet come about, and the next would undo it.
 Status LeaderTerm::check_last_change() const {
     DEBUG_ASSERT(changing_map_.is_locked());
-    return ended_.load() ? Status(no_leader_error()) : Status();
+    const bool is_in_doubt = ended_.load() || (last_change_ && !last_change_->is_decided());
+    return is_in_doubt ? Status(no_leader_error()) : Status();
+}
+
+Status LeaderTerm::propose_change(std::string entry) {
+    return last_change_.emplace(replica_, std::move(entry))
+        .await_or_fail(statement_cancel_token(), [this] { return !ended_.load(); });
 }
 
 // Whoever has chosen a group by the map before may still write to it: where a part lies does not
 // depend on the map.
 Status LeaderTerm::change_map(const ChangeMap& change) {
-    std::lock_guard one_at_a_time(changing_map_);
+    TRY(changing_map_.lock(statement_cancel_token()));
+    std::lock_guard one_at_a_time(changing_map_, std::adopt_lock);
     TRY(check_last_change());
     const auto before = parts_.map.shards();
     const std::vector<Shard> after = TRY(change(*before));
     if (after == *before) return {};
-    return replica_.propose_and_wait(encode_entry(SetShardMap{ShardMap::encode(after)}),
-                                     [this] { return !ended_.load(); });
+    return propose_change(encode_entry(SetShardMap{ShardMap::encode(after)}));
 }
 
 std::string LeaderTerm::take(RaftNode, const PlaceShardsRequest& request, CancelToken&) {

@@ -15,6 +15,8 @@ class TermReplica final : public Replica {
         options.term = term_;
         replica_.propose(std::move(entry), options, std::move(on_applied));
     }
+    bool needs_quorum() const override { return replica_.needs_quorum(); }
+    bool has_quorum() const override { return replica_.has_quorum(); }
     Timestamp visible() const override { return replica_.visible(); }
     void when_visible(Timestamp timestamp, std::function<void()> then) override {
         replica_.when_visible(timestamp, std::move(then));

@@ -1,5 +1,6 @@
 #include "txn/rows/committed_rows.h"
 
+#include "runtime/statement_cancel.h"
 #include "storage/segments/segment_store.h"
 #include "txn/dropped_indexes.h"
 #include "txn/rows/answer_question.h"
@@ -230,11 +231,10 @@ std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span) {
     };
     if (all_here()) return here(span);
     std::uint64_t bytes = 0;
-    CancelToken never;
     for (KeySpan rest = span; rest.start < rest.end;) {
         const KeySpan piece = first_piece(rest);
         const RowQuestion question{RowRequest::kSize, kNewest, {}, piece};
-        const Result<RowAnswer> answer = ask(question, never);
+        const Result<RowAnswer> answer = ask(question, statement_cancel_token());
         if (answer.ok()) bytes += answer->size;
         rest.start = piece.end;
     }

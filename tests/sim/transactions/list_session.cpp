@@ -126,9 +126,11 @@ void ListSession::transact() {
 Outcome ListSession::outcome_of(const Status& commit) const {
     if (!node_.alive()) return Outcome::kUnknown;  // nobody was told
     if (commit.ok()) return Outcome::kCommitted;
-    const bool is_certain = node_.replication.mode == ReplicationMode::kByzantine
-                                ? commit.error().state() != SqlState::kTransactionResolutionUnknown
-                                : is_conflict(commit.error());
+    const bool is_certain =
+        node_.replication.mode == ReplicationMode::kByzantine
+            ? commit.error().state() != SqlState::kTransactionResolutionUnknown &&
+                  commit.error().state() != SqlState::kStatementCompletionUnknown
+            : is_conflict(commit.error());
     return is_certain ? Outcome::kAborted : Outcome::kUnknown;
 }
 

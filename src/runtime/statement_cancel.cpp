@@ -1,0 +1,14 @@
+#include "runtime/statement_cancel.h"
+
+#include "common/statement_meter.h"
+
+namespace aerolith {
+
+CancelToken& statement_cancel_token() {
+    static CancelToken never;
+    const StatementUse* use = StatementMeter::running_use();
+    // `common` cannot name CancelToken, which is the only StopRequest that a server has.
+    return use ? static_cast<CancelToken&>(const_cast<StopRequest&>(use->stop)) : never;
+}
+
+}  // namespace aerolith
