@@ -14,6 +14,16 @@ Result<Manifest> newest_backup_at(const Repository& repository, Timestamp until)
     return repository.read_manifest({});
 }
 
+/// Returns where the archive resumes after `point`, or `nullopt` if it ends there.
+/// REQUIRES: `point` was rolled forward as far as possible over `windows`, which are sorted.
+std::optional<Timestamp> end_of_gap(const RestorePoint& point,
+                                    const std::vector<ArchiveWindow>& windows) {
+    for (const ArchiveWindow& window : windows)
+        if (window.timeline == point.backup.timeline && window.from > point.until)
+            return window.from;
+    return std::nullopt;
+}
+
 }  // namespace
 
 std::string moment_text(std::int64_t time) {
@@ -40,9 +50,29 @@ Result<RestorePoint> find_restore_point(const Repository& repository, const std:
     };
     if (until && *until < manifest.snapshot)
         return missing().detail(fmt::format("Backup \"{}\" is later.", manifest.name));
-    RestorePoint point = roll_forward(std::move(manifest), TRY(repository.windows()),
-                                      until.value_or(VersionLife::kOpenEnd));
-    if (!until || until->wall_micros() <= point.time()) return point;
+    RestorePoint point{std::move(manifest)};
+    std::optional<Timestamp> gap_end;
+    // A listing can miss a file that is written meanwhile, so a gap has to show twice.
+    for (int listing = 0; listing < 2; ++listing) {
+        const std::vector<ArchiveWindow> windows = TRY(repository.windows());
+        point =
+            roll_forward(std::move(point.backup), windows, until.value_or(VersionLife::kOpenEnd));
+        if (until && until->wall_micros() <= point.time()) return point;
+        gap_end = end_of_gap(point, windows);
+        if (!gap_end) break;
+    }
+    if (gap_end) {
+        Error gap = until ? missing()
+                          : error(SqlState::kDataCorrupted,
+                                  "the archive has a gap after backup \"{}\"", point.backup.name);
+        return std::move(gap)
+            .detail(fmt::format("The commits between {} and {} are missing from the archive.",
+                                moment_text(point.time()), moment_text(gap_end->wall_micros())))
+            .hint(fmt::format("Put the missing files back into archive/, or give up all later "
+                              "commits by adding WITH (until = '{}').",
+                              moment_text(point.time())));
+    }
+    if (!until) return point;
     return missing()
         .detail(fmt::format("The last before it is {}.", moment_text(point.time())))
         .hint(

@@ -21,6 +21,7 @@ RestorePoint roll_forward(Manifest backup, const std::vector<ArchiveWindow>& win
 
 /// `backup`: from that one; empty: from the newest that is not later. Without `until`: of a backup that is
 /// named, its own moment; else the last there is. 22023: the repository does not have the moment.
+/// XX001: the last moment is wanted, but the archive after the backup has a gap.
 Result<RestorePoint> find_restore_point(const Repository& repository, const std::string& backup,
                                         std::optional<Timestamp> until);
 

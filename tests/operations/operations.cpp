@@ -105,6 +105,7 @@ int main(int argc, char** argv) {
         {"row_expiry", row_expiry},
         {"monitoring", monitoring},
         {"stalled_commits", stalled_commits},
+        {"archive_gap", archive_gap},
         {"server_log", server_log},
         {"traces", traces},
         {"archive_handover", archive_handover}};

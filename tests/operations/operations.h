@@ -33,6 +33,7 @@ void row_expiry(const std::string& binary, const std::string& argument);
 void monitoring(const std::string& binary, const std::string& argument);
 void traces(const std::string& binary, const std::string& argument);
 void stalled_commits(const std::string& binary, const std::string& argument);
+void archive_gap(const std::string& binary, const std::string& argument);
 void server_log(const std::string& binary, const std::string& argument);
 
 /// A connection whose failures are the test's.

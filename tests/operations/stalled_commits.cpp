@@ -79,29 +79,22 @@ void stalled_single_node(const std::string& binary) {
 void stalled_large_commit(const std::string& binary) {
     const auto server = start_server({.binary = binary, .options = {"--failpoints", "--write-memory=16KB"}});
     const std::string conninfo = server->conninfo();
-    Client admin(conninfo), first(conninfo), large(conninfo), waiter(conninfo);
+    Client admin(conninfo), large(conninfo), waiter(conninfo);
     admin.ask("CREATE TABLE counter (id int PRIMARY KEY, n int) WITH (autovacuum_enabled = off);"
               "INSERT INTO counter SELECT generate_series(1, 5000), 0");
     large.ask("BEGIN; UPDATE counter SET n = 1 WHERE id > 1");
     waiter.connection().send("UPDATE counter SET n = n + 10 WHERE id = 2");
     admin.await_rows("SELECT count(*) FROM pg_locks WHERE NOT granted", "1");
 
-    const std::string data = admin.ask("SHOW data_directory");
-    Failpoint stall(data, "log.entries_written"), staged(data, "commit.staged");
-    first.connection().send("UPDATE counter SET n = 1 WHERE id = 1");
-    stall.wait_until_reached(first.connection());
+    Failpoint stall(admin.ask("SHOW data_directory"), "log.entries_written");
     large.connection().send("COMMIT");
-    staged.wait_until_reached(large.connection());
-    staged.release();
-    admin.await_rows(fmt::format("SELECT wait_event FROM pg_stat_activity WHERE pid = {}", large.connection().process_id()), "WALWrite");
+    stall.wait_until_reached(large.connection());
     large.connection().cancel();
-    const std::string outcome = large.connection().receive()->sqlstate;
-    // The cancellation can still reach the failpoint, before the commit is proposed.
-    expect(outcome == "40003" || outcome == "57014", "a cancelled commit ends with " + outcome);
-    if (outcome == "40003") admin.expect_error("SELECT * FROM counter WHERE id = 3 FOR UPDATE NOWAIT", "55P03");
+    expect_answer(large, "40003");
+    admin.expect_error("SELECT * FROM counter WHERE id = 3 FOR UPDATE NOWAIT", "55P03");
     stall.release();
     expect_answer(waiter, "");
-    admin.expect_rows("SELECT sum(n) FROM (TABLE counter FOR UPDATE) rows", outcome == "40003" ? "5010" : "11");
+    admin.expect_rows("SELECT sum(n) FROM (TABLE counter FOR UPDATE) locked", "5009");
 }
 
 /// Three of five nodes stop, so that the leader and one follower still reach each other.
