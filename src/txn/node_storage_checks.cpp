@@ -12,9 +12,11 @@ Result<std::uint64_t> NodeStorage::run_scrub(CancelToken& cancel) {
     const ScrubProgress progress = TRY(scrub().run(cancel));
     if (progress.state == ScrubProgress::State::kCancelled)
         return Error(SqlState::kQueryCanceled, "the scrub was cancelled");
-    if (progress.state == ScrubProgress::State::kFailed)
-        return Error(SqlState::kDataCorrupted, progress.message)
-            .hint("Where rows differ, aerolith.digest_buckets says it of all nodes.");
+    if (progress.state == ScrubProgress::State::kFailed ||
+        progress.state == ScrubProgress::State::kIncomplete)
+        return Error(progress.failure.state, progress.failure.message)
+            .detail(progress.failure.detail)
+            .hint(progress.failure.hint);
     return progress.rows_checked;
 }
 

@@ -106,6 +106,7 @@ int main(int argc, char** argv) {
         {"monitoring", monitoring},
         {"stalled_commits", stalled_commits},
         {"archive_gap", archive_gap},
+        {"slow_scrub", slow_scrub},
         {"server_log", server_log},
         {"traces", traces},
         {"archive_handover", archive_handover}};

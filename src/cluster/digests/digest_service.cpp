@@ -1,6 +1,7 @@
 #include "cluster/digests/digest_service.h"
 
 #include "cluster/commands/list.h"
+#include "runtime/failpoint.h"
 
 namespace aerolith {
 
@@ -56,6 +57,7 @@ void DigestService::taken(RaftIndex index, Timestamp commit) {
     walk->set_places(places_of(walk->plan(), commit));
     std::lock_guard lock(mutex_);
     seen_.insert(index);
+    is_computing_.store(true);
     if (!stopped_.load()) next_ = Asked{index, planned_at_.load(), commit, std::move(walk)};
 }
 
@@ -73,6 +75,11 @@ void DigestService::note_damage(const Error& damage) {
 bool DigestService::step() {
     compute();
     submit();
+    const bool is_submitting = outgoing_ && options_.leadership().leader != 0;
+    {
+        std::lock_guard lock(mutex_);
+        is_computing_.store(next_ || current_ || is_submitting);
+    }
     ask_for_witnesses();
     judge();
     plan_when_due();
@@ -84,7 +91,7 @@ void DigestService::compute() {
         std::lock_guard lock(mutex_);
         current_ = std::exchange(next_, std::nullopt);
     }
-    if (!current_) return;
+    if (!current_ || !failpoint("digests.computing", stopping_).ok()) return;
     const Result<bool> more = current_->walk->advance(kRowsAtOnce, kBytesAtOnce);
     if (!more.ok()) note_damage(more.error());
     if (!more.ok())
@@ -157,7 +164,15 @@ void DigestService::received(RaftNode from, std::string_view message) {
     if (options_.leadership().leader == options_.self) put_into_log(from, message);
 }
 
-Result<std::string> DigestService::called(RaftNode, std::string_view, CancelToken& cancel) {
+bool DigestService::is_computing(RaftNode node, CancelToken& cancel) {
+    if (node == options_.self || !options_.network) return is_computing_.load();
+    const Result<std::string> answer = options_.network->call(
+        node, PeerService::kDigests, "?", Deadline::after(std::chrono::seconds(5)), &cancel);
+    return answer.ok() && *answer == "\1";
+}
+
+Result<std::string> DigestService::called(RaftNode, std::string_view request, CancelToken& cancel) {
+    if (!request.empty()) return std::string(1, static_cast<char>(is_computing_.load()));
     if (options_.leadership().leader != options_.self)
         return Error(SqlState::kCannotConnectNow, "this node does not lead");
     ByteWriter answer;

@@ -42,6 +42,7 @@ struct DigestOptions {
 /// at the leader, and looks what the others have found. Thread-safe.
 //   message = the bytes of NodeDigests: to be put into the log
 //   request = nothing: digests are to be taken; answer = index(u64) of the entry
+//           | any byte: see is_computing(); answer = whether it is(u8)
 class DigestService final : public PeerHandler {
   public:
     DigestService(DigestOptions options, MvccStore& store, Runtime& runtime);
@@ -62,7 +63,11 @@ class DigestService final : public PeerHandler {
     /// Has all nodes take digests now; where in the log.
     Result<RaftIndex> begin_round(CancelToken& cancel);
     /// The same, and waits until a quorum and this node have signed theirs, or all nodes have.
+    /// Fails as RoundWatch::check() does.
     Result<RaftIndex> take(CancelToken& cancel);
+    /// Returns whether the node is computing digests or handing them to a leader; false if it does
+    /// not answer.
+    bool is_computing(RaftNode node, CancelToken& cancel);
 
     DigestJury jury() const { return options_.jury(); }
     std::vector<BucketPlace> places_of(const DigestPlan& plan, Timestamp at) const;
@@ -125,6 +130,7 @@ class DigestService final : public PeerHandler {
     std::atomic<std::int64_t> planned_at_;
     std::int64_t took_ = 0;  // nanoseconds, the last time; of the service's thread
     std::atomic<bool> asked_for_{false};
+    std::atomic<bool> is_computing_{false};  // changed under mutex_
     std::atomic<bool> stopped_{false};
     CancelToken stopping_;
 

@@ -1,6 +1,7 @@
 // How rounds of digests begin and what comes of them.
 #include "cluster/commands/list.h"
 #include "cluster/digests/digest_service.h"
+#include "cluster/digests/round_watch.h"
 #include "cluster/pending_proposal.h"
 #include "cluster/state_transfer.h"
 #include "storage/met_damage.h"
@@ -91,6 +92,7 @@ Result<RaftIndex> DigestService::begin_round(CancelToken& cancel) {
 
 Result<RaftIndex> DigestService::take(CancelToken& cancel) {
     const RaftIndex index = TRY(begin_round(cancel));
+    RoundWatch watch(*this, store_, index);
     Event never;
     for (;;) {
         const DigestJury jury = options_.jury();
@@ -99,6 +101,7 @@ Result<RaftIndex> DigestService::take(CancelToken& cancel) {
             if (round.index != index || !round.answers.contains(options_.self)) continue;
             if (round.is_agreed(jury) || round.answers.size() >= jury.members.size()) return index;
         }
+        TRY(watch.check(cancel));
         if (wait(never, Deadline::after(kRoundPollInterval), &cancel) == WaitResult::kCancelled)
             return cancel.error();
         if (stopped_.load()) return Error(SqlState::kCannotConnectNow, "the node is stopping");

@@ -2,6 +2,7 @@
 
 #include "cluster/state_names.h"
 #include "common/bytes.h"
+#include "runtime/timeout_scale.h"
 
 namespace aerolith {
 
@@ -25,6 +26,7 @@ void Scrub::stop() {
     asking_.cancel(CancelReason::kShutdown);
     service_.reset();
     walk_.reset();
+    pinned_.reset();
 }
 
 bool Scrub::begin() {
@@ -66,10 +68,11 @@ bool Scrub::step() {
         return false;
     }
     if (cancelled_.load()) {
-        finish(State::kCancelled, {});
+        finish(State::kCancelled);
     } else if (now >= not_before_) {
         if (state == State::kFiles) check_files();
-        if (state == State::kDigests) find_round();
+        if (state == State::kDigests)
+            if (const Status found = find_round(); !found.ok()) fail(found.error());
         if (state == State::kRows) check_rows();
     }
     return false;
@@ -83,7 +86,8 @@ void Scrub::check_files() {
     }
     if (begins) {
         begun_at_ = runtime_.clock.monotonic_nanos();
-        round_asked_at_ = 0;
+        rounds_requested_ = 0;
+        leader_deadline_ = Deadline::never();
         files_ = store_.engine().files();
         std::uint64_t bytes = 0;
         for (const StoreFile& file : files_) bytes += file.bytes;
@@ -99,7 +103,7 @@ void Scrub::check_files() {
     Status verified = store_.engine().verify(file);
     if (!verified.ok()) {
         digests_.note_damage(verified.error());
-        return finish(State::kFailed, file.path + ": " + verified.error().message());
+        return fail(Error(verified.error().state(), file.path + ": " + verified.error().message()));
     }
     change([&](ScrubProgress& progress) {
         ++progress.files_checked;
@@ -112,57 +116,85 @@ void Scrub::check_files() {
 }
 
 /// The last round, or a new one where what there was then is gone.
-void Scrub::find_round() {
-    Result<std::optional<DigestRound>> round = digests_.comparable_round();
-    if (!round.ok()) return finish(State::kFailed, round.error().message());
-    if (round->has_value() && walk_from(**round)) {
-        round_ = std::move(**round);
-        return change([&](ScrubProgress& progress) {
+Status Scrub::find_round() {
+    std::optional<DigestRound> round = TRY(digests_.comparable_round());
+    if (round && TRY(walk_from(*round))) {
+        round_ = std::move(*round);
+        change([&](ScrubProgress& progress) {
             progress.index = round_.index;
             progress.buckets = round_.plan.size();
             progress.state = State::kRows;
         });
+        return {};
     }
-    // Rows have moved, or an index was dropped, since the round that was asked for, too.
-    if (round->has_value() && std::exchange(round_, **round).index != (*round)->index)
-        round_asked_at_ = 0;
-    const std::int64_t now = runtime_.clock.monotonic_nanos();
-    if (round_asked_at_ == 0) {
-        const Result<RaftIndex> asked = digests_.begin_round(asking_);
-        if (asked.ok()) round_asked_at_ = now;
-        not_before_ = now + std::chrono::nanoseconds(kEvery).count();
-        if (now - begun_at_ > kRoundPatienceNanos)
-            finish(State::kFailed, asked.ok() ? "rows keep moving or indexes being dropped"
-                                              : asked.error().message());
-    } else if (now - round_asked_at_ > kRoundPatienceNanos) {
-        finish(State::kFailed, "no quorum of the nodes has signed digests to compare with");
+    // Rows may have moved, or an index been dropped, since the requested round too.
+    if (!requested_ || (round && round->index >= requested_->index())) return request_round();
+    // A round can take longer than old versions are kept.
+    std::string plan;
+    if (!pinned_ && TRY(store_.get_state(state_names::digest_plan(requested_->index()), plan)))
+        pinned_ = TRY(pin_rows());
+    return requested_->check(asking_);
+}
+
+Status Scrub::request_round() {
+    requested_.reset();
+    pinned_.reset();
+    if (rounds_requested_ == kMaxRounds)
+        return Error(SqlState::kObjectInUse,
+                     "could not compare rows with digests because rows keep moving between nodes "
+                     "or tables keep being dropped")
+            .hint("This does not indicate corrupt data. Try again later.");
+    Result<RaftIndex> index = digests_.begin_round(asking_);
+    if (index.ok()) {
+        ++rounds_requested_;
+        leader_deadline_ = Deadline::never();
+        requested_.emplace(digests_, store_, *index);
+    } else if (leader_deadline_.is_never()) {
+        leader_deadline_ = Deadline::after(std::chrono::seconds(10) * failure_timeout_scale);
+    } else if (leader_deadline_.passed()) {
+        return index.take_error().hint(
+            "The scrub could not request digests. Check the nodes with \"aerolith cluster "
+            "status\", then try again.");
     }
+    return {};
+}
+
+static Result<RaftIndex> index_of_last_change(std::string_view state, MvccStore& store) {
+    std::string at;
+    if (!TRY(store.get_state(state, at))) return RaftIndex{0};
+    return ByteReader(at).get<RaftIndex>();
 }
 
 // The iterators first: what is dropped later they still have.
-bool Scrub::walk_from(const DigestRound& round) {
+Result<Scrub::PinnedRows> Scrub::pin_rows() {
+    PinnedRows pinned;
+    pinned.rows = store_.engine().iterate(Family::kRows, {}, {}, Caching::kSpare);
+    pinned.history = store_.engine().iterate(Family::kHistory, {}, {}, Caching::kSpare);
+    pinned.horizon = store_.horizon();
+    pinned.indexes_dropped_at = TRY(index_of_last_change(state_names::kIndexesDropped, store_));
+    return pinned;
+}
+
+Result<bool> Scrub::walk_from(const DigestRound& round) {
     Timestamp commit;
     for (const auto& [node, answer] : round.answers) {
         if (round.differing_buckets(digests_.jury(), node).empty()) commit = answer.commit;
     }
-    auto rows = store_.engine().iterate(Family::kRows, {}, {}, Caching::kSpare);
-    auto history = store_.engine().iterate(Family::kHistory, {}, {}, Caching::kSpare);
-    if (store_.horizon() > commit) return false;
-    for (const std::string_view change :
-         {state_names::kIndexesDropped, state_names::kPlacesChanged}) {
-        std::string at;
-        const Result<bool> found = store_.get_state(change, at);
-        if (!found.ok() || (*found && ByteReader(at).get<RaftIndex>().value() > round.index))
-            return false;
-    }
-    walk_ = std::make_unique<DigestWalk>(round.plan, std::move(rows), std::move(history), commit);
+    const bool is_pinned = pinned_ && requested_->index() == round.index;
+    PinnedRows then = is_pinned ? *std::exchange(pinned_, std::nullopt) : TRY(pin_rows());
+    if (then.horizon > commit || then.indexes_dropped_at > round.index ||
+        TRY(index_of_last_change(state_names::kPlacesChanged, store_)) > round.index)
+        return false;
+    pinned_.reset();
+    walk_ = std::make_unique<DigestWalk>(round.plan, std::move(then.rows), std::move(then.history),
+                                         commit);
     walk_->set_places(digests_.places_of(round.plan, commit));
     return true;
 }
 
 void Scrub::check_rows() {
     const Result<bool> more = walk_->advance(kRowsAtOnce, kBytesAtOnce);
-    if (!more.ok()) return finish(State::kFailed, more.error().message());
+    if (!more.ok()) return fail(more.error());
     change([&](ScrubProgress& progress) {
         progress.rows_checked = walk_->rows();
         progress.buckets_checked = walk_->buckets_done();
@@ -183,21 +215,31 @@ void Scrub::compare() {
                        *right != here.buckets[bucket];
     }
     change([&](ScrubProgress& progress) { progress.differences = differences; });
-    if (differences == 0) return finish(State::kDone, {});
-    finish(State::kFailed,
-           fmt::format("rows of this node are not those that it had at entry {} of the log",
-                       round_.index));
+    if (differences == 0) return finish(State::kDone);
+    fail(error(SqlState::kDataCorrupted,
+               "rows of this node are not those that it had at entry {} of the log", round_.index)
+             .hint("aerolith.digest_buckets shows where the rows differ."));
     (void)digests_.begin_round(asking_);  // in which all nodes will see it
 }
 
-void Scrub::finish(State state, std::string message) {
+void Scrub::fail(const Error& failure) {
+    const Diagnostic& diagnostic = failure.diagnostic();
+    const bool is_corrupt = failure.state() == SqlState::kDataCorrupted;
+    options_.report(
+        Severity::kWarning,
+        fmt::format("scrub of the node's data{}: {}{}{}", is_corrupt ? "" : " is incomplete",
+                    diagnostic.message, diagnostic.detail.empty() ? "" : ". ", diagnostic.detail));
+    finish(is_corrupt ? State::kFailed : State::kIncomplete, diagnostic);
+}
+
+void Scrub::finish(State state, Diagnostic failure) {
     walk_.reset();
-    if (state == State::kFailed)
-        options_.report(Severity::kWarning, "scrub of the node's data: " + message);
+    requested_.reset();
+    pinned_.reset();
     change([&](ScrubProgress& progress) {
         progress.state = state;
         progress.finished_micros = runtime_.clock.wall_micros();
-        progress.message = std::move(message);
+        progress.failure = std::move(failure);
     });
 }
 

@@ -3,14 +3,24 @@
 #include <atomic>
 #include <mutex>
 
-#include "cluster/digests/digest_service.h"
+#include "cluster/digests/round_watch.h"
 #include "storage/ordered_store.h"
 
 namespace aerolith {
 
 /// How far a scrub is, or what became of the last one.
 struct ScrubProgress {
-    enum class State : std::uint8_t { kNever, kFiles, kDigests, kRows, kDone, kCancelled, kFailed };
+    /// kFailed: corruption was found. kIncomplete: the check could not be carried out.
+    enum class State : std::uint8_t {
+        kNever,
+        kFiles,
+        kDigests,
+        kRows,
+        kDone,
+        kCancelled,
+        kFailed,
+        kIncomplete
+    };
     State state = State::kNever;
     std::int64_t started_micros = 0;   ///< wall clock
     std::int64_t finished_micros = 0;  ///< 0: not yet
@@ -20,7 +30,7 @@ struct ScrubProgress {
     std::uint64_t buckets = 0, buckets_checked = 0;
     std::uint64_t rows_checked = 0;
     std::uint64_t differences = 0;  ///< buckets
-    std::string message;            ///< what is wrong
+    Diagnostic failure;             ///< of kFailed and kIncomplete
 
     bool runs() const {
         return state == State::kFiles || state == State::kDigests || state == State::kRows;
@@ -56,16 +66,28 @@ class Scrub {
     static constexpr std::size_t kRowsAtOnce = 4096;
     static constexpr std::size_t kBytesAtOnce = 1u << 20;
     static constexpr std::uint64_t kFileBytesPerSecond = 64u << 20;
-    static constexpr std::int64_t kRoundPatienceNanos = 120'000'000'000;
+    /// Rounds that a scrub requests before it gives up because their rows are gone again.
+    static constexpr unsigned kMaxRounds = 50;
+
+    /// The store as it was when `horizon` and `indexes_dropped_at` were read. The iterators keep
+    /// versions that are collected later.
+    struct PinnedRows {
+        std::unique_ptr<StoreIterator> rows, history;
+        Timestamp horizon;
+        RaftIndex indexes_dropped_at = 0;
+    };
 
     bool step();
     void check_files();
-    void find_round();
+    Status find_round();
+    Status request_round();
+    Result<PinnedRows> pin_rows();
     /// False: what there was at the round is not all there any more.
-    bool walk_from(const DigestRound& round);
+    Result<bool> walk_from(const DigestRound& round);
     void check_rows();
     void compare();
-    void finish(State state, std::string message);
+    void fail(const Error& failure);
+    void finish(State state, Diagnostic failure = {});
     template <class Change>
     void change(Change change) {
         std::lock_guard lock(mutex_);
@@ -84,7 +106,10 @@ class Scrub {
     // Of the service's thread.
     std::vector<StoreFile> files_;
     std::int64_t not_before_ = 0;
-    std::int64_t round_asked_at_ = 0;
+    std::optional<RoundWatch> requested_;
+    std::optional<PinnedRows> pinned_;  // since the requested round began
+    unsigned rounds_requested_ = 0;
+    Deadline leader_deadline_;  // while requests for a round fail
     std::int64_t begun_at_;
     bool begins_ = false;
     DigestRound round_;

@@ -25,6 +25,8 @@ std::string_view scrub_word(ScrubProgress::State state) {
             return "cancelled";
         case ScrubProgress::State::kFailed:
             return "failed";
+        case ScrubProgress::State::kIncomplete:
+            return "incomplete";
     }
     return "";
 }
@@ -107,8 +109,8 @@ Status produce_scrub_progress(SystemViewContext& context, const VirtualTable::Em
         .set("rows_checked", progress.rows_checked)
         .set("differences", progress.differences);
     // It may quote keys.
-    if (!progress.message.empty() && context.backend.roles().is_superuser())
-        row.set("message", progress.message);
+    if (!progress.failure.message.empty() && context.backend.roles().is_superuser())
+        row.set("message", progress.failure.message);
     return row.emit();
 }
 

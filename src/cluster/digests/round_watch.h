@@ -1,0 +1,27 @@
+#pragma once
+
+#include "cluster/digests/digest_service.h"
+
+namespace aerolith {
+
+/// Tells a slow round of digests from one that cannot complete. There is no limit on how long a
+/// node may take, as long as it reports that it is computing. Not thread-safe.
+class RoundWatch {
+  public:
+    /// Watches the round at log index `index`, and later ones that replace it.
+    RoundWatch(DigestService& digests, MvccStore& store, RaftIndex index);
+
+    RaftIndex index() const { return index_; }
+    /// Call it repeatedly while the round is not agreed. Returns 57P03, naming the nodes, once
+    /// none of those whose digests are missing has worked on them for ten seconds. Returns XX001
+    /// if all nodes have answered and no quorum has the same digests.
+    Status check(CancelToken& cancel);
+
+  private:
+    DigestService& digests_;
+    MvccStore& store_;
+    const RaftIndex index_;
+    Deadline next_check_, stalled_at_;
+};
+
+}  // namespace aerolith
