@@ -111,6 +111,10 @@ ClusterSessions::FromNodes<NodeMetric> ClusterSessions::all_metrics(CancelToken&
     return ask_all(SessionRequest::kMetrics, node_metrics(parts_), cancel);
 }
 
+ClusterSessions::FromNodes<ProgressRecord> ClusterSessions::all_progress(CancelToken& cancel) {
+    return ask_all(SessionRequest::kProgress, CommandProgress::list(), cancel);
+}
+
 std::vector<EncryptedSession> ClusterSessions::own_encrypted() {
     std::vector<EncryptedSession> sessions;
     std::lock_guard lock(parts_.sessions_mutex);
@@ -208,6 +212,9 @@ Result<std::string> ClusterSessions::answer_report(SessionRequest what, std::str
                 answer(transaction_records(*parts_.storage));
             break;
         }
+        case SessionRequest::kProgress:
+            answer(CommandProgress::list());
+            break;
         case SessionRequest::kEncrypted:
             answer(own_encrypted());
             break;

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "executor/counts/transaction_counts.h"
+#include "executor/statements/command_progress.h"
 #include "runtime/jobs.h"
 #include "session/activity.h"
 #include "session/instance.h"
@@ -37,7 +38,8 @@ enum class SessionRequest : std::uint8_t {
     kCancelJob = 13,
     kSteerJob = 14,
     kTransactions = 15,
-    kHasExported = 16
+    kHasExported = 16,
+    kProgress = 17
 };
 
 struct TransactionRecord : TransactionInfo {
@@ -75,6 +77,7 @@ class ClusterSessions final : public SessionRequests {
     bool steer_job(std::uint64_t number, JobState state, CancelToken& cancel);
     FromNodes<NodeMetric> all_metrics(CancelToken& cancel);
     FromNodes<TransactionRecord> all_transactions(CancelToken& cancel);
+    FromNodes<ProgressRecord> all_progress(CancelToken& cancel);
     FromNodes<EncryptedSession> all_encrypted(CancelToken& cancel);
     FromNodes<SessionSample> all_samples(CancelToken& cancel);
     FromNodes<SessionSample> all_history(CancelToken& cancel);

@@ -107,6 +107,7 @@ int main(int argc, char** argv) {
         {"stalled_commits", stalled_commits},
         {"archive_gap", archive_gap},
         {"slow_scrub", slow_scrub},
+        {"progress", progress},
         {"server_log", server_log},
         {"traces", traces},
         {"archive_handover", archive_handover}};

@@ -3,6 +3,7 @@
 
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/statements/acting_as.h"
+#include "executor/statements/command_progress.h"
 #include "executor/statements/index_build.h"
 #include "executor/statements/referencing.h"
 #include "executor/statements/table_alteration.h"
@@ -68,8 +69,16 @@ Status TableAlteration::check_rows() {
 
 Status TableAlteration::build_new_indexes() {
     for (const IndexDescriptor& index : table_->indexes) {
-        if (!before_->find_index(index.oid) && index.storage != table_->storage)
+        if (before_->find_index(index.oid) || index.storage == table_->storage) continue;
+        {
+            CommandProgress progress(ProgressView::kCreateIndex, "CREATE INDEX", table_->oid,
+                                     "building index", context_);
+            progress.set("index_relid", index.oid);
             TRY(build_index(table_, index, context_));
+        }
+        // A row that is still there belongs to CREATE INDEX on a partitioned table.
+        if (!table_->partition_key)
+            CommandProgress::add_to(ProgressView::kCreateIndex, "partitions_done", 1, context_);
     }
     return {};
 }

@@ -4,6 +4,7 @@
 #include "catalog/partitions.h"
 #include "executor/statements/acting_as.h"
 #include "executor/statements/authorize.h"
+#include "executor/statements/command_progress.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/names.h"
 #include "executor/statements/storage_clauses.h"
@@ -63,6 +64,9 @@ Status cluster_rows(const RelationPtr& table, const IndexDescriptor& index,
     if (!is_in_order) TRY(renew_storage(changed, context));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
+    CommandProgress progress(ProgressView::kCluster, "CLUSTER", table->oid, "index scanning heap",
+                             context);
+    progress.set("cluster_index_relid", index.oid);
     const ActingAs owner(table->owner, context);
     return is_in_order
                ? Status()

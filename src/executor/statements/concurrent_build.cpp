@@ -9,6 +9,7 @@
 #include "executor/inverted/run_builder.h"
 #include "executor/rows/ordered_writer.h"
 #include "executor/statements/acting_as.h"
+#include "executor/statements/command_progress.h"
 #include "executor/statements/drop_index.h"
 #include "executor/statements/index_build.h"
 #include "executor/statements/inverted_build.h"
@@ -43,7 +44,13 @@ class ConcurrentBuild {
 
     Status run() {
         TRY(job_.read_progress(progress_));
+        CommandProgress shown(ProgressView::kCreateIndex,
+                              task_.replaced ? "REINDEX CONCURRENTLY" : "CREATE INDEX CONCURRENTLY",
+                              task_.table, "waiting for writers before build", context_);
+        shown.set("index_relid", task_.index);
         TRY(in_transaction([&] { return wait_for_writers(); }));
+        shown.set_phase("building index");
+        CommandProgress::follow(job_.shown(), *table_, context_);
         expect_rows_of(*table_, context_.catalog(), context_.storage(), context_.cancel_token(),
                        job_.shown());
         const ActingAs owner(table_->owner, context_);

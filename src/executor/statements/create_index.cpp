@@ -1,6 +1,8 @@
+#include "catalog/inheritance.h"
 #include "executor/expression/evaluator.h"
 #include "executor/statements/acting_as.h"
 #include "executor/statements/authorize.h"
+#include "executor/statements/command_progress.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/index_build.h"
 #include "executor/statements/partition_parts.h"
@@ -73,15 +75,22 @@ Result<std::string> execute_create_index(const ast::Statement& syntax, Statement
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     const RelationPtr indexed = context.catalog().relation(table->oid);
-    if (table->partition_key) {
-        if (!statement.only)
-            TRY(TableAlteration::pass_on(*indexed, RelationLockMode::kShare, context));
-    } else if (index.valid) {
-        TRY(build_index(indexed, index, context));
-    } else {
+    if (!index.valid && !table->partition_key) {
         TRY(place_rows_of(*indexed, context));
         TRY(context.next_transaction());
         TRY(build_index_concurrently(indexed, index, context));
+        return std::string("CREATE INDEX");
+    }
+    CommandProgress progress(ProgressView::kCreateIndex, "CREATE INDEX", table->oid,
+                             "building index", context);
+    progress.set("index_relid", index.oid);
+    if (table->partition_key) {
+        for (const RelationPtr& partition : descendants_of(table->oid, context.catalog()))
+            if (!partition->partition_key) progress.add("partitions_total", 1);
+        if (!statement.only)
+            TRY(TableAlteration::pass_on(*indexed, RelationLockMode::kShare, context));
+    } else {
+        TRY(build_index(indexed, index, context));
     }
     return std::string("CREATE INDEX");
 }

@@ -1,6 +1,7 @@
 #include "catalog/key_forms.h"
 #include "catalog/partitions.h"
 #include "executor/statements/authorize.h"
+#include "executor/statements/command_progress.h"
 #include "executor/statements/drop_index.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/index_build.h"
@@ -234,6 +235,9 @@ Status rebuild_index(Oid table, Oid index, StatementContext& context) {
     renew_collation_versions(built);
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
+    CommandProgress progress(ProgressView::kCreateIndex, "REINDEX", table, "building index",
+                             context);
+    progress.set("index_relid", index);
     return build_index(context.catalog().relation(table), built, context);
 }
 

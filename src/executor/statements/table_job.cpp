@@ -1,6 +1,7 @@
 #include "executor/statements/table_job.h"
 
 #include "executor/rows/table_format.h"
+#include "executor/statements/command_progress.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
@@ -43,6 +44,7 @@ Status run_as_table_job(std::string kind, std::string target, const RelationDesc
     CancelToken& cancel = context.cancel_token();
     return run_as_job(std::move(kind), std::move(target), cancel, [&](Job& job) -> Status {
         expect_rows_of(table, context.catalog(), context.storage(), cancel, job);
+        CommandProgress::follow(job, table, context);
         TRY(work(job));
         const std::uint64_t done = job.record().done;
         job.progress(done, done);

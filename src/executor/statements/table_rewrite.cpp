@@ -91,23 +91,26 @@ Status rewrite_in_order(const RelationPtr& from, const IndexDescriptor& order,
     constexpr std::size_t kRowsAtOnce = 64;  // they may be long
     KeyValueBatch entries, rows;
     RowBuffer row;
-    for (;;) {
-        TRY(context.eval().check_interrupts());
-        TRY(cursor->next(entries, kRowsAtOnce));
-        if (entries.empty()) break;
-        rows.clear();
-        for (std::size_t i = 0; i < entries.size(); ++i) {
-            const std::string key = TRY(format.row_key_of(entries.key(i), entries.value(i)));
-            if (!TRY(transaction.get(newest.snapshot(), key, row)))
-                return error(SqlState::kIndexCorrupted, "index \"{}\" has an entry without a row",
-                             order.name)
-                    .hint("REINDEX it.");
-            rows.add(key, row.view());
+    TRY(run_as_table_job("CLUSTER", from->name, *from, context, [&](Job& job) -> Status {
+        for (;;) {
+            TRY(context.eval().check_interrupts());
+            TRY(cursor->next(entries, kRowsAtOnce));
+            if (entries.empty()) return {};
+            rows.clear();
+            for (std::size_t i = 0; i < entries.size(); ++i) {
+                const std::string key = TRY(format.row_key_of(entries.key(i), entries.value(i)));
+                if (!TRY(transaction.get(newest.snapshot(), key, row)))
+                    return error(SqlState::kIndexCorrupted,
+                                 "index \"{}\" has an entry without a row", order.name)
+                        .hint("REINDEX it.");
+                rows.add(key, row.view());
+            }
+            rows.finish();
+            TRY(decode_live(format, rows, newest.snapshot(), transaction,
+                            [&](const Chunk& some, const auto*) { return writer.insert(some); }));
+            job.advance(entries.size());
         }
-        rows.finish();
-        TRY(decode_live(format, rows, newest.snapshot(), transaction,
-                        [&](const Chunk& some, const auto*) { return writer.insert(some); }));
-    }
+    }));
     TRY(writer.end_load());
     drop_storage(*from, context);
     return {};

@@ -7,6 +7,7 @@
 #include "executor/statements/analyze.h"
 #include "executor/statements/authorize.h"
 #include "executor/statements/built_in_objects.h"
+#include "executor/statements/command_progress.h"
 #include "executor/statements/handlers.h"
 #include "executor/statements/inverted_build.h"
 #include "executor/statements/names.h"
@@ -14,6 +15,7 @@
 #include "executor/statements/storage_clauses.h"
 #include "parser/ast/maintenance.h"
 #include "runtime/blocking.h"
+#include "runtime/failpoint.h"
 #include "runtime/jobs.h"
 #include "txn/disk_space_guard.h"
 
@@ -85,19 +87,40 @@ std::string names_of(const std::vector<RelationPtr>& tables) {
     return names;
 }
 
+/// Of the keys with the prefixes; of everything when there are none.
+Status vacuum_prefixes(std::span<const std::string> prefixes, bool is_full, StatementContext& context) {
+    Status status;
+    run_blocking(&context.cancel_token(), [&](std::atomic<bool>& cancelled) {
+        status = context.storage().vacuum(true, prefixes, &cancelled, is_full);
+    });
+    TRY(std::move(status));
+    TRY(failpoint("vacuum.storage_collected", context.cancel_token()));
+    return context.eval().check_interrupts();
+}
+
+/// The rows first, then the indexes.
+Status vacuum_storages_of(const RelationDescriptor& table, bool is_full, StatementContext& context) {
+    CommandProgress progress(ProgressView::kVacuum, {}, table.oid, "vacuuming heap", context);
+    const auto blocks = blocks_for(static_cast<std::uint64_t>(context.stored_bytes(table)));
+    progress.set("heap_blks_total", blocks);
+    progress.set("heap_blks_scanned", blocks);
+    TRY(vacuum_prefixes(std::array{index_prefix(table.storage)}, is_full, context));
+    progress.set("heap_blks_vacuumed", blocks);
+    progress.set_phase("vacuuming indexes");
+    std::vector<std::string> others;
+    for (const IndexId storage : table.storages())
+        if (storage != table.storage) others.push_back(index_prefix(storage));
+    return others.empty() ? Status() : vacuum_prefixes(others, is_full, context);
+}
+
 /// Of the tables' own keys and their indexes'; of everything when no table is named.
-Status collect_garbage(const std::vector<RelationPtr>& tables, bool is_full,
-                       StatementContext& context) {
-    std::vector<std::string> prefixes;
-    for (const RelationPtr& table : tables)
-        for (const IndexId storage : table->storages()) prefixes.push_back(index_prefix(storage));
+Status collect_garbage(const std::vector<RelationPtr>& tables, bool is_full, StatementContext& context) {
     return run_as_job("VACUUM", names_of(tables), context.cancel_token(), [&](Job&) -> Status {
-        Status status;
-        run_blocking(&context.cancel_token(), [&](std::atomic<bool>& cancelled) {
-            status = context.storage().vacuum(true, prefixes, &cancelled, is_full);
-        });
-        TRY(std::move(status));
-        return context.eval().check_interrupts();
+        for (const RelationPtr& table : tables) TRY(vacuum_storages_of(*table, is_full, context));
+        if (!tables.empty()) return {};
+        const CommandProgress progress(ProgressView::kVacuum, {}, kInvalidOid, "vacuuming heap",
+                                       context);
+        return vacuum_prefixes({}, is_full, context);
     });
 }
 

@@ -15,6 +15,8 @@ class CopyFile final : public Client {
     static Result<std::unique_ptr<CopyFile>> open(std::string_view path, bool for_reading,
                                                   Backend& session);
 
+    Result<std::uint64_t> size() const { return file_->size(); }
+
     Status begin_copy_in(bool, std::size_t) override { return {}; }
     Result<std::optional<std::string_view>> read_copy_data() override;
     Status begin_copy_out(bool, std::size_t) override { return {}; }

@@ -4,6 +4,7 @@
 #include "executor/statements/authorize.h"
 #include "executor/statements/built_in_objects.h"
 #include "executor/statements/check_access.h"
+#include "executor/statements/command_progress.h"
 #include "executor/statements/inner_query.h"
 #include "executor/statements/names.h"
 #include "planner/deparse/catalog_names.h"
@@ -12,6 +13,7 @@
 #include "session/copy/copy_parts.h"
 #include "session/copy/copy_reader.h"
 #include "session/copy/copy_writer.h"
+#include "session/forwarding_client.h"
 #include "session/run/local_reads.h"
 #include "session/run/statement_run.h"
 #include "session/statements/session_statements.h"
@@ -62,7 +64,17 @@ class CountedRows final : public RowSource, public PushTarget {
     CountedRows(RowSource& source, Job& job) : source_(&source), job_(job) {}
     CountedRows(PushTarget& target, Job& job) : target_(&target), job_(job) {}
 
+    /// Also reports how many of the rows that were read the statement of `context` has inserted.
+    void report_inserts(const ExecContext& context, CommandProgress& progress, bool has_where) {
+        before_next_ = [this, &context, &progress, has_where] {
+            progress.set("tuples_processed", context.rows_affected);
+            if (has_where)
+                progress.set("tuples_excluded", job_.record().done - context.rows_affected);
+        };
+    }
+
     Status next(Chunk& out) override {
+        if (before_next_) before_next_();
         TRY(source_->next(out));
         job_.advance(out.size);
         return {};
@@ -79,10 +91,41 @@ class CountedRows final : public RowSource, public PushTarget {
     RowSource* source_ = nullptr;
     PushTarget* target_ = nullptr;
     Job& job_;
+    std::function<void()> before_next_;
+};
+
+/// Counts the bytes of a COPY for pg_stat_progress_copy.
+class ProgressOfCopy final : public ForwardingClient {
+  public:
+    /// `file` is null for STDIN and STDOUT. `table` is invalid for a query.
+    ProgressOfCopy(const ast::CopyStatement& statement, Oid table, Client& client, CopyFile* file,
+                   Backend& session)
+        : ForwardingClient(file ? *file : client),
+          progress_(ProgressView::kCopy, statement.is_from ? "COPY FROM" : "COPY TO", table,
+                    file ? "FILE" : "PIPE", session) {
+        if (!file || !statement.is_from) return;
+        if (const Result<std::uint64_t> size = file->size(); size.ok())
+            progress_.set("bytes_total", *size);
+    }
+
+    CommandProgress& progress() { return progress_; }
+
+    Result<std::optional<std::string_view>> read_copy_data() override {
+        const std::optional<std::string_view> data = TRY(to().read_copy_data());
+        if (data) progress_.add("bytes_processed", data->size());
+        return data;
+    }
+    Status send_copy_data(std::string_view data) override {
+        progress_.add("bytes_processed", data.size());
+        return to().send_copy_data(data);
+    }
+
+  private:
+    CommandProgress progress_;
 };
 
 Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOptions& options,
-                              Backend& session, Client& client, Job& job) {
+                              Backend& session, Client& peer, CopyFile* file, Job& job) {
     RelationPtr table = TRY(find_relation(statement.relation, session));
     if (table->instead_of() & TriggerDescriptor::kInsert) return not_supported("COPY into a view");
     if (table->kind != RelationKind::kTable)
@@ -119,6 +162,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     columns.reserve(numbers.size());
     for (std::int16_t number : numbers)
         columns.push_back({table->column(number).name, table->column(number).type});
+    ProgressOfCopy client(statement, table->oid, peer, file, session);
     TRY(client.begin_copy_in(options.format == CopyFormat::kBinary, columns.size()));
     auto reader = make_copy_reader([&client] { return client.read_copy_data(); }, options,
                                    table->name, std::move(columns), session.format());
@@ -127,6 +171,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     StatementRun run(plan, session);
     ExecContext& context = run.open_at(session.transaction().advance_command());
     context.copy_source = &counted;
+    counted.report_inserts(context, client.progress(), statement.where != nullptr);
     reader->set_crew(Crew::for_maintenance(session.workers(), context));
     CollectTarget none;
     TRY(run.run(none));
@@ -213,13 +258,17 @@ Result<BoundStatement> prepare_locally(const std::function<Result<BoundStatement
 }
 
 Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptions& options,
-                            Backend& session, Client& client, Job& job) {
+                            Backend& session, Client& peer, CopyFile* file, Job& job) {
     const auto bind = [&] {
         return statement.query ? bind_copied_query(*statement.query, session)
                                : bind_copied_table(statement, options, session);
     };
     BoundStatement bound = TRY(only_reads_locally(session) ? prepare_locally(bind, session)
                                                            : prepare_query(bind, session));
+    const bool names_table = !statement.query && !bound.tables.empty();
+    ProgressOfCopy client(statement, names_table ? bound.tables.front().table->oid : kInvalidOid,
+                          peer, file, session);
+    client.progress().follow(job);
     std::vector<CopyColumn> columns;
     columns.reserve(bound.fields.size());
     for (const ResultField& field : bound.fields) columns.push_back({field.name, field.type});
@@ -257,12 +306,12 @@ Result<std::string> execute_copy(const ast::Statement& syntax, std::string_view,
         TRY(read_copy_options(statement, *session.settings().hot().client_encoding));
     std::unique_ptr<CopyFile> file;
     if (!statement.is_stdio) file = TRY(CopyFile::open(statement.file, statement.is_from, session));
-    Client& peer = file ? *file : client;
     const std::string target(statement.query ? "a query" : statement.relation.name);
     return run_as_job(
         statement.is_from ? "COPY FROM" : "COPY TO", target, session.cancel_token(), [&](Job& job) {
-            return statement.is_from ? copy_from(statement, options, session, peer, job)
-                                     : copy_to(statement, options, session, peer, job);
+            return statement.is_from
+                       ? copy_from(statement, options, session, client, file.get(), job)
+                       : copy_to(statement, options, session, client, file.get(), job);
         });
 }
 
