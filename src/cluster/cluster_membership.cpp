@@ -3,6 +3,7 @@
 #include "cluster/cluster_version.h"
 #include "cluster/commands/list.h"
 #include "cluster/raft/raft_configuration.h"
+#include "runtime/timeout_scale.h"
 
 namespace aerolith {
 
@@ -83,13 +84,8 @@ void ClusterMembership::run() {
     dial(*known);
     keep(*known);
     const auto self = known->find(configuration_.node);
-    if (self == known->end() || !(self->second == configuration_.listen)) {
-        Status entered = enter(*known);
-        const std::string problem = entered.ok() ? "" : entered.error().message();
-        if (problem != reported_ && !problem.empty() && host_.report)
-            host_.report(Severity::kWarning, "not in the cluster: " + problem);
-        reported_ = problem;
-    }
+    if (self == known->end() || !(self->second == configuration_.listen))
+        report_entering(enter(*known));
     follow_joining(*known);
     LogNeeds needs = host_.log_needs();
     for (const auto& [node, address] : *known) needs.nodes.insert(node);
@@ -99,6 +95,21 @@ void ClusterMembership::run() {
         else if (replica.get() == &replica_ && replica->status().state == RaftState::kLeader)
             promote_one(*replica, *known);
     }
+}
+
+/// The first attempts normally fail, because no connection is open yet or the leader is not known.
+void ClusterMembership::report_entering(const Status& entered) {
+    if (entered.ok())
+        joining_is_late_ = Deadline::never();
+    else if (joining_is_late_.is_never())
+        joining_is_late_ = Deadline::after(std::chrono::seconds(5) * failure_timeout_scale);
+    const bool is_transient =
+        !entered.ok() && entered.error().state() == SqlState::kCannotConnectNow;
+    if (is_transient && !joining_is_late_.passed()) return;
+    const std::string problem = entered.ok() ? "" : entered.error().message();
+    if (problem != reported_ && !problem.empty() && host_.report)
+        host_.report(Severity::kWarning, "not in the cluster: " + problem);
+    reported_ = problem;
 }
 
 /// Those of the configuration count as long as this node does not know better. A node that it has

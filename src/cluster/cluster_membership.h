@@ -134,6 +134,7 @@ class ClusterMembership final : public PeerHandler {
     static Error does_not_lead();
     static Error another_change();
     Status enter(const AddressBook& members);
+    void report_entering(const Status& entered);
     Status ask(RaftNode leader, MemberRequest what, RaftNode node, Deadline deadline,
                CancelToken* cancel);
     Result<std::string> state_part(RaftNode to, std::string_view request, CancelToken& cancel);
@@ -178,6 +179,7 @@ class ClusterMembership final : public PeerHandler {
     const MembershipHost host_;
     std::atomic<std::uint32_t> recorded_version_ = 0;
     std::string reported_;
+    Deadline joining_is_late_;  // never, unless attempts to join fail
     std::atomic<bool> admitted_;
     std::optional<Job> joining_;
     AddressBook dialled_;

@@ -1,6 +1,7 @@
 #include "txn/cluster_node.h"
 
 #include "cluster/cluster_version.h"
+#include "cluster/groups/election_log.h"
 #include "cluster/rpc/tls_peer_network.h"
 #include "cluster/shard_map.h"
 #include "runtime/timeout_scale.h"
@@ -287,6 +288,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
         *groups_, [this](RaftNode node) { return connected(node); },
         [this](RaftNode node) { return membership_->may_lead(node); }, runtime.clock);
     network_->refuse(membership_->refusals());
+    if (options_.report) elections_ = std::make_unique<ElectionLog>(*groups_, options_.report);
     groups_->start();
     digests_->start(replica());
     TRY(network_->start());
@@ -294,6 +296,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     upkeep_ = runtime.scheduler.start_service({"members", {}, kUpkeepEvery}, [this] {
         membership_->run();
         balance_->run();
+        if (elections_) elections_->summarize_other_groups();
         return false;
     });
     return {};

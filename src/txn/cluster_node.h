@@ -12,6 +12,7 @@
 
 namespace aerolith {
 
+class ElectionLog;
 class ShardMap;
 class TlsPeerNetwork;
 class TransactionManager;
@@ -119,6 +120,7 @@ class ClusterNode {
     std::unique_ptr<Fetches> fetches_;
     std::unique_ptr<NodeRows> rows_;
     std::unique_ptr<DigestService> digests_;
+    std::unique_ptr<ElectionLog> elections_;
     std::unique_ptr<ReplicaGroups> groups_;
     std::unique_ptr<RaftFrames> frames_;
     std::unique_ptr<ClusterMembership> membership_;

@@ -108,6 +108,7 @@ int main(int argc, char** argv) {
         {"archive_gap", archive_gap},
         {"slow_scrub", slow_scrub},
         {"progress", progress},
+        {"election_log", election_log},
         {"server_log", server_log},
         {"traces", traces},
         {"archive_handover", archive_handover}};

@@ -36,6 +36,7 @@ void stalled_commits(const std::string& binary, const std::string& argument);
 void archive_gap(const std::string& binary, const std::string& argument);
 void slow_scrub(const std::string& binary, const std::string& argument);
 void progress(const std::string& binary, const std::string& argument);
+void election_log(const std::string& binary, const std::string& argument);
 void server_log(const std::string& binary, const std::string& argument);
 
 /// A connection whose failures are the test's.
