@@ -1,5 +1,6 @@
 #include "jobs/job_keeper.h"
 
+#include "runtime/job_retention.h"
 #include "txn/cluster_node.h"
 
 namespace aerolith {
@@ -36,19 +37,20 @@ Status JobKeeper::step() {
             return job.node == node.first && !job.record.has_ended();
         });
     });
-    for (std::size_t i = 0; i < stored.size(); ++i) {
-        const StoredJob& job = stored[i];
-        if (!job.record.has_ended()) {
-            if (job.record.state != JobState::kPaused && is_left(job)) TRY(take_over(job));
-        } else if (i + kKeptJobs < stored.size() && host_.leads()) {
-            const auto erase = [](std::optional<StoredJob>& found) {
-                found.reset();
-                return Status();
-            };
-            TRY(table_.change(job.record.number, erase, &stop_));
-        }
+    std::vector<const JobRecord*> finished;
+    for (const StoredJob& job : stored) {
+        if (job.record.has_ended())
+            finished.push_back(&job.record);
+        else if (job.record.state != JobState::kPaused && is_left(job))
+            TRY(take_over(job));
     }
     if (!host_.leads()) return {};
+    const auto erase = [](std::optional<StoredJob>& found) {
+        found.reset();
+        return Status();
+    };
+    for (const std::size_t evicted : jobs_to_evict(finished, kKeptJobs))
+        TRY(table_.change(finished[evicted]->number, erase, &stop_));
     for (std::unique_ptr<LastingJob>& job : TRY(host_.due_jobs(stored, stop_)))
         start(std::move(job));
     return {};

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "runtime/job_retention.h"
+
 namespace aerolith {
 
 void JobRecord::end(const Status& outcome) {
@@ -110,7 +112,12 @@ void Jobs::finish(std::uint64_t number, const Status& outcome) {
     JobRecord& record = found.mapped().record;
     record.end(outcome);
     ended_.push_back(std::move(record));
-    if (ended_.size() > kKept) ended_.pop_front();
+    if (ended_.size() <= kKept) return;
+    std::vector<const JobRecord*> finished;
+    finished.reserve(ended_.size());
+    for (const JobRecord& each : ended_) finished.push_back(&each);
+    ended_.erase(ended_.begin() +
+                 static_cast<std::ptrdiff_t>(jobs_to_evict(finished, kKept).front()));
 }
 
 std::vector<JobRecord> Jobs::list() const {

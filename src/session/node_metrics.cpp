@@ -2,7 +2,9 @@
 
 #include <filesystem>
 
+#include "backup/backup.h"
 #include "common/process_memory.h"
+#include "jobs/job_table.h"
 #include "runtime/io_counts.h"
 #include "runtime/jobs.h"
 #include "runtime/trace.h"
@@ -105,13 +107,29 @@ void add_machine(Instance::Parts& parts, MetricList& list) {
              "Space that is reserved for DROP, TRUNCATE, VACUUM and a restart on a full disk.");
 }
 
-void add_backups(const BackupKeeper& backups, MetricList& list) {
-    if (const auto age = backups.backup_age())
+/// Returns the seconds since the start of the newest successful BACKUP that the cluster has a
+/// record of, to whatever place.
+std::optional<std::int64_t> age_of_last_backup_job(NodeStorage& storage) {
+    const Result<std::vector<StoredJob>> stored = JobTable(storage.transactions()).list();
+    if (!stored.ok()) return std::nullopt;
+    std::int64_t started = 0;
+    for (const StoredJob& job : *stored)
+        if (job.record.kind == BackupTask::kJob && job.record.state == JobState::kDone)
+            started = std::max(started, job.record.started);
+    if (started == 0) return std::nullopt;
+    return std::max<std::int64_t>(system_clock().wall_micros() - started, 0) / 1'000'000;
+}
+
+void add_backups(Instance::Parts& parts, MetricList& list) {
+    if (const auto age = age_of_last_backup_job(*parts.storage))
+        list.add("last_backup_age", static_cast<std::uint64_t>(*age), "s",
+                 "Time since the last successful backup began, scheduled or manual.");
+    if (const auto age = parts.backups->backup_age())
         list.add("backup_age", static_cast<std::uint64_t>(*age), "s",
-                 "of the newest in aerolith.backup_to");
-    if (const auto age = backups.archive_age())
+                 "Age of the newest backup in aerolith.backup_to. Only the leader reports it.");
+    if (const auto age = parts.backups->archive_age())
         list.add("archive_age", static_cast<std::uint64_t>(*age), "s",
-                 "since the archive last had all commits");
+                 "Time since the archive last had all commits. Only the leader reports it.");
 }
 
 void add_members(ClusterNode& cluster, MetricList& list) {
@@ -214,7 +232,7 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     list.count("spans_lost", spans().lost(), "", "of traces, that the collector has not taken");
     list.add("backup_configured", !parts.setting_files->value("aerolith.backup_to").empty(), "",
              "1: it takes backups while it leads");
-    add_backups(*parts.backups, list);
+    add_backups(parts, list);
     if (ClusterNode* cluster = parts.storage->cluster()) {
         list.add("removed", !parts.check_member().ok(), "",
                  "1: it is no node of its cluster any more");

@@ -138,6 +138,21 @@ void jobs_have_totals(Cluster& cluster) {
     }
 }
 
+/// A manual backup at another node, followed by more jobs than any list keeps.
+void backups_stay_visible(Cluster& cluster, int port) {
+    const TemporaryDirectory scratch;
+    Client client(cluster.conninfo(2));
+    expect(http_get(port, "/metrics").find("last_backup_age") == std::string::npos,
+           "a backup is reported too early");
+    client.ask(fmt::format("BACKUP CLUSTER TO 'file://{}/backups'", scratch.path()));
+    client.ask(fmt::format("VERIFY BACKUP IN 'file://{}/backups'", scratch.path()));
+    for (int i = 0; i < 110; ++i) client.ask("ANALYZE grown");
+    client.expect_rows("SELECT count(*) FROM aerolith.jobs WHERE kind LIKE '%BACKUP'", "2");
+    await_http(port, "/metrics", "\naerolith_last_backup_age_seconds ");
+    await_http(port, "/status.json", R"("kind":"BACKUP")", kWatcher);
+    await_http(port, "/status.json", R"("last_backup_age":)", kWatcher);
+}
+
 void http_tells_the_truth(Cluster& cluster) {
     const int port = free_port();
     const std::vector<std::string> options{"--http-port", std::to_string(port)};
@@ -168,6 +183,8 @@ void http_tells_the_truth(Cluster& cluster) {
     client.expect_rows(fmt::format("SELECT jsonb_array_length($json${}$json$::jsonb -> 'nodes')",
                                    http_get(port, "/status.json", kWatcher).substr(4)),
                        "3");
+
+    backups_stay_visible(cluster, port);
 
     client.ask("ALTER NODE 1 DRAIN");
     await_http(port, "/ready", "503 node 1 is being drained");

@@ -1,6 +1,7 @@
 #include "cluster/shard_map.h"
 #include "common/clip_text.h"
 #include "runtime/job_names.h"
+#include "runtime/job_retention.h"
 #include "server/http/routes.h"
 #include "session/instance_parts.h"
 #include "types/json/json_writer.h"
@@ -26,11 +27,23 @@ void write_nodes(Instance::Parts& node, CancelToken& cancel, JsonWriter& json) {
     json.close(']');
 }
 
-/// Without their errors, which may quote somebody's data.
+/// Writes the unfinished jobs and a few finished ones, without their errors, which may quote
+/// somebody's data.
 void write_jobs(Instance::Parts& node, CancelToken& cancel, JsonWriter& json) {
+    constexpr std::size_t kFinishedShown = 8;
+    const auto all = node.cluster_sessions.all_jobs(cancel);
+    std::vector<const JobRecord*> finished;
+    for (const auto& [number, jobs] : all)
+        for (const JobRecord& job : jobs)
+            if (job.has_ended()) finished.push_back(&job);
+    std::ranges::sort(finished, {}, &JobRecord::finished);
+    std::set<const JobRecord*> hidden;
+    for (const std::size_t evicted : jobs_to_evict(finished, kFinishedShown))
+        hidden.insert(finished[evicted]);
     json.open('[', "jobs");
-    for (const auto& [number, jobs] : node.cluster_sessions.all_jobs(cancel)) {
+    for (const auto& [number, jobs] : all) {
         for (const JobRecord& job : jobs) {
+            if (hidden.contains(&job)) continue;
             json.open('{').member("node", number).member("kind", job.kind);
             json.member("target", job.target).member("state", name_of(job.state));
             json.member("started", job.started).member("finished", job.finished);
