@@ -2,6 +2,7 @@
 
 #include "functions/families.h"
 #include "functions/spec.h"
+#include "functions/text/collated_case.h"
 #include "types/own/own_types.h"
 #include "types/text/collation.h"
 
@@ -54,7 +55,36 @@ Status text_of_key(EvalContext&, std::span<const Vector> arguments, std::size_t 
     return {};
 }
 
+template <LetterCase wanted>
+Status in_collated_case(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
+                        Vector& out) {
+    const Collation* collation = nullptr;
+    std::string mapped;
+    for (std::size_t row = 0; row < count; ++row) {
+        TRY(context.check_interrupts());
+        if (arguments[0].is_null(row) || arguments[1].is_null(row)) {
+            out.set_null(row);
+            continue;
+        }
+        const auto name = arguments[1].at(row).as<std::string_view>();
+        if (!collation || collation->name != name) collation = find_collation(name);
+        if (!collation)
+            return error(SqlState::kUndefinedObject,
+                         "collation \"{}\" for encoding \"UTF8\" does not exist", name);
+        mapped.clear();
+        append_in_case(wanted, *collation, arguments[0].at(row).as<std::string_view>(), mapped);
+        out.set(row, Datum::of<std::string_view>(mapped));
+    }
+    return {};
+}
+
 constexpr FunctionSpec kCollationFunctions[] = {
+    on_null(internal(collation_function::kLower, "aerolith.collated_lower(text, text) -> text",
+                     in_collated_case<LetterCase::kLower>)),
+    on_null(internal(collation_function::kUpper, "aerolith.collated_upper(text, text) -> text",
+                     in_collated_case<LetterCase::kUpper>)),
+    on_null(internal(collation_function::kInitcap, "aerolith.collated_initcap(text, text) -> text",
+                     in_collated_case<LetterCase::kInitials>)),
     on_null(internal(collation_function::kMark, "aerolith.collated(anyelement, text) -> anyelement",
                      mark)),
     on_null(

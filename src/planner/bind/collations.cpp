@@ -2,6 +2,7 @@
 
 #include "common/scoped_value.h"
 #include "functions/registry.h"
+#include "functions/text/collated_case.h"
 #include "functions/text/collation_list.h"
 #include "types/own/own_types.h"
 #include "types/type_info.h"
@@ -11,7 +12,8 @@ namespace {
 
 bool is_text(Type type) {
     const Oid oid = base_type(type).oid;
-    return oid == type_oid::kText || oid == type_oid::kVarchar || oid == type_oid::kBpchar;
+    return oid == type_oid::kText || oid == type_oid::kVarchar || oid == type_oid::kBpchar ||
+           oid == type_oid::kName;
 }
 
 /// Of the value's own type, so that what takes the one takes the other.
@@ -32,6 +34,46 @@ bool asks_order(const Expr& expr) {
     const OperatorSpec* op = expr.kind == ExprKind::kFunction ? expr.call().op : nullptr;
     return op && !op->name.starts_with('~') &&
            std::ranges::count(std::array{kLess, kLessEqual, kGreater, kGreaterEqual}, op->kind) > 0;
+}
+
+/// Returns the collated form of lower(), upper() or initcap(); kInvalidOid for other expressions.
+Oid collated_case_function(const Expr& expr) {
+    constexpr Oid kPlainLower = 870, kPlainUpper = 871, kPlainInitcap = 872;
+    return calls(expr, kPlainLower)     ? collation_function::kLower
+           : calls(expr, kPlainUpper)   ? collation_function::kUpper
+           : calls(expr, kPlainInitcap) ? collation_function::kInitcap
+                                        : kInvalidOid;
+}
+
+/// Returns the LIKE operator that corresponds to a built-in ILIKE or NOT ILIKE, or null.
+const OperatorSpec* case_sensitive_like(const Expr& expr) {
+    const OperatorSpec* op = expr.kind == ExprKind::kFunction ? expr.call().op : nullptr;
+    if (!op || !op->name.ends_with("~~*") || expr.call().function->routine) return nullptr;
+    return Registry::instance().find_operator(op->name.substr(0, op->name.size() - 1), op->left,
+                                              op->right);
+}
+
+/// Makes lower(), upper(), initcap() and ILIKE change the case of letters as the collation does.
+Status use_case_mapping(ExprPtr& expr, const Collation* collation, bool is_undecided) {
+    const Oid function = collated_case_function(*expr);
+    const OperatorSpec* like = case_sensitive_like(*expr);
+    if (function == kInvalidOid && !like) return {};
+    if (is_undecided)
+        return error(SqlState::kIndeterminateCollation,
+                     "could not determine which collation to use for {}",
+                     like ? "ILIKE"
+                          : fmt::format("{}() function", expr->call().function->signature.name))
+            .hint("Use the COLLATE clause to set the collation explicitly.");
+    if (!collation || !has_own_case_mapping(*collation)) return {};
+    if (like) {
+        for (ExprPtr& operand : expr->children)
+            operand = call(collation_function::kLower, std::move(operand), collation);
+        expr->payload = FunctionCall{Registry::instance().scalar(like->function), like};
+    } else {
+        expr->children.push_back(make_constant(Value::text(collation->name)));
+        expr->payload = FunctionCall{Registry::instance().scalar(function)};
+    }
+    return {};
 }
 
 bool is_min_or_max(const Expr& expr) {
@@ -161,6 +203,8 @@ Result<Collations::Derived> Collations::derive(ExprPtr& expr) {
         TRY(use_keys(expr->children, all));
     } else if (expr->kind == ExprKind::kMinMax && TRY(use_keys(expr->children, all))) {
         expr = call(collation_function::kOfKey, std::move(expr), nullptr);
+    } else {
+        TRY(use_case_mapping(expr, all.collation, all.is_undecided));
     }
     const TypeInfo* type = find_type(expr->type.oid);
     return type && type->collation != kInvalidOid ? all : Derived();

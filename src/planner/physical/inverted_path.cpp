@@ -1,4 +1,6 @@
 #include "functions/registry.h"
+#include "functions/text/collated_case.h"
+#include "functions/text/collation_list.h"
 #include "planner/physical/access_path.h"
 #include "planner/physical/row_search.h"
 #include "planner/physical/scan_costs.h"
@@ -17,6 +19,27 @@ const Expr& same_values(const Expr& expr) {
         expr.kind == ExprKind::kRelabel && stored(expr.type) == stored(expr.children[0]->type);
     // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): the plan owns the argument
     return renames ? same_values(*expr.children[0]) : expr;
+}
+
+/// The binder turns ILIKE under a collation into LIKE over lower-case texts. For such a call, returns
+/// the original text if its trigrams, which ignore collations, include those of the pattern. That is
+/// not so for a final sigma, a dot above, or the I of some languages. Otherwise returns null.
+const Expr* text_of_collated_ilike(const Expr& call) {
+    const OperatorSpec* op = call.kind == ExprKind::kFunction ? call.call().op : nullptr;
+    if (!op || op->name != "~~") return nullptr;
+    const Expr &lower = *call.children[0], &pattern = *call.children[1];
+    if (lower.kind != ExprKind::kFunction ||
+        lower.call().function->spec->oid != collation_function::kLower ||
+        !lower.children[1]->is_constant() || lower.children[1]->is_null_constant())
+        return nullptr;
+    const Collation* collation = find_collation(lower.children[1]->value().as<std::string_view>());
+    if (!collation || has_special_letter_i(*collation)) return nullptr;
+    if (collation->locale.empty()) return lower.children[0].get();
+    if (!pattern.is_constant() || pattern.is_null_constant()) return nullptr;
+    const auto text = pattern.value().as<std::string_view>();
+    return text.find("\u03c2") == text.npos && text.find("\u0307") == text.npos
+               ? lower.children[0].get()
+               : nullptr;
 }
 
 class TermMatcher {
@@ -62,9 +85,12 @@ class TermMatcher {
                                            : called && op.oid == called->oid;
                 if (!is_called || (any && op.side != 0)) continue;
                 const Expr& operand = *call.children[1 - op.side];
-                if (is_column(*call.children[op.side], column) &&
-                    usable_bound(scan_.columns, operand))
+                if (!usable_bound(scan_.columns, operand)) continue;
+                if (is_column(*call.children[op.side], column))
                     return TermCondition{&op, column, operand.clone(), any};
+                if (const Expr* text = text_of_collated_ilike(call);
+                    text && is_column(*text, column))
+                    return TermCondition{&op, column, operand.clone(), any, {}, false};
             }
         }
         return std::nullopt;

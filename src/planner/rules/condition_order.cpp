@@ -9,11 +9,52 @@ namespace {
 
 /// pg_proc's OIDs of functions, besides comparisons, that have a result for all arguments.
 constexpr Oid kTotalFunctions[] = {
-    235,  311,  313,  316,  481,  482,  754,  1740, 1742, 1743, 1781, 1782,  // to a wider number
-    868,  870,  871,  872,  875,  876,  881,  882,  884,  885,  1258, 1317,  // of texts
-    1318, 1372, 1374, 1375, 1381, 2311, 3062, 3696,                          //
-    3214, 3215, 3216, 3478, 3217, 3940,                                      // parts of a jsonb
-    745,  746,  1299, 2647, 2648,  // the user and the time
+    235,
+    311,
+    313,
+    316,
+    481,
+    482,
+    754,
+    1740,
+    1742,
+    1743,
+    1781,
+    1782,  // to a wider number
+    868,
+    870,
+    871,
+    872,
+    875,
+    876,
+    881,
+    882,
+    884,
+    885,
+    1258,
+    1317,  // of texts
+    1318,
+    1372,
+    1374,
+    1375,
+    1381,
+    2311,
+    3062,
+    3696,  //
+    3214,
+    3215,
+    3216,
+    3478,
+    3217,
+    3940,  // parts of a jsonb
+    745,
+    746,
+    1299,
+    2647,
+    2648,  // the user and the time
+    collation_function::kLower,
+    collation_function::kUpper,
+    collation_function::kInitcap,
 };
 
 /// A LIKE pattern raises an error if it ends with the escape character.

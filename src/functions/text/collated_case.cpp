@@ -1,0 +1,41 @@
+#include "functions/text/collated_case.h"
+
+#include <unicode/locid.h>
+#include <unicode/unistr.h>
+
+#include "types/text/utf8.h"
+
+namespace aerolith {
+namespace {
+
+void append_in_ascii_case(LetterCase wanted, std::string_view text, std::string& out) {
+    bool in_word = false;
+    for (const char byte : text) {
+        const char lower = static_cast<char>(byte | 0x20);
+        const bool is_letter = lower >= 'a' && lower <= 'z';
+        const bool is_upper =
+            wanted == LetterCase::kUpper || (wanted == LetterCase::kInitials && !in_word);
+        out += !is_letter ? byte : is_upper ? static_cast<char>(lower ^ 0x20) : lower;
+        in_word = is_letter || (byte >= '0' && byte <= '9');
+    }
+}
+
+}  // namespace
+
+void append_in_case(LetterCase wanted, const Collation& collation, std::string_view text,
+                    std::string& out) {
+    if (collation.locale.empty() ||
+        (wanted != LetterCase::kInitials && !has_special_letter_i(collation) && is_ascii(text)))
+        return append_in_ascii_case(wanted, text, out);
+    const icu::Locale locale(collation.locale.c_str());
+    auto wide = icu::UnicodeString::fromUTF8(text);
+    if (wanted == LetterCase::kLower)
+        wide.toLower(locale);
+    else if (wanted == LetterCase::kUpper)
+        wide.toUpper(locale);
+    else
+        wide.toTitle(nullptr, locale);
+    wide.toUTF8String(out);
+}
+
+}  // namespace aerolith

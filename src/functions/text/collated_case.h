@@ -1,0 +1,31 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "types/text/collation.h"
+
+namespace aerolith {
+
+enum class LetterCase : std::uint8_t { kLower, kUpper, kInitials };
+
+/// Appends the text with the case of its letters changed as the collation specifies: by the full
+/// mappings of its ICU locale, or for ASCII letters only if it has no locale. Thread-safe.
+void append_in_case(LetterCase wanted, const Collation& collation, std::string_view text,
+                    std::string& out);
+
+/// Returns whether lower() and upper() need append_in_case() under the collation. The others use
+/// Unicode's simple mappings, as the default collation does.
+inline bool has_own_case_mapping(const Collation& collation) {
+    return collation.provider == 'i' ||
+           (collation.provider == 'c' && collation.locale.empty() && collation.name != "C.utf8");
+}
+
+/// Returns whether the language has its own rules for the letter I: Azerbaijani, Lithuanian, Turkish.
+inline bool has_special_letter_i(const Collation& collation) {
+    const std::string_view language =
+        std::string_view(collation.locale).substr(0, collation.locale.find('-'));
+    return language == "az" || language == "lt" || language == "tr";
+}
+
+}  // namespace aerolith
