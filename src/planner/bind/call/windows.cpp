@@ -7,6 +7,7 @@
 #include "planner/bind/query/select_level.h"
 #include "planner/bind/query/sort_items.h"
 #include "planner/bind/resolve.h"
+#include "planner/logical/make.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -193,6 +194,50 @@ Result<WindowSpecification> bind_window(BindContext& context, const ast::WindowD
     return window;
 }
 
+/// Replaces each part of the expression that equals one of the items by the item's column.
+void read_from_items(ExprPtr& expr, const std::vector<ProjectItem>& items) {
+    for (const ProjectItem& item : items) {
+        if (!same_expr(*item.expr, *expr)) continue;
+        expr = make_column(item.column.id, item.column.type, expr->location);
+        return;
+    }
+    for (ExprPtr& child : expr->children)
+        if (child) read_from_items(child, items);
+    auto* call = std::get_if<WindowCall>(&expr->payload);
+    if (!call) return;
+    if (call->filter) read_from_items(call->filter, items);
+    WindowSpecification& window = *call->window;
+    WindowSpecification::each(window, [&](ExprPtr& part) {
+        if (&part != &window.start.offset && &part != &window.end.offset)
+            read_from_items(part, items);
+    });
+}
+
+/// Computes each volatile key of PARTITION BY and ORDER BY once for a row, so that the sort, the
+/// window and the select list all see the same value.
+void plan_volatile_keys(BindContext& context, SelectLevel& level) {
+    std::vector<ProjectItem> keys;
+    const auto add = [&](const Expr& key) {
+        const auto is_same = [&](const ProjectItem& known) { return same_expr(*known.expr, key); };
+        if (volatility_of(key) == Volatility::kVolatile && std::ranges::none_of(keys, is_same))
+            keys.push_back({context.new_output("", key.type), key.clone()});
+    };
+    for (const ProjectItem& item : level.targets)
+        walk(*item.expr, [&](const Expr& node) {
+            if (node.kind != ExprKind::kWindow) return;
+            const WindowSpecification& window = *node.get<WindowCall>().window;
+            for (const ExprPtr& key : window.partition) add(*key);
+            for (const SortKey& key : window.order) add(*key.expr);
+        });
+    if (keys.empty()) return;
+    for (ProjectItem& item : level.targets) read_from_items(item.expr, keys);
+    auto project = std::make_unique<LogicalProject>();
+    project->items = std::move(keys);
+    for (const OutputColumn& column : typed_output_columns(*level.plan))
+        project->items.push_back(passed_on(column));
+    put_on_top(std::move(project), level.plan);
+}
+
 }  // namespace
 
 Result<ExprPtr> bind_window_call(BindContext& context, const ast::FunctionCall& call,
@@ -284,6 +329,7 @@ void plan_windows(BindContext& context, SelectLevel& level) {
         });
     }
     plan_set_calls(context, keys, targets, level.plan);
+    plan_volatile_keys(context, level);
     std::vector<std::unique_ptr<LogicalWindow>> windows;
     for (ProjectItem& item : level.targets) {
         rewrite(item.expr, [&](ExprPtr& node) {

@@ -133,6 +133,21 @@ Result<ExprPtr> record_comparison(BindContext& context, std::string_view name,
     return comparison;
 }
 
+/// Removes the select list, ORDER BY and DISTINCT, which do not decide whether a query has a row. As in
+/// PostgreSQL, they stay below an OFFSET.
+void simplify_for_exists(LogicalPtr& plan) {
+    while (plan->kind == LogicalKind::kProject || plan->kind == LogicalKind::kSort ||
+           plan->kind == LogicalKind::kDistinct)
+        plan = LogicalPtr(std::move(plan->children[0]));
+    if (plan->kind == LogicalKind::kCte) return simplify_for_exists(plan->children[1]);
+    if (plan->kind != LogicalKind::kLimit) return;
+    auto& limit = static_cast<LogicalLimit&>(*plan);
+    if (limit.offset) return;
+    limit.with_ties = false;
+    limit.ties.clear();
+    simplify_for_exists(limit.children[0]);
+}
+
 }  // namespace
 
 Result<ExprPtr> bind_sub_link(BindContext& context, const ast::SubLink& link, const Scope& scope,
@@ -146,9 +161,7 @@ Result<ExprPtr> bind_sub_link(BindContext& context, const ast::SubLink& link, co
                                           : link.sub_kind == ast::SubLinkKind::kScalar ? 0
                                                                                        : 4);
     for (const OutputColumn& column : output.columns) call.columns.push_back(column.id);
-    // The columns of an EXISTS are never computed.
-    while (call.kind == SubqueryKind::kExists && output.plan->kind == LogicalKind::kProject)
-        output.plan = LogicalPtr(std::move(output.plan->children[0]));
+    if (call.kind == SubqueryKind::kExists) simplify_for_exists(output.plan);
     Type type{type_oid::kBool};
     if (call.kind == SubqueryKind::kScalar || call.kind == SubqueryKind::kArray) {
         if (output.columns.size() != 1)
