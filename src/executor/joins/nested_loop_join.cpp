@@ -22,13 +22,7 @@ class NestedLoopJoinOperator final : public Operator {
     }
 
     Status run(PushTarget& target) override {
-        RowSpool rows(node_.child(1).types, context_.temp, context_.work_mem_bytes);
-        if (outer_.empty()) {
-            SpoolTarget spool(rows);
-            TRY(right_->run(spool));
-            TRY(rows.finish());
-        }
-        Left left(*this, rows, target);
+        Left left(*this, target);
         TRY(left_->run(left));
         return left.remaining && !left.stopped ? run_fallback(*left.remaining, target) : Status();
     }
@@ -49,8 +43,7 @@ class NestedLoopJoinOperator final : public Operator {
 
     /// One left row against right rows as they come.
     struct Left final : PushTarget {
-        Left(NestedLoopJoinOperator& op, const RowSpool& rows, PushTarget& to)
-            : op(op), right_rows(rows), target(to) {
+        Left(NestedLoopJoinOperator& op, PushTarget& to) : op(op), target(to) {
             if (op.node_.memoizes) memoized.emplace(*op.right_, op.context_);
         }
 
@@ -84,6 +77,15 @@ class NestedLoopJoinOperator final : public Operator {
             return true;
         }
 
+        /// Runs at the first left row, so that an empty left side spares the right one.
+        Status spool_right_rows() {
+            right_rows.emplace(op.node_.child(1).types, op.context_.temp,
+                               op.context_.work_mem_bytes);
+            SpoolTarget spool(*right_rows);
+            TRY(op.right_->run(spool));
+            return right_rows->finish();
+        }
+
         void correlate(const std::vector<Vector>& outer, std::size_t row) {
             for (std::size_t i = 0; i < outer.size(); ++i)
                 op.context_.correlations[op.node_.correlations[i].parameter - kFirstCorrelation] =
@@ -94,7 +96,8 @@ class NestedLoopJoinOperator final : public Operator {
                               const std::vector<Vector>& outer) {
             Right right(*this, chunk, row);
             if (op.outer_.empty()) {
-                TRY(right_rows.read(right, op.context_.eval));
+                if (!right_rows) TRY(spool_right_rows());
+                TRY(right_rows->read(right, op.context_.eval));
             } else {
                 correlate(outer, row);
                 TRY(memoized ? memoized->run(outer, row, right) : op.right_->run(right));
@@ -115,8 +118,8 @@ class NestedLoopJoinOperator final : public Operator {
         }
 
         NestedLoopJoinOperator& op;
-        const RowSpool& right_rows;
         PushTarget& target;
+        std::optional<RowSpool> right_rows;  // if they do not depend on the left row
         std::optional<MemoizedRows> memoized;
         std::optional<RowSpool> remaining;  // the rows after max_loops
         std::uint64_t seen = 0;

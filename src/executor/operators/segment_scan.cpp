@@ -13,6 +13,14 @@ using Comparison = OperatorSpec::Kind;
 
 /// A range of fewer rows is read before a segment is found.
 constexpr double kLeastRangeRows = 1024;
+constexpr std::size_t kFirstSlice = 64;
+
+/// Counts a block for EXPLAIN ANALYZE.
+void count_block(bool is_read, const PhysicalScan& scan, ExecContext& context) {
+    if (!context.statistics) return;
+    ExecContext::NodeStatistics& counted = (*context.statistics)[&scan];
+    ++(is_read ? counted.blocks_read : counted.blocks_skipped);
+}
 
 std::int64_t integer_of(const Value& value) {
     if (value.type().oid == type_oid::kInt2) return value.datum().as<std::int16_t>();
@@ -185,10 +193,7 @@ void SegmentScan::keep(const Selection& rows, Chunk& chunk) {
 
 bool SegmentScan::reads_batch() {
     const bool is_read = may_match();
-    if (context_.statistics) {
-        ExecContext::NodeStatistics& counted = (*context_.statistics)[&scan_];
-        ++(is_read ? counted.blocks_read : counted.blocks_skipped);
-    }
+    count_block(is_read, scan_, context_);
     if (is_read) counter_.read(batch_.size());
     return is_read;
 }
@@ -220,6 +225,24 @@ Result<BatchSource::Batch> SegmentScan::next(Chunk& chunk) {
 Result<bool> SegmentScan::run(SegmentCursor& cursor, PushTarget& target) {
     if (!filter_.is_volatile()) runtime_filters_.renew();
     cursor_ = &cursor;
+    // A scan that is expected to stop early decodes its first block in growing slices.
+    if (scan_.expected_rows > 0 && scan_.expected_rows < kVectorSize) {
+        TRY(cursor.next(batch_));
+        if (batch_.size() == 0) return true;
+        const SegmentBatch block = batch_;
+        const bool is_read = may_match();
+        count_block(is_read, scan_, context_);
+        for (std::size_t from = 0; is_read && from < block.size(); from = 2 * from + kFirstSlice) {
+            Selection slice(std::min(from + kFirstSlice, block.size() - from));
+            std::iota(slice.begin(), slice.end(), static_cast<std::uint32_t>(from));
+            batch_ = block;
+            batch_.select(slice);
+            counter_.read(slice.size());
+            Chunk chunk;
+            const Batch batch = TRY(decode_batch(chunk));
+            if (!TRY(push(batch, chunk, target))) return false;
+        }
+    }
     return push_all(target);
 }
 
