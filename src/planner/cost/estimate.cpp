@@ -193,8 +193,12 @@ std::optional<double> Estimator::matched_share(const LogicalJoin& join, double r
             return std::nullopt;
         const Expr *left = equality->left, *right = equality->right;
         if (std::ranges::count(right_columns, left->column()) > 0) std::swap(left, right);
-        least = std::min(least.value_or(1),
-                         std::min(distinct(*right, right_rows), right_rows) / distinct(*left, 0));
+        double values = distinct(*right, right_rows);
+        // A filter removes all rows of some values. Those few decide the size of an anti join.
+        if (const double all_rows = facts(*right)->table_rows;
+            join.join == JoinKind::kAnti && right_rows < all_rows)
+            values *= 1 - std::pow(1 - right_rows / all_rows, all_rows / values);
+        least = std::min(least.value_or(1), std::min(values, right_rows) / distinct(*left, 0));
     }
     return least;
 }

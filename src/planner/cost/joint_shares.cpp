@@ -45,6 +45,13 @@ void mark_codes(const ColumnStatistics& column, OperatorSpec::Kind comparison, c
     }
 }
 
+/// Returns the least value of a code of ColumnStatistics::sample, or null if it is not known.
+const Value* value_of_code(const ColumnStatistics& column, std::size_t code) {
+    const std::size_t common = column.common_values.size();
+    if (code == 0 || code > common + column.histogram.size()) return nullptr;
+    return code <= common ? &column.common_values[code - 1] : &column.histogram[code - 1 - common];
+}
+
 }  // namespace
 
 void JointShares::add(const ColumnStatistics& column, OperatorSpec::Kind comparison,
@@ -82,6 +89,52 @@ double JointShares::dependence() const {
     if (expected == 0 || std::abs(seen - expected) <= 3 * std::sqrt(std::max(expected, 1.0)))
         return 1;
     return std::max(seen, 0.5) / expected;
+}
+
+void JointShares::clear_mismatches(std::span<std::uint8_t> rows) const {
+    for (const auto& [statistics, may_match] : columns_) {
+        if (statistics->sample.size() != rows.size()) continue;
+        for (std::size_t row = 0; const std::uint16_t code : statistics->sample)
+            rows[row++] &= code < may_match.size() && may_match[code];
+    }
+}
+
+double JointShares::share_before_first(const JointShares& range, const ColumnStatistics& order,
+                                       bool descending, bool nulls_first) const {
+    constexpr double kMaxChance = 0.01;
+    if (columns_.empty()) return 0;
+    std::vector<std::uint8_t> is_read(order.sample.size(), 1);
+    range.clear_mismatches(is_read);
+    std::vector<std::uint8_t> is_match = is_read;
+    clear_mismatches(is_match);
+
+    struct Counts {
+        double read = 0, matches = 0;
+    };
+    std::vector<Counts> by_code(std::ranges::max(order.sample) + 1u);
+    for (std::size_t row = 0; const std::uint16_t code : order.sample) {
+        by_code[code].read += is_read[row];
+        by_code[code].matches += is_match[row++];
+    }
+    const auto comes_before = [&](std::size_t one, std::size_t other) {
+        if (one == 0 || other == 0) return one != other && (one == 0) == nulls_first;
+        const Value *left = value_of_code(order, one), *right = value_of_code(order, other);
+        return left && right && order_of(*left, *right) * (descending ? -1 : 1) < 0;
+    };
+    Counts all;
+    std::size_t first = 0;
+    for (std::size_t code = 0; code < by_code.size(); ++code) {
+        if (by_code[code].matches > 0 && (all.matches == 0 || comes_before(code, first)))
+            first = code;
+        all.read += by_code[code].read;
+        all.matches += by_code[code].matches;
+    }
+    if (all.matches == 0) return 0;
+    double before = 0;
+    for (std::size_t code = 0; code < by_code.size(); ++code)
+        if (by_code[code].read > 0 && comes_before(code, first)) before += by_code[code].read;
+    const double share = before / all.read;
+    return std::pow(1 - share, all.matches) <= kMaxChance ? share : 0;
 }
 
 double combination_share(std::span<const ColumnStatistics* const> columns) {

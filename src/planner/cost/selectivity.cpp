@@ -1,3 +1,4 @@
+#include "functions/text/collation_list.h"
 #include "planner/cost/estimate.h"
 #include "planner/cost/estimated_value.h"
 #include "planner/cost/joint_shares.h"
@@ -7,6 +8,7 @@
 #include "planner/logical/pattern_prefix.h"
 #include "types/type_info.h"
 
+#include <cmath>
 #include <numeric>
 
 namespace aerolith {
@@ -44,13 +46,52 @@ const Expr* case_folded(const Expr& expr) {
     constexpr Oid kLower = 870, kUpper = 871;
     const Oid function =
         expr.kind == ExprKind::kFunction ? expr.call().function->spec->oid : kInvalidOid;
-    return function == kLower || function == kUpper ? expr.children[0].get() : nullptr;
+    return function == kLower || function == kUpper || function == collation_function::kLower ||
+                   function == collation_function::kUpper
+               ? expr.children[0].get()
+               : nullptr;
 }
 
 bool is_in_list(const Expr& condition) {
     if (condition.kind != ExprKind::kAnyAll) return false;
     const auto& call = condition.get<AnyAllCall>();
     return call.op && call.op->kind == OperatorKind::kEqual && !call.all;
+}
+
+/// For `count(...) > n` or `count(...) >= n` over the groups of the operator, returns the number of
+/// rows that a group must exceed. Returns nullopt for other conditions.
+std::optional<double> exceeded_count(const LogicalAggregate& op, const Expr& condition) {
+    const OperatorSpec* spec =
+        condition.kind == ExprKind::kFunction ? condition.call().op : nullptr;
+    if (!spec ||
+        (spec->kind != OperatorKind::kGreater && spec->kind != OperatorKind::kGreaterEqual))
+        return std::nullopt;
+    const Expr &count = *condition.children[0], &bound = *condition.children[1];
+    if (count.kind != ExprKind::kColumn || !bound.is_constant() || bound.is_null_constant() ||
+        !is_integer_type(bound.type.oid))
+        return std::nullopt;
+    for (const AggregateItem& item : op.aggregates) {
+        const auto* call = std::get_if<AggregateCall>(&item.call->payload);
+        if (item.column.id == count.column() && call && call->function->signature.name == "count" &&
+            !call->distinct && !call->filter)
+            return position_of(bound.value()).value_or(0) -
+                   (spec->kind == OperatorKind::kGreaterEqual);
+    }
+    return std::nullopt;
+}
+
+/// Returns the share of groups that meet HAVING. Group sizes are assumed to be distributed
+/// geometrically. The mean is only an estimate, so it never lowers the default share.
+double having_selectivity(const LogicalFilter& filter, const Estimator& estimator) {
+    const auto& groups = static_cast<const LogicalAggregate&>(filter.child());
+    double share = estimator.selectivity(filter.conditions);
+    for (const ExprPtr& condition : filter.conditions)
+        if (const std::optional<double> count = exceeded_count(groups, *condition)) {
+            const double mean = estimator.rows(groups.child()) / estimator.rows(groups);
+            const double larger = std::pow(1 - 1 / std::max(1.0, mean), std::max(0.0, *count));
+            share *= std::max(1.0, larger / kDefaultInequality);
+        }
+    return clamp(share);
 }
 
 }  // namespace
@@ -304,6 +345,7 @@ double Estimator::selectivity(const std::vector<const Expr*>& conditions) const 
 /// Who asks an outer join for NULLs wants the rows without a partner, of which a column's statistics know
 /// nothing.
 double Estimator::selectivity(const LogicalFilter& filter) const {
+    if (filter.child().kind == LogicalKind::kAggregate) return having_selectivity(filter, *this);
     const auto* join = filter.child().kind == LogicalKind::kJoin
                            ? &static_cast<const LogicalJoin&>(filter.child())
                            : nullptr;

@@ -29,7 +29,8 @@ class SearchFinder {
         for (Found& next : all) {
             const double cost = rows.cost + next.rows.cost, share = rows.share * next.rows.share;
             if (!rows.parts.empty() &&
-                (std::ranges::find_first_of(next.consumed, joined.consumed) !=
+                (is_partial(next.rows) || is_partial(rows.parts[0]) ||
+                 std::ranges::find_first_of(next.consumed, joined.consumed) !=
                      next.consumed.end() ||
                  whole_cost(cost, share) >= whole_cost(rows.cost, rows.share)))
                 continue;
@@ -46,6 +47,12 @@ class SearchFinder {
     bool is_lossy() const { return is_lossy_; }
 
   private:
+    /// The predicate of a partial index follows from other conditions, so its share is not
+    /// independent of theirs.
+    static bool is_partial(const RowSearch& rows) {
+        return rows.kind == RowSearch::Kind::kRange && rows.index && rows.index->predicate;
+    }
+
     double whole_cost(double cost, double share) const {
         return cost + named_rows_cost(share, table_rows_);
     }

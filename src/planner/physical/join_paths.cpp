@@ -42,11 +42,13 @@ const PathSet& JoinInputs::paths(std::size_t side, SortOrder order, bool stops_e
 SortOrder JoinInputs::order_of(std::size_t side) const {
     SortOrder order;
     for (OrderKey key : goal.order) {
-        // In the result of an inner join, the two sides of an equality have the same value.
+        // In the result of an inner or semi join, the two sides of an equality have the same value.
         for (const EquiCondition& equi : equalities) {
             const Expr *own = side == 0 ? equi.left : equi.right,
                        *other = side == 0 ? equi.right : equi.left;
-            if (op.join == JoinKind::kInner && same_expr(*other, *key.expr)) key.expr = own;
+            if ((op.join == JoinKind::kInner || (op.join == JoinKind::kSemi && side == 1)) &&
+                same_expr(*other, *key.expr))
+                key.expr = own;
         }
         if (reads_any_of(*key.expr, columns[1 - side])) break;
         order.push_back(key);

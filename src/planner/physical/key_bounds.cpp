@@ -36,6 +36,16 @@ const Expr& strip_neutral_casts(const Expr& expr) {
     return *inner;
 }
 
+/// Returns the expression below a cast to a wider integer, such as a UNION adds to one of its inputs.
+const Expr& strip_integer_widening(const Expr& expr) {
+    constexpr Oid kInt2ToInt4 = 313, kInt4ToInt8 = 481, kInt2ToInt8 = 754;
+    const Oid function =
+        expr.kind == ExprKind::kFunction ? expr.call().function->spec->oid : kInvalidOid;
+    return function == kInt2ToInt4 || function == kInt4ToInt8 || function == kInt2ToInt8
+               ? strip_neutral_casts(*expr.children[0])
+               : expr;
+}
+
 /// Returns kOther unless the expression is a binary operator that an ordered index can serve.
 Comparator comparator_of(const Expr& expr) {
     if (expr.kind != ExprKind::kFunction || !expr.call().op || expr.children.size() != 2)
@@ -225,9 +235,10 @@ class BoundCollector {
 bool is_key(std::span<const ScanColumn> columns, const Expr& expr, const KeyColumn& key) {
     const Expr& inner = strip_neutral_casts(expr);
     if (key.expr) return same_expr(inner, strip_neutral_casts(*key.expr));
-    return inner.kind == ExprKind::kColumn &&
+    const Expr& plain = strip_integer_widening(inner);
+    return plain.kind == ExprKind::kColumn &&
            std::ranges::any_of(columns, [&](const ScanColumn& column) {
-               return column.id == inner.column() && column.number == key.number;
+               return column.id == plain.column() && column.number == key.number;
            });
 }
 

@@ -67,6 +67,8 @@ struct InnerSide {
     ConditionList pushed = {};
     /// The outer side of a reversed semi join must return each value of these once.
     std::vector<const Expr*> distinct_keys = {};
+    /// The outer side is sorted by them, so that removing duplicates keeps its order.
+    bool has_sorted_keys = false;
     /// Computes the side once, for a hash join; null if the loop cannot switch to one.
     const PlanPath* whole = nullptr;
 
@@ -139,6 +141,7 @@ std::unique_ptr<PhysicalNestedLoopJoin> loop_node(const LogicalJoin& op, Physica
     if (!inner.distinct_keys.empty()) {
         auto distinct = std::make_unique<PhysicalDistinct>();
         distinct->keys = builder.resolve_all(inner.distinct_keys, outer->columns);
+        distinct->sorted = inner.has_sorted_keys;
         distinct->rows = outer->rows;
         outer = finish(std::move(distinct), std::move(outer));
     }
@@ -248,14 +251,20 @@ class LoopFinder {
                remote * path.remote_scans;
     }
 
-    void offer(const PlanPath* outer, const InnerSide& inner, double startup_cost, double cost) {
+    void offer(const PlanPath* outer, InnerSide inner, double startup_cost, double cost) {
+        inner.has_sorted_keys = inner.distinct_keys.size() == 1 && outer->sorted_keys > 0 &&
+                                same_expr(*order_[0].expr, *inner.distinct_keys[0]);
         PathProperties path =
             outer->plus(startup_cost + cost + join_.rows * PhysicalJoin::kPairCost);
         path.rows = join_.rows;
         path.startup_cost += startup_cost;
+        // The first row needs at least one start of the inner side.
+        if (join_.goal.stops_early && !inner.pushed.empty())
+            path.startup_cost =
+                std::min(path.total_cost, path.startup_cost + inner.path->startup_cost);
         path.is_key_lookup = false;
         if (inner.pushed.empty()) path.is_parameterized |= inner.path->is_parameterized;
-        if (!inner.distinct_keys.empty()) path.sorted_keys = 0;
+        if (!inner.distinct_keys.empty()) path.sorted_keys = inner.has_sorted_keys;
         const PlanPath* rival = set_.cheapest();
         if (rival && !join_.goal.stops_early &&
             path.total_cost > rival->total_cost * kMaxCostOfOrder)

@@ -1,4 +1,6 @@
 // Paths of the operators that pass rows on one by one, and so keep the order of their input.
+#include <cmath>
+
 #include "planner/physical/builder.h"
 #include "planner/physical/goal_translation.h"
 #include "planner/physical/operator_paths.h"
@@ -7,8 +9,10 @@ namespace aerolith {
 namespace {
 
 /// A plan for the first rows reads everything slowly if the matching rows come late. The planner
-/// therefore chooses for this multiple of the rows that a LIMIT reads.
-constexpr double kLimitSafetyFactor = 2;
+/// therefore adds one standard deviation to the rows that a LIMIT reads.
+double with_safety_margin(double rows) {
+    return rows + std::sqrt(rows);
+}
 
 /// Returns nullopt if the count is not a constant. NULL stands for `if_null`.
 std::optional<double> constant_count(const ExprPtr& count, double if_null) {
@@ -62,7 +66,7 @@ struct LimitedInput {
 
     LimitedInput(const LogicalLimit& op, const PathSet& paths) {
         const double rows = paths.cheapest()->rows;
-        fraction = std::min(1.0, kLimitSafetyFactor * rows_read_by(op, rows) / rows);
+        fraction = std::min(1.0, with_safety_margin(rows_read_by(op, rows)) / rows);
         path = paths.cheapest(fraction);
     }
     PathProperties properties(double rows) const {

@@ -4,6 +4,8 @@
 #include "planner/logical/comparisons.h"
 #include "planner/physical/access_path.h"
 #include "planner/physical/builder.h"
+#include "planner/physical/contradictions.h"
+#include "planner/physical/first_match.h"
 #include "planner/physical/operator_paths.h"
 #include "planner/physical/scan_costs.h"
 #include "planner/rules/condition_order.h"
@@ -23,6 +25,10 @@ double partner_factor(const LogicalScan& scan, const Expr& condition, const Esti
     if (usable_bound(scan.columns, *own)) std::swap(own, outer);
     return std::max(1.0, estimator.distinct(*outer, 1) / estimator.distinct(*own, 1));
 }
+
+/// An ordered scan whose filter keeps less than this share of the rows stops early only if those are
+/// spread evenly. Its cost is raised so that an index on the filter wins a near tie.
+constexpr double kRareMatchShare = 0.05, kRareMatchPremium = 1.3;
 
 /// What the paths of one scan share.
 struct ScanCandidates {
@@ -51,6 +57,7 @@ struct ScanChoice {
     std::size_t position = 0;  // in ScanCandidates::paths
     bool reverse = false;
     bool index_only = false;
+    double fetched_share = 1;  // see fetched_share()
 };
 
 bool is_covered(const LogicalScan& scan, const ConditionList& conditions, const AccessPath& path) {
@@ -68,8 +75,10 @@ bool is_covered(const LogicalScan& scan, const ConditionList& conditions, const 
 }
 
 /// Returns the conjunction of what must hold for the scan to return any row; see PhysicalScan::gate.
-ExprPtr scan_gate(const LogicalScan& scan, const ConditionList& conditions, EvalContext& eval) {
+ExprPtr scan_gate(const LogicalScan& scan, const ConditionList& conditions, bool reads_one_row,
+                  EvalContext& eval) {
     std::vector<ExprPtr> gates;
+    if (!reads_one_row) gates = required_equalities(scan, conditions);
     if (scan.partition_condition) gates.push_back(partition_gate(scan, conditions, eval));
     for (const Expr* condition : conditions)
         if (usable_bound(scan.columns, *condition) && is_movable(*condition))
@@ -85,6 +94,26 @@ bool is_enabled(const AccessPath& path, const PlanMethods& methods) {
     const bool reads_all = !path.index && path.range.equal.empty() && !path.range.low &&
                            !path.range.high && !path.range.skips_first;
     return reads_all ? methods.seq_scan : methods.index_scan;
+}
+
+/// Returns the share of an index range whose rows are read; see PhysicalScan::entry_filter.
+double fetched_share(const LogicalScan& scan, const ConditionList& conditions,
+                     const AccessPath& path, const Estimator& estimator) {
+    if (!path.index || path.unique_lookup || path.distance || may_be_away(*scan.table)) return 1;
+    ConditionList tested;
+    for (std::size_t i = 0; i < conditions.size(); ++i) {
+        if (std::ranges::count(path.consumed, i) + std::ranges::count(path.implied, i) > 0)
+            continue;
+        std::set<ColumnId> read;
+        collect_columns(*conditions[i], read);
+        std::vector<std::int16_t> numbers;
+        for (const ScanColumn& column : scan.columns)
+            if (read.contains(column.id)) numbers.push_back(column.number);
+        if (!numbers.empty() && covers(*scan.table, *path.index, numbers) &&
+            is_harmless(*conditions[i]))
+            tested.push_back(conditions[i]);
+    }
+    return estimator.selectivity(tested);
 }
 
 /// Sets the costs. With `by_rows`, column segments are assumed to save nothing.
@@ -105,12 +134,37 @@ void add_costs(const LogicalScan& scan, const AccessPath& path, const ScanChoice
         if (choice.index_only)
             out.total_cost += rows * kEntryCost;
         else if (path.index)
-            out.total_cost += rows * (kRowCost + kLookupCost) * miss_factor;
+            out.total_cost +=
+                rows * std::max(kEntryCost * miss_factor,
+                                kRowCost * miss_factor +
+                                    choice.fetched_share * row_fetch_cost(table_rows));
         else if (by_rows || choice.reverse || path.range.skips_first)
             out.total_cost += rows * kRowCost;
         else
             out.total_cost += table_scan_cost(scan, table_rows, rows);
     }
+}
+
+/// Counts the rows that the filter rejects before the first match as startup cost. Without this, a
+/// LIMIT above a join would pay for only a fraction of a scan that returns one or two rows.
+void add_search_for_first_row(const ScanCandidates& candidates, const ScanChoice& choice,
+                              PathProperties& out) {
+    const AccessPath& path = candidates.paths[choice.position];
+    if (path.unique_lookup ||
+        path.consumed.size() + path.implied.size() == candidates.conditions.size())
+        return;
+    const double skipped = share_before_first_match(candidates.op, candidates.conditions, path,
+                                                    choice.reverse, candidates.search.methods.eval);
+    const double table_rows = candidates.search.estimator.table_rows(candidates.op);
+    // The skipped part of an index has none of the matching rows to fetch.
+    double cost_without_matches = out.total_cost - out.startup_cost;
+    if (path.index && !choice.index_only)
+        cost_without_matches =
+            std::max(cost_without_matches - out.rows * row_fetch_cost(table_rows),
+                     table_rows * path.selectivity * kEntryCost);
+    out.startup_cost =
+        std::clamp(out.startup_cost + skipped * cost_without_matches,
+                   std::min(out.cost_at(1 / out.rows), out.total_cost), out.total_cost);
 }
 
 void each_bound(IndexRange& range, const auto& visit) {
@@ -201,7 +255,8 @@ PhysicalPtr scan_node(ScanCandidates& candidates, const ScanChoice& choice,
     if (scan->index && !scan->index_only && !scan->unique_lookup && !scan->distance)
         for (const ExprPtr& condition : scan->filter)
             if (suits_entries(*condition, *scan)) scan->entry_filter.push_back(condition->clone());
-    if (const ExprPtr gate = scan_gate(op, candidates.conditions, candidates.search.methods.eval))
+    if (const ExprPtr gate = scan_gate(op, candidates.conditions, scan->unique_lookup,
+                                       candidates.search.methods.eval))
         scan->gate = builder.resolve(*gate, {});
 
     const double measured =
@@ -235,6 +290,8 @@ PathSet scan_paths(const LogicalScan& op, const ConditionList& own, const PathGo
         std::min(1.0, search.estimator.selectivity(conditions) * candidates->lookup_factor);
     for (const AccessPath& path : paths)
         selectivity = std::min(selectivity, path.unique_lookup ? 0 : path.selectivity);
+    const bool is_empty = is_contradictory(op, conditions, search.methods.eval);
+    if (is_empty) selectivity = 0;
     // An inverted index saves testing the rows, which costs as much in a segment.
     const bool by_rows = std::ranges::any_of(paths, [](const AccessPath& path) {
         return path.search && path.search->rows.kind == RowSearch::Kind::kTerms;
@@ -243,8 +300,10 @@ PathSet scan_paths(const LogicalScan& op, const ConditionList& own, const PathGo
     for (std::size_t i = 0; i < paths.size(); ++i) {
         const AccessPath& path = paths[i];
         const ProvidedOrder order = provided_order(op, conditions, path, goal.order);
-        const ScanChoice choice{i, order.reverse,
-                                search.methods.index_only_scan && is_covered(op, conditions, path)};
+        ScanChoice choice{i, order.reverse,
+                          search.methods.index_only_scan && is_covered(op, conditions, path)};
+        if (!choice.index_only && (order.sorted_keys > 0 || !path.consumed.empty()))
+            choice.fetched_share = fetched_share(op, conditions, path, search.estimator);
         PathProperties properties{
             .rows = std::max(1.0, table_rows * selectivity),
             .sorted_keys = order.sorted_keys,
@@ -253,8 +312,15 @@ PathSet scan_paths(const LogicalScan& op, const ConditionList& own, const PathGo
             .remote_scans = may_be_away(*op.table) ? 1.0 : 0.0,
             .is_key_lookup = path.unique_lookup,
             .has_open_range = order.has_open_range};
+        const bool is_risky = goal.stops_early && order.sorted_keys > 0 && !path.unique_lookup &&
+                              properties.rows < table_rows * path.selectivity * kRareMatchShare;
         const auto offer = [&](const ScanChoice& way) {
             add_costs(op, path, way, table_rows, by_rows, properties);
+            if (is_risky && properties.sorted_keys > 0) properties.total_cost *= kRareMatchPremium;
+            if (goal.stops_early &&
+                (properties.sorted_keys > 0 || (goal.order.empty() && !set.dominates(properties))))
+                add_search_for_first_row(*candidates, way, properties);
+            if (is_empty) properties.startup_cost = properties.total_cost = 0;  // the gate skips it
             if (!is_enabled(path, search.methods)) {
                 properties.startup_cost += kDisabledCost;
                 properties.total_cost += kDisabledCost;
@@ -264,10 +330,10 @@ PathSet scan_paths(const LogicalScan& op, const ConditionList& own, const PathGo
             });
         };
         offer(choice);
-        if (!choice.reverse) continue;
+        if (!choice.reverse && !is_risky) continue;
         properties.sorted_keys = 0;
         properties.has_open_range = false;
-        offer({i, false, choice.index_only});
+        offer({i, false, choice.index_only, choice.fetched_share});
     }
     return set;
 }

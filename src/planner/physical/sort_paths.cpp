@@ -133,9 +133,11 @@ PathSet window_paths(const LogicalWindow& op, const PathGoal& goal, PathSearch& 
         PathProperties path = input->plus(input->rows * row_cost);
         path.startup_cost = path.cost_at(first_partition);
         path.sorted_keys = common_prefix(goal.order, below.order);
-        search.offer(set, path, [&op, input, first_partition](PhysicalBuilder& builder, double f) {
-            return window_node(op, input->build(builder, std::max(f, first_partition)), f < 1,
-                               builder);
+        // Even if the parent is expected to read all rows, as there may be more than estimated.
+        const bool may_stop = goal.stops_early && path.sorted_keys == goal.order.size();
+        search.offer(set, path, [=, &op](PhysicalBuilder& builder, double f) {
+            return window_node(op, input->build(builder, std::max(f, first_partition)),
+                               may_stop || f < 1, builder);
         });
     }
     return filtered_paths(std::move(set), kept, goal, search);

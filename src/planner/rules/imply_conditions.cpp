@@ -1,3 +1,4 @@
+#include "planner/logical/equalities.h"
 #include "planner/rules/condition_order.h"
 #include "planner/rules/rule.h"
 
@@ -6,6 +7,8 @@
 ///   (p.size = 1 AND l.mode = 'a') OR (p.size = 2 AND l.mode = 'b')   has   p.size = 1 OR p.size = 2
 /// Not what may fail, which would come before what guards it:
 ///   SELECT * FROM t, u WHERE (u.ok AND 1 / t.a = 1) OR (u.ok AND t.a = 2)
+/// Values that joined columns must both equal are compared before any table is read:
+///   t.a = u.a AND t.a = 1 AND u.a = $1   has   1 = $1
 namespace aerolith {
 namespace {
 
@@ -52,12 +55,54 @@ void add_implied(const LogicalOp& op, std::vector<ExprPtr>& conditions) {
     }
 }
 
+/// Collects the equalities that hold for every row of a filter or an inner join.
+void collect_equalities(const LogicalOp& op, std::vector<const Expr*>& equalities) {
+    const auto* join =
+        op.kind == LogicalKind::kJoin ? &static_cast<const LogicalJoin&>(op) : nullptr;
+    if (join ? join->join != JoinKind::kInner : op.kind != LogicalKind::kFilter) return;
+    for (const ExprPtr& condition :
+         join ? join->conditions : static_cast<const LogicalFilter&>(op).conditions)
+        if (is_transitive_equality(*condition)) equalities.push_back(condition.get());
+    for (const LogicalPtr& child : op.children) collect_equalities(*child, equalities);
+}
+
+void add_value_tests(LogicalFilter& filter) {
+    std::vector<const Expr*> equalities;
+    collect_equalities(filter, equalities);
+    if (equalities.size() < 3) return;
+    std::map<ColumnId, ColumnId> parents;  // a union-find forest of the columns that are equal
+    const auto root_of = [&](ColumnId id) {
+        while (parents.contains(id)) id = parents[id];
+        return id;
+    };
+    std::vector<std::pair<ColumnId, const Expr*>> values;
+    for (const Expr* equality : equalities) {
+        const Expr *left = equality->children[0].get(), *right = equality->children[1].get();
+        if (left->kind != ExprKind::kColumn) std::swap(left, right);
+        if (left->kind != ExprKind::kColumn) continue;
+        if (right->is_constant() || right->kind == ExprKind::kParameter) {
+            values.emplace_back(left->column(), right);
+        } else if (right->kind == ExprKind::kColumn) {
+            const ColumnId one = root_of(left->column()), other = root_of(right->column());
+            if (one != other) parents[one] = other;
+        }
+    }
+    std::map<ColumnId, const Expr*> first_values;
+    for (const auto& [column, value] : values) {
+        const Expr* first = first_values.try_emplace(root_of(column), value).first->second;
+        if (ExprPtr test = make_equality_test(*first, *value))
+            filter.conditions.push_back(std::move(test));
+    }
+}
+
 }  // namespace
 
 void imply_conditions(LogicalPtr& root, RuleContext& context) {
     for (LogicalPtr& child : root->children) imply_conditions(child, context);
     if (root->kind == LogicalKind::kFilter)
         add_implied(*root, static_cast<LogicalFilter&>(*root).conditions);
+    if (root->kind == LogicalKind::kFilter && root->child().kind == LogicalKind::kJoin)
+        add_value_tests(static_cast<LogicalFilter&>(*root));
     if (root->kind == LogicalKind::kJoin &&
         static_cast<LogicalJoin&>(*root).join != JoinKind::kFull)
         add_implied(*root, static_cast<LogicalJoin&>(*root).conditions);
