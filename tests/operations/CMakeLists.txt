@@ -1,8 +1,11 @@
 # What those need who run it: see README.md.
-set(names access archive_faults backup_faults backup_files bad_day database_copy formats jobs monitoring point_in_time retention row_expiry server_log traces)
+set(names
+  access archive_faults archive_gap archive_handover archive_places backup_faults backup_files bad_day database_copy
+  database_restore disk_space election_log fast_paths formats jobs large_transactions monitoring point_in_time
+  progress removed_nodes retention row_expiry server_log slow_scrub stalled_commits traces)
 aerolith_test_target(operations *.cpp DEPENDS test_harness pkg_curl)
 target_compile_definitions(operations PRIVATE AEROLITH_TESTS="${CMAKE_SOURCE_DIR}/tests")
-foreach(name ${names} archive_places archive_handover database_restore removed_nodes stalled_commits large_transactions disk_space fast_paths archive_gap slow_scrub progress election_log)
+foreach(name ${names})
   aerolith_suite(operations.${name} operations ${server} ${name} COST 50)
 endforeach()
 aerolith_suite(operations.every_function operations ${server} every_function LABELS sanitize)
