@@ -1,6 +1,7 @@
 #!/bin/bash
 # everyday.sh <binary> [regular expression]: the server's CPU time for the statements of everyday/*.txt whose names
-# match, beside PostgreSQL 15; then for the transactions of TPC-C, if "tpcc" matches.
+# match, beside PostgreSQL 15; then for the transactions of TPC-C, if "tpcc" matches, and for deleted rows, large
+# values and VACUUM, if "churn" matches.
 set -euo pipefail
 binary=$(realpath "$1")
 here=$(dirname "$(realpath "$0")")
@@ -18,3 +19,4 @@ if [[ tpcc =~ ${2:-} ]]; then
     load tpcc
     python3 -B "$here/everyday/tpcc.py" "${servers[@]}"
 fi
+if [[ churn =~ ${2:-} ]]; then python3 -B "$here/everyday/churn.py" "${servers[@]}"; fi
