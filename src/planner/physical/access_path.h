@@ -30,6 +30,14 @@ struct AccessPath {
         nullptr;  ///< the first key of the wanted order, for a nearest-first scan
 };
 
+/// Returns whether the range has two bounds and depends on a parameter. It is then estimated to be
+/// narrow, which is risky if a scan in the wanted order could stop early instead.
+inline bool is_assumed_narrow(const IndexRange& range) {
+    return range.low && range.high &&
+           (contains_kind(*range.low, ExprKind::kParameter) ||
+            contains_kind(*range.high, ExprKind::kParameter));
+}
+
 /// Returns every usable path. The first one reads the table by its own key.
 std::vector<AccessPath> access_paths(const LogicalScan& scan, const ConditionList& conditions,
                                      const Estimator& estimator);

@@ -3,6 +3,7 @@
 
 #include "planner/logical/comparisons.h"
 #include "planner/logical/make.h"
+#include "planner/physical/access_path.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/goal_translation.h"
 #include "planner/physical/operator_paths.h"
@@ -105,6 +106,16 @@ void offer_extremes(const LogicalAggregate& op, PathSet& set, PathSearch& search
         });
 }
 
+/// Returns whether the aggregate reads all of a range of unknown width, although offer_extremes()
+/// might need only one row.
+bool risks_wide_range(const LogicalAggregate& op, const PhysicalNode& input) {
+    return op.groups.empty() && input.kind == PlanKind::kScan &&
+           is_assumed_narrow(static_cast<const PhysicalScan&>(input).range) &&
+           std::ranges::all_of(op.aggregates, [](const AggregateItem& item) {
+               return order_of_extreme(*item.call).has_value();
+           });
+}
+
 /// Returns the goal's order, as far as it consists of grouping keys. Without such a key, any order
 /// of the groups would let the first of them be returned early.
 SortOrder grouping_order(const SortOrder& wanted, const std::vector<const Expr*>& keys) {
@@ -158,7 +169,9 @@ PathSet aggregate_paths(const LogicalAggregate& op, const PathGoal& goal, PathSe
     PathProperties hashed = all->blocked(all->rows * PhysicalAggregate::kRowCost);
     hashed.rows = rows;
     search.offer(set, hashed, [&op, all, rows](PhysicalBuilder& builder, double) {
-        return aggregate_node(op, all->build(builder, 1), {}, rows, builder);
+        PhysicalPtr input = all->build(builder, 1);
+        if (risks_wide_range(op, *input)) builder.note_risky_estimate();
+        return aggregate_node(op, std::move(input), {}, rows, builder);
     });
     if (op.groups.empty()) offer_extremes(op, set, search);
 

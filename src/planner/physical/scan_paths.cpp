@@ -269,6 +269,8 @@ PhysicalPtr scan_node(ScanCandidates& candidates, const ScanChoice& choice,
     scan->startup_cost = properties.startup_cost;
     scan->cost = properties.cost_at(fraction);
     if (fraction < 1 && !scan->filter.empty()) builder.note_risky_estimate();
+    if (candidates.first_key && properties.sorted_keys == 0 && is_assumed_narrow(scan->range))
+        builder.note_risky_estimate();
     return finish(std::move(scan));
 }
 
