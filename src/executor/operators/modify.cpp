@@ -137,10 +137,12 @@ Result<bool> ModifyBase::admit_change(Triggers::Operation operation, std::string
 
 Status ModifyBase::check_untouched(std::string_view key, CommandId seen_at,
                                    std::string_view change) {
-    if (context_.transaction.command() <= seen_at) [[likely]]
+    // A data-changing WITH query writes under the statement's own command, whenever it is first read.
+    const CommandId first_foreign = context_.ctes.empty() ? seen_at + 1 : seen_at;
+    if (context_.transaction.command() < first_foreign) [[likely]]
         return {};
     const LatestVersion latest = TRY(context_.transaction.latest(key, latest_));
-    if (latest.source != LatestVersion::Source::kOwn || latest.command <= seen_at) return {};
+    if (latest.source != LatestVersion::Source::kOwn || latest.command < first_foreign) return {};
     return error(SqlState::kTriggeredDataChangeViolation,
                  "tuple to be {} was already modified by an operation triggered by the current "
                  "command",

@@ -72,10 +72,24 @@ class UpdateOperator final : public RenewableOperator, ModifyBase {
         return rows;
     }
 
-    Result<bool> update(const Chunk& chunk, PushTarget& target) {
+    /// A subquery of an assignment can run a data-changing WITH query after the rows were locked.
+    Status drop_written_beside(Chunk& chunk, Chunk& old_rows, Chunk& new_rows) {
+        const auto kept = std::make_shared<Selection>();
+        const VectorView keys = chunk.columns[node_.mark.row_key_slot].view();
+        for (std::uint32_t row = 0; row < chunk.size; ++row)
+            if (!TRY(locker_->written_beside(keys.get<std::string_view>(row))))
+                kept->push_back(row);
+        if (kept->size() < chunk.size)
+            for (Chunk* rows : {&chunk, &old_rows, &new_rows}) rows->select(kept);
+        return {};
+    }
+
+    Result<bool> update(Chunk& chunk, PushTarget& target) {
         if (chunk.size == 0) return true;
-        const Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
-        const Chunk new_rows = TRY(assigned(chunk, old_rows));
+        Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
+        Chunk new_rows = TRY(assigned(chunk, old_rows));
+        if (!context_.ctes.empty()) TRY(drop_written_beside(chunk, old_rows, new_rows));
+        if (chunk.size == 0) return true;
         if (!router_ || TRY(checks_.belong(new_rows)))
             return check_and_write(chunk, old_rows, new_rows, target);
         for (std::size_t row = 0; row < chunk.size; ++row) {

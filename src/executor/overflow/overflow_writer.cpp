@@ -89,7 +89,10 @@ Result<std::optional<ValueReference>> OverflowWriter::place(const TableFormat::L
     const bool has_old = had != old.references.end();
     const auto take_old = [&] { return std::move(old.references.extract(had).mapped()); };
     if (is_unread(&UnreadValues::in_new_rows) && ValueReference::matches(value)) {
-        ASSERT(has_old && had->second.encode() == value);
+        if (!has_old || had->second.encode() != value)
+            return Error(SqlState::kTriggeredDataChangeViolation,
+                         "tuple to be updated was already modified by an operation triggered by "
+                         "the current command");
         return std::optional(take_old());
     }
     if (has_old && !is_unread(&UnreadValues::in_old_rows) &&

@@ -33,7 +33,6 @@ Result<RowLocker::Fate> RowLocker::lock_one(std::string& key, RowLockStrength st
     }
 }
 
-/// Whether a data-changing WITH of the same statement has been here: the first change stands.
 Result<bool> RowLocker::written_beside(std::string_view key) {
     if (context_.ctes.empty() || !context_.transaction.has_writes()) return false;
     LatestVersion latest = TRY(context_.transaction.latest(key, buffer_));

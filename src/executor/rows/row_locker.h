@@ -33,6 +33,8 @@ class RowLocker {
 
     enum class Fate : std::uint8_t { kSame, kChanged, kMoved, kGone };
     using Strengths = std::span<const RowLockStrength>;
+    /// Returns whether a data-changing WITH query of the same statement has changed the row. Its change stands.
+    Result<bool> written_beside(std::string_view key);
     /// The same for a chunk that keeps all rows. What became of each: those that lock() drops are
     /// kGone, and none is kMoved.
     Result<std::vector<Fate>> lock_all(Chunk& chunk, bool once, Strengths strengths);
@@ -51,7 +53,6 @@ class RowLocker {
                            Strengths strengths);
     Result<Fate> lock_one(std::string& key, RowLockStrength strength);
     Result<Fate> lock_key(std::string_view key, RowLockStrength strength);
-    Result<bool> written_beside(std::string_view key);
     Status refresh(Chunk& chunk, const std::vector<Fresh>& changed, std::vector<Fate>& fates);
 
     static constexpr std::size_t kMostAhead = 4096;
