@@ -124,6 +124,7 @@ Status Transaction::end_prepared(const PreparedTransaction& prepared, bool commi
 }
 
 /// Under the locks that are kept for it, nobody has changed what they were made of.
+/// The writes do not spill: PREPARE has limited their size, and this must succeed on a full disk.
 Status Transaction::repeat_effects(std::string_view entry) {
     ByteReader reader(entry.substr(sizeof(CommandKind)));
     const WriteTransaction written = TRY(WriteTransaction::decode(reader));
@@ -142,7 +143,6 @@ Status Transaction::repeat_effects(std::string_view entry) {
         }
         if (basis_ && replaces && effect != WriteEffect::kInsertNew && !TRY(basis_->has_row(key)))
             basis_->note_row(key, *replaces);
-        TRY(bound_memory());
     }
     return {};
 }
