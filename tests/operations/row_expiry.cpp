@@ -68,6 +68,46 @@ void expiry_keeps_its_rate(Client& client) {
                        "100|t");
 }
 
+void expiry_can_be_suspended(const std::string& conninfo) {
+    Client admin(conninfo);
+    admin.ask("CREATE ROLE copier");
+    admin.ask("CREATE DATABASE suspended");
+    admin.ask("ALTER DATABASE suspended SET aerolith.scheduled_expiry = off");
+    {
+        Client client(conninfo + " dbname=suspended");
+        create_expiring(client);
+        client.ask("ALTER TABLE token RENAME TO kept; ALTER TABLE kept RESET (ttl_pause)");
+        client.await_rows(
+            "SELECT count(*) > 0 FROM aerolith.jobs WHERE target = 'kept' AND state = 'done'", "t");
+        client.expect_rows("SELECT count(*) FROM kept", "101");
+        admin.ask("ALTER DATABASE suspended RESET aerolith.scheduled_expiry");
+        client.await_rows("SELECT count(*) FROM kept", "1");
+    }
+    admin.ask("CREATE DATABASE copied TEMPLATE suspended OWNER copier");
+    Client(conninfo + " dbname=copied")
+        .expect_rows(
+            "SELECT 'ttl_pause=true' = ANY (reloptions) FROM pg_class WHERE relname = 'kept'", "t");
+    admin.ask("DROP DATABASE suspended WITH (FORCE)");
+}
+
+void one_owner_cannot_stop_expiry(Client& client) {
+    client.ask("CREATE ROLE slow; CREATE SCHEMA AUTHORIZATION slow; SET ROLE slow");
+    for (int table = 0; table < 4; ++table)
+        client.ask(
+            fmt::format("CREATE TABLE slow.t{0} (ends timestamptz) WITH (ttl_expiration_expression "
+                        "= 'ends', ttl_job_cron = '@every 1s', "
+                        "ttl_delete_rate_limit = 1);"
+                        "INSERT INTO slow.t{0} SELECT 'epoch' FROM generate_series(1, 10000)",
+                        table));
+    client.ask("RESET ROLE");
+    client.await_rows(fmt::format("SELECT count(*) >= 2 FROM ({}) jobs", kUnfinished), "t");
+    create_expiring(client);
+    client.ask("ALTER TABLE token RESET (ttl_pause)");
+    client.await_rows("SELECT count(*) FROM token", "1");
+    client.ask("DROP SCHEMA slow CASCADE; DROP TABLE token");
+    client.await_rows(kUnfinished, "");
+}
+
 void expiry_survives_a_crash(Server& server, const std::string& data) {
     Client before(server.conninfo());
     create_expiring(before);
@@ -156,6 +196,8 @@ void row_expiry(const std::string& binary, const std::string&) {
     expiry_is_rechecked_and_steered(client, data);
     changed_options_stop_expiry(client, data);
     expiry_keeps_its_rate(client);
+    one_owner_cannot_stop_expiry(client);
+    expiry_can_be_suspended(server->conninfo());
     expiry_survives_a_crash(*server, data);
     expiry_follows_its_database(server->conninfo(), data);
     expiry_distrusts_the_search_path(server->conninfo());

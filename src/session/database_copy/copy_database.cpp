@@ -2,6 +2,7 @@
 
 #include "catalog/published_types.h"
 #include "executor/catalog/statistics_codec.h"
+#include "executor/statements/authorize.h"
 #include "executor/statements/database.h"
 #include "executor/statements/objects.h"
 #include "executor/statements/row_places.h"
@@ -69,6 +70,7 @@ class DatabaseCopier {
                                          mapped = same.take_error();
                                  }});
         TRY(std::move(mapped));
+        pause_foreign_expiry();
         publish_new_types();
         visit_image(image_, {.value = [&](Oid type, std::string& bytes) {
                         numbers_.translate(type, bytes);
@@ -167,6 +169,19 @@ class DatabaseCopier {
         for (const RelationDescriptor& old : old_relations_)
             if (old.has_rows()) TRY(copier.add_table(old));
         return copier.run(source_, image_.database.oid);
+    }
+
+    /// The owner of a database can replace the objects in its public schema. No job may therefore start to run
+    /// as another role in the copy unless that role agrees.
+    void pause_foreign_expiry() {
+        for (RelationDescriptor& table : image_.relations) {
+            if (!table.expiry || authority_of(session_).owns(database_.owner, table.owner))
+                continue;
+            std::erase_if(table.options, [](const std::string& option) {
+                return option.starts_with("ttl_pause=");
+            });
+            table.options.emplace_back("ttl_pause=true");
+        }
     }
 
     /// Sequences are not transactional, so they are set last.

@@ -48,7 +48,7 @@ class ExpiryFilter {
         Chunk decoded;
         TRY(format_->decode(stored.keys(), stored.values(), stored.size(), columns_, types_,
                             decoded));
-        OverflowReader documents(format_->table(), columns_, session_.transaction());
+        OverflowReader documents(*format_, columns_, session_.transaction());
         TRY(documents.read(
             decoded, exec_->snapshot, [&](Chunk& rows, std::size_t first) -> Result<bool> {
                 Result<Vector> times = evaluator_->evaluate(rows);

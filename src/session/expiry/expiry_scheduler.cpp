@@ -32,7 +32,7 @@ Status ExpiryScheduler::refresh_tables() {
 
 Result<std::vector<std::unique_ptr<LastingJob>>> ExpiryScheduler::due_jobs(
     std::span<const StoredJob> stored, CancelToken& cancel) {
-    constexpr std::size_t kMaxRunning = 4;
+    constexpr std::size_t kMaxRunning = 4, kMaxRunningPerOwner = 2;
     std::vector<std::unique_ptr<LastingJob>> due;
     if (!next_round_.passed()) return due;
     next_round_ = Deadline::after(std::chrono::seconds(1));
@@ -41,7 +41,7 @@ Result<std::vector<std::unique_ptr<LastingJob>>> ExpiryScheduler::due_jobs(
 
     std::map<Oid, const JobRecord*> last_finished;
     std::set<Oid> unfinished;
-    std::size_t running = 0;
+    std::multiset<Oid> running;  // the owners
     const auto erase = [](std::optional<StoredJob>& job) {
         job.reset();
         return Status();
@@ -50,7 +50,7 @@ Result<std::vector<std::unique_ptr<LastingJob>>> ExpiryScheduler::due_jobs(
         if (job.record.kind != kExpiryJob) continue;
         if (!job.record.has_ended()) {
             unfinished.insert(job.table);
-            running += job.record.state != JobState::kPaused;
+            if (job.record.state != JobState::kPaused) running.insert(job.origin.role);
         } else if (const JobRecord* older = std::exchange(last_finished[job.table], &job.record)) {
             // Frequent runs would push all other jobs out of the history.
             TRY(JobTable(node_.storage->transactions()).change(older->number, erase, &cancel));
@@ -69,8 +69,10 @@ Result<std::vector<std::unique_ptr<LastingJob>>> ExpiryScheduler::due_jobs(
         }
     }
     for (const auto& [time, entry] : overdue) {
-        if (running + due.size() >= kMaxRunning) break;
+        if (running.size() >= kMaxRunning) break;
         const auto [database, table] = entry;
+        if (running.count(table->descriptor->owner) >= kMaxRunningPerOwner) continue;
+        running.insert(table->descriptor->owner);
         table->last_start = now;
         due.push_back(make_expiry_job(*table->descriptor, database, true, *node_.storage));
     }
