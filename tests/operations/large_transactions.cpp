@@ -192,11 +192,17 @@ void reclaim_space(const std::string& kind, const std::string& binary) {
             fmt::format("CREATE TABLE {} AS SELECT g, md5(g::text) || md5(g || 'x') AS a FROM "
                         "generate_series(1, 50000) g",
                         table));
+    client.ask("CREATE TABLE kept AS SELECT 1; CREATE TABLE restored AS SELECT 2");
+    client.ask("BEGIN; TRUNCATE kept; DROP TABLE restored; PREPARE TRANSACTION 'undone'");
+    client.ask("ROLLBACK PREPARED 'undone'");
     client.ask("CHECKPOINT");
     const std::string bytes = metric_query("store_table_bytes");
     client.expect_rows(fmt::format("SELECT ({}) > 9000000", bytes), "t");
-    client.ask("DELETE FROM deleted; TRUNCATE truncated; DROP TABLE dropped");
+    client.ask("DELETE FROM deleted; TRUNCATE truncated");
+    client.ask("BEGIN; DROP TABLE dropped; PREPARE TRANSACTION 'done'");
+    client.ask("COMMIT PREPARED 'done'");
     client.await_rows(fmt::format("SELECT ({}) < 1000000", bytes), "t");
+    client.expect_rows("TABLE kept UNION ALL TABLE restored", "1 2");
 }
 
 }  // namespace

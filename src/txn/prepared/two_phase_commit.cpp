@@ -66,6 +66,7 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
     FieldWriter table_locks;
     table_locks(basis_ ? basis_->tables() : std::vector<TableLockCondition>());
     entry.insert(0, ByteWriter().put(std::string_view(table_locks.take())).take());
+    dropped_indexes_.clear();  // they are dropped by COMMIT PREPARED
     write_set_ = std::make_unique<WriteSet>();
     for (std::size_t at = 0; at < entry.size(); at += PreparedTransaction::kPieceBytes) {
         write_set_->add(prepared.piece_key(prepared.pieces++),
