@@ -183,6 +183,8 @@ Status StateImport::take_state(StoreBatch& batch, std::string_view name, std::st
         batch.put(Family::kState, name, value);
         return {};
     }
+    if (name.size() != state_names::applied(kLocalGroup).size())
+        return Error(SqlState::kDataCorrupted, "a snapshot from another node has a malformed key");
     const auto group = load_big<std::uint64_t>(name.data() + state_names::kAppliedPrefix.size());
     const RaftIndex theirs = TRY(decode_applied(value)).index;
     batch.erase_range(Family::kState, state_names::part(group, 0),

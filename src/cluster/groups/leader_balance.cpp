@@ -47,7 +47,7 @@ void LeaderBalance::give_all_away() {
     for (const auto& replica : groups_.all()) {
         if (replica->status().leader != replica->self()) continue;
         const RaftNode next = heir(*replica, led);
-        if (next == 0) return;
+        if (next == 0) continue;
         replica->transfer_leadership(next, [](RaftOutcome) {});
         ++led[next];
     }

@@ -85,7 +85,8 @@ void SigningGate::note(const SignedStatement& statement) {
     if (said_.size() > kRemembered) {
         std::erase_if(said_, [this](const auto& each) {
             return std::get<2>(each.first) < term_ || std::get<2>(each.first) > term_ + kVotes ||
-                   std::get<3>(each.first) + kRemembered / 16 < chain_.last_index();
+                   (std::get<1>(each.first) != StatementKind::kVote &&
+                    std::get<3>(each.first) + kRemembered / 16 < chain_.last_index());
         });
     }
 }

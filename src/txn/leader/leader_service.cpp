@@ -1,5 +1,6 @@
 #include "txn/leader/leader_service.h"
 
+#include "storage/log_store.h"
 #include "txn/leader/messages.h"
 
 namespace aerolith {
@@ -17,7 +18,9 @@ void LeaderService::changed(const Leadership& leadership) {
     std::shared_ptr<LeaderTerm> next;
     if (leadership.leader == parts_.source.self()) {
         Result<std::shared_ptr<LeaderTerm>> begun = LeaderTerm::begin(leadership.term, parts_);
-        if (begun.ok()) next = std::move(*begun);
+        // The store is unreadable. This node would stay the leader and serve nothing.
+        if (!begun.ok()) stop_node(begun.error());
+        next = std::move(*begun);
     }
     replace(std::move(next));
 }
