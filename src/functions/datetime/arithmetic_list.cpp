@@ -18,8 +18,11 @@ Error timestamp_range() {
     return timestamp_out_of_range();
 }
 
-Interval negated(const Interval& interval) {
-    return {-interval.microseconds, -interval.days, -interval.months};
+Result<Interval> negated(const Interval& interval) {
+    if (interval.microseconds == INT64_MIN || interval.days == INT32_MIN ||
+        interval.months == INT32_MIN)
+        return Error(SqlState::kDatetimeFieldOverflow, "interval out of range");
+    return Interval{-interval.microseconds, -interval.days, -interval.months};
 }
 
 // date
@@ -64,7 +67,7 @@ Result<std::int64_t> timestamp_plus(std::int64_t timestamp, Interval interval) {
     return *result;
 }
 Result<std::int64_t> timestamp_minus(std::int64_t timestamp, Interval interval) {
-    return timestamp_plus(timestamp, negated(interval));
+    return timestamp_plus(timestamp, TRY(negated(interval)));
 }
 Result<std::int64_t> interval_plus_timestamp(Interval interval, std::int64_t timestamp) {
     return timestamp_plus(timestamp, interval);
@@ -97,7 +100,7 @@ Result<std::int64_t> timestamptz_plus(EvalContext& context, std::int64_t timesta
 }
 Result<std::int64_t> timestamptz_minus(EvalContext& context, std::int64_t timestamp,
                                        Interval interval) {
-    return timestamptz_plus(context, timestamp, negated(interval));
+    return timestamptz_plus(context, timestamp, TRY(negated(interval)));
 }
 Result<std::int64_t> interval_plus_timestamptz(EvalContext& context, Interval interval,
                                                std::int64_t timestamp) {
@@ -287,7 +290,7 @@ Interval age_between(std::int64_t later, std::int64_t earlier) {
         --months;
     }
     Interval result{micros, days, static_cast<std::int32_t>(months)};
-    return negative ? negated(result) : result;
+    return negative ? negated(result).value() : result;
 }
 /// PostgreSQL 15 takes infinity for the moment that its bytes would be, which -infinity has none of.
 Result<Interval> age_timestamps(std::int64_t later, std::int64_t earlier) {

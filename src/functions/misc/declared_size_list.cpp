@@ -14,11 +14,10 @@ std::optional<std::int32_t> by_oid(std::int32_t oid, std::int32_t typmod) {
     return measure({static_cast<Oid>(oid), typmod});
 }
 
-[[gnu::noinline]] std::optional<std::string_view> interval_type(std::int32_t oid,
-                                                                std::int32_t typmod) {
-    thread_local std::string fields;
-    fields = interval_fields({static_cast<Oid>(oid), typmod});
-    return fields.empty() ? std::nullopt : std::optional<std::string_view>(fields);
+bool interval_type(std::int32_t oid, std::int32_t typmod, std::string& out) {
+    const std::string fields(interval_fields({static_cast<Oid>(oid), typmod}));
+    out += fields;
+    return !fields.empty();
 }
 
 constexpr FunctionSpec kDeclaredSizeFunctions[] = {

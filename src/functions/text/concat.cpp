@@ -142,6 +142,8 @@ class FormatCall {
         } else if (!has_width) {
             if (std::optional<int> digits = TRY(number(pattern, at))) width = *digits;
         }
+        if (width == INT32_MIN)
+            return Error(SqlState::kNumericValueOutOfRange, "number is out of range");
         if (width < 0) {
             left = true;
             width = -width;

@@ -78,6 +78,9 @@ class ArrayReader {
             if (second < lower)
                 return Error(SqlState::kArraySubscriptError,
                              "upper bound cannot be less than lower bound");
+            if (second == INT32_MAX || std::int64_t{second} - lower >= INT32_MAX)
+                return error(SqlState::kProgramLimitExceeded, "array lower bound is too large: {}",
+                             lower);
             bounds_.push_back({second - lower + 1, lower});
             skip_spaces();
         }

@@ -40,6 +40,9 @@ Status receive_array(std::string_view wire, Oid element, std::int32_t typmod, st
     for (ArrayDimension& dimension : dimensions) {
         if (!take(dimension.size) || !take(dimension.lower)) return truncated_binary();
         if (dimension.size < 0) return invalid_binary();
+        if (std::int64_t{dimension.lower} + dimension.size > INT32_MAX)
+            return error(SqlState::kProgramLimitExceeded, "array lower bound is too large: {}",
+                         dimension.lower);
         count *= static_cast<std::size_t>(dimension.size);
         if (count > kMaxElements) {
             return error(SqlState::kProgramLimitExceeded,

@@ -55,7 +55,8 @@ Status array_assign_slice(std::string_view bytes, const std::vector<ArrayBounds>
     const bool is_empty = dimensions.empty();
     if (!is_empty && bounds.size() > dimensions.size())
         return subscript_error("wrong number of array subscripts");
-    for (std::size_t i = bounds.size(); i < dimensions.size(); ++i) bounds.emplace_back();
+    for (std::size_t i = bounds.size(); i < dimensions.size(); ++i)
+        bounds.push_back({0, 0, false, false});
     std::int64_t count = 1;
     for (std::size_t i = 0; i < bounds.size(); ++i) {
         ArrayBounds& bound = bounds[i];

@@ -25,9 +25,6 @@ Result<std::int32_t> parse_precision(std::span<const std::int32_t> numbers) {
 
 template <class T>
 struct FixedWidth {
-    static Result<Datum> receive(std::string_view wire, std::int32_t, std::string&) {
-        return Datum::of(TRY(receive_integer<T>(wire)));
-    }
     static void send(Datum value, std::string& out) { append_big(out, value.as<T>()); }
     static std::uint64_t hash(Datum value) {
         return hash_integer(static_cast<std::uint64_t>(value.as<T>()));
@@ -39,7 +36,6 @@ struct FixedWidth {
     }
     static void describe(TypeInfo& type) {
         type.physical = physical_of<T>();
-        type.receive = receive;
         type.send = send;
         type.compare = compare_scalars<T>;
         type.hash = hash;
@@ -59,6 +55,25 @@ Result<Datum> parse_date(std::string_view text, std::int32_t, const FormatSettin
     if (!is_valid_date(parsed.days))
         return error(SqlState::kDatetimeFieldOverflow, "date out of range: \"{}\"", text);
     return Datum::of(static_cast<std::int32_t>(parsed.days));
+}
+Result<Datum> receive_date(std::string_view wire, std::int32_t, std::string&) {
+    const auto days = TRY(receive_integer<std::int32_t>(wire));
+    if (!is_infinite_date(days) && !is_valid_date(days))
+        return Error(SqlState::kDatetimeFieldOverflow, "date out of range");
+    return Datum::of(days);
+}
+Result<Datum> receive_timestamp(std::string_view wire, std::int32_t typmod, std::string&) {
+    const auto micros = TRY(receive_integer<std::int64_t>(wire));
+    if (is_infinite_timestamp(micros)) return Datum::of(micros);
+    if (!is_valid_timestamp(micros))
+        return Error(SqlState::kDatetimeFieldOverflow, "timestamp out of range");
+    return Datum::of(round_to_precision(micros, typmod));
+}
+Result<Datum> receive_time(std::string_view wire, std::int32_t typmod, std::string&) {
+    const auto micros = TRY(receive_integer<std::int64_t>(wire));
+    if (micros < 0 || micros > kMicrosPerDay)
+        return Error(SqlState::kDatetimeFieldOverflow, "time out of range");
+    return Datum::of(round_to_precision(micros, typmod));
 }
 void print_date_datum(Datum value, const FormatSettings& settings, std::string& out) {
     print_date(value.as<std::int32_t>(), settings, out);
@@ -138,10 +153,15 @@ struct TimetzType {
         print_time_of_day(time.microseconds, out);
         print_offset(-time.days, out);
     }
-    static Result<Datum> receive(std::string_view wire, std::int32_t, std::string&) {
+    static Result<Datum> receive(std::string_view wire, std::int32_t typmod, std::string& bytes) {
+        constexpr std::int32_t kZoneLimitSeconds = 16 * 3600;
         TRY(check_binary_size(wire, 12));
-        return Datum::of(Interval{load_big<std::int64_t>(wire.data()),
-                                  load_big<std::int32_t>(wire.data() + 8), 0});
+        const auto micros = TRY(receive_time(wire.substr(0, 8), typmod, bytes)).as<std::int64_t>();
+        const auto zone = load_big<std::int32_t>(wire.data() + 8);
+        if (zone <= -kZoneLimitSeconds || zone >= kZoneLimitSeconds)
+            return Error(SqlState::kInvalidTimeZoneDisplacementValue,
+                         "time zone displacement out of range");
+        return Datum::of(Interval{micros, zone, 0});
     }
     static void send(Datum value, std::string& out) {
         append_big(out, value.as<Interval>().microseconds);
@@ -223,12 +243,14 @@ struct IntervalType {
 void describe_date(TypeInfo& type) {
     FixedWidth<std::int32_t>::describe(type);
     type.parse = parse_date;
+    type.receive = receive_date;
     type.print = print_date_datum;
 }
 
 void describe_timestamp(TypeInfo& type) {
     FixedWidth<std::int64_t>::describe(type);
     type.parse = TimestampType<false>::parse;
+    type.receive = receive_timestamp;
     type.print = TimestampType<false>::print;
     type.apply_typmod = FixedWidth<std::int64_t>::apply_precision;
     type.print_typmod = print_precision;
@@ -245,6 +267,7 @@ void describe_timestamptz(TypeInfo& type) {
 void describe_time(TypeInfo& type) {
     describe_timestamp(type);
     type.parse = TimeType::parse;
+    type.receive = receive_time;
     type.print = TimeType::print;
     type.parse_typmod = parse_precision<false, false>;
 }

@@ -316,7 +316,8 @@ Result<Numeric> parse_numeric(std::string_view text) {
     if (!seen_digit) return invalid_text("numeric", text);
     if (at < rest.size() && (rest[at] == 'e' || rest[at] == 'E')) {
         std::string_view exponent_text = rest.substr(at + 1);
-        if (exponent_text.starts_with('+')) exponent_text.remove_prefix(1);
+        if (exponent_text.starts_with('+') && !exponent_text.starts_with("+-"))
+            exponent_text.remove_prefix(1);
         int exponent = 0;
         auto [end, failure] = std::from_chars(
             exponent_text.data(), exponent_text.data() + exponent_text.size(), exponent);
@@ -472,7 +473,7 @@ double numeric_to_double(const Numeric& value) {
     double result = 0;
     auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), result);
     if (failure == std::errc::result_out_of_range)
-        result = digit_count(value) > value.scale ? INFINITY : 0;
+        result = digit_count(value) > value.scale ? (value.negative ? -INFINITY : INFINITY) : 0;
     return result;
 }
 
