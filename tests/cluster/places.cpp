@@ -152,7 +152,7 @@ void take_digests(Cluster& cluster) {
                       "SELECT count(*) || ' ' || count(agrees) FROM aerolith.digest_buckets WHERE "
                       "relation = 'part3'::regclass AND index = " +
                           index,
-                      "1 0");
+                      "2 0");  // its rows and its large values
     std::printf("digests of rows that two nodes have are the same\n");
 }
 

@@ -132,6 +132,10 @@ void Cluster::signal(int node, int signal) {
     pid_t& process = nodes_[static_cast<std::size_t>(node - 1)].process;
     if (process <= 0) return;
     kill(process, signal);
+    // Some threads can still run until the kernel reports that all have stopped.
+    siginfo_t stopped;
+    if (signal == SIGSTOP)
+        waitid(P_PID, static_cast<id_t>(process), &stopped, WSTOPPED | WEXITED | WNOWAIT);
     if (signal != SIGKILL && signal != SIGTERM) return;
     waitpid(process, nullptr, 0);
     process = -1;

@@ -77,11 +77,13 @@ void stalled_single_node(const std::string& binary) {
 
 /// The row locks and the table files of a large commit outlive the session's wait.
 void stalled_large_commit(const std::string& binary) {
-    const auto server = start_server({.binary = binary, .options = {"--failpoints", "--write-memory=16KB"}});
+    const auto server =
+        start_server({.binary = binary, .options = {"--failpoints", "--write-memory=16KB"}});
     const std::string conninfo = server->conninfo();
     Client admin(conninfo), large(conninfo), waiter(conninfo);
-    admin.ask("CREATE TABLE counter (id int PRIMARY KEY, n int) WITH (autovacuum_enabled = off);"
-              "INSERT INTO counter SELECT generate_series(1, 5000), 0");
+    admin.ask(
+        "CREATE TABLE counter (id int PRIMARY KEY, n int) WITH (autovacuum_enabled = off);"
+        "INSERT INTO counter SELECT generate_series(1, 5000), 0");
     large.ask("BEGIN; UPDATE counter SET n = 1 WHERE id > 1");
     waiter.connection().send("UPDATE counter SET n = n + 10 WHERE id = 2");
     admin.await_rows("SELECT count(*) FROM pg_locks WHERE NOT granted", "1");
@@ -120,7 +122,8 @@ void lost_quorum(const std::string& binary, const std::string& configuration) {
     std::vector<bool> is_unknown;
     for (Client* client : {&at_leader, &at_follower, &impatient}) {
         const std::optional<Answer> answer = client->connection().receive();
-        expect(answer && !answer->ok(), "a commit without a quorum hangs or succeeds");
+        expect(answer.has_value(), "a commit without a quorum hangs");
+        expect(!answer->ok(), "a commit without a quorum succeeds");
         is_unknown.push_back(answer->sqlstate == "40003");
         expect(is_unknown.back() || answer->sqlstate.starts_with("57"), answer->summary());
         std::printf("COMMIT without a quorum: %s\n", answer->summary().c_str());
