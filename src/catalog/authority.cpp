@@ -4,6 +4,7 @@
 
 #include "catalog/built_in_access.h"
 #include "catalog/row_security.h"
+#include "functions/text/text_functions.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -184,7 +185,7 @@ std::string Authority::item_text(const AclItem& item) const {
         bool plain = true;
         for (char c : role->name)
             plain = plain && (std::isalnum(static_cast<unsigned char>(c)) || c == '_');
-        return plain ? role->name : "\"" + role->name + "\"";
+        return plain ? role->name : quoted_name(role->name);
     };
     std::string text = item.grantee == kInvalidOid ? std::string() : name(item.grantee);
     text += '=';

@@ -230,9 +230,12 @@ Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
                      statement.new_schema);
     const Oid target = schema->oid;
     TRY(require_create(target, context));
-    if (schema->name.starts_with(kTemporarySchema))
+    const auto check_permanent = [&](Oid moved_schema) -> Status {
+        if (!context.catalog().schema(moved_schema)->name.starts_with(kTemporarySchema)) return {};
         return Error(SqlState::kFeatureNotSupported,
                      "cannot move objects into or out of temporary schemas");
+    };
+    TRY(check_permanent(target));
     if (statement.object_type == ast::ObjectType::kExtension) {
         TRY(move_extension(statement.object.name.base(), target, context));
         return alter_tag(statement.object_type);
@@ -241,6 +244,7 @@ Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
         const SchemaObject object =
             TRY(get_object(statement.object_type, statement.object, context));
         TRY(require_owner_of(object.head, object.kind, context));
+        TRY(check_permanent(object.head.schema));
         TRY(move_object(object, target, context));
         return alter_tag(statement.object_type);
     }
@@ -253,6 +257,7 @@ Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
                      "cannot move an owned sequence into another schema")
             .detail(fmt::format("Sequence \"{}\" is linked to table \"{}\".", relation->name,
                                 owner->name));
+    TRY(check_permanent(relation->schema));
     std::vector<Oid> moved{relation->oid};
     for (const auto& [oid, other] : context.catalog().relations())
         if (other->sequence && other->sequence->owner_table == relation->oid) moved.push_back(oid);

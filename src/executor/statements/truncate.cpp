@@ -109,6 +109,7 @@ Result<std::string> execute_truncate(const ast::Statement& syntax, StatementCont
                 RelationDescriptor restarted = *sequence;
                 context.forget_sequence_on_commit(oid, restarted.sequence->generation);
                 restarted.sequence->generation = TRY(context.new_oid());
+                restarted.sequence->restart.reset();
                 TRY(context.store().put(restarted));
             }
         }

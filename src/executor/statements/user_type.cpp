@@ -189,8 +189,9 @@ class TypeChange {
                              "\"{}\" is not an existing enum label", action.text2);
             at += action.after;
         }
-        const std::int64_t before =
-            at == labels.begin() ? at->place - 2 * kLabelStep : std::prev(at)->place;
+        const std::int64_t before = labels.empty()         ? 0
+                                    : at == labels.begin() ? at->place - 2 * kLabelStep
+                                                           : std::prev(at)->place;
         const std::int64_t behind = at == labels.end() ? before + 2 * kLabelStep : at->place;
         const std::int64_t place = before + (behind - before) / 2;
         if (place == before || place == behind)
@@ -316,8 +317,8 @@ bool has_values_of(Oid domain, Oid type, bool as_parts, const Catalog& catalog) 
             }));
 }
 
-/// ADD CONSTRAINT, SET NOT NULL: what is stored has to meet them.
-Status check_stored_values(const TypeDescriptor& domain, StatementContext& context) {
+/// Checks the stored values for NULLs, or else against the validated constraints.
+Status check_stored_values(const TypeDescriptor& domain, bool nulls, StatementContext& context) {
     const RelationDescriptor value = domain_row(domain.base);
     for (const auto& [oid, relation] : context.catalog().relations()) {
         for (const ColumnDescriptor& column : relation->columns) {
@@ -332,19 +333,19 @@ Status check_stored_values(const TypeDescriptor& domain, StatementContext& conte
                 quoted_name(context.catalog().schema(relation->schema)->name) + "." +
                 quoted_name(relation->name);
             const std::string name = quoted_name(column.name);
-            std::string broken = domain.not_null ? name + " IS NOT DISTINCT FROM NULL" : "false";
+            std::string broken = nulls ? name + " IS NOT DISTINCT FROM NULL" : "false";
             for (const DomainCheck& check : domain.checks)
-                broken +=
-                    fmt::format(" OR (SELECT NOT ({}) FROM (SELECT x.{}::{} AS value) v)",
-                                TRY(print_tree(*check.condition, &value, portable_sql(context))),
-                                name, portable_sql(context).names.type(domain.base));
+                if (!nulls && check.validated)
+                    broken += fmt::format(
+                        " OR (SELECT NOT ({}) FROM (SELECT x.{}::{} AS value) v)",
+                        TRY(print_tree(*check.condition, &value, portable_sql(context))), name,
+                        portable_sql(context).names.type(domain.base));
             const std::string sql =
                 fmt::format("SELECT 1 FROM ONLY {} x WHERE {} LIMIT 1", table, broken);
             if (TRY(context.internal_queries().inspect({relation->oid}, sql, {})) == 0) continue;
-            return error(
-                domain.not_null ? SqlState::kNotNullViolation : SqlState::kCheckViolation,
-                "column \"{}\" of table \"{}\" contains {}", column.name, relation->name,
-                domain.not_null ? "null values" : "values that violate the new constraint");
+            return error(nulls ? SqlState::kNotNullViolation : SqlState::kCheckViolation,
+                         "column \"{}\" of table \"{}\" contains {}", column.name, relation->name,
+                         nulls ? "null values" : "values that violate the new constraint");
         }
     }
     return {};
@@ -418,9 +419,8 @@ Result<std::string> execute_alter_type(const ast::Statement& syntax, StatementCo
     auto validated = [](const TypeDescriptor& type) {
         return std::ranges::count(type.checks, true, &DomainCheck::validated);
     };
-    const bool asks_more =
-        (after.not_null && !before.not_null) || validated(after) > validated(before);
-    if (asks_more) TRY(check_stored_values(after, context));
+    if (after.not_null && !before.not_null) TRY(check_stored_values(after, true, context));
+    if (validated(after) > validated(before)) TRY(check_stored_values(after, false, context));
     TRY(context.store().put(after));
     TRY(context.catalog_changed());
     if (after.attributes.size() > before.attributes.size())

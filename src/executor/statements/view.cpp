@@ -102,6 +102,7 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
     view.schema = TRY(creation_schema(
         statement.view,
         view.temporary ? ast::Persistence::kTemporary : ast::Persistence::kPermanent, context));
+    view.temporary = context.catalog().schema(view.schema)->name == context.temporary_schema_name();
     view.name = statement.view.name;
     view.kind = RelationKind::kView;
     view.owner = context.current_role();

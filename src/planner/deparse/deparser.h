@@ -58,6 +58,8 @@ class Deparser {
     void put_search_and_cycle(const ast::CommonTableExpr& syntax, const QueryRecord& query);
     void put_bool(const Expr& expr);
     /// An item of a list in which t.* would be expanded.
+    /// Prints the parenthesized arguments of a call of a set-returning function.
+    void put_set_arguments(const SetFunction& function, const std::vector<ExprPtr>& arguments);
     void put_list_item(const Expr& expr, bool show_implicit);
     void put_whole_row(const Expr& row);
     void put_test(const Expr& expr);

@@ -15,9 +15,10 @@ std::string single_quoted(std::string_view text) {
     return quoted + "'";
 }
 
+/// Without a decimal point the literal would be read back as an integer.
 bool is_plain_number(std::string_view text) {
     return !text.empty() && text[0] >= '0' && text[0] <= '9' &&
-           text.find_first_of("eE") == std::string_view::npos;
+           text.find('.') != std::string_view::npos;
 }
 
 }  // namespace

@@ -98,9 +98,7 @@ void Deparser::put_table_function(const QueryRecord& query, const ast::FunctionR
             out_ += item.function->signature.name;
         else
             put_name(item.function->signature, item.function->routine);
-        out_ += '(';
-        put_list(item.arguments);
-        out_ += ')';
+        put_set_arguments(*item.function, item.arguments);
         if (item.is_defined && ref.columns.empty()) {
             out_ += " AS ";
             put_definitions(item);

@@ -170,8 +170,8 @@ std::unique_ptr<PhysicalMerge> PhysicalBuilder::merge_into(const LogicalMerge& o
         if (is_member && check.kind != RowCheck::Kind::kConstraint &&
             check.kind != RowCheck::Kind::kPartition)
             merge->checks.push_back({check.kind, check.name,
-                                     resolve(*check.condition, ids_of(table.row)),
-                                     check.operations});
+                                     resolve(*check.condition, ids_of(table.row)), check.operations,
+                                     check.denial});
     merge->mark = resolve_mark(table.mark, slots);
     merge->unread = merge->mark.unread = unread_in_mark(table.mark, op.mark);
     for (const MergeAction& action : op.actions) {

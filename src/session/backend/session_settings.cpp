@@ -122,6 +122,7 @@ Status SessionSettings::changed(const SettingSpec& spec, std::string& value) {
     static constexpr std::string_view kReported[] = {"application_name",
                                                      "client_encoding",
                                                      "DateStyle",
+                                                     "default_transaction_read_only",
                                                      "IntervalStyle",
                                                      "TimeZone",
                                                      "is_superuser",

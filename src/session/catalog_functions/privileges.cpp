@@ -1,5 +1,6 @@
 #include "catalog/built_in_access.h"
 #include "catalog/row_security.h"
+#include "common/name_list.h"
 #include "functions/registry.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
@@ -268,15 +269,21 @@ Result<Value> has_tablespace_privilege(Backend& session, const std::vector<Value
 Result<Value> has_role(Backend& session, const std::vector<Value>& arguments) {
     Arguments split = TRY(split_arguments(session, arguments, 2));
     Oid group = TRY(role_named(session, split.rest[0]));
-    std::string mode;
-    for (char c : split.rest[1].as<std::string_view>())
-        mode += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-    bool option = mode.ends_with(" WITH GRANT OPTION") || mode.ends_with(" WITH ADMIN OPTION");
-    if (option) return Value::boolean(authority(session).is_admin_of(split.role, group));
-    if (mode == "USAGE") return Value::boolean(authority(session).acts_as(split.role, group));
-    if (mode == "MEMBER") return Value::boolean(authority(session).is_member(split.role, group));
-    return error(SqlState::kInvalidParameterValue, "unrecognized privilege type: \"{}\"",
-                 split.rest[1].as<std::string_view>());
+    bool has_any = false;
+    for (const std::string_view name : split_names(split.rest[1].as<std::string_view>())) {
+        std::string mode;
+        for (char c : name) mode += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+        if (mode.ends_with(" WITH GRANT OPTION") || mode.ends_with(" WITH ADMIN OPTION"))
+            has_any |= authority(session).is_admin_of(split.role, group);
+        else if (mode == "USAGE")
+            has_any |= authority(session).acts_as(split.role, group);
+        else if (mode == "MEMBER")
+            has_any |= authority(session).is_member(split.role, group);
+        else
+            return error(SqlState::kInvalidParameterValue, "unrecognized privilege type: \"{}\"",
+                         name);
+    }
+    return Value::boolean(has_any);
 }
 
 /// acldefault(kind, owner): the letters are those of pg_default_acl and pg_dump.

@@ -197,7 +197,7 @@ Movement movement_of(const ast::FetchStatement& statement, std::uint64_t size,
             return single_row(count >= 0 ? count : std::max<std::int64_t>(0, rows + 1 + count),
                               size);
         case Direction::kRelative:
-            return single_row(here + count, size);
+            return single_row(here + std::min(count, rows + 1), size);
         default:
             break;
     }

@@ -130,7 +130,7 @@ Result<ExprPtr> bind_aggregate(BindContext& context, const ast::FunctionCall& ca
                 .at(item.expr->location);
         }
         TRY(check_ordered_type(*expr, item.expr->location));
-        aggregate.order.push_back(make_sort_key(item, std::move(expr)));
+        aggregate.order.push_back(TRY(make_sort_key(item, std::move(expr))));
     }
     for (const ExprPtr& argument : arguments)
         if (call.distinct) TRY(check_comparable_type(argument->type.oid, argument->location));
@@ -167,7 +167,8 @@ Result<ExprPtr> bind_ordered_set(BindContext& context, const ast::FunctionCall& 
     TRY(check_no_inner_aggregates(arguments));
     for (std::size_t i = 0; i < call.order_by.size(); ++i) {
         TRY(check_ordered_type(*arguments[direct + i], call.order_by[i].expr->location));
-        aggregate.order.push_back(make_sort_key(call.order_by[i], arguments[direct + i]->clone()));
+        aggregate.order.push_back(
+            TRY(make_sort_key(call.order_by[i], arguments[direct + i]->clone())));
     }
     TRY(refuse_set_calls_in(arguments, "aggregate"));
     return make_aggregate(context, call, resolved.result, std::move(aggregate),

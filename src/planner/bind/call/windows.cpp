@@ -188,7 +188,7 @@ Result<WindowSpecification> bind_window(BindContext& context, const ast::WindowD
         ExprPtr expr = TRY(context.coercer.resolve_unknown(
             TRY(bind_expr(context, *item.expr, scope, ExprPlace::kWindowDefinition))));
         TRY(check_ordered_type(*expr, item.expr->location));
-        window.order.push_back(make_sort_key(item, std::move(expr)));
+        window.order.push_back(TRY(make_sort_key(item, std::move(expr))));
     }
     if (syntax.has_frame) TRY(bind_frame(context, syntax, window, scope));
     return window;

@@ -65,7 +65,7 @@ Result<std::vector<SortKey>> bind_order_by(BindContext& context, ast::List<ast::
         ExprPtr expr =
             TRY(bind_order_item(context, *item.expr, level, ExprPlace::kOrderBy, "ORDER BY"));
         TRY(check_ordered_type(*expr, item.expr->location));
-        keys.push_back(make_sort_key(item, std::move(expr)));
+        keys.push_back(TRY(make_sort_key(item, std::move(expr))));
     }
     return keys;
 }
@@ -147,7 +147,7 @@ Status apply_order_and_limit(BindContext& context, const ast::SelectStatement& s
         const OutputColumn& column = output.columns[ordinal - 1];
         ExprPtr expr = make_column(column.id, column.type, item.expr->location);
         TRY(check_ordered_type(*expr, item.expr->location));
-        keys.push_back(make_sort_key(item, std::move(expr)));
+        keys.push_back(TRY(make_sort_key(item, std::move(expr))));
     }
     std::vector<SortKey> ties = keys_of_ties(select, keys);
     if (QueryRecord* record = context.recorder.current()) {

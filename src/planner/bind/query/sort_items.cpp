@@ -4,12 +4,17 @@
 
 namespace aerolith {
 
-SortKey make_sort_key(const ast::SortItem& item, ExprPtr expr) {
+Result<SortKey> make_sort_key(const ast::SortItem& item, ExprPtr expr) {
+    const std::string_view op =
+        item.direction == ast::SortDirection::kUsing ? item.using_operator.base() : "<";
+    if (op == "~<~" || op == "~>~" || op == "*<" || op == "*>")
+        return not_supported(fmt::format("ORDER BY ... USING {}", op));
+    if (op != "<" && op != ">")
+        return error(SqlState::kWrongObjectType, "operator {} is not a valid ordering operator", op)
+            .hint("Ordering operators must be \"<\" or \">\" members of btree operator families.");
     SortKey key;
     key.expr = std::move(expr);
-    key.descending = item.direction == ast::SortDirection::kDescending ||
-                     (item.direction == ast::SortDirection::kUsing &&
-                      item.using_operator.base().starts_with('>'));
+    key.descending = item.direction == ast::SortDirection::kDescending || op == ">";
     key.nulls_first = item.nulls == ast::NullsOrder::kDefault
                           ? key.descending
                           : item.nulls == ast::NullsOrder::kFirst;

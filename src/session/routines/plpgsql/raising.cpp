@@ -55,6 +55,9 @@ class RaiseStep final : public Step {
                 return Error(SqlState::kNullValueNotAllowed,
                              "RAISE statement option cannot be null");
             const std::string text = TRY(text_of(function, *value));
+            if (option == "errcode" && code_of_condition(text).empty())
+                return error(SqlState::kUndefinedObject, "unrecognized exception condition \"{}\"",
+                             text);
             if (option == "errcode")
                 set_code(diagnostic, text);
             else
