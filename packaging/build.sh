@@ -15,7 +15,7 @@ install -Dm644 -t "$root/lib/systemd/system" aerolith.service
 install -Dm600 aerolith.default "$root/etc/default/aerolith"
 install -Dm644 aerolith.logrotate "$root/etc/logrotate.d/aerolith"
 install -Dm644 -t "$root/usr/share/aerolith" grafana-dashboard.json prometheus-alerts.yml
-install -Dm644 -t "$root/usr/share/doc/aerolith" ../docs/*.md
+(cd ../docs && find . -name "*.md" -exec install -Dm644 {} "$root/usr/share/doc/aerolith/{}" \;)
 install -Dm644 -t "$root/usr/share/doc/aerolith/pictures" ../docs/pictures/*
 ./notices.sh "$root/usr/share/doc/aerolith"
 install -Dm755 -t "$root/DEBIAN" debian/{postinst,prerm,postrm}

@@ -12,7 +12,7 @@
 #include "types/type.h"
 
 /// Stored expressions and queries: defaults, checks, views, policies, rules and the like.
-/// docs/stored-expressions.md describes the design.
+/// docs/guides/stored-expressions.md describes the design.
 namespace aerolith {
 
 struct RelationDescriptor;

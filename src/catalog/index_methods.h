@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// How an index is stored, written and searched; see docs/adding-an-index-kind.md.
+/// How an index is stored, written and searched; see docs/internals/adding-an-index-kind.md.
 enum class IndexKind : std::uint8_t {
     kOrdered,   ///< an entry for each row, in the order of its columns
     kInverted,  ///< for each term that rows have, these rows

@@ -2,7 +2,7 @@
 
 #include "catalog/catalog.h"
 
-/// Tables that inherit (PostgreSQL manual, 5.10; docs/inheritance.md).
+/// Tables that inherit (PostgreSQL manual, 5.10; docs/guides/inheritance.md).
 namespace aerolith {
 
 /// What becomes of a partition that is being detached concurrently.

@@ -14,7 +14,7 @@
 namespace aerolith {
 
 /// The kinds of objects that are stored, dropped, renamed, owned and commented on by the same code
-/// (docs/adding-a-catalogue-object.md). Each descriptor is an ObjectHead, and has
+/// (docs/internals/adding-a-catalogue-object.md). Each descriptor is an ObjectHead, and has
 ///   kClass    its letter in keys
 ///   kCatalog  the OID of the system table that shows it
 ///   needs()   the functions, types and operators that it goes with; may hold built-in and invalid OIDs

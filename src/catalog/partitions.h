@@ -2,7 +2,7 @@
 
 #include "catalog/catalog.h"
 
-/// Partitioned tables (PostgreSQL manual, 5.11; docs/partitions.md).
+/// Partitioned tables (PostgreSQL manual, 5.11; docs/guides/partitions.md).
 namespace aerolith {
 
 /// The table, the one that it is a partition of, and so on.

@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// PostgreSQL's predefined roles, with its OIDs, and pg_read_history (docs/security.md).
+/// PostgreSQL's predefined roles, with its OIDs, and pg_read_history (docs/operations/security.md).
 inline constexpr Oid kMonitorRole = 3373, kReadAllSettingsRole = 3374, kReadAllStatsRole = 3375,
                      kStatScanTablesRole = 3377, kSignalBackendRole = 4200, kCheckpointRole = 4544,
                      kReadServerFilesRole = 4569, kWriteServerFilesRole = 4570,

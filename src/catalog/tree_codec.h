@@ -10,7 +10,7 @@
 
 /// The stored form of syntax trees: each node's kind, then its fields in a fixed order, as varints
 /// and length-prefixed strings. Source locations are not stored and decode as -1. Changing the
-/// fields or enums of these nodes changes the data format (docs/upgrades.md).
+/// fields or enums of these nodes changes the data format (docs/operations/upgrades.md).
 namespace aerolith {
 
 /// Fails with 54001 if the tree is too deep.

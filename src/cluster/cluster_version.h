@@ -7,7 +7,7 @@
 
 // One number versions all formats: the data directory, the log, the catalog, backups and the
 // messages between nodes. A cluster writes the formats of its cluster version, which an operator
-// raises after a rolling upgrade; a standalone node writes the newest. docs/upgrades.md describes
+// raises after a rolling upgrade; a standalone node writes the newest. docs/operations/upgrades.md describes
 // when to add a version. Do not include this file from widely used headers.
 namespace aerolith {
 

@@ -22,7 +22,7 @@ Result<Timestamp> closed_timestamp(MvccStore& store);
 Result<bool> still_holds(MvccStore& store, const TableLockCondition& lock);
 
 /// Applies the CheckedCommit entries of one batch: it checks the conditions of each, and writes the
-/// rows of those that pass. See "Transactions in byzantine mode" in docs/signing.md.
+/// rows of those that pass. See "Transactions in byzantine mode" in docs/internals/signing.md.
 ///
 /// Every replica must reach the same verdict. The checks therefore use only the newest version of
 /// live rows, which garbage collection never touches, and skip rows that not all nodes store.

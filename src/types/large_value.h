@@ -8,7 +8,7 @@
 
 namespace aerolith {
 
-/// Values of this size or more are stored out of line by default; see docs/large-values.md.
+/// Values of this size or more are stored out of line by default; see docs/guides/large-values.md.
 inline constexpr std::size_t kLargeValueBytes = 8 * 1024;
 
 /// How the chunks of a large value are compressed. The letters are stored: never change them.

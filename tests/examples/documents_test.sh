@@ -1,6 +1,6 @@
 #!/bin/bash
 # documents_test.sh <source folder>: on the server of libpq's environment, examples/documents against what grep finds in the same
-# data; every statement of docs/documents.md; and the JSON Schema Test Suite.
+# data; every statement of docs/guides/documents.md; and the JSON Schema Test Suite.
 set -uo pipefail
 cd "$1" || exit
 . tests/examples/check.sh
@@ -26,8 +26,8 @@ $.alpha_3: "Klingon" does not match "^[a-z]{3}$"' \
 check "indexes as their tables" t "SELECT aerolith.scrub() > 0"
 
 # What the page shows as refused follows the statement, as comments.
-page=$(awk '/^```/ { inside = $0 == "```sql"; next } inside' docs/documents.md)
-same "docs/documents.md" "$(sed -n 's/^--> //p' <<<"$page")" "$(psql -X -q <<<"$page" 2>&1 >/dev/null | grep -v '^DETAIL')"
+page=$(awk '/^```/ { inside = $0 == "```sql"; next } inside' docs/guides/documents.md)
+same "docs/guides/documents.md" "$(sed -n 's/^--> //p' <<<"$page")" "$(psql -X -q <<<"$page" 2>&1 >/dev/null | grep -v '^DETAIL')"
 
 for file in /usr/share/json-schema-test-suite/tests/draft[67]/*.json; do
     # Other documents are refused; and since draft 2019-09 what stands beside $ref counts.

@@ -1,4 +1,4 @@
-// Access control that takes logins, several databases or several nodes. See docs/security.md.
+// Access control that takes logins, several databases or several nodes. See docs/operations/security.md.
 #include <arpa/inet.h>
 #include <sys/socket.h>
 #include <unistd.h>

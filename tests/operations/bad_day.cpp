@@ -1,4 +1,4 @@
-// docs/runbook.md, rehearsed: a majority is lost under load, and never comes back.
+// docs/operations/runbook.md, rehearsed: a majority is lost under load, and never comes back.
 #include <signal.h>
 
 #include <filesystem>

@@ -1,5 +1,5 @@
 #!/bin/bash
-# full_disk.sh <aerolith>: docs/runbook.md, rehearsed on a small file system in a namespace of its own.
+# full_disk.sh <aerolith>: docs/operations/runbook.md, rehearsed on a small file system in a namespace of its own.
 set -euo pipefail
 if [[ $# -eq 1 ]]; then
     unshare --map-root-user --mount true || { echo "It needs user namespaces."; exit 77; }

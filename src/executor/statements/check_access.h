@@ -3,7 +3,7 @@
 #include "executor/statements/statement_context.h"
 #include "planner/bind/bound_statement.h"
 
-/// The authorization point: every plan passes it before it is optimized or run (docs/security.md).
+/// The authorization point: every plan passes it before it is optimized or run (docs/operations/security.md).
 namespace aerolith {
 
 /// Checks each relation as the role that it carries, and functions and schemas as the current user.

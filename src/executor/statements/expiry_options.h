@@ -4,7 +4,7 @@
 #include "jobs/cron_schedule.h"
 #include "parser/ast/option.h"
 
-/// The table options of row expiry (docs/row-expiry.md). Their names are CockroachDB's.
+/// The table options of row expiry (docs/guides/row-expiry.md). Their names are CockroachDB's.
 namespace aerolith {
 
 inline constexpr std::string_view kExpiryJob = "ROW EXPIRY";

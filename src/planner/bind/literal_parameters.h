@@ -13,7 +13,7 @@ struct FormatSettings;
 Result<Value> constant_value(const ast::Constant& constant, const FormatSettings& format);
 
 /// Makes the binder turn chosen literals of a statement into parameters, and finds out whether the
-/// bound statement means the same later and for other values of them. See docs/planner.md.
+/// bound statement means the same later and for other values of them. See docs/guides/planner.md.
 class LiteralParameters {
   public:
     /// Makes the literal the next parameter. `type` is unknown for a string.

@@ -10,7 +10,7 @@ namespace aerolith {
 
 /// Limits the partitions that the binder expands a table to. A statement on a table with many
 /// partitions is bound twice: first as if the table had none, which shows the conditions on its
-/// key, and then with the partitions that choose_partitions() has found. See docs/partitions.md.
+/// key, and then with the partitions that choose_partitions() has found. See docs/guides/partitions.md.
 struct PartitionChoice {
     /// The OIDs of the partitions that remain, at all levels, by table. Missing tables keep all.
     using Partitions = std::map<Oid, std::set<Oid>>;

@@ -7,7 +7,7 @@ namespace aerolith {
 class Scope;
 struct ScopeTable;
 
-/// The rules that one INSERT, UPDATE or DELETE fires (PostgreSQL manual, 41.4; docs/rules.md). Each
+/// The rules that one INSERT, UPDATE or DELETE fires (PostgreSQL manual, 41.4; docs/guides/rules.md). Each
 /// action is a statement of its own, joined to the rows that the first one names, as NEW and OLD.
 class RuleBinder {
   public:

@@ -12,7 +12,7 @@ namespace aerolith {
 /// Finds the paths of the operators of one query. Goals travel down the logical plan, sets of paths
 /// travel up, and each result is memoized (Selinger et al., "Access path selection in a relational
 /// database management system", 1979; Graefe and McKenna, "The Volcano optimizer generator", 1993).
-/// docs/planner.md describes the design. The plan and the estimator must outlive the search.
+/// docs/guides/planner.md describes the design. The plan and the estimator must outlive the search.
 class PathSearch {
   public:
     PathSearch(const Estimator& estimator, const PlanMethods& methods)

@@ -8,7 +8,7 @@
 
 namespace aerolith {
 
-/// What the HTTP port answers (docs/monitoring.md). `instance`: null until the data is open; both
+/// What the HTTP port answers (docs/operations/monitoring.md). `instance`: null until the data is open; both
 /// outlive the routes.
 std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance, bool with_console);
 

@@ -12,7 +12,7 @@ class Backend;
 /// Lets the unprepared queries of a session reuse the parsing, binding and planning of earlier ones
 /// with the same tokens. The literals that have differed between executions become parameters, and
 /// the others stay constants. The least recently used pattern is evicted. Not thread-safe.
-/// docs/planner.md describes the rules.
+/// docs/guides/planner.md describes the rules.
 class QueryCache {
     struct Entry;
 

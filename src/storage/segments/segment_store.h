@@ -17,7 +17,7 @@ struct SegmentPiece {
     std::optional<SegmentCursor> cursor;  // nothing: it is to be read from the rows
 };
 
-/// A node's column segments: a copy of some of its rows that scans read faster (docs/analytics.md).
+/// A node's column segments: a copy of some of its rows that scans read faster (docs/guides/analytics.md).
 /// Any may go at any time. Thread-safe.
 ///
 /// A segment with its delta has what the store has, because a build first announces itself and then

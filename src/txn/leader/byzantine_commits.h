@@ -12,7 +12,7 @@ namespace aerolith {
 /// Snapshots and commits of this node's sessions in byzantine mode. The leader still orders commits,
 /// but no result rests on its reply: a quorum confirms each snapshot, and the outcome of a commit is
 /// what this node finds in the confirmed log. A leader whose reply turns out false is deposed. See
-/// "Transactions in byzantine mode" in docs/signing.md. Thread-safe.
+/// "Transactions in byzantine mode" in docs/internals/signing.md. Thread-safe.
 class ByzantineCommits final : public CommitManager {
   public:
     /// `requests` builds the requests to the leader, which are those of crash mode.

@@ -56,7 +56,7 @@ std::string_view HbaRules::default_text() {
 #          scram-sha-256  a password, proven without being sent
 #          password       a password in the clear: only with hostssl
 #          cert           a certificate of --client-ca whose common name is the role: only with hostssl
-#          ldap           a password in the clear, which a directory checks (docs/access.md)
+#          ldap           a password in the clear, which a directory checks (docs/operations/access.md)
 #          trust          no proof at all
 #          reject         refused
 #
